@@ -64,13 +64,16 @@ target_compile_options(rejoin_flags INTERFACE -Wall -Wextra -Wshadow -Wconversio
   $<$<AND:$<BOOL:${REJOIN_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
 # What the core takes from others is headers alone. For another machine they are linked into a folder
 # of their own: /usr/include would bring the C library of this one along.
-if(CMAKE_CROSSCOMPILING)
+function(rejoin_borrow_headers)
   file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/headers)
-  foreach(header tl boost xxhash.h xxh3.h)
+  foreach(header IN LISTS ARGN)
     find_path(folder_of_${header} ${header} PATHS /usr/include NO_DEFAULT_PATH REQUIRED)
     file(CREATE_LINK ${folder_of_${header}}/${header} ${PROJECT_BINARY_DIR}/headers/${header}
       SYMBOLIC)
   endforeach()
+endfunction()
+if(CMAKE_CROSSCOMPILING)
+  rejoin_borrow_headers(tl boost xxhash.h xxh3.h)
   target_include_directories(rejoin_flags SYSTEM INTERFACE ${PROJECT_BINARY_DIR}/headers)
 else()
   rejoin_find(boost libboost-dev boost/version.hpp)
@@ -106,9 +109,10 @@ function(rejoin_library name kind folder)
   cmake_parse_arguments(PARSE_ARGV 3 its "" HEADERS_OF PRECOMPILE)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   # Some folders hold several things: what a component sees of its node, and the node; the commands,
-  # the guard, the program, and what `rejoin init` writes; systems, and a library that is loaded as one.
+  # the guard, the program, and what `rejoin init` writes; systems, and a library that is loaded as one;
+  # the playground, and what it takes in a browser.
   list(FILTER sources EXCLUDE REGEX
-    "/(node/component|app/guard|app/main|app/init/.*|libraft/libraft)\\.cpp$")
+    "/(node/component|app/guard|app/main|app/init/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
   if(NOT REJOIN_REAL)
     list(FILTER sources EXCLUDE REGEX "/hosting/real/")
   endif()
@@ -177,6 +181,19 @@ function(rejoin_link program)
   target_link_libraries(${program} PRIVATE "$<LINK_GROUP:RESCAN,${group}>")
 endfunction()
 
+# Scenarios travel in the program, but for what failed once, and for those of systems whose code
+# lies beside them: the assembler puts them there.
+file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/scenarios
+  ${PROJECT_SOURCE_DIR}/scenarios/*.yaml)
+list(FILTER scenarios EXCLUDE REGEX "^(real|regressions|systems)/")
+list(TRANSFORM scenarios REPLACE "^.+$" "REJOIN_SCENARIO(\"\\0\")\n" OUTPUT_VARIABLE lines)
+string(JOIN "" lines ${lines})
+file(CONFIGURE OUTPUT builtin/builtin_files.inc CONTENT "${lines}" @ONLY)
+list(TRANSFORM scenarios PREPEND ${PROJECT_SOURCE_DIR}/scenarios/)
+set_source_files_properties(sim/scenario/builtin_data.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
+  INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/builtin COMPILE_OPTIONS "-Wa,-I,${PROJECT_SOURCE_DIR}"
+  OBJECT_DEPENDS "${scenarios}")
+
 # ---- Files, reports, commands: first, for ninja compiles in this order, and they take longest ----
 if(NOT REJOIN_CORE_ONLY)
   rejoin_find(yaml-cpp libyaml-cpp-dev)
@@ -194,29 +211,27 @@ if(NOT REJOIN_CORE_ONLY)
   rejoin_library(rejoin_scenario STATIC sim/scenario ${yaml} ${fmt} nlohmann_json::nlohmann_json
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp> <algorithm> <functional> <map> <set>
     model/schedule.hpp model/run_record.hpp)
-  # Scenarios travel in the program, but for what failed once, and for those of systems whose code
-  # lies beside them: the assembler puts them there.
-  file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/scenarios
-    ${PROJECT_SOURCE_DIR}/scenarios/*.yaml)
-  list(FILTER scenarios EXCLUDE REGEX "^(real|regressions|systems)/")
-  list(TRANSFORM scenarios REPLACE "^.+$" "REJOIN_SCENARIO(\"\\0\")\n" OUTPUT_VARIABLE lines)
-  string(JOIN "" lines ${lines})
-  file(CONFIGURE OUTPUT builtin/builtin_files.inc CONTENT "${lines}" @ONLY)
-  list(TRANSFORM scenarios PREPEND ${PROJECT_SOURCE_DIR}/scenarios/)
-  set_source_files_properties(sim/scenario/builtin_data.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
-    INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/builtin COMPILE_OPTIONS "-Wa,-I,${PROJECT_SOURCE_DIR}"
-    OBJECT_DEPENDS "${scenarios}")
   rejoin_library(rejoin_explore STATIC sim/explore ${fmt} nlohmann_json::nlohmann_json
     HEADERS_OF rejoin_scenario)
+  rejoin_library(rejoin_play STATIC sim/play ${fmt} nlohmann_json::nlohmann_json
+    HEADERS_OF rejoin_scenario)  # for tests: programs have it as WebAssembly
+  set_target_properties(rejoin_play PROPERTIES EXCLUDE_FROM_ALL ON)
   rejoin_library(rejoin_reports STATIC reports ${fmt} nlohmann_json::nlohmann_json Eigen3::Eigen
     HEADERS_OF rejoin_scenario)
   # Eigen alone takes as long as its neighbours, and no headers precompiled without optimisation.
   set_source_files_properties(reports/statistics.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
     SKIP_PRECOMPILE_HEADERS ON)
+  # The playground takes another compiler: programs have it once `./dev playground` has made it.
+  file(GLOB playground CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/build/wasm32/playground.html)
+  if(NOT playground)
+    set(playground ${PROJECT_BINARY_DIR}/builtin/playground.html)
+    file(CONFIGURE OUTPUT ${playground} CONTENT "")
+  endif()
+  cmake_path(GET playground PARENT_PATH playground_folder)
   # The assembler puts the page into the program; the path is relative, so that none is left in it.
   set_source_files_properties(reports/html_parts.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
-    COMPILE_OPTIONS "-Wa,-I,${PROJECT_SOURCE_DIR}"
-    OBJECT_DEPENDS "${PROJECT_SOURCE_DIR}/reports/page/shell.html;${PROJECT_SOURCE_DIR}/reports/page/dist/page.css;${PROJECT_SOURCE_DIR}/reports/page/dist/page.js")
+    COMPILE_OPTIONS "-Wa,-I,${playground_folder};-Wa,-I,${PROJECT_SOURCE_DIR}"
+    OBJECT_DEPENDS "${playground};${PROJECT_SOURCE_DIR}/reports/page/shell.html;${PROJECT_SOURCE_DIR}/reports/page/dist/page.css;${PROJECT_SOURCE_DIR}/reports/page/dist/page.js")
   rejoin_library(rejoin_app STATIC sim/app CLI11::CLI11 ${fmt} nlohmann_json::nlohmann_json
     HEADERS_OF rejoin_scenario)
   # What `rejoin init` writes travels in the program, too, with the header that it includes.
@@ -329,6 +344,8 @@ if(NOT REJOIN_CORE_ONLY)
   rejoin_program(rejoin ${REJOIN_PROTOCOLS})
   rejoin_program(rejoin-hunt ${REJOIN_PROTOCOLS_hunt})
   include(sim/install/install.cmake)
+elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL wasm32)
+  include(sim/play/wasm/playground.cmake)
 endif()
 
 # ---- A Raft library of others as a system, where it is installed (Debian: libraft-dev) -------------

@@ -35,7 +35,7 @@ constexpr std::uint64_t log2_by_squaring(std::uint64_t mantissa) {
 constexpr std::array<std::uint64_t, kTableSize + 1> make_log2_table() {
   std::array<std::uint64_t, kTableSize + 1> table{};
   for (std::size_t i = 0; i < kTableSize; ++i) {
-    const std::uint64_t mantissa = (kTableSize + i) << (63U - kTableBits);
+    const std::uint64_t mantissa = std::uint64_t{kTableSize + i} << (63U - kTableBits);
     table[i] = (log2_by_squaring(mantissa) + (std::uint64_t{1} << 29U)) >> 30U;
   }
   table[kTableSize] = std::uint64_t{1} << 32U;

@@ -51,4 +51,22 @@ std::string html_page(std::string_view title, std::string_view json) {
   return out;
 }
 
+std::string live_page(std::string_view title, std::string_view setup, std::string_view json) {
+  std::string_view rest = page_playground();
+  std::string out;
+  const auto leave_out_text_after = [&](std::string_view tag) {
+    const std::size_t at = rest.find(tag);
+    CHECK_THAT(at != std::string_view::npos);
+    out += rest.substr(0, at + tag.size());
+    rest.remove_prefix(rest.find('<', at + tag.size()));
+  };
+  leave_out_text_after("<title>");
+  out += xml_text(title);
+  leave_out_text_after("id=\"rejoin-setup\">");
+  append_data(out, setup);
+  leave_out_text_after("id=\"rejoin-data\">");
+  append_data(out, json);
+  return out.append(rest);
+}
+
 }  // namespace rejoin::reports

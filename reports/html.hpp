@@ -16,9 +16,15 @@ namespace rejoin::reports {
 // `json` is a document that page/src/data.ts describes, in UTF-8; `title` is plain text.
 [[nodiscard]] std::string html_page(std::string_view title, std::string_view json);
 
+// The playground (page/src/play), which begins with `setup`, a Setup of page/src/play/protocol.ts.
+// `json` is the data of that run, or `null`. The program must have a playground.
+[[nodiscard]] std::string live_page(std::string_view title, std::string_view setup,
+                                    std::string_view json);
+
 // Of the program: what pages are filled from.
 [[nodiscard]] std::string_view page_shell();
 [[nodiscard]] std::string_view page_style();
 [[nodiscard]] std::string_view page_script();
+[[nodiscard]] std::string_view page_playground();  // empty: it was built without
 
 }  // namespace rejoin::reports

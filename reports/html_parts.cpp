@@ -1,5 +1,5 @@
 // The files of the page, in the program: the assembler takes them as they are. CMakeLists.txt names
-// them as what this file depends on, and the root of the sources as where the assembler looks.
+// them as what this file depends on, and the folders in which the assembler looks.
 #include "reports/html.hpp"
 
 // REJOIN_EMBED(NAME, FILE): the bytes of FILE from rejoin_page_NAME to rejoin_page_NAME_end.
@@ -23,6 +23,7 @@
 REJOIN_EMBED(shell, "reports/page/shell.html");
 REJOIN_EMBED(style, "reports/page/dist/page.css");
 REJOIN_EMBED(script, "reports/page/dist/page.js");
+REJOIN_EMBED(playground, "playground.html");
 
 namespace rejoin::reports {
 
@@ -34,6 +35,9 @@ std::string_view page_style() {
 }
 std::string_view page_script() {
   return {rejoin_page_script, rejoin_page_script_end};
+}
+std::string_view page_playground() {
+  return {rejoin_page_playground, rejoin_page_playground_end};
 }
 
 }  // namespace rejoin::reports

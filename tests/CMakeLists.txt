@@ -71,6 +71,12 @@ rejoin_test(scenario rejoin_hosting rejoin_scenario ${REJOIN_CORE} nlohmann_json
 rejoin_test(run rejoin_hosting rejoin_scenario ${REJOIN_CORE}
   PRECOMPILE <algorithm> sim/run/run.hpp sim/scenario/scenario.hpp tests/support/seed_schedule.hpp)
 rejoin_test(explore rejoin_explore rejoin_scenario ${REJOIN_CORE})
+rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
+  nlohmann_json::nlohmann_json)
+# Never built here: clang-tidy takes its flags.
+file(GLOB of_wasm CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/play/wasm/*.cpp)
+add_library(rejoin_wasm_lint OBJECT EXCLUDE_FROM_ALL ${of_wasm})
+target_link_libraries(rejoin_wasm_lint PRIVATE rejoin_flags)
 # Readers of bytes from outside, given anything at all.
 rejoin_test(fuzz rejoin_hosting rejoin_scenario ${REJOIN_CORE})
 if(REJOIN_FUZZER)

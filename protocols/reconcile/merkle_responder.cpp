@@ -59,7 +59,7 @@ class Lists {
 
   [[nodiscard]] std::span<const Item> of(std::uint32_t node, std::uint32_t count) const {
     const auto [first, last] = std::equal_range(nodes_.begin(), nodes_.end(), node);
-    CHECK_THAT(last - first == count);  // else tree and items are not of one moment
+    CHECK_THAT(last - first == std::int64_t{count});  // else tree and items are not of one moment
     return std::span(items_).subspan(static_cast<std::size_t>(first - nodes_.begin()), count);
   }
 

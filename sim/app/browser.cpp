@@ -91,15 +91,15 @@ std::string open_page(const std::string& path) {
   const std::vector<std::string> words = words_to_open(whole.string());
   const std::string by_hand = "open it by hand: " + whole.string();
   if (words.empty()) {
-    return "--open: there is no browser here (neither BROWSER nor xdg-open); " + by_hand + "\n";
+    return "note: there is no browser here (neither BROWSER nor xdg-open); " + by_hand + "\n";
   }
   int error = 0;
   if (start(words, error)) {
     const bool has_display = !variable("DISPLAY").empty() || !variable("WAYLAND_DISPLAY").empty();
     if (has_display || words.front() != "xdg-open") return {};
-    return "--open: there seems to be no display here; " + by_hand + "\n";
+    return "note: there seems to be no display here; " + by_hand + "\n";
   }
-  return "--open: cannot run `" + words.front() + "`: " + std::strerror(error) + "; " + by_hand +
+  return "note: cannot run `" + words.front() + "`: " + std::strerror(error) + "; " + by_hand +
          "\n";
 }
 

@@ -14,11 +14,11 @@
 #include "sim/app/explore_words.hpp"
 #include "sim/app/init.hpp"
 #include "sim/app/list.hpp"
-#include "sim/app/maelstrom_words.hpp"
 #include "sim/app/manual.hpp"
 #include "sim/app/meant.hpp"
 #include "sim/app/out_words.hpp"
 #include "sim/app/outputs.hpp"
+#include "sim/app/selection_words.hpp"
 #include "sim/app/sync_words.hpp"
 #include "sim/scenario/builtin.hpp"
 
@@ -27,13 +27,7 @@ namespace rejoin::app {
 namespace {
 
 // As words: what they mean is checked here, so that the messages are ours.
-struct Words {
-  std::vector<std::string> files;
-  std::string seed;
-  std::vector<std::string> sets;
-  std::vector<std::string> syncs;
-  std::string system;
-  bool no_expect = false;
+struct Words : SelectionWords {
   bool verify = false;
   std::string verify_with;
   bool bisect = false;  // see asks_to_bisect
@@ -43,6 +37,7 @@ struct Words {
   std::string format = "text";
   std::vector<std::string> outs;
   bool open = false;
+  bool live = false;
   bool resolved = false;
   std::string kind;
   std::string name;
@@ -51,7 +46,7 @@ struct Words {
   std::string folder;
   std::string shell;
   std::string command;
-  MaelstromWords maelstrom;
+  std::string save;
 };
 
 struct Parser {
@@ -77,35 +72,6 @@ struct Parser {
   CompareWords comparison;
   CheckWords checking;
 };
-
-void add_sets(CLI::App& command, Words& words) {
-  command
-      .add_option("--set", words.sets,
-                  "replace a value of the file, such as timeline.T4.after=20s; may be repeated")
-      ->type_name("PATH=VALUE")
-      ->allow_extra_args(false);
-}
-
-void add_selection(CLI::App& command, Words& words) {
-  command.add_option("FILE", words.files, "scenario files");
-  command
-      .add_option("--seed", words.seed, "the first seed, instead of the file's; or a commit hash")
-      ->type_name("N");
-  add_sets(command, words);
-  command
-      .add_option("--sync", words.syncs,
-                  "the sync mechanism, instead of the file's; A+B uses several, a preset is a name "
-                  "like any other")
-      ->type_name("A+B")
-      ->allow_extra_args(false);
-  command
-      .add_option("--system", words.system,
-                  "what runs on the nodes, instead of the file's; `rejoin list systems` names them")
-      ->type_name("SYSTEM");
-  declare_maelstrom(command, words.maelstrom);
-  command.add_flag("--no-expect", words.no_expect,
-                   "ignore what the file expects: every violation is a failure");
-}
 
 void add_outs(CLI::App& command, Words& words, const std::string& kinds, const std::string& where) {
   command
@@ -147,6 +113,16 @@ void declare_run(CLI::App& command, Parser& parser) {
   command.add_option("--format", words.format, "what to print: text or json")->type_name("FORMAT");
   add_outs(command, words, one_of(out_kinds()), "below results/");
   add_open(command, words);
+  command.add_flag(
+      "--live", words.live,
+      "write the report as a page with the simulator in it, so that its reader can change the run");
+}
+
+void declare_play(CLI::App& command, Words& words) {
+  command.add_option("FILE", words.files, "the scenario file; t0-t5 unless said");
+  add_changes(command, words);
+  command.add_option("--save", words.save, "write the page to this file instead of opening it")
+      ->type_name("FILE");
 }
 
 CLI::App* add_command(Parser& parser, std::string_view name) {
@@ -197,6 +173,7 @@ void declare(Parser& parser) {
                    "no store, but a scenario for this server of yours: \"./server --port 8080\"")
       ->type_name("PROGRAM");
   declare_check(*add_command(parser, "check"), parser.checking);
+  declare_play(*add_command(parser, "play"), words);
   parser.completion = add_command(parser, "completion");
   parser.completion->add_option("SHELL", words.shell, "bash, zsh or fish");
   parser.manual = add_command(parser, "man");
@@ -263,48 +240,6 @@ std::optional<std::string> complain_of_extra(const CLI::App& command) {
   }
   const std::string given = extras.front().substr(0, extras.front().find('='));
   return error_text(name + " has no flag `" + given + "`", hint_of(given, known, "flags"));
-}
-
-tl::expected<Selection, std::string> selection_of(Words& words, const CLI::App& command) {
-  Selection out{.files = std::move(words.files), .expectations = !words.no_expect};
-  const auto has = [&command](const char* flag) {
-    return command.get_option_no_throw(flag) != nullptr && command.count(flag) != 0;
-  };
-  auto sync = strategy_of(words.syncs, has("--sync"), command.get_name(), out.files);
-  if (!sync) return tl::unexpected(sync.error());
-  out.sync = *std::move(sync);
-  if (has("--system") && command.get_name() != "compare") out.system = words.system;
-  if (std::string wrong = apply(words.maelstrom, out); !wrong.empty()) return tl::unexpected(wrong);
-  if (out.files.empty()) {
-    return tl::unexpected(
-        error_text("`rejoin " + command.get_name() + "` needs a scenario file",
-                   "rejoin " + command.get_name() + " scenarios/seed/t0-t5.yaml"));
-  }
-  if (has("--seed")) {
-    out.seed = seed_of(words.seed);
-    if (!out.seed) {
-      // As a number: with a letter more it would be the hash of some commit.
-      const auto is_right = [](const std::string& other) {
-        return other.find_first_not_of("0123456789") == std::string::npos &&
-               seed_of(other).has_value();
-      };
-      return tl::unexpected(error_text("--seed: `" + words.seed + "` is not a seed",
-                                       meant(words.seed, is_right) +
-                                           "a whole number from 0 to 18446744073709551615, or the "
-                                           "hash of a commit"));
-    }
-  }
-  for (const std::string& set : words.sets) {
-    const std::size_t equals = set.find('=');
-    if (equals == std::string::npos || equals == 0) {
-      return tl::unexpected(error_text("--set: `" + set + "` is not PATH=VALUE",
-                                       "as in --set timeline.T4.after=20s, without spaces"));
-    }
-    // `PATH = VALUE`: no key ends with a space.
-    const std::string path = set.substr(0, set.find_last_not_of(' ', equals - 1) + 1);
-    out.overrides.push_back({.path = path, .value = set.substr(equals + 1)});
-  }
-  return out;
 }
 
 tl::expected<MonotonicTime, std::string> time_of(std::string_view flag, const std::string& text,
@@ -404,10 +339,24 @@ tl::expected<Command, std::string> run_of(Parser& parser) {
   if (!outs) return tl::unexpected(outs.error());
   out.outputs = *std::move(outs);
   out.open = words.open;
+  out.live = words.live;
+  if (out.live) (void)ask_for_page(out.outputs, OutKind::html);  // standard output will do
   if (const auto wrong = out.open ? ask_for_page(out.outputs, OutKind::html) : std::nullopt) {
     return tl::unexpected(*wrong);
   }
   return out;
+}
+
+tl::expected<Command, std::string> play_of(Words& words, const CLI::App& command) {
+  if (words.files.empty()) words.files = {"builtin:seed/t0-t5.yaml"};
+  auto selection = selection_of(words, command);
+  if (!selection) return tl::unexpected(selection.error());
+  if (selection->files.size() > 1) {
+    return tl::unexpected(error_text("`rejoin play` takes one scenario file"));
+  }
+  // What a file expects is of the file as it is, and playing changes it.
+  selection->expectations = false;
+  return PlayCommand{.selection = *std::move(selection), .save = words.save};
 }
 
 // Of a command whose pages may be opened.
@@ -478,6 +427,7 @@ tl::expected<Command, std::string> command_of(Parser& parser) {
   if (chosen == parser.manual) return manual_of(parser);
   if (chosen == parser.hunt) return hunt_of(parser.explore);
   if (chosen->get_name() == "check") return check_of(parser.checking);
+  if (chosen->get_name() == "play") return play_of(parser.words, *chosen);
   if (chosen == parser.compare) {
     std::vector<std::string>& files = parser.words.files;
     for (std::string& word : take_strategies(files, files.size() > 1)) {  // `--sync none merkle`

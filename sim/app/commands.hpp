@@ -13,12 +13,11 @@
 #include <variant>
 #include <vector>
 
+#include "model/release.hpp"
 #include "sim/explore/campaign.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
-
-inline constexpr std::string_view kVersion = "0.1.0";
 
 // What scripts and CI look at.
 enum class ExitStatus : int {
@@ -77,6 +76,11 @@ struct RunCommand {
   Format format = Format::text;
   std::vector<OutRequest> outputs;
   bool open = false;  // the page, when it is written
+  bool live = false;  // pages have the simulator in them
+};
+struct PlayCommand {
+  Selection selection;
+  std::string save{};  // empty: below results/, and it is opened
 };
 struct ReplayCommand {  // hidden: the second process of --verify
   bool expectations = true;
@@ -177,7 +181,7 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             CheckCommand, PrintCommand>;
+                             CheckCommand, PlayCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -190,6 +194,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);
 [[nodiscard]] ExitStatus execute(const InitCommand& command);
 [[nodiscard]] ExitStatus execute(const CheckCommand& command);
+[[nodiscard]] ExitStatus execute(const PlayCommand& command);
 [[nodiscard]] ExitStatus execute(const PrintCommand& command);
 
 // Plants a bug in this process, or, with an empty name, none. Only `rejoin-hunt` has one.

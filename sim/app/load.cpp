@@ -52,17 +52,12 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
 }
 
 tl::expected<std::vector<Job>, std::string> load_files(const Selection& selection, bool open) {
-  std::vector<sim::Override> overrides = selection.overrides;
   if (selection.sync) {
     // Here it is told once, not once a file.
     const std::string wrong = problem_of_strategy(*selection.sync);
     if (!wrong.empty()) return tl::unexpected(wrong);
-    // First: --set may say more of what --sync names.
-    overrides.insert(overrides.begin(), {.path = "sync", .value = *selection.sync});
   }
-  if (selection.system) {
-    overrides.insert(overrides.begin(), {.path = "cluster.system", .value = *selection.system});
-  }
+  const std::vector<sim::Override> overrides = overrides_of(selection);
   std::vector<Job> jobs;
   std::string wrong;
   for (const std::string& file : selection.files) {
@@ -78,6 +73,15 @@ tl::expected<std::vector<Job>, std::string> load_files(const Selection& selectio
 }
 
 }  // namespace
+
+std::vector<sim::Override> overrides_of(const Selection& selection) {
+  std::vector<sim::Override> out;
+  if (selection.system) out.push_back({.path = "cluster.system", .value = *selection.system});
+  if (selection.sync) out.push_back({.path = "sync", .value = *selection.sync});
+  // Last: --set may say more of what the others name.
+  out.insert(out.end(), selection.overrides.begin(), selection.overrides.end());
+  return out;
+}
 
 std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed) {
   const auto schedule = scenario.materialise(seed);

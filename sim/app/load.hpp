@@ -27,6 +27,9 @@ struct Job {
   [[nodiscard]] Schedule schedule(std::uint64_t seed) const;
 };
 
+// What --system, --sync and --set change, in the order in which it applies.
+[[nodiscard]] std::vector<sim::Override> overrides_of(const Selection& selection);
+
 // The error is text for standard error: all that is wrong with all of them.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load(const Selection& selection);
 

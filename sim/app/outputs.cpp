@@ -250,13 +250,19 @@ std::string of_run(OutKind kind, const Finished& done, std::size_t trial) {
   return {};
 }
 
+std::string page_of_run(Drawn&& run) {
+  const std::string title = run.record.scenario + ", seed " + std::to_string(run.record.seed);
+  const std::string data =
+      reports::run_page_json(run.record, std::move(run.events),
+                             {.version = std::string(kVersion), .command = std::move(run.command)});
+  return run.setup.empty() ? reports::html_page(title, data)
+                           : reports::live_page(title, run.setup, data);
+}
+
 std::string picture_of(OutKind kind, Drawn&& run) {
   switch (kind) {
     case OutKind::html:
-      return reports::html_page(run.record.scenario + ", seed " + std::to_string(run.record.seed),
-                                reports::run_page_json(run.record, std::move(run.events),
-                                                       {.version = std::string(kVersion),
-                                                        .command = std::move(run.command)}));
+      return page_of_run(std::move(run));
     case OutKind::perfetto:
       return reports::perfetto_json(run.record, run.events);
     case OutKind::shiviz:
@@ -344,8 +350,7 @@ std::optional<std::string> put_in_folder(OutKind kind, const Finished& done,
 std::optional<std::string> Outputs::draw(std::size_t job, Drawn run) {
   for (const Target& target : targets_) {
     if (!is_picture(target.kind)) continue;
-    const std::string text = picture_of(
-        target.kind, {.record = run.record, .events = run.events, .command = run.command});
+    const std::string text = picture_of(target.kind, Drawn(run));
     std::string path = target.path;
     if (path == "-") {
       print(text);

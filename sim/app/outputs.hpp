@@ -31,7 +31,8 @@ struct Finished {
 struct Drawn {
   const RunRecord& record;
   RunEvents events;
-  std::string command;  // that shows it again
+  std::string command;     // that shows it again
+  std::string setup = {};  // of a page that lives (play.hpp); else empty
 };
 
 class Outputs {

@@ -12,6 +12,7 @@
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"
 #include "sim/app/outputs.hpp"
+#include "sim/app/play.hpp"
 #include "sim/app/replay.hpp"
 #include "sim/app/shell.hpp"
 #include "sim/app/trace.hpp"
@@ -163,9 +164,11 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     if (found.failure) out.stopped = ExitStatus::own_failure;
     if (found.difference) out.stopped = ExitStatus::replays_differ;
     if (outputs.wants_events()) {
-      out.failure = outputs.draw(index, {.record = record,
-                                         .events = std::move(events),
-                                         .command = command_of(command, job, seed)});
+      out.failure = outputs.draw(
+          index, {.record = record,
+                  .events = std::move(events),
+                  .command = command_of(command, job, seed),
+                  .setup = command.live ? play_setup(command.selection, job, seed) : ""});
       if (out.failure) return out;
     }
     // Of many trials only what their summary needs.
@@ -234,7 +237,9 @@ ExitStatus execute(const RunCommand& command) {
     print_error(jobs.error());
     return ExitStatus::bad_input;
   }
-  if (const auto problem = trace_problem(command, *filter, *jobs)) {
+  auto problem = trace_problem(command, *filter, *jobs);
+  if (!problem && command.live) problem = why_not_playable(*jobs);
+  if (problem) {
     print_error(*problem);
     return ExitStatus::bad_input;
   }

@@ -11,14 +11,6 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-std::string counted(std::size_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
-std::string to_text(const ScheduleSize& size) {
-  return counted(size.nodes, "node") + ", " + counted(size.keys, "key") + ", " +
-         counted(size.faults, "fault") + ", " + counted(size.steps, "step");
-}
-
 double seconds_since(Clock::time_point time) {
   return std::chrono::duration<double>(Clock::now() - time).count();
 }
@@ -83,8 +75,8 @@ class Fuzz final : public CampaignListener {
   bool on_trial(const Trial& trial) override {
     take(trial);
     if (options_.failures_max == 0 || result_.record.failed < options_.failures_max) return true;
-    result_.record.stopped =
-        counted(static_cast<std::size_t>(options_.failures_max), "failure") + " is enough";
+    result_.record.stopped = std::to_string(options_.failures_max) +
+                             (options_.failures_max == 1 ? " failure" : " failures") + " is enough";
     return false;
   }
 
@@ -463,14 +455,6 @@ class Fuzz final : public CampaignListener {
 };
 
 }  // namespace
-
-std::string to_text(const Shrunk& shrunk) {
-  return to_text(size_of(shrunk.schedule)) + " (from " + to_text(shrunk.from) + "), " +
-         std::to_string(shrunk.runs) + " runs" +
-         (shrunk.unstable  ? ", unstable: smaller ones do not show it every time"
-          : shrunk.minimal ? ""
-                           : ", not minimal yet");
-}
 
 tl::expected<FuzzPlace, std::string> FuzzPlace::open(const std::string& folder) {
   auto findings = Findings::open(folder);

@@ -43,7 +43,7 @@ struct FuzzOptions {
   std::chrono::milliseconds patience{60'000};  // real, for one run
   bool shrinks = true;
   std::uint64_t shrink_runs_max = 5'000;
-  std::string file{};  // the scenario's, as it was given
+  std::string file{};    // the scenario's, as it was given
   std::string system{};  // what is run, as RunRecord has it
   std::string sync{};
   std::string flags{};  // that change what is run: `--sync none`; may be empty
@@ -82,8 +82,5 @@ struct FuzzResult {
 };
 [[nodiscard]] FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary,
                               FuzzPlace& place, const FuzzOptions& options);
-
-// `3 nodes, 1 key, 2 faults, 4 steps (from 5 nodes, 50 keys, 17 faults, 31 steps), 212 runs`.
-[[nodiscard]] std::string to_text(const Shrunk& shrunk);
 
 }  // namespace rejoin::sim

@@ -368,6 +368,14 @@ const std::vector<Removal>& removals() {
   return all;
 }
 
+std::string to_text(const ScheduleSize& size) {
+  const auto counted = [](std::size_t count, const std::string& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+  };
+  return counted(size.nodes, "node") + ", " + counted(size.keys, "key") + ", " +
+         counted(size.faults, "fault") + ", " + counted(size.steps, "step");
+}
+
 ScheduleSize size_of(const Schedule& schedule) {
   std::vector<Key> keys = keys_of(schedule);
   std::set<Key> named(keys.begin(), keys.end());

@@ -69,6 +69,8 @@ struct ScheduleSize {
   std::size_t operations = 0;
 };
 [[nodiscard]] ScheduleSize size_of(const Schedule& schedule);
+// `3 nodes, 1 key, 2 faults, 4 steps`
+[[nodiscard]] std::string to_text(const ScheduleSize& size);
 // In one number, less being better: what a reader has to take in.
 [[nodiscard]] std::size_t weight_of(const Schedule& schedule);
 

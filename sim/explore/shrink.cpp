@@ -494,6 +494,14 @@ Bytes essence(Schedule schedule) {
 
 }  // namespace
 
+std::string to_text(const Shrunk& shrunk) {
+  return to_text(size_of(shrunk.schedule)) + " (from " + to_text(shrunk.from) + "), " +
+         std::to_string(shrunk.runs) + " runs" +
+         (shrunk.unstable  ? ", unstable: smaller ones do not show it every time"
+          : shrunk.minimal ? ""
+                           : ", not minimal yet");
+}
+
 bool is_runnable(const Schedule& schedule, const Vocabulary& vocabulary) {
   if (!check_schedule(schedule).empty()) return false;
   const auto scenario =

@@ -39,7 +39,7 @@ class Bits {
   // Neither the full words in front nor the empty ones behind.
   void encode(std::vector<std::uint64_t>& out) const {
     const std::size_t first = std::min(full_, end_);
-    out.push_back(first << 32U | (end_ - first));
+    out.push_back(std::uint64_t{first} << 32U | (end_ - first));
     out.insert(out.end(), words_.begin() + static_cast<std::ptrdiff_t>(first),
                words_.begin() + static_cast<std::ptrdiff_t>(end_));
   }

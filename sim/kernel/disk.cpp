@@ -189,7 +189,7 @@ void Disk::finish(File& file, const Pending& pending, Completed& completed) {
   if (behind == 0) write.offset = current.durable;
   current.exists_durably = pending.op != DiskOp::remove;
   // A replace that failed may have taken away what a later request was about.
-  current.durable = std::clamp(pending.length, write.offset, current.content.size());
+  current.durable = std::clamp<std::uint64_t>(pending.length, write.offset, current.content.size());
   write.length = current.durable - write.offset;
   write.bytes_hash = hash64(ByteView(current.content).subspan(write.offset, write.length));
   bytes_written_ += write.length;

@@ -245,7 +245,9 @@ std::optional<Disk::Place> Disk::place_for(std::uint64_t bits, const File* excep
   std::uint64_t sector = below(bits, total);
   for (File* file : files) {
     const std::size_t own = sectors(file->generations.front().durable);
-    if (sector < own) return Place{.file = file, .offset = sector * kSectorBytes};
+    if (sector < own) {
+      return Place{.file = file, .offset = static_cast<std::size_t>(sector * kSectorBytes)};
+    }
     sector -= own;
   }
   CHECK_THAT(false);

@@ -43,7 +43,7 @@ void LadderQueue::push(const QueueEntry& entry) {
     Rung& rung = rungs_[i];
     if (time < rung.start) continue;
     const std::size_t bucket =
-        std::min<std::size_t>((time - rung.start) >> rung.shift, rung.heads.size() - 1);
+        std::min<std::uint64_t>((time - rung.start) >> rung.shift, rung.heads.size() - 1);
     if (bucket >= rung.current) {
       link(rung, bucket, entry);
       return;

@@ -323,6 +323,7 @@ void EventRecorder::on_stale(const Operation& read, const Operation& missed,
 }
 
 void EventRecorder::add_ghost(NodeId lacks, const Operation& write) {
+  if (sent_ == 0) return;  // messages are not recorded, so none can be missed
   // What the messages of another system carry, only that system knows.
   if (lacks.is_none() || lacks == write.served_by || world_->is_fixed()) return;
   const std::uint32_t to = lacks.value - 1;

@@ -133,7 +133,7 @@ class Runner final : public KernelListener, public TimelineListener {
  private:
   // What is traced for people or pictures tells nobody which kinds of messages there were.
   [[nodiscard]] TraceSink* trace() {
-    if (events_ != nullptr) return events_.get();
+    if (events_ != nullptr && options_.messages) return events_.get();
     return options_.trace == nullptr && coverage_ ? &*coverage_ : options_.trace;
   }
   [[nodiscard]] bool clients_are_up() const {

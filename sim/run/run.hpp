@@ -34,6 +34,8 @@ struct RunOptions {
   // Where pictures of the run are to find what they need; null: nothing is recorded for them. It
   // changes nothing of the run.
   RunEvents* events = nullptr;
+  // False: `events` get no messages, facts and ghosts, which take most of the time to record.
+  bool messages = true;
   // Where stale reads are listed that have no `why` in the record, because only a replay tells it:
   // see `explain` in sim/run/why.hpp. Null: nobody will ask.
   std::vector<WrongRead>* unexplained = nullptr;

@@ -1,10 +1,11 @@
 #include "sim/scenario/builtin.hpp"
 
 #include <algorithm>
-#include <filesystem>
 
 #include "model/params.hpp"
 #include "sim/scenario/builtin_data.hpp"
+#include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/path.hpp"
 #include "sim/scenario/text.hpp"
 
 namespace rejoin::sim {
@@ -29,11 +30,6 @@ std::string_view cut_off(std::string_view& text, std::string_view start) {
   if (!text.starts_with(start)) return {};
   text.remove_prefix(start.size());
   return start;
-}
-
-bool is_file(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::exists(path, error) && !std::filesystem::is_directory(path, error);
 }
 
 }  // namespace
@@ -86,7 +82,7 @@ std::vector<const BuiltinFile*> builtins_named(std::string_view name) {
 }
 
 std::vector<const BuiltinFile*> builtins_like(std::string_view name, std::size_t most) {
-  const std::string stem = std::filesystem::path(name.substr(name.find(':') + 1)).stem().string();
+  const std::string stem = path_stem(name.substr(name.find(':') + 1));
   std::vector<std::string> stems;
   for (const BuiltinFile& file : builtin_files()) stems.emplace_back(stem_of(file));
   std::vector<const BuiltinFile*> out;
@@ -103,7 +99,7 @@ std::vector<const BuiltinFile*> builtins_like(std::string_view name, std::size_t
 }
 
 std::string file_meant(const std::string& typed) {
-  if (!is_builtin(typed) && is_file(typed)) return typed;
+  if (!is_builtin(typed) && is_on_disk(typed)) return typed;
   const auto named = builtins_named(typed);
   return named.size() == 1 ? full_name(*named.front()) : typed;
 }
@@ -112,8 +108,8 @@ std::string file_beside(const std::string& from, const std::string& to) {
   if (is_builtin(to)) return file_meant(to);
   std::string_view path = from;
   const std::string_view prefix = cut_off(path, kPrefix);
-  const auto beside = (std::filesystem::path(path).parent_path() / to).lexically_normal();
-  return std::string(prefix) + beside.string();
+  const std::string folder(to.starts_with('/') ? "" : path.substr(0, path.rfind('/') + 1));
+  return std::string(prefix) + normal_path(folder + to);
 }
 
 std::string about_of(const BuiltinFile& file) {

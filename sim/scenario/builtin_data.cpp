@@ -9,14 +9,23 @@
   "\"\n"                      \
   ".byte 0\n"
 
-asm(".pushsection .rodata\n"
+#ifdef __wasm__
+#define REJOIN_READ_ONLY ".section .rodata.scenarios,\"\",@\n"
+#define REJOIN_READ_ONLY_END                                          \
+  ".size rejoin_scenarios, rejoin_scenarios_end - rejoin_scenarios\n" \
+  ".size rejoin_scenarios_end, 1\n"
+#else
+#define REJOIN_READ_ONLY ".pushsection .rodata\n"
+#define REJOIN_READ_ONLY_END ".popsection\n"
+#endif
+
+asm(REJOIN_READ_ONLY
     ".global rejoin_scenarios\n"
     "rejoin_scenarios:\n"
 #include <builtin_files.inc>
     ".global rejoin_scenarios_end\n"
     "rejoin_scenarios_end:\n"
-    ".byte 0\n"
-    ".popsection\n");
+    ".byte 0\n" REJOIN_READ_ONLY_END);
 extern "C" const char rejoin_scenarios[];
 extern "C" const char rejoin_scenarios_end[];
 

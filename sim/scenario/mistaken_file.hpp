@@ -4,19 +4,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace rejoin::sim {
 
-// Of a file that is not there: "did you mean `scenarios/seed/t0-t5.yaml`?"; empty: nothing is named
-// like it. `anywhere`, for what a person typed: below the current folder and among the built-in
-// files, too. Else `extends` names it: in the folder of the file, and built-in files of that name.
-[[nodiscard]] std::string hint_for_missing(const std::string& file, bool anywhere);
+inline constexpr std::size_t kFilesOffered = 3;  // by one hint
+inline constexpr std::string_view kWhereListed =
+    "`rejoin list scenarios` names those that are built in";
+
+// "did you mean `a`, `b` or `c`?"; empty of no files.
+[[nodiscard]] std::string which_of(const std::vector<std::string>& files);
 
 // Of a name that no built-in file has, or several: which there are.
 [[nodiscard]] std::string hint_for_builtin(const std::string& name, bool typed);
-
-// Of a folder: the scenarios in it, as they are named to run them; empty: it has none.
-[[nodiscard]] std::string hint_for_folder(const std::string& folder);
 
 // A page or a report that rejoin wrote, given to be run.
 struct OwnReport {

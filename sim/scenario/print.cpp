@@ -142,6 +142,10 @@ Tree in_order(const Tree& file) {
   return out;
 }
 
+std::string print_flow(const Tree& value) {
+  return flow(value);
+}
+
 std::string print_yaml(const Tree& file) {
   std::string out;
   for (const Entry& entry : file.entries) {

@@ -1,8 +1,9 @@
 // `cluster.system`: what runs on the nodes, and what else a file may say of it.
 #include <algorithm>
-#include <filesystem>
 
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/path.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/system_value.hpp"
 
@@ -70,11 +71,7 @@ std::string ScheduleReader::folder_at(const Mark& mark, const std::string& given
   const Mark& at = is_file(mark) ? mark : home_;
   std::string path = file_beside(is_file(at) ? at.source->file : "", given);
   if (is_builtin(path)) path = given;
-  std::error_code error;
-  const auto folder = std::filesystem::absolute(path.empty() ? "." : path, error);
-  std::string out = (error ? std::filesystem::path(path) : folder).lexically_normal().string();
-  if (out.size() > 1 && out.back() == '/') out.pop_back();
-  return out;
+  return normal_path(absolute_path(path));
 }
 
 // What is about the built-in node, where another system runs in its place: nobody would hear of it.

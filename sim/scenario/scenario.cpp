@@ -1,13 +1,14 @@
 #include "sim/scenario/scenario.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/merge.hpp"
+#include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/path.hpp"
 #include "sim/scenario/pick.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/print.hpp"
@@ -35,10 +36,7 @@ constexpr std::size_t kExtendsMax = 16;
 
 // One path for one file, however it was spelled.
 std::string identity(const std::string& file) {
-  if (is_builtin(file)) return file;
-  std::error_code error;
-  const auto path = std::filesystem::weakly_canonical(file, error);
-  return error ? file : path.string();
+  return is_builtin(file) ? file : canonical_path(file);
 }
 
 // The comment that the file opens with, without modelines for editors. `---` may stand before it.
@@ -211,6 +209,10 @@ std::string Scenario::resolved() const {
   return print_yaml(in_order(tree));
 }
 
+const Tree& Scenario::tree() const {
+  return impl_->tree;
+}
+
 std::string Scenario::merged() const {
   return print_yaml(in_order(impl_->tree));
 }
@@ -299,7 +301,7 @@ tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const
   if (!tree) return tl::unexpected(problems.take());
   if (tree->find("name") == nullptr) {
     const std::string path = is_builtin(file) ? file.substr(file.find(':') + 1) : file;
-    const std::string stem = std::filesystem::path(path).stem().string();
+    const std::string stem = path_stem(path);
     tree->set("name", make_scalar(stem.empty() ? "scenario" : stem, tree->mark));
   }
   if (tree->find("about") == nullptr && tree->mark.source != nullptr) {

@@ -37,6 +37,8 @@ struct Diagnostic {
 
 using Diagnostics = std::vector<Diagnostic>;
 
+struct Tree;  // sim/scenario/tree.hpp
+
 struct Override {
   std::string path;   // timeline.T4.after
   std::string value;  // as YAML would write it
@@ -60,6 +62,7 @@ class Scenario {
   // The same with the file's own description, even where overrides have made it wrong: to tell
   // whether two scenarios are one.
   [[nodiscard]] std::string merged() const;
+  [[nodiscard]] const Tree& tree() const;  // of the merged file
 
   // What was taken for granted of what the files do not say, a sentence each.
   [[nodiscard]] const std::vector<std::string>& notes() const;

@@ -143,7 +143,10 @@ Json sync(const Vocabulary& vocabulary) {
     names += (names.empty() ? "" : "|") + preset.name;
     mechanisms.emplace_back(preset.name, described(nothing(), preset.help));
   }
+  Json offered = Json::array({"none"});  // by editors, which make nothing of a pattern
+  for (const auto& each : mechanisms) offered.push_back(each.first);
   const Json name = {{"type", "string"},
+                     {"examples", offered},
                      {"pattern", "^(none|(" + names + ")(\\+(" + names + "))*)$"}};
   const Json map = schema::map_of(std::move(mechanisms));
   return any_of({name, map, list_of(any_of({name, map}))});

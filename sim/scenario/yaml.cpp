@@ -5,10 +5,6 @@
 #include <yaml-cpp/parser.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
-#include <fstream>
 #include <locale>
 #include <map>
 #include <set>
@@ -18,17 +14,14 @@
 #include "model/params.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/mistaken_file.hpp"
+#include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/text.hpp"
 #include "sim/scenario/yaml_cause.hpp"
+#include "sim/scenario/yaml_error.hpp"
 
 namespace rejoin::sim {
 
 namespace {
-
-// Thrown through yaml-cpp to end its parse; never leaves this file.
-struct Refused {
-  Mark at;
-};
 
 struct Frame {
   Tree tree;
@@ -49,6 +42,8 @@ class Builder final : public YAML::EventHandler {
       : source_(std::move(source)), lines_(lines), problems_(problems) {}
 
   [[nodiscard]] Tree take() { return std::move(root_); }
+  // Where it has ended the parse, with a problem of its own.
+  [[nodiscard]] const std::optional<Mark>& refused() const { return refused_; }
 
   void OnDocumentStart(const YAML::Mark& at) override {
     if (++documents_ > 1) {
@@ -112,7 +107,8 @@ class Builder final : public YAML::EventHandler {
   }
   [[noreturn]] void refuse(const Mark& at, std::string message, std::string hint = {}) {
     problems_.add(at, std::move(message), std::move(hint));
-    throw Refused{at};
+    refused_ = at;
+    throw YAML::Exception(YAML::Mark::null_mark(), "refused");  // nothing else ends its parse
   }
   [[nodiscard]] bool is_key_next() const {
     return !frames_.empty() && frames_.back().tree.is_map() && frames_.back().key_next;
@@ -189,6 +185,7 @@ class Builder final : public YAML::EventHandler {
   const std::vector<std::string>& lines_;
   Problems& problems_;
   Tree root_;
+  std::optional<Mark> refused_;
   std::vector<Frame> frames_;
   std::vector<std::size_t> started_;                                // values before each open frame
   std::map<YAML::anchor_t, std::pair<Tree, std::size_t>> anchors_;  // and how many values
@@ -210,28 +207,27 @@ std::optional<Tree> parse(const std::shared_ptr<const Source>& source, const std
     problems.add(is_override ? whole : cause->mark, cause->message, cause->hint);
     return true;
   };
-  try {
+  Builder builder(source, written->lines, problems);
+  std::optional<Tree> tree;
+  const std::optional<YamlError> error = yaml_error_of([&] {
     std::istringstream in(text);
     in.imbue(std::locale::classic());
     YAML::Parser parser(in);
-    Builder builder(source, written->lines, problems);
     if (!parser.HandleNextDocument(builder)) {
       problems.add(whole, "the file is empty", "a scenario begins with `format: 1`");
-      return std::nullopt;
+    } else if (!parser.HandleNextDocument(builder)) {
+      tree = builder.take();
     }
-    if (parser.HandleNextDocument(builder)) return std::nullopt;
-    return builder.take();
-  } catch (const Refused& refused) {
-    (void)explain(find_unclosed({written, refused.at.line, refused.at.column}));
-  } catch (const YAML::Exception& error) {
-    const bool placed = !error.mark.is_null();
-    const Mark mark{written, error.mark.line + 1, error.mark.column + 1};
+  });
+  if (const std::optional<Mark>& at = builder.refused()) {
+    (void)explain(find_unclosed({written, at->line, at->column}));
+  } else if (error) {
+    const bool placed = error->line != 0;
+    const Mark mark{written, error->line, error->column};
     if (placed && explain(find_cause(mark))) return std::nullopt;
-    problems.add(placed && !is_override ? mark : whole, "not valid YAML: " + error.msg);
-  } catch (const std::exception& error) {
-    problems.add(whole, "not valid YAML: " + std::string(error.what()));
+    problems.add(placed && !is_override ? mark : whole, "not valid YAML: " + error->message);
   }
-  return std::nullopt;
+  return tree;
 }
 
 }  // namespace
@@ -282,34 +278,17 @@ std::optional<std::string> read_file(const std::string& file, const Mark& asked_
   const Mark place = asked_by.source != nullptr ? asked_by : Mark{source, 0, 0};
   const auto named = builtins_named(file);
   if (is_builtin(file) && named.size() == 1) return std::string(named.front()->text);
-  std::error_code ignored;
-  if (is_builtin(file) || (named.size() > 1 && !std::filesystem::exists(file, ignored))) {
+  if (is_builtin(file) || (named.size() > 1 && !is_on_disk(file))) {
     problems.add(place,
                  named.empty() ? "there is no built-in scenario `" + file + "`"
                                : "`" + file + "` is the name of several built-in scenarios",
                  hint_for_builtin(file, asked_by.source == nullptr));
     return std::nullopt;
   }
-  if (std::filesystem::is_directory(file, ignored)) {
-    problems.add(place, "`" + file + "` is a folder, not a scenario", hint_for_folder(file));
-    return std::nullopt;
-  }
-  errno = 0;
-  std::ifstream in(file, std::ios::binary);
-  std::string text(kFileBytesMax + 1, '\0');
-  if (in) in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad() || (in.gcount() == 0 && errno != 0)) {
-    const std::string why = errno != 0 ? std::strerror(errno) : "it is not a file";
-    problems.add(place, "cannot read `" + file + "`: " + why,
-                 hint_for_missing(file, asked_by.source == nullptr));
-    return std::nullopt;
-  }
-  text.resize(static_cast<std::size_t>(in.gcount()));
-  if (text.size() > kFileBytesMax) {
-    problems.add(place, "`" + file + "` is larger than 10 MB");
-    return std::nullopt;
-  }
-  return text;
+  auto text = read_from_disk(file, asked_by.source == nullptr);
+  if (text) return *std::move(text);
+  problems.add(place, text.error().message, text.error().hint);
+  return std::nullopt;
 }
 
 }  // namespace rejoin::sim

@@ -28,11 +28,11 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
   const std::vector<Mistake> mistakes = {
       {{},
        "error: `rejoin` needs a command\n  hint: commands: run, validate, list, schema, fuzz, "
-       "shrink, hunt, compare, init, check, completion, man\n"},
+       "shrink, hunt, compare, init, check, play, completion, man\n"},
       {{"rnu", kSeed},
        "error: `rejoin` has no command `rnu`\n"
        "  hint: did you mean `run`? commands: run, validate, list, schema, fuzz, shrink, hunt, "
-       "compare, init, check, completion, man\n"},
+       "compare, init, check, play, completion, man\n"},
       {{"--versoin"},
        "error: `rejoin` has no flag `--versoin`\n"
        "  hint: did you mean `--version`? flags: --help, --version\n"},
@@ -47,12 +47,12 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
        "error: `rejoin run` has no flag `--sede`\n"
        "  hint: did you mean `--seed`? flags: --help, --seed, --set, --sync, --system, "
        "--maelstrom, --workload, --no-expect, --verify, --verify-with, --bisect, --trace, --from, "
-       "--until, --format, --out, --open\n"},
+       "--until, --format, --out, --open, --live\n"},
       {{"run", kSeed, "--verifi=yes"},
        "error: `rejoin run` has no flag `--verifi`\n"
        "  hint: did you mean `--verify`? flags: --help, --seed, --set, --sync, --system, "
        "--maelstrom, --workload, --no-expect, --verify, --verify-with, --bisect, --trace, --from, "
-       "--until, --format, --out, --open\n"},
+       "--until, --format, --out, --open, --live\n"},
       {{"run"},
        "error: `rejoin run` needs a scenario file\n"
        "  hint: rejoin run scenarios/seed/t0-t5.yaml\n"},

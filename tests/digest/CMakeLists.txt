@@ -61,6 +61,10 @@ digest_variant(clang-O3 "clang-16" clang++-16)
 digest_variant(libcxx "clang-16 libc++-16-dev libc++abi-16-dev" clang++-16
   /usr/lib/llvm-16/include/c++/v1)
 digest_variant(aarch64 "g++-aarch64-linux-gnu qemu-user" aarch64-linux-gnu-g++ qemu-aarch64)
+# The very module of the playground, which ./dev builds before it compares.
+set(wasm32 "wasm32=${CMAKE_CURRENT_SOURCE_DIR}/wasm32.mjs\n")
+string(APPEND builds ${wasm32})
+string(APPEND sampled_builds ${wasm32})
 if(missing)
   message(WARNING "not installed, so that digests cannot be compared: ${missing}; ./dev test installs them")
 endif()

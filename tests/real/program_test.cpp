@@ -182,7 +182,9 @@ TEST_CASE("a program that cannot be what a node is says why") {
   CHECK(ended.violations.front().evidence.front().ends_with("had written: oh no"));
 
   CHECK(failure("sleep 1000, read: \"GET :8080/{key}\"") ==
-        "node-1: nobody listens on port 8080 after 30 s; open are none");
+        "node-1: nobody listens on port 8080 after 30s (`listens-within`); open are none");
+  CHECK(failure("sleep 1000, read: \"GET :8080/{key}\", listens-within: 2s") ==
+        "node-1: nobody listens on port 8080 after 2s (`listens-within`); open are none");
   folder.write("text.exe", "no program");
   fs::permissions(folder.path() + "/text.exe", fs::perms::owner_all);
   CHECK(failure("./text.exe") ==

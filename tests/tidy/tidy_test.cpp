@@ -80,6 +80,7 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"sim/explore",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports",
       "sim/run"}},
+    {"sim/play", {"model", "sim/kernel", "sim/scenario", "reports", "sim/run", "sim/explore"}},
     {"sim/app",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
       "sim/hosting", "reports", "sim/run", "sim/explore"}},

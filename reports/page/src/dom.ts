@@ -43,6 +43,9 @@ export function redraw(root: Element, draw: () => void): void {
 export const breakable = (text: string): HTMLElement =>
   h('span', {}, ...text.split(/(?<=[=.,/+])/).flatMap((part) => [part, h('wbr')]));
 
+export const button = (text: string, onclick: () => void): HTMLButtonElement =>
+  h('button', { type: 'button', class: 'plain', onclick }, text);
+
 /** A command to type, with a button that copies it. */
 export function command(text: string): HTMLElement {
   const button = h(
@@ -60,7 +63,7 @@ export function command(text: string): HTMLElement {
 }
 
 // Pages from file: have no clipboard in some browsers; an old way works there.
-async function copy(text: string): Promise<boolean> {
+export async function copy(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);
     return true;

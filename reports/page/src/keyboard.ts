@@ -1,7 +1,7 @@
 // What keys do, and the sheet that says so.
 
 import type { PageData } from './data';
-import type { View } from './view';
+import type { Tab, View } from './view';
 import type { Store } from './state';
 import { h } from './dom';
 
@@ -70,7 +70,7 @@ export function help_sheet(kind: PageData['kind']): HTMLDialogElement {
 
 export interface Wiring {
   store: Store;
-  views: View[];
+  tabs: Tab[];
   end: number;
   current(): View;
   search(): void;
@@ -78,21 +78,26 @@ export interface Wiring {
   help: HTMLDialogElement;
 }
 
-export function listen(w: Wiring): void {
-  addEventListener('keydown', (event) => {
-    const target = event.target as HTMLElement;
-    if (
-      event.ctrlKey ||
-      event.metaKey ||
-      event.altKey ||
-      /^(INPUT|SELECT|TEXTAREA)$/.test(target.tagName) ||
-      // Arrows scroll a table that has the focus.
-      (event.key.startsWith('Arrow') && target.matches('.table'))
-    )
-      return;
-    const done = press(target, event.key) || act(w, event.key, event.shiftKey);
-    if (done) event.preventDefault();
-  });
+export function listen(w: Wiring, signal: AbortSignal): void {
+  addEventListener(
+    'keydown',
+    (event) => {
+      const target = event.target as HTMLElement;
+      if (
+        event.ctrlKey ||
+        event.metaKey ||
+        event.altKey ||
+        target.isContentEditable ||
+        /^(INPUT|SELECT|TEXTAREA)$/.test(target.tagName) ||
+        // Arrows scroll a table that has the focus.
+        (event.key.startsWith('Arrow') && target.matches('.table'))
+      )
+        return;
+      const done = press(target, event.key) || act(w, event.key, event.shiftKey);
+      if (done) event.preventDefault();
+    },
+    { signal },
+  );
 }
 
 // Marks in pictures are buttons that the browser does not know as such.
@@ -108,7 +113,7 @@ function act(w: Wiring, key: string, shift: boolean): boolean {
   const { timeline } = w.current();
   if (w.help.open && key !== '?' && key !== 'Escape') return false;
   if (/^[1-9]$/.test(key)) {
-    const view = w.views[Number(key) - 1];
+    const view = w.tabs[Number(key) - 1];
     if (view) store.set({ view: view.id }, true);
     return !!view;
   }

@@ -25,7 +25,7 @@ function entries(data: PageData): Entry[] {
       what: 'its messages',
       go: { view: 'spacetime', node: name },
     })),
-    ...data.keys.map((key) => ({
+    ...[...new Set([...data.keys, ...data.stores.map((store) => store.key)])].map((key) => ({
       text: key,
       what: 'its history',
       go: { view: 'key', key, from: null, to: null },

@@ -1,5 +1,7 @@
 // What is looked at: one object, kept in the address after #, that all views read and follow.
 
+import { write_address } from './address';
+
 export type AxisMode = 'time' | 'order' | 'fold';
 
 export interface State {
@@ -110,20 +112,34 @@ export function decode(hash: string, base: State): State {
 export class Store {
   private listeners: (() => void)[] = [];
   private waiting = false;
-  state: State;
+  private base = initial;
+  /** What the reader has chosen, as the address has it. */
+  private chosen = location.hash;
+  state = decode(this.chosen, this.base);
 
-  constructor(private readonly base: State) {
-    this.state = decode(location.hash, base);
+  constructor() {
     addEventListener('hashchange', () => {
-      if (location.hash.replace(/^#/, '') === encode(this.state, this.base)) return;
-      this.state = decode(location.hash, this.base);
+      this.chosen = location.hash;
+      this.state = decode(this.chosen, this.base);
       this.changed();
     });
+  }
+
+  /** `base` is what is looked at unless the reader has chosen otherwise. */
+  rebase(base: State): void {
+    this.base = base;
+    this.state = decode(this.chosen, base);
+  }
+
+  /** All but the view: keys and moments of one scenario mean nothing in another. */
+  forget(): void {
+    this.set({ ...this.base, view: this.state.view });
   }
 
   /** `step` makes an entry that the back button returns from. */
   set(patch: Partial<State>, step = false): void {
     this.state = { ...this.state, ...patch };
+    this.chosen = encode(this.state, this.base);
     if (step) this.write(true);
     this.changed();
   }
@@ -151,9 +167,6 @@ export class Store {
   }
 
   private write(step: boolean): void {
-    const hash = `#${encode(this.state, this.base)}`;
-    if (hash === (location.hash || '#')) return;
-    if (step) history.pushState(null, '', hash);
-    else history.replaceState(null, '', hash);
+    write_address(Object.keys(initial), new URLSearchParams(encode(this.state, this.base)), step);
   }
 }

@@ -4,8 +4,6 @@ import type { Store } from './state';
 import type { Timeline } from './timeline';
 
 export interface View {
-  id: string;
-  title: string;
   element: HTMLElement;
   /** Follows the state. */
   update(): void;
@@ -15,6 +13,13 @@ export interface View {
   moments?(): number[];
   /** Keys of its own; true: it took this one. */
   key?(name: string): boolean;
+}
+
+/** Its view is made when it is first looked at. */
+export interface Tab {
+  id: string;
+  title: string;
+  make(store: Store): View;
 }
 
 export type Make<D> = (data: D, store: Store) => View;

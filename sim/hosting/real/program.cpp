@@ -23,7 +23,6 @@ constexpr std::pair<OperationKind, const char*> kForms[] = {{OperationKind::read
                                                             {OperationKind::write, "write"},
                                                             {OperationKind::remove, "remove"}};
 constexpr Duration kAskReadyEvery = 100ms;
-constexpr Nanoseconds kPortAfterMax = 30'000'000'000;
 
 // A client of the cluster, as the program sees it: one connection for one request.
 class Caller final : public FarEnd {
@@ -177,9 +176,11 @@ class ProgramNode final : public GuestNode {
       is_ready_ = port == 0 || is_open(port);
     }
     if (is_ready_) return;
-    if (!has_listened_ && now() - launched_ > kPortAfterMax) {
-      return on_failure("nobody listens on port " + std::to_string(port) +
-                        " after 30 s; open are " + network().open_ports());
+    const Duration within = options().params.get<Duration>("listens_within");
+    if (!has_listened_ && now() - launched_ > within.count()) {
+      return on_failure("nobody listens on port " + std::to_string(port) + " after " +
+                        rejoin::to_text(within) + " (`listens-within`); open are " +
+                        network().open_ports());
     }
     arm_own(kAskReadyEvery);
   }
@@ -273,6 +274,12 @@ std::vector<ParamSpec> params() {
       optional_text("first", "more arguments, for node-1 alone"),
       optional_text("others", "more arguments, for all the others"),
       optional_text("ready", "until this answers, clients are refused: GET :8080/ready, or :8080"),
+      {.name = "listens_within",
+       .type = ParamType::duration,
+       .unit = "",
+       .fallback = "30s",
+       .help = "a program that has not opened its port so long after a start has failed",
+       .choices = {}},
       optional_text("read", "how a client reads: GET :8080/kv/{key}"),
       optional_text("write", "how a client writes: PUT :8080/kv/{key} {value}"),
       optional_text("remove", "how a client deletes: DELETE :8080/kv/{key}"),

@@ -175,8 +175,6 @@ export const campaign: Make<CampaignData> = (data) => {
   new ResizeObserver(draw_planted).observe(planted);
 
   return {
-    id: 'campaign',
-    title: 'Campaign',
     element: h(
       'section',
       { class: 'view', 'aria-label': 'campaign' },

@@ -32,8 +32,6 @@ export const comparison: Make<ComparisonData> = (data, store) => {
   const parts = [where, x, y, map, panel, time, ...rest].filter((part) => part !== null);
 
   return {
-    id: 'map',
-    title: 'Decision map',
     element: h(
       'section',
       { class: 'view comparison', 'aria-label': 'comparison' },

@@ -417,8 +417,6 @@ export const key_life: Make<RunData> = (run, store) => {
   );
 
   return {
-    id: 'key',
-    title: 'One key',
     element,
     timeline,
     moments: () => operations.flatMap((op) => [op.invoked, op.returned ?? op.invoked]),

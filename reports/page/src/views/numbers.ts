@@ -82,8 +82,6 @@ export const numbers: Make<RunData> = (run, store) => {
   });
 
   return {
-    id: 'numbers',
-    title: 'Numbers',
     element: h(
       'section',
       { class: 'view', 'aria-label': 'numbers' },

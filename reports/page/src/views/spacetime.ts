@@ -447,8 +447,6 @@ export const spacetime: Make<RunData> = (run, store) => {
   );
 
   return {
-    id: 'spacetime',
-    title: 'Messages',
     element,
     timeline,
     moments: () => Array.from(shown.sent.subarray(0, 20000)),

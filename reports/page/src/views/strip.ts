@@ -2,7 +2,8 @@
 // reads that it answered below. What is wrong, where, and for how long, at a glance.
 
 import type { NodeSpan, Operation, RunData } from '../data';
-import type { Make } from '../view';
+import type { Store } from '../state';
+import type { View } from '../view';
 import { linear } from '../axis';
 import { answer, behind, by_end, describe, is_up, span_at, type Condition } from '../condition';
 import { h, s } from '../dom';
@@ -20,11 +21,20 @@ const is_read = (op: Operation): boolean => op.kind.includes('read');
 const brief = (span: Condition): string =>
   !is_up(span) ? 'down' : behind(span) ? `${behind(span)} behind` : '';
 
-export const strip: Make<RunData> = (run, store) => {
-  const worst = Math.max(
-    1,
-    ...run.nodes.map((n) => n.spans.reduce((m, span) => Math.max(m, behind(span)), 0)),
-  );
+/** The most keys that a node was behind; 1 at least. */
+export const worst_of = (run: RunData): number =>
+  Math.max(1, ...run.nodes.map((n) => n.spans.reduce((m, span) => Math.max(m, behind(span)), 0)));
+
+/** Of a run that is drawn beside another: the scales that both have, and who is told when one of
+ *  its reads is opened. */
+export interface Beside {
+  end: number;
+  worst: number;
+  opened(): void;
+}
+
+export const strip = (run: RunData, store: Store, beside?: Beside): View => {
+  const worst = beside?.worst ?? worst_of(run);
   const reads = run.nodes.map((node) =>
     run.operations
       .filter((op) => is_read(op) && op.via === node.name)
@@ -32,11 +42,13 @@ export const strip: Make<RunData> = (run, store) => {
   );
   const wrong = run.operations.filter((op) => is_read(op) && op.stale);
 
-  const open = (op: Operation): void =>
+  const open = (op: Operation): void => {
     store.set(
       { view: 'key', key: op.key, cursor: op.returned ?? op.invoked, from: null, to: null },
       true,
     );
+    beside?.opened();
+  };
 
   function bar(ctx: CanvasRenderingContext2D, scale: Scale, spans: NodeSpan[], y: number): void {
     // Spans narrower than a pixel are drawn as the worst that falls on it.
@@ -156,19 +168,21 @@ export const strip: Make<RunData> = (run, store) => {
       mark.addEventListener('click', () => open(op));
       svg.append(mark);
     }
-    if (stale.length === 1) {
-      const x = scale.x(stale[0].returned ?? stale[0].invoked);
-      ctx.font = font(11, 600);
-      ctx.textAlign = 'right';
-      ctx.fillText(`read ${stale[0].key}: ${answer(stale[0])}`, x - 10, y + BAR + 10);
-      ctx.textAlign = 'left';
-    }
+    // Its one stale read, or its one read of all, has room for words.
+    const [op, another] = stale.length ? stale : seen;
+    if (!op || another) return;
+    const x = scale.x(op.returned ?? op.invoked);
+    const text = `read ${op.key}: ${op.stale || op.value === null ? answer(op) : 'found'}`;
+    ctx.font = font(11, 600);
+    ctx.fillStyle = colour(op.stale ? 'bad' : op.value === null ? 'muted' : 'good');
+    const left = x - 10 - ctx.measureText(text).width;
+    ctx.fillText(text, left < 0 ? x + 10 : left, y + BAR + 10);
   }
 
   const timeline = new Timeline({
     store,
     labels: run.labels,
-    end: run.virtual_ns,
+    end: beside?.end ?? run.virtual_ns,
     name: 'staleness of each node over time',
     axis: () => linear,
     height: () => TOP + 10 + ROW * run.nodes.length,
@@ -259,8 +273,6 @@ export const strip: Make<RunData> = (run, store) => {
   );
 
   return {
-    id: 'strip',
-    title: 'Staleness',
     element,
     timeline,
     moments: () => [

@@ -1,0 +1,28 @@
+// The one script that is not packed. It unpacks the simulator and main.ts, and starts that; the page's
+// policy knows both scripts by their hashes. Packed by gzip, which browsers read by themselves, the file
+// would be a third larger.
+
+import { XzReadableStream } from 'xz-decompress';
+
+/** What main.ts exports, under the name that scripts/playground.mjs gives it. */
+declare const playground: typeof import('./main');
+
+function unpack(name: string): Response {
+  const text = atob(document.getElementById(`packed-${name}`)!.textContent);
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; ++i) bytes[i] = text.charCodeAt(i);
+  return new Response(new XzReadableStream(new Response(bytes).body!));
+}
+
+async function boot(): Promise<void> {
+  const module = WebAssembly.compile(await unpack('engine').arrayBuffer());
+  const script = document.createElement('script');
+  script.text = await unpack('script').text();
+  document.body.append(script);
+  await playground.start(await module);
+}
+
+boot().catch((error: unknown) => {
+  document.getElementById('play')!.textContent =
+    `The simulator does not start (${error}). It needs the whole file, and a recent browser with WebAssembly.`;
+});

@@ -1,0 +1,79 @@
+// Two strategies on the same seed, one above the other, on one scale of time and of colour.
+
+import type { RunData } from '../data';
+import type { Store } from '../state';
+import type { View } from '../view';
+import { h } from '../dom';
+import { metric } from '../format';
+import { framed } from '../table';
+import { strip, worst_of } from '../views/strip';
+
+const METRICS = [
+  'missing_reads',
+  'stale_reads',
+  'unavailable_reads',
+  'lost_writes',
+  'missing_keys',
+  'stale_keys',
+  'converged_after_ns',
+  'repair_bytes',
+  'repair_messages',
+];
+
+function figures(runs: RunData[]): HTMLElement {
+  const head = ['metric', ...runs.map((run) => run.sync)].map((name) =>
+    h('th', { scope: 'col' }, name),
+  );
+  const rows = METRICS.filter((name) => name in runs[0].metrics).map((name) =>
+    h(
+      'tr',
+      {},
+      h('th', { scope: 'row' }, runs[0].metric_words[name]),
+      ...runs.map((run) => h('td', {}, metric(name, run.metrics[name]))),
+    ),
+  );
+  return framed(
+    h('table', {}, h('thead', {}, h('tr', {}, ...head)), h('tbody', {}, ...rows)),
+    'What each leaves behind and costs, with this seed',
+  ).element;
+}
+
+/** `look_at` is told which of them the other views are to be of. */
+export function versus(runs: RunData[], store: Store, look_at: (index: number) => void): View {
+  const end = Math.max(...runs.map((run) => run.virtual_ns));
+  const worst = Math.max(...runs.map(worst_of));
+  const strips = runs.map((run, i) => strip(run, store, { end, worst, opened: () => look_at(i) }));
+  const rows = runs.flatMap((run, i) => {
+    const onclick = (): void => {
+      store.set({ view: 'strip' }, true);
+      look_at(i);
+    };
+    return [
+      h(
+        'div',
+        { class: 'headline' },
+        h('span', { class: `verdict ${run.verdict}` }, run.verdict),
+        h('h3', {}, `sync: ${run.sync}`),
+        h('p', {}, run.says),
+        h(
+          'button',
+          { type: 'button', class: 'quiet', 'data-focus': 'tab-strip', onclick },
+          'look closer →',
+        ),
+      ),
+      strips[i].timeline!.element,
+    ];
+  });
+  return {
+    element: h(
+      'section',
+      { class: 'view versus', 'aria-label': 'two strategies' },
+      ...rows,
+      strips[0].element.querySelector('.legend'),
+      figures(runs),
+    ),
+    timeline: strips[0].timeline,
+    moments: strips[0].moments,
+    update: () => strips.forEach((each) => each.update()),
+  };
+}

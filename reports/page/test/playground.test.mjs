@@ -1,0 +1,223 @@
+// The playground as people use it: from a file, without a network, in two browsers.
+import assert from 'node:assert/strict';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import {
+  BROWSERS,
+  PLAYGROUND,
+  built,
+  digest_of,
+  folder,
+  launch,
+  open,
+  shell,
+  skip,
+  until,
+} from './play.mjs';
+
+const link = (values) => `${PLAYGROUND}#${new URLSearchParams(values)}`;
+const written = (name) => pathToFileURL(join(folder, name)).href;
+const ENDLESS = [
+  ['set', 'timeline.T1.at=20000h'],
+  ['set', 'limits={ virtual-time: 30000h, events: 100000000000 }'],
+];
+
+/** By the tab key, to what has that name. */
+async function tab_to(page, name) {
+  for (let i = 0; i < 100; ++i) {
+    await page.keyboard.press('Tab');
+    const focused = await page.evaluate(
+      () => document.activeElement.ariaLabel ?? document.activeElement.innerText,
+    );
+    if (focused === name) return;
+  }
+  assert.fail(`the tab key does not reach ${name}`);
+}
+
+test('the file is under 1.5 MB', { skip }, () => {
+  assert.ok(statSync(built('playground.html')).size < 1_500_000);
+});
+
+test('`play` opens its page, and refuses what a page cannot run', { skip }, async () => {
+  const { stdout } = shell(`export BROWSER='cp %s opened.html'; rejoin play`);
+  assert.match(stdout, /^results\/t0-t5\/.*\/playground.html\n$/);
+  await until(() => existsSync(join(folder, 'opened.html')));
+  writeFileSync(join(folder, 'plain.yaml'), 'format: 1\ntimeline: [write: key-1]\n');
+  for (const [words, says] of [
+    ['play plain.yaml --set cluster.system.handler=cat', /`handler` runs code on this machine/],
+    [
+      'run plain.yaml --set cluster.system.handler=cat --live',
+      /`handler` runs code on this machine/,
+    ],
+    ['play plain.yaml t0-t5', /takes one scenario/],
+    ['play plain.yaml --save plain.yaml', /is the scenario to play/],
+    ['play --save plain.yaml/page.html', /cannot .*plain.yaml/],
+    ['play t0-t6', /did you mean `t0-t5`/],
+  ]) {
+    const { status, stderr } = shell(`rejoin ${words}`);
+    assert.match(stderr, says);
+    assert.equal(status, 2);
+  }
+});
+
+for (const [name, program] of Object.entries(BROWSERS))
+  describe(name, { skip: skip || (!program && 'it is not installed') }, () => {
+    let browser;
+    before(async () => (browser = await launch(name)));
+    after(() => browser.close());
+
+    async function visit(url, use, width) {
+      const tab = await open(browser, url, width);
+      try {
+        await use(tab);
+        assert.deepEqual(tab.complaints, []);
+      } finally {
+        await tab.page.close();
+      }
+    }
+
+    for (const width of [1300, 390])
+      test(`at ${width} px, keys alone change the run, and its address shows it again`, async () => {
+        const changed = digest_of('rejoin run t0-t5 --sync merkle --set timeline.T1.at=33s');
+        let address;
+        await visit(
+          PLAYGROUND,
+          async ({ page, digest, says }) => {
+            assert.equal(await digest(), digest_of('rejoin run t0-t5'));
+            await says('.wrong', /node-3 returned NOT FOUND for key-125/);
+            await tab_to(page, 'sync');
+            await page.keyboard.type('m');
+            await tab_to(page, 'T1 at');
+            for (let i = 0; i < 3; ++i) await page.keyboard.press('ArrowRight');
+            assert.equal(await digest(), changed);
+            await tab_to(page, 'take back sync=merkle');
+            await page.keyboard.press('3');
+            await says('main', /skip idle/);
+            assert.ok(
+              await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth),
+            );
+            await until(async () =>
+              /33s/.test((address = await page.evaluate(() => location.href))),
+            );
+          },
+          width,
+        );
+        await visit(address, async ({ digest, says }) => {
+          assert.equal(await digest(), changed);
+          await says('main', /skip idle/);
+        });
+      });
+
+    test('the text marks a mistake, completes it, and is saved with its changes', () =>
+      visit(
+        link({ scenario: 'typed.yaml', text: 'extends: builtin:base.yaml\n', set: 'seed=4' }),
+        async ({ page, idle, says, digest, press }) => {
+          await idle();
+          await tab_to(page, 'Text');
+          await page.keyboard.press('Enter');
+          await tab_to(page, 'the scenario as text');
+          await page.keyboard.press('ArrowDown');
+          await page.keyboard.type('sync: merk');
+          await says('.trouble', /typed.yaml:2:7: error: .*`merk`/);
+          await says('.cm-lintRange-error', /^merk$/);
+          await says('.cm-tooltip-autocomplete', /merkle/);
+          await page.click('.cm-tooltip-autocomplete li');
+          assert.equal(await digest(), digest_of('rejoin run t0-t5 --sync merkle --seed 4'));
+          await tab_to(page, 'take back seed=4');
+          await press('Copy the command');
+          await says('.said', /rejoin run typed.yaml --seed 4 --no-expect/);
+          if (name !== 'chrome') return; // only that one is told where to save
+          await press('Save the file');
+          await until(() => statSync(join(folder, 'typed.yaml'), { throwIfNoEntry: false })?.size);
+          assert.equal(digest_of('rejoin run typed.yaml'), await digest());
+        },
+      ));
+
+    test('two strategies stand one above the other, and each can be looked at', () =>
+      visit(link({ versus: 'merkle' }), async ({ page, says, digest }) => {
+        await says('.versus', /fail\s+sync: none.*pass\s+sync: merkle/s);
+        assert.equal((await page.$$('.versus canvas[data-frames]')).length, 2);
+        await (await page.$$('.versus .quiet'))[1].click();
+        assert.equal(await digest(), digest_of('rejoin run t0-t5 --sync merkle'));
+      }));
+
+    test('the search finds what `fuzz` finds, shows the first, and shrinks it', () =>
+      visit(
+        link({ set: 'timeline.T5.read.via={ pick: [node-1, node-2, node-3] }' }) +
+          '&set=check=[no-stale-read]&set=timeline.T1.at=1s&set=expect.violates=[]',
+        async ({ idle, press, says, text }) => {
+          await idle();
+          const command = (await text('footer code')).replace('run', 'fuzz');
+          const { stdout } = shell(`${command} --runs 200 --no-shrink --save-dir ${name}`);
+          const [tally, failed] = /(\d+) of 200 seeds failed/.exec(stdout);
+          assert.ok(failed > 0 && failed < 200, tally);
+          await press('Seeds');
+          await press('Search seeds 1 to 200');
+          await says('.tally', /of 200/);
+          assert.equal(await text('.tally'), `${tally}.`);
+          await says('footer', new RegExp(`seed ${/seed +(\d+), the first/.exec(stdout)[1]},`));
+          await says('.finding', /Shrunk to \d nodes?, 1 key/);
+          await press('Play the shrunk scenario');
+          await says('.report', /fail.*Shrunk from seed/s);
+        },
+      ));
+
+    test('an endless run can be stopped, says how far it came, and yields to a change', () =>
+      visit(link(ENDLESS), async ({ press, says, digest }) => {
+        await says('.running:not([hidden])', /events/);
+        await press('Stop');
+        await says(
+          '.trouble',
+          /Stopped at [\d.]+s of virtual time, after [\d,]+ events: you asked/,
+        );
+        await press('Run again');
+        await says('.running:not([hidden])', /events/);
+        await press('Start over');
+        assert.equal(await digest(), digest_of('rejoin run t0-t5'));
+      }));
+
+    test('a link that is refused can be mended, and its markup is text', () => {
+      const markup = '<img src=x onerror=alert(1)></script>';
+      return visit(
+        link([
+          ['set', `about=${markup}`],
+          ['set', 'cluster.nodes=100000'],
+        ]),
+        async ({ page, says, press, text, idle }) => {
+          await says('.trouble', /error: .*100000/);
+          await press('Save the file');
+          await says('.said', /has errors/);
+          await press('cluster.nodes=100000 ×');
+          await idle();
+          assert.equal(await text('.about'), markup);
+          assert.equal(await page.$('img'), null);
+        },
+      );
+    });
+
+    test('`play` and `--live` bring a file along, with all that it extends', async () => {
+      writeFileSync(
+        join(folder, 'under.yaml'),
+        '# </script> für $&\nextends: builtin:base.yaml\nseed: 3\n',
+      );
+      writeFileSync(join(folder, 'over.yaml'), 'extends: under.yaml\nversions: timestamp\n');
+      shell('rejoin play under.yaml --sync merkle --save play.html');
+      await visit(written('play.html'), async ({ digest, press, says }) => {
+        assert.equal(await digest(), digest_of('rejoin run under.yaml --sync merkle'));
+        await press('Text');
+        await says('.cm-content', /^# <\/script> für \$&\nextends/);
+      });
+      const run = 'rejoin run over.yaml --seed 9 --set timeline.T4.after=3s';
+      const reported = digest_of(`${run} --out html=live.html --live`);
+      await visit(written('live.html'), async ({ page, digest, text }) => {
+        assert.equal(await digest(), reported);
+        assert.equal(await text('.trouble'), '');
+        await page.select('[aria-label=sync]', 'riak');
+        assert.equal(await digest(), digest_of(`${run} --sync riak`));
+      });
+      shell(`sed s/${reported}/${'0'.repeat(32)}/ live.html > other.html`);
+      await visit(written('other.html'), ({ says }) => says('.trouble', /replays it differently/));
+    });
+  });

@@ -1,0 +1,176 @@
+#include "sim/play/engine.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "model/check.hpp"
+#include "model/release.hpp"
+#include "reports/run_page.hpp"
+#include "sim/explore/shrink.hpp"
+#include "sim/play/controls.hpp"
+#include "sim/run/canonical.hpp"
+#include "sim/run/why.hpp"
+#include "sim/scenario/builtin.hpp"
+
+namespace rejoin::play {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::string dumped(const Json& json) {
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+Setup setup_of(const Json& json) {
+  Setup out{.file = json.at("file"), .expectations = json.at("expect")};
+  if (json.at("text").is_string()) out.text = json.at("text").get<std::string>();
+  for (const Json& change : json.at("changes")) out.changes.push_back({change.at(0), change.at(1)});
+  return out;
+}
+
+Json catalogue() {
+  Json out;
+  for (const sim::BuiltinFile& file : sim::builtin_files()) {
+    out["scenarios"].push_back({{"file", sim::full_name(file)},
+                                {"about", sim::about_of(file)},
+                                {"text", sim::text_to_copy(file)}});
+  }
+  for (const auto& each : vocabulary().mechanisms) out["mechanisms"][each.name] = each.help;
+  for (const auto& each : vocabulary().presets) out["presets"][each.name] = each.help;
+  return out;
+}
+
+Json problems_json(const Setup& setup, const sim::Diagnostics& diagnostics) {
+  Json out;
+  for (const sim::Diagnostic& each : diagnostics) {
+    const bool in_text = each.file == (setup.text ? file_name(setup) : setup.file);
+    out["problems"].push_back({{"line", in_text ? each.line : 0},
+                               {"column", each.column},
+                               {"message", each.message},
+                               {"hint", each.hint},
+                               {"text", sim::to_text(each)}});
+  }
+  return out;
+}
+
+Json outline_json(const Setup& setup, const Loaded& loaded) {
+  Json groups = Json::array();
+  for (const ControlGroup& group : controls_of(loaded)) {
+    Json controls = Json::array();
+    for (const Control& each : group.controls) {
+      controls.push_back({{"name", each.name},
+                          {"help", each.help},
+                          {"type", to_name(each.type)},
+                          {"value", each.value},
+                          {"choices", each.choices},
+                          {"path", each.path},
+                          {"form", each.form}});
+    }
+    groups.push_back({{"section", group.section},
+                      {"title", group.title},
+                      {"says", group.says},
+                      {"controls", std::move(controls)}});
+  }
+  return {{"groups", std::move(groups)},
+          {"system", loaded.schedule.cluster.system.name},
+          {"seed", std::to_string(loaded.schedule.seed)},
+          {"notes", loaded.scenario.notes()},
+          {"command", command_of(setup, loaded)},
+          {"file_name", file_name(setup)},
+          {"file_text", file_text(setup, loaded)}};
+}
+
+// Tells how far a run is, so that one that is stopped has said what it reached.
+class Progress final : public sim::TraceSink {
+ public:
+  explicit Progress(const Tell& tell) : tell_(tell) {}
+
+ private:
+  void on_event(const sim::TraceEvent& event) override {
+    constexpr std::uint64_t kEventsBetweenMax = 16'384;
+    if (event.event < next_) return;
+    // Often at first: in a large cluster few events take long.
+    next_ = event.event + std::min(event.event, kEventsBetweenMax);
+    tell_(dumped({{"events", event.event}, {"virtual_ns", event.at.time_since_epoch().count()}}));
+  }
+  void on_fact(MonotonicTime, std::uint64_t, const FactSource&, const Fact&) override {}
+  void on_send(MonotonicTime, std::uint64_t, Address, Address, ByteView, const Tag&) override {}
+  void on_drop(MonotonicTime, std::uint64_t, Address, Address, const Tag&,
+               sim::DropReason) override {}
+
+  const Tell& tell_;
+  std::uint64_t next_ = 64;
+};
+
+std::string run(const Setup& setup, const Loaded& loaded, bool messages, const Tell& tell) {
+  tell(dumped({{"outline", outline_json(setup, loaded)}}));
+  Progress progress(tell);
+  RunEvents events;
+  std::vector<sim::WrongRead> unexplained;
+  const sim::RunOptions options{.expectations = setup.expectations,
+                                .trace = &progress,
+                                .events = &events,
+                                .messages = messages,
+                                .unexplained = &unexplained};
+  RunRecord record = sim::run(loaded.schedule, options);
+  sim::explain(loaded.schedule, options, unexplained, record);
+  return reports::run_page_json(
+      record, std::move(events),
+      {.version = std::string(kVersion), .command = command_of(setup, loaded)});
+}
+
+Json trial_json(const sim::Trial& trial) {
+  return {{"seed", std::to_string(trial.seed)},
+          {"verdict", to_name(trial.verdict)},
+          {"failed", trial.failed()},
+          {"says", trial.failed() ? trial.broke.front() : trial.says},
+          {"digest", trial.digest},
+          {"events", trial.events}};
+}
+
+// As `rejoin shrink --no-expect` does: an expectation that is missed is missed by an empty file,
+// too.
+Json shrink(const Loaded& loaded, const Tell& tell) {
+  const sim::RunOptions options{.expectations = false};
+  const sim::Trial trial = sim::run_trial(loaded.schedule, options);
+  if (!trial.failed()) return {{"text", nullptr}, {"size", ""}};
+  const sim::Signature& signature = trial.signatures.front();
+  sim::Workers workers({}, sim::trial_work(options));
+  const auto progress = [&tell](const Schedule& smaller, std::uint64_t /*runs*/) {
+    tell(dumped({{"size", to_text(sim::size_of(smaller))}}));
+  };
+  auto shrunk =
+      sim::shrink(loaded.schedule, signature, vocabulary(), workers, {.progress = progress});
+  CHECK_THAT(shrunk.has_value());  // nothing that runs here fails by chance
+  shrunk->schedule.about = "Shrunk from seed " + std::to_string(trial.seed) + " of " +
+                           loaded.scenario.name() + ": " + shrunk->trial.says_of(signature) + ".";
+  shrunk->schedule.expect = {};
+  return {{"text", sim::to_short_yaml(shrunk->schedule, vocabulary())}, {"size", to_text(*shrunk)}};
+}
+
+// Of a canonical schedule, to compare this build with others.
+Json replay(const Json& bytes) {
+  std::string text;
+  for (const Json& byte : bytes) text += byte.get<char>();
+  const auto schedule = sim::decode_schedule(as_bytes(text));
+  CHECK_THAT(schedule.has_value());
+  return trial_json(sim::run_trial(*schedule, {}));
+}
+
+}  // namespace
+
+std::string answer(std::string_view question, const Tell& tell) {
+  const Json asked = Json::parse(question);
+  const std::string what = asked.at("ask");
+  if (what == "catalogue") return dumped(catalogue());
+  if (what == "replay") return dumped(replay(asked.at("schedule")));
+  const Setup setup = setup_of(asked.at("setup"));
+  const auto loaded = load(setup);
+  if (!loaded) return dumped(problems_json(setup, loaded.error()));
+  if (what == "run") return run(setup, *loaded, asked.at("messages"), tell);
+  if (what == "shrink") return dumped(shrink(*loaded, tell));
+  CHECK_THAT(what == "trial");
+  return dumped(trial_json(sim::run_trial(loaded->schedule, {.expectations = setup.expectations})));
+}
+
+}  // namespace rejoin::play

@@ -1,0 +1,24 @@
+// sim/scenario/on_disk.hpp in a page, which has the built-in scenarios and no other file.
+#include "sim/scenario/mistaken_file.hpp"
+#include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/path.hpp"
+
+namespace rejoin::sim {
+
+bool is_on_disk(const std::string& /*file*/) {
+  return false;
+}
+std::string canonical_path(const std::string& path) {
+  return path;
+}
+std::string absolute_path(const std::string& path) {
+  return path;
+}
+
+tl::expected<std::string, Unreadable> read_from_disk(const std::string& file, bool /*typed*/) {
+  return tl::unexpected(
+      Unreadable{"cannot read `" + file + "`: the page has the built-in scenarios alone",
+                 hint_for_builtin(path_stem(file), false)});
+}
+
+}  // namespace rejoin::sim

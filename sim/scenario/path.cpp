@@ -1,0 +1,33 @@
+#include "sim/scenario/path.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace rejoin::sim {
+
+std::string path_stem(std::string_view path) {
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  const std::size_t dot = name.rfind('.');
+  return std::string(dot == 0 || name == ".." ? name : name.substr(0, dot));
+}
+
+std::string normal_path(std::string_view path) {
+  const bool absolute = path.starts_with('/');
+  std::vector<std::string_view> kept;
+  for (std::string_view rest = path; !rest.empty();) {
+    const std::string_view name = rest.substr(0, rest.find('/'));
+    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+    const bool up = name == "..";
+    if (up && !kept.empty() && kept.back() != "..") {
+      kept.pop_back();
+    } else if (!name.empty() && name != "." && !(up && absolute)) {
+      kept.push_back(name);
+    }
+  }
+  std::string out;
+  for (const std::string_view name : kept) out.append(out.empty() ? "" : "/").append(name);
+  if (absolute) return "/" + out;
+  return out.empty() && !path.empty() ? "." : out;
+}
+
+}  // namespace rejoin::sim
