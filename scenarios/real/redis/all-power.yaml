@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema.json
 # All machines of a Redis primary and its two replicas lose power while a client writes: what is left?
-# Documented for `appendfsync everysec`, the default: "you may lose 1 second of data if there is a disaster" (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
+# Documented for `appendfsync everysec`, the default with `appendonly yes`: "you may lose 1 second of data if there is a disaster" (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
 # Seen: the acknowledged writes of up to the last second are gone, and the replicas do not have them either.
 format: 1
 seed: 2
