@@ -39,6 +39,8 @@ def run(file: Path) -> tuple[dict, str] | None:
         words = [REJOIN, "run", file, "--trace", "kind=logged", "--out", f"json={report}"]
         done = subprocess.run(words, capture_output=True, text=True, errors="replace")
         if not report.exists():
+            if done.returncode != 2 or "there is no" not in done.stderr:
+                sys.exit(f"{file} has left no report:\n{done.stderr}")
             print(done.stderr.partition("\n")[0], file=sys.stderr)
             return None
         found = re.search(r"(?:version|RabbitMQ)[\s=:]+v?(\d+\.\d+\.\d+)", done.stdout, re.IGNORECASE)

@@ -62,6 +62,12 @@ void add_entries(const std::string& path, const Tree& map, std::vector<Control>&
   }
 }
 
+std::string what_it_does(const Step& step) {
+  const auto* const operate = std::get_if<action::Operate>(&step.action);
+  const bool direct = operate != nullptr && operate->direct;
+  return sim::words_of(step) + (direct ? ", from its own copy alone" : "");
+}
+
 void add_steps(const Loaded& loaded, std::vector<ControlGroup>& out) {
   const Tree* const timeline = loaded.scenario.tree().find("timeline");
   if (timeline == nullptr) return;
@@ -70,7 +76,7 @@ void add_steps(const Loaded& loaded, std::vector<ControlGroup>& out) {
     if (label == nullptr) continue;
     ControlGroup group{.section = "timeline", .title = label->text};
     const auto drawn = std::ranges::find(loaded.schedule.timeline, label->text, &Step::label);
-    if (drawn != loaded.schedule.timeline.end()) group.says = sim::words_of(*drawn);
+    if (drawn != loaded.schedule.timeline.end()) group.says = what_it_does(*drawn);
     for (const sim::Entry& entry : step.entries) {
       if (&entry.value == label || sim::is_ignored(entry.key)) continue;
       const std::string path = "timeline." + label->text + "." + entry.key;

@@ -9,7 +9,6 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/path.hpp"
-#include "sim/scenario/tree.hpp"
 
 namespace rejoin::play {
 
@@ -23,6 +22,11 @@ std::optional<std::uint64_t> seed_beyond_files(const sim::Override& change) {
       change.path == "seed" && std::from_chars(change.value.data(), end, seed).ptr == end;
   if (!is_seed || seed <= std::numeric_limits<std::int64_t>::max()) return std::nullopt;
   return seed;
+}
+
+// Pasted into a terminal, such a character may be taken for a key, quoted or not.
+bool has_control(std::string_view text) {
+  return std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
 }
 
 }  // namespace
@@ -57,8 +61,9 @@ tl::expected<Loaded, sim::Diagnostics> load(const Setup& setup) {
 }
 
 std::string file_name(const Setup& setup) {
-  const std::string stem = sim::path_stem(setup.file.substr(setup.file.find(':') + 1));
-  return (sim::is_label(stem) && !stem.starts_with('-') ? stem : "scenario") + ".yaml";
+  const std::size_t from = sim::is_builtin(setup.file) ? setup.file.find(':') + 1 : 0;
+  const std::string stem = sim::path_stem(setup.file.substr(from));
+  return (stem.empty() || has_control(stem) ? "scenario" : stem) + ".yaml";
 }
 
 std::string file_text(const Setup& setup, const Loaded& loaded) {
@@ -67,11 +72,15 @@ std::string file_text(const Setup& setup, const Loaded& loaded) {
 }
 
 std::string command_of(const Setup& setup, const Loaded& loaded) {
-  std::string out = "rejoin run ";
-  out += setup.text ? file_name(setup) : sim::short_name(*sim::builtins_named(setup.file).at(0));
+  const bool by_file = setup.text || std::ranges::any_of(setup.changes, [](const auto& change) {
+                         return has_control(change.path + change.value);
+                       });
+  const std::string file =
+      by_file ? file_name(setup) : sim::short_name(*sim::builtins_named(setup.file).at(0));
+  std::string out = "rejoin run " + reports::shell_word((file.starts_with('-') ? "./" : "") + file);
   out += " --seed " + std::to_string(loaded.schedule.seed);
   for (const sim::Override& change : setup.changes) {
-    if (setup.text || change.path == "seed") continue;
+    if (by_file || change.path == "seed") continue;
     // `--sync` takes names alone, and applies before every `--set`.
     const bool is_sync = change.path == "sync" && &change == &setup.changes.front() &&
                          reports::shell_word(change.value) == change.value;

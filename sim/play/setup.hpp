@@ -28,7 +28,7 @@ struct Loaded {
 
 [[nodiscard]] tl::expected<Loaded, sim::Diagnostics> load(const Setup& setup);
 
-// The name under which it is saved: a plain one, whatever a link has called it.
+// The name under which it is saved, without a folder.
 [[nodiscard]] std::string file_name(const Setup& setup);
 // A file with the changes in it. Without any it is the text itself, comments included.
 [[nodiscard]] std::string file_text(const Setup& setup, const Loaded& loaded);

@@ -24,8 +24,11 @@ Tree nothing_at(const Mark& mark) {
 }
 
 void set(Tree& map, const Entry& entry) {
-  if (Tree* const old = map.find(entry.key)) {
-    *old = entry.value;
+  const Tree* const old = map.find(entry.key);
+  const auto at = std::find_if(map.entries.begin(), map.entries.end(),
+                               [old](const Entry& each) { return &each.value == old; });
+  if (at != map.entries.end()) {
+    *at = entry;  // with the place of its key, for complaints
   } else {
     map.entries.push_back(entry);
   }

@@ -221,6 +221,7 @@ TEST_CASE("a program that cannot be what a node is says why") {
   says("read: \"GET :80/\"", "`read` has no {key}: all keys would be one");
   says("read: \"GET :80/{ky}{key}\"", "`read` has {ky}, and knows {key} and {value}");
   says("write: \"PUT :80/{key}\"", "`write` has no {value} to write");
+  says("client: /usr/bin/python9 ask.py", "for `client`, there is no /usr/bin/python9");
   says("environment: MODE", "`environment` has `MODE`, and no value for it");
   says("processors: 0", "`processors` are 1 to 64");
   says("patience: 1s", "`patience` is 3s or more");

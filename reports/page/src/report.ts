@@ -15,13 +15,11 @@ import { spacetime } from './views/spacetime';
 import { strip } from './views/strip';
 
 function first_state(data: PageData): State {
-  if (data.kind !== 'run')
-    return { ...initial, view: data.kind === 'comparison' ? 'map' : 'campaign' };
+  if (data.kind !== 'run') return initial;
   const stale = data.operations.find((op) => op.stale);
   const key = stale?.key ?? data.violations.find((v) => v.key)?.key ?? null;
   return {
     ...initial,
-    view: 'strip',
     key,
     scope: data.violations.length ? 'past' : 'all',
     axis: data.violations.length ? 'fold' : 'time',
@@ -134,9 +132,16 @@ export class Report {
   }
 
   /** In place of what it showed. What the reader has chosen to look at stays. */
-  show(data: PageData, tabs: Tab[]): void {
+  show(data: PageData, tabs: Tab[], first = tabs[0]): void {
     const { store, root } = this;
-    store.rebase(first_state(data));
+    const was = store.state;
+    store.rebase({ ...first_state(data), view: first.id });
+    if (data.kind === 'run') {
+      // The key that is looked at stays, also when nothing is wrong with it any more.
+      if (was.view === 'key' && data.stores.some(({ key }) => key === was.key))
+        store.set({ key: was.key });
+      if ((was.from ?? 0) > data.virtual_ns) store.set({ from: null, to: null });
+    }
     const views = new Map<Tab, View>();
     const chosen = (): Tab => tabs.find((tab) => tab.id === store.state.view) ?? tabs[0];
     const current = (): View => {

@@ -60,11 +60,19 @@ test('the command and the file make the same run, whatever a link has in it', { 
     ['about', `it's $(touch ran) \`touch ran\`; touch ran`],
     ['seed', '18446744073709551615'],
   ];
-  for (const setup of [{ changes }, { changes, file: '-x; touch ran', text: BASE }]) {
+  for (const setup of [
+    { changes },
+    { changes, file: '-x; touch ran', text: BASE },
+    { changes: [['x-\x03\ntouch ran', '1']] },
+  ]) {
     const [run, { outline }] = ask('run', setup);
+    assert.doesNotMatch(outline.command, /\p{Control}/u);
     writeFileSync(join(folder, outline.file_name), outline.file_text);
     assert.equal(digest_of(outline.command), run.digest, outline.command);
-    assert.equal(digest_of(`rejoin run ${outline.file_name} --seed ${outline.seed}`), run.digest);
+    assert.equal(
+      digest_of(`rejoin run './${outline.file_name}' --seed ${outline.seed}`),
+      run.digest,
+    );
   }
   assert.equal(shell('test -e ran').status, 1);
 });
@@ -91,7 +99,6 @@ test('what is wrong with a text is said as `validate` says it', { skip }, () => 
     'about: "\\q"',
     '---\nformat: 1',
     'cluster:\n\tnodes: 3',
-    'cluster: { nodes: 100000 }',
     'cluster: { nodes: 4294967299 }',
     'cluster: { nodes: 2 }',
     'seed: 1\nseed: 2',
@@ -134,8 +141,6 @@ test('a failure is shrunk as `shrink` does it', { skip }, () => {
 });
 
 test('a run that outgrows the memory says so, and the next one runs', { skip }, () => {
-  const load =
-    '{ workload: { keys: key-1..key-9999, operations: 9999, mix: { write: 100% }, value-size: 1MiB } }';
-  assert.throws(() => ask('run', { text: `format: 1\ntimeline: [${load}]` }), /1 GiB of memory/);
+  assert.throws(() => ask('run', { changes: [['cluster.nodes', '100000']] }), /1 GiB of memory/);
   assert.equal(ask('trial')[0].digest, digest_of('rejoin run t0-t5'));
 });

@@ -53,7 +53,7 @@ test('`play` opens its page, and refuses what a page cannot run', { skip }, asyn
     ],
     ['play plain.yaml t0-t5', /takes one scenario/],
     ['play plain.yaml --save plain.yaml', /is the scenario to play/],
-    ['play --save plain.yaml/page.html', /cannot .*plain.yaml/],
+    ['play --save plain.yaml/page.html', /cannot be written/],
     ['play t0-t6', /did you mean `t0-t5`/],
   ]) {
     const { status, stderr } = shell(`rejoin ${words}`);
@@ -124,7 +124,10 @@ for (const [name, program] of Object.entries(BROWSERS))
           await says('.cm-lintRange-error', /^merk$/);
           await says('.cm-tooltip-autocomplete', /merkle/);
           await page.click('.cm-tooltip-autocomplete li');
-          assert.equal(await digest(), digest_of('rejoin run t0-t5 --sync merkle --seed 4'));
+          assert.equal(
+            await digest(),
+            digest_of('rejoin run t0-t5 --set name=typed --sync merkle --seed 4'),
+          );
           await tab_to(page, 'take back seed=4');
           await press('Copy the command');
           await says('.said', /rejoin run typed.yaml --seed 4 --no-expect/);
@@ -140,8 +143,55 @@ for (const [name, program] of Object.entries(BROWSERS))
         await says('.versus', /fail\s+sync: none.*pass\s+sync: merkle/s);
         assert.equal((await page.$$('.versus canvas[data-frames]')).length, 2);
         await (await page.$$('.versus .quiet'))[1].click();
+        await says('h1', /with merkle/);
         assert.equal(await digest(), digest_of('rejoin run t0-t5 --sync merkle'));
+        await until(() => page.evaluate(() => /view=strip&pick=versus/.test(location.hash)));
+        await page.select('[aria-label=sync]', 'hook-copy');
+        await says('h1', /with hook-copy/);
       }));
+
+    test('the key that is looked at stays through a repair, which a live report counts as a pass', () => {
+      shell('rejoin run t0-t5 --out expects.html --live');
+      return visit(`${written('expects.html')}#view=key`, async ({ page, idle, says }) => {
+        await idle();
+        await page.select('[aria-label=sync]', 'merkle');
+        await says('.report .headline', /pass.*every invariant held/s);
+        assert.equal(await page.$eval('main input', (box) => box.value), 'key-125');
+      });
+    });
+
+    test('a typed link works, and controls lose nothing, also while the scenario is refused', () =>
+      visit(
+        `${PLAYGROUND}#scenario=t0-t5&set=sync=merkle+hook-copy&set=sync.merkle.jitter=7s`,
+        async ({ page, idle, press, says }) => {
+          const box = (label) => `input:not([type])[aria-label="${label}"]`;
+          const value = (label) => idle().then(() => page.$eval(box(label), (each) => each.value));
+          const enter = (label, text) =>
+            idle().then(() =>
+              page.$eval(
+                box(label),
+                (each, its) =>
+                  Object.assign(each, { value: its }).dispatchEvent(new Event('change')),
+                text,
+              ),
+            );
+          await enter('latency: exponential', '3ms');
+          await page.select('[aria-label="together with"]', 'rejoin-sync');
+          assert.equal(await value('merkle jitter'), '7s');
+          await enter('latency: floor', '1ms');
+          await enter('latency: floor', '');
+          assert.deepEqual(
+            [await value('latency: exponential'), await value('latency: floor')],
+            ['3ms', '200us'],
+          );
+          await enter('nodes', '2');
+          await enter('T1 at', '60s');
+          await press('timeline.T1.at=60s ×');
+          assert.equal(await value('T1 at'), '30s');
+          await press('Text');
+          await says('.cm-content', /name: t0-t5/);
+        },
+      ));
 
     test('the search finds what `fuzz` finds, shows the first, and shrinks it', () =>
       visit(
@@ -183,13 +233,13 @@ for (const [name, program] of Object.entries(BROWSERS))
       return visit(
         link([
           ['set', `about=${markup}`],
-          ['set', 'cluster.nodes=100000'],
+          ['set', 'cluster.nodes=many'],
         ]),
         async ({ page, says, press, text, idle }) => {
-          await says('.trouble', /error: .*100000/);
+          await says('.trouble', /error: .*many/);
           await press('Save the file');
           await says('.said', /has errors/);
-          await press('cluster.nodes=100000 ×');
+          await press('cluster.nodes=many ×');
           await idle();
           assert.equal(await text('.about'), markup);
           assert.equal(await page.$('img'), null);
@@ -199,13 +249,13 @@ for (const [name, program] of Object.entries(BROWSERS))
 
     test('`play` and `--live` bring a file along, with all that it extends', async () => {
       writeFileSync(
-        join(folder, 'under.yaml'),
+        join(folder, 'under.1.yml'),
         '# </script> für $&\nextends: builtin:base.yaml\nseed: 3\n',
       );
-      writeFileSync(join(folder, 'over.yaml'), 'extends: under.yaml\nversions: timestamp\n');
-      shell('rejoin play under.yaml --sync merkle --save play.html');
+      writeFileSync(join(folder, 'over.yaml'), 'extends: under.1.yml\nversions: timestamp\n');
+      shell('rejoin play under.1.yml --sync merkle --save play.html');
       await visit(written('play.html'), async ({ digest, press, says }) => {
-        assert.equal(await digest(), digest_of('rejoin run under.yaml --sync merkle'));
+        assert.equal(await digest(), digest_of('rejoin run under.1.yml --sync merkle'));
         await press('Text');
         await says('.cm-content', /^# <\/script> für \$&\nextends/);
       });

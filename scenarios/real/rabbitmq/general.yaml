@@ -4,6 +4,7 @@
 # Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting the quorum
 # queue are not permanently made unavailable"
 # (https://github.com/rabbitmq/rabbitmq-website/blob/0276af6/site/quorum-queues.md).
+# Seen: in some seeds a server does not finish its start (found/start-hangs.yaml).
 format: 1
 extends: all-power-quorum.yaml
 timeline:

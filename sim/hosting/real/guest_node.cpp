@@ -160,7 +160,14 @@ std::string problem_of_machine(const SystemOptions& options,
     if (!is_used) return "no command has {" + setting + "}, which `settings` gives a value";
     if (const auto words = split_words(value); !words) return setting + ": " + words.error();
   }
-  const std::string name = split_words(text_param(options, commands.front()))->front();
+  return problem_of_executable(options, commands.front());
+}
+
+std::string problem_of_executable(const SystemOptions& options, std::string_view command) {
+  const std::string folder = text_param(options, "folder");
+  const auto words = split_words(text_param(options, command));
+  if (!words || words->empty()) return {};
+  const std::string& name = words->front();
   if (name.find('/') == std::string::npos) {
     return folder_of_program(name, options).empty()
                ? "there is no program `" + name + "`; one beside the scenario is `./" + name + "`"

@@ -30,6 +30,9 @@ namespace rejoin::sim::real {
 // What is wrong with that, and with these commands: a sentence; empty: nothing.
 [[nodiscard]] std::string problem_of_machine(const SystemOptions& options,
                                              const std::vector<std::string_view>& commands);
+// Why the program that this parameter starts cannot be started; empty: it can, or there is none.
+[[nodiscard]] std::string problem_of_executable(const SystemOptions& options,
+                                                std::string_view command);
 
 class GuestNode : public Replica, public LinuxListener {
  public:

@@ -244,6 +244,10 @@ std::string problem_of_needs(const SystemOptions& options) {
 std::string problem(const SystemOptions& options) {
   if (std::string needed = problem_of_needs(options); !needed.empty()) return needed;
   std::string wrong = problem_of_machine(options, {"command", "first", "others", "client"});
+  if (wrong.empty()) {
+    wrong = problem_of_executable(options, "client");
+    if (!wrong.empty()) return "for `client`, " + wrong;
+  }
   if (wrong.empty()) wrong = problem_of_request(options, "ready", std::nullopt);
   for (const auto& [kind, name] : kForms) {
     if (wrong.empty()) wrong = problem_of_request(options, name, kind);

@@ -40,6 +40,9 @@ function encode(choice: Choice): URLSearchParams {
   return out;
 }
 
+// In an address that was typed, the + of `merkle+read-repair` arrives as a space.
+const with_pluses = (sync: string): string => sync.replace(/\b \b/g, '+');
+
 /** Whatever a link says is only ever given to the simulator, which says what is wrong with it. */
 function decode(given: URLSearchParams, first: Choice): Choice {
   if (!NAMES.some((name) => given.has(name))) return first;
@@ -48,10 +51,10 @@ function decode(given: URLSearchParams, first: Choice): Choice {
     text: given.get('text') ?? (given.has('scenario') ? null : first.text),
     changes: given.getAll('set').map((set) => {
       const [path, ...value] = set.split('=');
-      return [path, value.join('=')];
+      return [path, path === 'sync' ? with_pluses(value.join('=')) : value.join('=')];
     }),
     expect: given.get('expect') === 'yes',
-    versus: given.get('versus'),
+    versus: given.get('versus') && with_pluses(given.get('versus')!),
   };
 }
 
@@ -83,7 +86,12 @@ export class Chosen {
   }
 
   change(path: string, value: string | null): void {
-    this.set(changed(this.now, path, value));
+    this.edit({ changes: changed(this.now, path, value).changes });
+  }
+
+  /** What a live report expects is of the run as it came: a repair is not to turn it red. */
+  edit(patch: Partial<Choice>): void {
+    this.set({ ...this.now, expect: this.now.expect && !same(this.now, this.first), ...patch });
   }
 
   listen(listener: () => void): void {

@@ -1,7 +1,7 @@
 // The controls of a scenario, as the simulator has listed them, and the choice of strategies.
 
 import { h } from '../dom';
-import { value_of, type Chosen } from './choice';
+import { changed, value_of, type Chosen } from './choice';
 import { field, type Field } from './field';
 import { HOLE, type Catalogue, type Control, type Group, type Outline } from './protocol';
 
@@ -9,7 +9,7 @@ const GROUPS_MAX = 100; // of a section; a generated timeline may have thousands
 const NOTHING = ' '; // no strategy has this name
 
 /** Its elements stay while it has the same controls, so that a slider can be held. */
-function section(title: string, open: boolean, chosen: Chosen) {
+function section(title: string, open: boolean, chosen: Chosen, note = '') {
   const summary = h('summary', {}, title);
   const element = h('details', { open, hidden: true }, summary);
   let shape = '';
@@ -24,13 +24,12 @@ function section(title: string, open: boolean, chosen: Chosen) {
       element.replaceChildren(summary);
       rows = groups.map((group) => {
         const says = h('span');
-        const fields = group.controls.map((each) =>
-          field(each, group.title, (path, value) => chosen.change(path, value)),
-        );
+        const fields = group.controls.map((each) => field(each, group.title, chosen));
         if (group.title) element.append(h('p', { class: 'owner' }, h('b', {}, group.title), says));
         element.append(...fields.map((each) => each.element));
         return { says, fields };
       });
+      if (note) element.append(h('p', { class: 'note' }, note));
       if (all.length > GROUPS_MAX)
         element.append(h('p', { class: 'note' }, 'The other steps are in the text.'));
     }
@@ -39,7 +38,7 @@ function section(title: string, open: boolean, chosen: Chosen) {
       group.controls.forEach((control, j) => rows[i].fields[j].update(control));
     });
   }
-  return { element, update };
+  return { element, update, fields: () => rows.flatMap((row) => row.fields) };
 }
 
 /** A list of strategies after the options `first`, which are a value and its words each. */
@@ -81,14 +80,26 @@ function strategy(chosen: Chosen, { mechanisms, presets }: Catalogue) {
   const sync = strategies('sync', [own], { mechanisms, presets }, (name) =>
     chosen.change('sync', name || null),
   );
-  const second = strategies('together with', [['', 'nothing']], { mechanisms: joinable }, (name) =>
-    chosen.change('sync', parts()[0] + (name && `+${name}`)),
+  const second = strategies(
+    'together with',
+    [['', 'nothing']],
+    { mechanisms: joinable },
+    (name) => {
+      const [first, ...gone] = parts();
+      const { changes } = gone.reduce(
+        (all, each) => changed(all, `sync.${each}`, null),
+        chosen.now,
+      );
+      const sync = first + (name && `+${name}`);
+      // In its place: the parameters of the first stay.
+      chosen.edit({ changes: changes.map(([path, was]) => [path, path === 'sync' ? sync : was]) });
+    },
   );
   const versus = strategies(
     'compare with',
     [[NOTHING, 'nothing'], own],
     { mechanisms, presets },
-    (name) => chosen.set({ ...chosen.now, versus: name === NOTHING ? null : name }),
+    (name) => chosen.edit({ versus: name === NOTHING ? null : name }),
   );
   const says = h('p', { class: 'note' });
   const follow = (): void => {
@@ -135,12 +146,17 @@ export function controls(chosen: Chosen, catalogue: Catalogue) {
   const strategy_part = strategy(chosen, catalogue);
   const sections = {
     sync: section('Parameters of the strategy', false, chosen),
-    timeline: section('Steps', true, chosen),
+    timeline: section(
+      'Steps',
+      true,
+      chosen,
+      '“at” counts from the start, “after” from the step before. “when quiet” waits until nothing has changed for so long.',
+    ),
     nemesis: section('Faults that the seed draws', false, chosen),
     cluster: section('Cluster', true, chosen),
     network: section('Network', true, chosen),
   };
-  const seed = field(seed_control(''), '', (path, value) => chosen.change(path, value));
+  const seed = field(seed_control(''), '', chosen);
   const expect = h('input', {
     type: 'checkbox',
     onchange: () => chosen.set({ ...chosen.now, expect: expect.checked }),
@@ -159,6 +175,10 @@ export function controls(chosen: Chosen, catalogue: Catalogue) {
         h('label', { class: 'check' }, expect, 'pass or fail by what the scenario expects'),
       ),
     ),
+    refused(): void {
+      for (const each of [seed, ...Object.values(sections).flatMap((part) => part.fields())])
+        each.refused();
+    },
     update(outline: Outline): void {
       strategy_part.update(outline);
       for (const [name, part] of Object.entries(sections))

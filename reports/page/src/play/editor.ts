@@ -6,7 +6,7 @@ import { history, historyKeymap, standardKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { syntaxHighlighting } from '@codemirror/language';
 import { lintGutter, setDiagnostics, type Diagnostic } from '@codemirror/lint';
-import { EditorState, type Text } from '@codemirror/state';
+import type { Text } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import type { Chosen } from './choice';
@@ -42,9 +42,16 @@ function diagnostic(problem: Problem, text: Text): Diagnostic {
   };
 }
 
+/** A link may name it as shortly as a command does. */
+function builtin_named(scenarios: Catalogue['scenarios'], name: string) {
+  const path = name.replace(/^builtin:|^scenarios\/|\.yaml$/g, '');
+  const ends = (ending: string) => scenarios.find(({ file }) => file.endsWith(`${ending}.yaml`));
+  if (/^[^:/]*\.yaml$/.test(name)) return undefined; // a file of one's own
+  return ends(`:${path}`) ?? ends(`/${path}`);
+}
+
 export function editor(parent: HTMLElement, chosen: Chosen, { scenarios }: Catalogue) {
-  const builtin = (): string | undefined =>
-    scenarios.find(({ file }) => file === chosen.now.file)?.text;
+  const builtin = (): string | undefined => builtin_named(scenarios, chosen.now.file)?.text;
   const text = (): string => chosen.now.text ?? builtin() ?? '';
   let shown = text();
   const extensions = [
@@ -57,17 +64,21 @@ export function editor(parent: HTMLElement, chosen: Chosen, { scenarios }: Catal
     keymap.of([...standardKeymap, ...historyKeymap]),
     EditorView.lineWrapping,
     EditorView.contentAttributes.of({ 'aria-label': 'the scenario as text' }),
-    EditorView.updateListener.of(({ docChanged, state }) => {
-      if (!docChanged) return;
+    EditorView.updateListener.of(({ docChanged, state, transactions }) => {
+      if (!docChanged || transactions.some((each) => each.isUserEvent('replace'))) return;
       shown = state.doc.toString();
-      chosen.set({ ...chosen.now, text: shown === builtin() ? null : shown });
+      chosen.edit({ text: shown === builtin() ? null : shown });
     }),
   ];
   const view = new EditorView({ parent, doc: shown, extensions });
   chosen.listen(() => {
     if (text() === shown) return;
     shown = text();
-    view.setState(EditorState.create({ doc: shown, extensions }));
+    // As an edit: undo brings back what the back button has taken.
+    view.dispatch({
+      changes: { from: 0, to: view.state.doc.length, insert: shown },
+      userEvent: 'replace',
+    });
   });
   return {
     mark(problems: Problem[]): void {

@@ -2,6 +2,7 @@
 // is a quantity.
 
 import { h } from '../dom';
+import { value_of, type Chosen } from './choice';
 import { HOLE, type Control } from './protocol';
 
 const NANOSECONDS: Record<string, number> = {
@@ -54,14 +55,12 @@ const QUANTITIES: Record<string, Quantity | undefined> = {
 export interface Field {
   element: HTMLElement;
   update(control: Control): void;
+  /** The scenario is refused, so that no update comes: it follows the changes by itself. */
+  refused(): void;
 }
 
-/** `owner` tells it from others of its name. An empty box asks `set` for the value of the file. */
-export function field(
-  control: Control,
-  owner: string,
-  set: (path: string, value: string | null) => void,
-): Field {
+/** `owner` tells it from others of its name. An empty box takes its change back. */
+export function field(control: Control, owner: string, chosen: Chosen): Field {
   const label = `${owner} ${control.name}`.trim();
   const choices = control.type === 'flag' ? ['true', 'false'] : control.choices;
   const quantity = QUANTITIES[control.type];
@@ -75,10 +74,13 @@ export function field(
     max: 0,
   });
   let typing = false;
+  let unchanged = control.value;
+  /** Its change holds other values, too. */
+  const shares = (): boolean => /,|\.\./.test(control.form);
   const send = (): void => {
     typing = false;
-    const value = box.value.trim();
-    set(control.path, value ? control.form.replace(HOLE, () => value) : null);
+    const value = box.value.trim() || (shares() ? unchanged : '');
+    chosen.change(control.path, value ? control.form.replace(HOLE, () => value) : null);
   };
   box.addEventListener('input', () => (typing = true));
   box.addEventListener('blur', () => (typing = false));
@@ -87,6 +89,18 @@ export function field(
     box.value = quantity!.write(slider.valueAsNumber);
     send();
   });
+  function show(text: string): void {
+    if (!typing) box.value = text;
+    const value = quantity?.read(text) ?? NaN;
+    if (!quantity || !Number.isFinite(value)) return;
+    const end = Number(slider.max);
+    const fits = value < end && (value === 0 || value >= end / 100);
+    // Its scale stays as long as somebody holds it.
+    if (!fits && document.activeElement !== slider)
+      [slider.max, slider.step] = quantity.range(value).map(String);
+    slider.value = String(value);
+    slider.setAttribute('aria-valuetext', text);
+  }
   return {
     element: h(
       'div',
@@ -97,15 +111,17 @@ export function field(
     ),
     update(newer) {
       control = newer;
-      if (!typing) box.value = control.value;
-      if (!quantity) return;
-      const value = quantity.read(control.value);
-      const fits = value < Number(slider.max) && (value === 0 || value >= Number(slider.step));
-      // Its scale stays as long as somebody holds it.
-      if (!fits && document.activeElement !== slider)
-        [slider.max, slider.step] = quantity.range(value).map(String);
-      slider.value = String(value);
-      slider.setAttribute('aria-valuetext', control.value);
+      if (value_of(chosen.now, control.path) === undefined) unchanged = control.value;
+      box.disabled = slider.disabled = false;
+      show(control.value);
+    },
+    refused() {
+      const set = value_of(chosen.now, control.path);
+      const [before, after] = control.form.split(HOLE);
+      // Another value of the same change has moved, and this form would put it back.
+      box.disabled = slider.disabled =
+        set !== undefined && !(set.startsWith(before) && set.endsWith(after));
+      if (!box.disabled) show(set?.slice(before.length, set.length - after.length) ?? unchanged);
     },
   };
 }

@@ -2,7 +2,7 @@
 
 import type { RunData } from '../data';
 import { button, h } from '../dom';
-import { Chosen, of_file, same } from './choice';
+import { Chosen, of_file, same, value_of } from './choice';
 import { panel } from './panel';
 import type { Setup } from './protocol';
 import { Replays, type Outcome, type Wanted } from './replays';
@@ -69,9 +69,10 @@ export async function start(module: WebAssembly.Module): Promise<void> {
   let wanted: Wanted = { choice: chosen.now, messages: false };
   function replay(): void {
     const [was, is] = [wanted.choice, chosen.now];
-    if (is.file !== was.file) store.forget();
-    if (is.versus !== null && (is.versus !== was.versus || !store.state.view))
-      store.set({ view: 'versus' });
+    if (is.file !== was.file || (is === chosen.first && is !== was)) store.forget();
+    if (value_of(is, 'sync') !== value_of(was, 'sync')) store.set({ pick: null });
+    if (is.versus !== was.versus)
+      store.set({ pick: null, view: is.versus === null ? 'strip' : 'versus' });
     wanted = { choice: is, messages: stage.shows_messages };
     stage.begin();
     replays.want(wanted);

@@ -91,6 +91,7 @@ export function panel(module: WebAssembly.Module, chosen: Chosen, catalogue: Cat
 
   function mark(found: Problem[]): void {
     problems = found;
+    if (problems.length) sliders.refused();
     text?.mark(problems);
     fold_in.hidden = !outline || chosen.now.changes.length === 0;
   }

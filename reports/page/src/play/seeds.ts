@@ -13,6 +13,7 @@ const START = `Search seeds 1 to ${SEEDS}`;
 const but_for_seed = (choice: Choice): Choice => ({
   ...changed(choice, 'seed', null),
   versus: null,
+  expect: false, // as in `rejoin fuzz`, every violation is a failure
 });
 const why = (end: Refused | Stopped): string =>
   'stopped' in end ? end.stopped : end.problems[0].message;
@@ -97,7 +98,7 @@ export class Seeds {
       show();
       this.finding.append(
         h('h3', {}, `First failure: seed ${trial.seed}`),
-        h('p', {}, sentence(trial.says)),
+        h('p', {}, sentence(`What broke: ${trial.says}`)),
       );
       shrinking = this.shrink(setup);
     }
@@ -113,10 +114,7 @@ export class Seeds {
       if ('size' in news) line.textContent = `Shrinking it: ${news.size}…`;
     });
     if (!('text' in shrunk)) return line.append(` Stopped: ${why(shrunk)}.`);
-    if (shrunk.text === null)
-      return line.replaceChildren(
-        'It misses an expectation and breaks no invariant: there is nothing to shrink.',
-      );
+    if (shrunk.text === null) return line.remove();
     const small = { ...of_file('shrunk.yaml'), text: shrunk.text };
     this.about.push(small);
     line.textContent = `Shrunk to ${shrunk.size}.`;

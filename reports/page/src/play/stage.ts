@@ -11,6 +11,8 @@ import type { Problem } from './protocol';
 import { versus } from './versus';
 
 const MESSAGES = 'spacetime';
+/** As the state's `pick`: the views of one run are of the second strategy. */
+const SECOND = 'versus';
 const SLOW_MS = 300; // a run that ends sooner is not announced
 
 const recording = (): View => ({
@@ -28,13 +30,17 @@ export class Stage {
   readonly element: HTMLElement;
   private reached = '';
   private timer = 0;
-  /** Of two runs, the one that the views of one run are of. */
-  private index = 0;
+  private drawn: { runs: RunData[]; with_messages: boolean; second: boolean } | null = null;
 
   constructor(
     private readonly chosen: Chosen,
     stop: () => void,
   ) {
+    this.report.store.listen(() => {
+      const { drawn } = this;
+      if (drawn && drawn.second !== (this.report.store.state.pick === SECOND))
+        this.draw(drawn.runs, drawn.with_messages);
+    });
     this.running = h('p', { class: 'running', hidden: true }, this.far, button('Stop', stop));
     this.element = h(
       'div',
@@ -99,20 +105,18 @@ export class Stage {
   }
 
   draw(runs: RunData[], with_messages: boolean): void {
-    this.index = Math.min(this.index, runs.length - 1);
-    let run = runs[this.index];
+    const { store } = this.report;
+    this.drawn = { runs, with_messages, second: store.state.pick === SECOND };
+    let run = runs.at(this.drawn.second ? -1 : 0)!;
     const tabs = run_tabs(run).map((tab): Tab =>
       tab.id === MESSAGES && !with_messages ? { ...tab, make: recording } : tab,
     );
     if (runs.length > 1) {
-      const look_at = (index: number): void => {
-        this.index = index;
-        this.draw(runs, with_messages);
-      };
-      tabs.push({ id: 'versus', title: 'Compare', make: (store) => versus(runs, store, look_at) });
+      const look_at = (index: number): void => store.set({ pick: index ? SECOND : null });
+      tabs.push({ id: 'versus', title: 'Compare', make: () => versus(runs, store, look_at) });
       run = { ...run, scenario: `${run.scenario} with ${run.sync}` };
     }
-    this.report.show(run, tabs);
+    this.report.show(run, tabs, tabs.at(runs.length > 1 ? -1 : 0));
     this.spoken.textContent = `${run.verdict}: ${run.says}`;
   }
 }

@@ -5,7 +5,7 @@ import { of_file, type Chosen } from './choice';
 import type { Catalogue, Outline } from './protocol';
 
 const BY_HAND = 'Copy it from here: ';
-const REFUSED = 'The scenario has errors: mend them first.';
+const REFUSED = 'The scenario has errors, or is still being read.';
 
 function scenario_list(chosen: Chosen, { scenarios }: Catalogue): HTMLElement {
   const own = h('option', { value: '', disabled: true });
@@ -19,7 +19,11 @@ function scenario_list(chosen: Chosen, { scenarios }: Catalogue): HTMLElement {
     const [, label = 'base', name] = /^builtin:(?:(.*)\/)?(.*)\.yaml$/.exec(file)!;
     if (label === 'maelstrom') continue; // they wait for a program
     if (!folders.has(label)) folders.set(label, select.appendChild(h('optgroup', { label })));
-    folders.get(label)!.append(h('option', { value: file, title: about }, name));
+    folders
+      .get(label)!
+      .append(
+        h('option', { value: file, title: about }, label === 'base' ? name : `${label}/${name}`),
+      );
   }
   const follow = (): void => {
     const { file, text } = chosen.now;
@@ -68,7 +72,7 @@ export function toolbar(chosen: Chosen, catalogue: Catalogue) {
       if (!outline) return REFUSED;
       return copied(
         outline.command,
-        `Copied: ${outline.command}${chosen.now.text === null ? '' : ' (save the file, too)'}`,
+        `Copied: ${outline.command}${outline.command.includes('.yaml') ? ' (save the file, too)' : ''}`,
       );
     }),
     action('Save the file', () => {

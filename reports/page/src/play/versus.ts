@@ -55,11 +55,7 @@ export function versus(runs: RunData[], store: Store, look_at: (index: number) =
         h('span', { class: `verdict ${run.verdict}` }, run.verdict),
         h('h3', {}, `sync: ${run.sync}`),
         h('p', {}, run.says),
-        h(
-          'button',
-          { type: 'button', class: 'quiet', 'data-focus': 'tab-strip', onclick },
-          'look closer →',
-        ),
+        h('button', { type: 'button', class: 'quiet', onclick }, 'look closer →'),
       ),
       strips[i].timeline!.element,
     ];

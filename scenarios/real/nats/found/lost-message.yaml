@@ -37,3 +37,5 @@ timeline:
     may-miss: true
 check: [last-reads-answered, linearizable]
 limits: { core: nodes }
+expect:
+  violates: [linearizable]
