@@ -19,6 +19,12 @@ using Json = nlohmann::ordered_json;
 std::int64_t index_or_none(std::uint32_t index) {
   return index == RunEvents::kNone ? -1 : std::int64_t{index};
 }
+// An ordered object copies all that it holds whenever it grows: its keys cannot be moved.
+Json with_room(Json object = Json::object()) {
+  constexpr std::size_t kMembersMax = 64;
+  object.get_ref<Json::object_t&>().reserve(kMembersMax);
+  return object;
+}
 Json text_or_null(const std::string& text) {
   return text.empty() ? Json() : Json(text);
 }
@@ -256,7 +262,7 @@ Json column(const std::vector<Row>& rows, Value value) {
 Json messages_json(const RunEvents& events, const Strings& strings) {
   using Message = RunEvents::Message;
   const auto of = [&events](auto value) { return column(events.messages, value); };
-  Json out;
+  Json out = with_room();
   out["sent"] = of([](const Message& m) { return ns(m.sent); });
   out["arrived"] = of([](const Message& m) { return m.arrived ? Json(ns(*m.arrived)) : Json(); });
   out["from"] = of([](const Message& m) { return m.from; });
@@ -276,7 +282,7 @@ Json messages_json(const RunEvents& events, const Strings& strings) {
 Json facts_json(const RunEvents& events, const Strings& strings) {
   using Fact = RunEvents::FactRow;
   const auto of = [&events](auto value) { return column(events.facts, value); };
-  Json out;
+  Json out = with_room();
   out["at"] = of([](const Fact& f) { return ns(f.at); });
   out["event"] = of([](const Fact& f) { return f.event; });
   out["host"] = of([](const Fact& f) { return index_or_none(f.host); });
@@ -363,7 +369,7 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
   for (auto& spans : events.spans) events.hidden.spans += join(spans, limits.spans_a_node);
   const Strings strings(events, marks, limits.text_bytes);
   const std::set<Key> keys = chosen_keys(record, events, limits);
-  Json out = head_json(record, options);
+  Json out = with_room(head_json(record, options));
   out["hosts"] = events.hosts;
   out["nodeCount"] = events.nodes;
   out["labels"] = labels_json(record);

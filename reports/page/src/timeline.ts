@@ -37,6 +37,7 @@ export interface TimelineOptions {
 }
 
 export const TOP = 46;
+const CANVAS_MAX = 32_000; // pixels high; browsers refuse more, so hundreds of nodes are less sharp
 const FOOT = 22; // for the brackets of a folded axis
 
 export class Timeline {
@@ -71,7 +72,7 @@ export class Timeline {
     if (width === 0) return;
     const axis = this.o.axis();
     const height = this.o.height() + (axis.folds.length ? FOOT : 0);
-    const ratio = window.devicePixelRatio || 1;
+    const ratio = Math.min(window.devicePixelRatio || 1, CANVAS_MAX / height);
     if (
       this.canvas.width !== Math.round(width * ratio) ||
       this.canvas.height !== Math.round(height * ratio)

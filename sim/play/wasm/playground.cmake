@@ -17,7 +17,7 @@ target_include_directories(yaml_parser SYSTEM PUBLIC ${REJOIN_YAML_SOURCE}/inclu
 target_compile_options(yaml_parser PRIVATE -Oz -fexceptions -ffile-prefix-map=${REJOIN_YAML_SOURCE}/=)
 rejoin_unity(yaml_parser)
 
-# ---- What runs before and after a simulation: small rather than fast -------------------------------
+# ---- What runs before and after a simulation -------------------------------------------------------
 # wasm_library(NAME FOLDER STEM...)
 function(wasm_library name folder)
   list(TRANSFORM ARGN REPLACE "^.+$" "${PROJECT_SOURCE_DIR}/${folder}/\\0.cpp")
@@ -27,7 +27,6 @@ function(wasm_library name folder)
   target_link_libraries(${name} PRIVATE rejoin_flags yaml_parser)
   target_compile_definitions(${name} PRIVATE FMT_HEADER_ONLY JSON_HAS_FILESYSTEM=0
     JSON_HAS_EXPERIMENTAL_FILESYSTEM=0)
-  target_compile_options(${name} PRIVATE -Oz)
   rejoin_unity(${name})
 endfunction()
 wasm_library(rejoin_scenario sim/scenario *)
@@ -35,6 +34,9 @@ wasm_library(rejoin_explore sim/explore fewer_clients plainer reductions shrink 
   without_nodes)
 wasm_library(rejoin_reports reports metric page run_page shell_word)
 wasm_library(rejoin_play sim/play *)
+# Small rather than fast: they take little of a replay.
+target_compile_options(rejoin_scenario PRIVATE -Oz)
+target_compile_options(rejoin_explore PRIVATE -Oz)
 set_source_files_properties(sim/scenario/yaml.cpp PROPERTIES COMPILE_OPTIONS -fexceptions)
 
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.cpp)
