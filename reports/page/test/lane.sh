@@ -1,6 +1,6 @@
 #!/bin/sh
 # The type checker, then the tests of the page in a headless Chromium, with pages as the program REJOIN
-# writes them. Status 77, skipped, where there is no node, no Chromium, or no node_modules (npm ci).
+# writes them. Status 77, skipped, where there is no node 20, no Chromium, or no node_modules (npm ci).
 cd "$(dirname "$0")/.." || exit 1
 command -v node >/dev/null || { echo 'skipped: there is no node'; exit 77; }
 [ "$(node -p 'parseInt(process.versions.node)')" -ge 20 ] || { echo 'skipped: Playwright needs node 20'; exit 77; }
