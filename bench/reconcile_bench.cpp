@@ -20,7 +20,6 @@
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/leaf_index.hpp"
 #include "protocols/reconcile/merkle_exchange.hpp"
-#include "protocols/reconcile/range_reconcile.hpp"
 
 namespace rejoin::reconcile {
 namespace {
@@ -242,30 +241,6 @@ void merkle(benchmark::State& state, const MerkleShape& shape, std::uint32_t lea
   }
 }
 
-void range(benchmark::State& state) {
-  const auto [keys, differences] = sizes_of(state);
-  const Data& d = data(keys, differences);
-  OrderedItems here;
-  OrderedItems there;
-  for (const Item& item : d.here) here.put(item.key, item.fingerprint);
-  for (const Item& item : d.there) there.put(item.key, item.fingerprint);
-  for (auto _ : state) {
-    Wire wire;
-    RangeExchange exchange(1, {});
-    std::vector<RangeRequest> first = exchange.start(here);
-    std::deque<RangeRequest> waiting(first.begin(), first.end());
-    while (!waiting.empty()) {
-      const auto reply = answer(there, wire.carry(waiting.front()));
-      waiting.pop_front();
-      const auto next = exchange.on_answer(here, wire.carry(reply.value()));
-      waiting.insert(waiting.end(), next.value().begin(), next.value().end());
-    }
-    state.PauseTiming();
-    report(state, d, wire, exchange.result(), exchange.rounds(), differences);
-    state.ResumeTiming();
-  }
-}
-
 // ---- Keeping the tree ------------------------------------------------------------------------
 
 void update(benchmark::State& state, const MerkleShape& shape) {
@@ -282,21 +257,6 @@ void update(benchmark::State& state, const MerkleShape& shape) {
     item.fingerprint = fresh;
   }
   state.counters["MiB"] = static_cast<double>(tree.memory_bytes()) / 1048576.0;
-}
-
-void update_ranges(benchmark::State& state) {
-  const auto keys = static_cast<std::uint64_t>(state.range(0));
-  std::vector<Key> all;
-  OrderedItems items;
-  for (std::uint64_t n = 0; n < keys; ++n) {
-    all.push_back(record_of(n).key);
-    items.put(all.back(), {hash128({})});
-  }
-  std::uint64_t n = 0;
-  for (auto _ : state) {
-    const Key& key = all[below(mix(++n, 1), keys)];
-    items.put(key, {{.high = n, .low = 7}});
-  }
 }
 
 // The other way: leaves are sums, and the digest of an inner node is a hash over its children's. At
@@ -360,7 +320,6 @@ const bool registered = [] {
     };
     add("full-copy", full_copy);
     add("digest-list", digest_list);
-    add("range/16/32", range);
     for (const Tree& tree : kTrees) {
       add(tree.name, [tree](benchmark::State& s) { merkle(s, tree.shape, tree.leaf_budget); });
     }
@@ -377,7 +336,6 @@ const bool registered = [] {
         [tree](benchmark::State& s) { update_hash_of_children(s, tree.shape); })
         ->Arg(kMillion);
   }
-  benchmark::RegisterBenchmark("update/treap", update_ranges)->Arg(kMillion);
   return true;
 }();
 
