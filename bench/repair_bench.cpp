@@ -25,7 +25,7 @@
 #include "model/check.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
-#include "protocols/client/messages.hpp"
+#include "protocols/coordinator/messages.hpp"
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/leaf_index.hpp"
 #include "protocols/reconcile/merkle_exchange.hpp"

@@ -55,8 +55,9 @@ rejoin_test(versions rejoin_versions rejoin_model)
 rejoin_test(store rejoin_store rejoin_versions rejoin_component rejoin_model)
 rejoin_test(sync rejoin_sync rejoin_reconcile rejoin_store rejoin_versions rejoin_membership rejoin_raft rejoin_component
   rejoin_model)
-rejoin_test(client rejoin_client rejoin_partitioning rejoin_store rejoin_versions rejoin_membership rejoin_raft rejoin_component
-  rejoin_model)
+rejoin_test(client rejoin_client rejoin_component rejoin_model)
+rejoin_test(coordinator rejoin_coordinator rejoin_partitioning rejoin_store rejoin_versions
+  rejoin_membership rejoin_raft rejoin_component rejoin_model)
 # The whole node on an Env that links nothing of sim/.
 rejoin_test(node ${REJOIN_PROTOCOLS})
 rejoin_test(distributions rejoin_distributions rejoin_model)

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "protocols/client/coordinator_impl.hpp"
+#include "protocols/coordinator/coordinator_impl.hpp"
 
 namespace rejoin {
 

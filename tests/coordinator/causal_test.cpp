@@ -2,7 +2,7 @@
 // get it, what a reader is told, and what its next write replaces.
 #include <algorithm>
 
-#include "tests/client/coordinator_rig.hpp"
+#include "tests/coordinator/coordinator_rig.hpp"
 
 namespace rejoin {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "model/check.hpp"
 #include "model/mutant.hpp"
-#include "protocols/client/coordinator_impl.hpp"
+#include "protocols/coordinator/coordinator_impl.hpp"
 
 namespace rejoin {
 

@@ -1,8 +1,8 @@
-#include "protocols/client/coordinator.hpp"
+#include "protocols/coordinator/coordinator.hpp"
 
 #include <doctest/doctest.h>
 
-#include "tests/client/coordinator_rig.hpp"
+#include "tests/coordinator/coordinator_rig.hpp"
 
 namespace rejoin {
 

@@ -16,7 +16,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocols/client/messages.hpp"
+#include "protocols/coordinator/messages.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/store/store.hpp"
 #include "protocols/sync/coordination.hpp"

@@ -1,4 +1,4 @@
-#include "protocols/client/replica.hpp"
+#include "protocols/coordinator/replica.hpp"
 
 #include <algorithm>
 #include <utility>

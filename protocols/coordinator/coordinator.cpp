@@ -1,10 +1,10 @@
-#include "protocols/client/coordinator.hpp"
+#include "protocols/coordinator/coordinator.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "model/check.hpp"
-#include "protocols/client/coordinator_impl.hpp"
+#include "protocols/coordinator/coordinator_impl.hpp"
 
 namespace rejoin {
 

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/client/coordinator.hpp"
-#include "protocols/client/messages.hpp"
+#include "protocols/coordinator/coordinator.hpp"
+#include "protocols/coordinator/messages.hpp"
 #include "tests/support/hand_env.hpp"
 
 namespace rejoin {

@@ -10,12 +10,12 @@
 #include <set>
 #include <vector>
 
-#include "protocols/client/coordinator.hpp"
-#include "protocols/client/fallbacks.hpp"
-#include "protocols/client/messages.hpp"
-#include "protocols/client/missed_writes.hpp"
-#include "protocols/client/read_repairs.hpp"
-#include "protocols/client/replica.hpp"
+#include "protocols/coordinator/coordinator.hpp"
+#include "protocols/coordinator/fallbacks.hpp"
+#include "protocols/coordinator/messages.hpp"
+#include "protocols/coordinator/missed_writes.hpp"
+#include "protocols/coordinator/read_repairs.hpp"
+#include "protocols/coordinator/replica.hpp"
 
 namespace rejoin {
 

@@ -1,4 +1,4 @@
-#include "protocols/client/fallbacks.hpp"
+#include "protocols/coordinator/fallbacks.hpp"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 // The coordinator's part of hinted handoff, and sloppy quorums.
 #include <doctest/doctest.h>
 
-#include "tests/client/coordinator_rig.hpp"
+#include "tests/coordinator/coordinator_rig.hpp"
 
 namespace rejoin {
 namespace {
