@@ -44,20 +44,21 @@ function(rejoin_test name)
 endfunction()
 
 rejoin_test(model rejoin_model)
-rejoin_test(raft rejoin_raft rejoin_component rejoin_model)
+rejoin_test(log rejoin_log rejoin_component rejoin_model)
+rejoin_test(raft rejoin_raft rejoin_log rejoin_component rejoin_model)
 # The same tests against the protocol with its planted bugs: each must break the claim about it.
-rejoin_test(raft_hunt rejoin_raft_hunt rejoin_component_hunt rejoin_model_hunt SOURCES raft)
-rejoin_test(membership rejoin_membership rejoin_raft rejoin_component rejoin_model)
-rejoin_test(partitioning rejoin_partitioning rejoin_membership rejoin_raft rejoin_component
+rejoin_test(raft_hunt rejoin_raft_hunt rejoin_log_hunt rejoin_component_hunt rejoin_model_hunt SOURCES raft)
+rejoin_test(membership rejoin_membership rejoin_raft rejoin_log rejoin_component rejoin_model)
+rejoin_test(partitioning rejoin_partitioning rejoin_membership rejoin_raft rejoin_log rejoin_component
   rejoin_model)
 rejoin_test(reconcile rejoin_reconcile rejoin_model)
 rejoin_test(versions rejoin_versions rejoin_model)
-rejoin_test(store rejoin_store rejoin_versions rejoin_component rejoin_model)
-rejoin_test(sync rejoin_sync rejoin_reconcile rejoin_store rejoin_versions rejoin_membership rejoin_raft rejoin_component
+rejoin_test(store rejoin_store rejoin_log rejoin_versions rejoin_component rejoin_model)
+rejoin_test(sync rejoin_sync rejoin_reconcile rejoin_store rejoin_versions rejoin_membership rejoin_raft rejoin_log rejoin_component
   rejoin_model)
 rejoin_test(client rejoin_client rejoin_component rejoin_model)
 rejoin_test(coordinator rejoin_coordinator rejoin_partitioning rejoin_store rejoin_versions
-  rejoin_membership rejoin_raft rejoin_component rejoin_model)
+  rejoin_membership rejoin_raft rejoin_log rejoin_component rejoin_model)
 # The whole node on an Env that links nothing of sim/.
 rejoin_test(node ${REJOIN_PROTOCOLS})
 rejoin_test(distributions rejoin_distributions rejoin_model)
@@ -117,7 +118,7 @@ rejoin_test(hunt rejoin_scenario ${REJOIN_SIMULATOR} ${REJOIN_PROTOCOLS_hunt})
 rejoin_test(reports rejoin_reports rejoin_model nlohmann_json::nlohmann_json)
 # What repairs cost by the size of the data, fitted as reports fit it.
 rejoin_test(exponents rejoin_reports rejoin_sync rejoin_reconcile rejoin_store rejoin_versions
-  rejoin_membership rejoin_raft rejoin_component rejoin_model)
+  rejoin_membership rejoin_raft rejoin_log rejoin_component rejoin_model)
 # Programs and libraries of others; the library is in C, as theirs may be.
 enable_language(C)
 add_library(rejoin_test_system MODULE hosting/system.c)

@@ -1,68 +1,12 @@
 #include "protocols/raft/log.hpp"
 
-#include <algorithm>
 #include <utility>
-
-#include "model/hash.hpp"
-#include "model/random.hpp"
 
 namespace rejoin::raft {
 
 namespace {
 
-constexpr std::size_t kFrameBytes = 8;
-
-// What a log file holds. On disk the four of Record have the same numbers.
-using FileRecord = std::variant<record::HardState, record::Append, record::Truncate,
-                                record::SnapshotMark, record::Head, record::Mark>;
-
-// Which file a frame is of; part of its checksum.
-enum class FileKind : std::uint8_t { log = 1, snapshot = 2 };
-
-std::uint32_t checksum(FileKind kind, std::uint64_t at, ByteView payload) {
-  const std::uint64_t place = mix(static_cast<std::uint64_t>(kind), at);
-  return static_cast<std::uint32_t>(mix(place, mix(payload.size(), hash64(payload))));
-}
-
-void append_frame(Writer& out, FileKind kind, std::uint64_t at, ByteView payload) {
-  out.fixed32(static_cast<std::uint32_t>(payload.size()));
-  out.fixed32(checksum(kind, at, payload));
-  out.raw(payload);
-}
-
-template <class R>
-void append_to_log(Writer& out, const R& record, std::uint64_t at) {
-  Writer payload;
-  payload.put(record);
-  append_frame(out, FileKind::log, at, payload.view());
-}
-
-// The payload of the frame that begins there; none when there is none.
-std::optional<ByteView> read_frame(FileKind kind, ByteView file, std::size_t at) {
-  Reader reader(file.subspan(at));
-  const std::uint32_t length = reader.fixed32();
-  const std::uint32_t sum = reader.fixed32();
-  const ByteView payload = reader.raw(length);
-  if (!reader.ok() || sum != checksum(kind, at, payload)) return std::nullopt;
-  return payload;
-}
-
-// How many records the last Mark behind `from` says are durable; 0 when there is none.
-std::uint64_t marked_behind(ByteView file, std::size_t from) {
-  std::uint64_t records = 0;
-  for (std::size_t at = from; at < file.size();) {
-    const std::optional<ByteView> payload = read_frame(FileKind::log, file, at);
-    if (!payload) {
-      ++at;
-      continue;
-    }
-    at += kFrameBytes + payload->size();
-    const std::optional<FileRecord> found = decode<FileRecord>(*payload);
-    const auto* mark = found ? std::get_if<record::Mark>(&*found) : nullptr;
-    if (mark != nullptr) records = std::max(records, mark->records);
-  }
-  return records;
-}
+using wal::FileKind;
 
 bool replay(std::map<GroupId, GroupLog>& groups, const record::HardState& r) {
   GroupLog& group = groups[r.group];
@@ -106,117 +50,51 @@ bool replay(std::map<GroupId, GroupLog>& groups, const record::SnapshotMark& r) 
 }  // namespace
 
 void append_record(Writer& out, const Record& record, std::uint64_t at) {
-  append_to_log(out, record, at);
-}
-
-void append_mark(Writer& out, const record::Mark& mark, std::uint64_t at) {
-  append_to_log(out, FileRecord(mark), at);
+  wal::write_frame(out, FileKind::log, at, record);
 }
 
 Bytes encode_log(const std::vector<Record>& records) {
   Writer file;
-  append_to_log(file, FileRecord(record::Head{.records = records.size()}), 0);
+  wal::write_frame(file, FileKind::log, 0, LogFormat::Entry(record::Head{records.size()}));
   for (const Record& record : records) append_record(file, record, file.size());
   return file.take();
 }
 
 Bytes encode_snapshot(const Snapshot& snapshot) {
   Writer file;
-  append_frame(file, FileKind::snapshot, 0, encode(snapshot));
+  wal::write_frame(file, FileKind::snapshot, 0, snapshot);
   return file.take();
 }
 
 std::optional<Snapshot> decode_snapshot(ByteView bytes) {
-  const std::optional<ByteView> payload = read_frame(FileKind::snapshot, bytes, 0);
-  if (!payload || payload->size() + kFrameBytes != bytes.size()) return std::nullopt;
+  const std::optional<ByteView> payload = wal::read_frame(FileKind::snapshot, bytes, 0);
+  if (!payload || payload->size() + wal::kFrameHeadBytes != bytes.size()) return std::nullopt;
   return decode<Snapshot>(*payload);
 }
 
-namespace {
-
-// Reads a log from its start.
-class LogReader {
- public:
-  explicit LogReader(ByteView file) : file_(file) {}
-
-  RecoveredLog read() {
-    while (at_ < file_.size() && !out_.damage) {
-      const std::optional<ByteView> payload = read_frame(FileKind::log, file_, at_);
-      if (!payload) {
-        stop();
-        break;
-      }
-      const std::optional<FileRecord> record = decode<FileRecord>(*payload);
-      // It is what was written here: no crash explains it.
-      if (!record || !take(*record)) {
-        out_.damage = {.offset = at_, .what = "record out of place" + where(), .torn = false};
-        break;
-      }
-      at_ += kFrameBytes + payload->size();
-    }
-    if (!out_.damage && records_ < promised_) stop();
-    return std::move(out_);
-  }
-
- private:
-  [[nodiscard]] std::string where() const {
-    return " at byte " + std::to_string(at_) + " of " + std::to_string(file_.size());
-  }
-
-  bool take(const FileRecord& record) {
-    if (const auto* head = std::get_if<record::Head>(&record)) {
-      promised_ = head->records;
-      return at_ == 0;
-    }
-    if (at_ == 0) return false;
-    if (const auto* mark = std::get_if<record::Mark>(&record)) {
-      promised_ = std::max(promised_, mark->records);
-      return mark->records <= records_;
-    }
-    ++records_;
+RecoveredLog recover_log(ByteView file) {
+  RecoveredLog out;
+  if (file.empty()) return out;
+  const auto take = [&out](const LogFormat::Entry& entry, std::uint64_t /*number*/) {
     return std::visit(
-        [this](const auto& r) {
-          if constexpr (requires { r.group; }) return replay(out_.groups, r);
+        [&](const auto& r) {
+          if constexpr (requires { r.group; }) return replay(out.groups, r);
           return false;
         },
-        record);
+        entry);
+  };
+  wal::LogReader<LogFormat, wal::Wording::records> reader(FileKind::log, file);
+  if (const std::optional<LogFormat::Entry> first = reader.next()) {
+    const auto* head = std::get_if<record::Head>(&*first);
+    out.damage = head != nullptr ? reader.replay(0, head->records, take) : reader.out_of_place(0);
+  } else {
+    out.damage = reader.damaged_head(0);
   }
-
-  // Cut short in the Mark that follows the last sync: nothing is missing.
-  [[nodiscard]] bool is_torn_mark() const {
-    Writer mark;
-    append_mark(mark, {.records = records_}, at_);
-    const ByteView rest = file_.subspan(at_);
-    return at_ != 0 && records_ >= promised_ && rest.size() < mark.size() &&
-           std::equal(rest.begin(), rest.end(), mark.view().begin());
+  // A sound frame that holds no record is what was written here: no crash explains it.
+  if (out.damage && wal::read_frame(FileKind::log, file, out.damage->offset)) {
+    out.damage = reader.out_of_place(out.damage->offset);
   }
-
-  // Invariants 4 and 5.
-  void stop() {
-    if (is_torn_mark()) return;
-    const std::uint64_t durable = std::max(promised_, marked_behind(file_, at_));
-    const bool headless = at_ == 0;  // a file is born with its head
-    out_.damage = {.offset = at_,
-                   .what = headless ? "damaged head" + where() : "torn record" + where(),
-                   .torn = true};
-    if (!headless && records_ >= durable) return;
-    out_.damage->torn = false;
-    if (headless) return;
-    out_.damage->what = "record " + std::to_string(records_ + 1) + where() + ", of " +
-                        std::to_string(durable) + " that were synced, does not read";
-  }
-
-  ByteView file_;
-  std::size_t at_ = 0;
-  std::uint64_t records_ = 0;
-  std::uint64_t promised_ = 0;
-  RecoveredLog out_;
-};
-
-}  // namespace
-
-RecoveredLog recover_log(ByteView file) {
-  return LogReader(file).read();
+  return out;
 }
 
 void append_group(std::vector<Record>& records, GroupId group, Term term, ServerId vote,

@@ -1,31 +1,21 @@
 // What Raft keeps on disk.
 //
-// `log`: one file a host, shared by all its groups, of framed records:
-//   length (4 bytes, little-endian), checksum (4 bytes), payload (a Record, a Head or a Mark).
-// `snapshot-<group>`: one encoded snapshot, framed likewise, replaced as a whole.
+// `log`: one log (protocols/log/) a host, shared by all its groups: a Head, then Records and Marks.
+// `snapshot-<group>`: one encoded snapshot in one frame, replaced as a whole.
 //
 // Invariants:
 // 1. Replaying the records in order gives the hard state and the log of every group: a truncation
 //    is a record, nothing is overwritten in place.
 // 2. A snapshot file alone is enough: log records that do not join onto it are dropped. It is never
 //    older than the start of the log.
-// 3. The checksum covers which file it is and where the frame begins, besides length and payload:
-//    bytes that are rotten, cut short, of another file or of another place are no frame.
-// 4. A log is born with a Head, in one replace: it tells how many records came with it. After each
-//    sync a Mark follows that tells how many are durable. So a record that does not read although a
-//    Head before it or a Mark anywhere says that it was synced is damage, and the server must not
-//    go on: it may have voted, or acknowledged an entry, by what it cannot read any more, and a
-//    log that is cut silently makes a majority of less than one (Alagappan et al., "Protocol-Aware
-//    Recovery for Consensus-Based Storage", FAST 2018).
-// 5. Anything else that does not read is a torn tail, which nobody was ever told of: it is cut, and
-//    the file is rewritten before anything is appended.
+// 3. A server whose log is corrupt (protocols/log/recovery.hpp) must not go on: it may have voted,
+//    or acknowledged an entry, by what it cannot read any more, and a log that is cut silently
+//    makes a majority of less than one (Alagappan et al., "Protocol-Aware Recovery for
+//    Consensus-Based Storage", FAST 2018).
+// 4. A torn tail is cut, and the file is rewritten before anything is appended.
 //
-// Not here: telling apart what looks alike. A Mark is behind what it vouches for, and waits for the
-// next sync itself: records that decay together with every Mark behind them (the end of the file
-// does, whole) pass for a torn tail, unless they came with the Head. A disk that lost a sync, or a
-// whole replace, leaves files that were right some time ago: nothing in them shows it. Records are
-// not repaired from other servers: the server comes back on an empty disk, under another
-// incarnation.
+// Not here: repairing records from other servers. The server comes back on an empty disk, under
+// another incarnation.
 #pragma once
 
 #include <cstdint>
@@ -39,6 +29,7 @@
 
 #include <tl/expected.hpp>
 
+#include "protocols/log/recovery.hpp"
 #include "protocols/raft/entry_log.hpp"
 #include "protocols/raft/messages.hpp"
 
@@ -87,9 +78,21 @@ struct Mark {
 };
 }  // namespace record
 
+struct LogFormat {
+  // The four of Record come first, so that a Record is encoded as one of these.
+  using Entry = std::variant<record::HardState, record::Append, record::Truncate,
+                             record::SnapshotMark, record::Head, record::Mark>;
+  static constexpr wal::FileKind kKind = wal::FileKind::log;
+  static Entry mark(std::uint64_t n) { return record::Mark{n}; }
+  static bool is_mark(const Entry& entry) { return std::holds_alternative<record::Mark>(entry); }
+  static bool is_known(const Entry& /*entry*/) { return true; }  // no other decodes
+  static std::uint64_t synced(const Entry& entry) {
+    return is_mark(entry) ? std::get<record::Mark>(entry).records : 0;
+  }
+};
+
 // `at`: where in the file the frame will begin, in bytes.
 void append_record(Writer& out, const Record& record, std::uint64_t at);
-void append_mark(Writer& out, const record::Mark& mark, std::uint64_t at);
 // A whole file.
 [[nodiscard]] Bytes encode_log(const std::vector<Record>& records);
 
@@ -113,16 +116,9 @@ struct GroupLog {
   EntryLog log;
 };
 
-// Where reading stopped before the end of the file, or of what the file promises.
-struct LogDamage {
-  std::uint64_t offset = 0;
-  std::string what;
-  bool torn = false;  // invariant 5; else 4
-};
-
 struct RecoveredLog {
   std::map<GroupId, GroupLog> groups;
-  std::optional<LogDamage> damage;
+  std::optional<wal::Damage> damage;
 };
 
 // Of no bytes, nothing: a file that is not there.

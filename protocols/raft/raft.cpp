@@ -12,6 +12,7 @@ namespace rejoin::raft {
 namespace {
 
 constexpr std::string_view kComponentName = "raft";
+constexpr std::string_view kLogFile = "log";
 constexpr GroupId kNoGroup{0};
 // In one frame. A heartbeat is at most 96 bytes long, so that these always fit a datagram.
 constexpr std::size_t kBeatsMax = 10;
@@ -38,7 +39,7 @@ Raft::Raft(Env& machine, NodeBus& bus, NodeId self, const RaftOptions& options)
       bus_(bus),
       self_(self),
       options_(options),
-      writer_(env_, IoToken(id_of(kNoGroup, Id::write_log))) {}
+      log_(env_, kLogFile) {}
 
 void Raft::add_group(GroupId id, StateMachine& machine) {
   CHECK_THAT(!id.is_none() && reads_left_ == 0);
@@ -54,7 +55,7 @@ void Raft::halt(std::string_view reason) {
 
 void Raft::start() {
   reads_left_ = 1 + groups_.size();
-  env_.read(LogWriter::kFile, IoToken(id_of(kNoGroup, Id::read_log)));
+  env_.read(kLogFile, IoToken(id_of(kNoGroup, Id::read_log)));
   for (const auto& [id, group] : groups_) {
     env_.read(snapshot_file(id), IoToken(id_of(id, Id::read_snapshot)));
   }
@@ -82,10 +83,10 @@ void Raft::corrupt(std::string_view file, std::uint64_t offset, const std::strin
 void Raft::recover() {
   RecoveredLog recovered = recover_log(log_file_);
   // A log is born with a head.
-  if (log_found_ && log_file_.empty()) return corrupt(LogWriter::kFile, 0, "it is empty");
+  if (log_found_ && log_file_.empty()) return corrupt(kLogFile, 0, "it is empty");
   log_file_ = {};
   if (recovered.damage && !recovered.damage->torn) {
-    return corrupt(LogWriter::kFile, recovered.damage->offset, recovered.damage->what);
+    return corrupt(kLogFile, recovered.damage->offset, recovered.damage->what);
   }
   if (recovered.damage) {
     bus_.publish(fact::MessageRejected{"raft log cut: " + recovered.damage->what});
@@ -125,7 +126,7 @@ void Raft::enter() {
   // Whoever has an identity on its disk had a log before: founders are given one, and everyone
   // else writes one as the first thing that it does.
   if (identity_found_ && !log_found_) {
-    return corrupt(LogWriter::kFile, 0, "it is missing, but this server is not new");
+    return corrupt(kLogFile, 0, "it is missing, but this server is not new");
   }
   for (auto& [id, group] : groups_) {
     group.core->set_identity(env_.now(), *identity_);
@@ -193,10 +194,11 @@ void Raft::on_io(const IoDone& done) {
     case Id::write_log: {
       // Env invariant 3: what is on the disk now is unknown; only a restart may look.
       if (done.status != IoStatus::ok) return halt("raft: the log cannot be synced");
-      const auto durable = writer_.complete();
+      log_.complete(done.token);
       if (!ready_) return enter();
-      for (const auto& [id, seq] : durable) {
-        Group& group = groups_.at(id);
+      for (auto& [id, group] : groups_) {
+        const PersistSeq seq = group.written;
+        if (seq == group.durable) continue;
         group.durable = seq;
         while (!group.waiting.empty() && group.waiting.front().after <= seq) {
           transmit(group.waiting.front());
@@ -254,11 +256,8 @@ void Raft::drain(GroupId id, Group& group) {
     group.applied = core.snapshot_index();
   }
   for (const CommittedRange& range : out.committed) apply(id, group, range);
-  PersistSeq seq(core.last_seq().value - out.records.size());
-  for (Record& record : out.records) {
-    seq = seq.next();
-    writer_.add(id, seq, std::move(record));
-  }
+  for (Record& record : out.records) unwritten_.push_back(std::move(record));
+  group.handed = core.last_seq();
   rewrite_wanted_ = rewrite_wanted_ || out.rewrite_log;
   for (Outgoing& message : out.messages) send_or_hold(group, std::move(message));
   if (const auto draw = core.election_draw()) {
@@ -358,7 +357,8 @@ void Raft::finish() {
 }
 
 void Raft::write_log() {
-  if (!writer_.idle()) return;
+  if (!log_.idle() || (unwritten_.empty() && !rewrite_wanted_)) return;
+  const IoToken token(id_of(kNoGroup, Id::write_log));
   if (rewrite_wanted_) {
     rewrite_wanted_ = false;
     std::vector<Record> records;
@@ -366,10 +366,14 @@ void Raft::write_log() {
       const Core& core = *group.core;
       append_group(records, id, core.term(), core.vote(), core.log());
     }
-    writer_.rewrite(records);
-  } else if (writer_.has_pending()) {
-    writer_.sync();
+    // They say all that the unwritten ones do, so this makes those durable, too.
+    log_.replace(encode_log(records), records.size(), token);
+  } else {
+    for (const Record& record : unwritten_) log_.stage(record);
+    log_.sync(log_.synced() + unwritten_.size(), token);
   }
+  unwritten_.clear();
+  for (auto& [id, group] : groups_) group.written = group.handed;
 }
 
 // Moving a timer with every heartbeat would cost an event each. It is left to fire, finds that its
@@ -447,7 +451,7 @@ std::vector<DiskFile> bootstrap_files(GroupId group, const Configuration& config
                           .state = Bytes(state.begin(), state.end())};
   const std::string prefix = std::string(kComponentName) + ".";
   return {{prefix + snapshot_file(group), encode_snapshot(snapshot)},
-          {prefix + std::string(LogWriter::kFile), encode_log({})}};
+          {prefix + std::string(kLogFile), encode_log({})}};
 }
 
 }  // namespace rejoin::raft

@@ -26,7 +26,7 @@
 #include "protocols/node/component.hpp"
 #include "protocols/raft/consensus.hpp"
 #include "protocols/raft/core.hpp"
-#include "protocols/raft/log_writer.hpp"
+#include "protocols/raft/log.hpp"
 
 namespace rejoin::raft {
 
@@ -66,6 +66,8 @@ class Raft final : public Component, public Consensus {
     std::unique_ptr<Core> core;  // null until the files were read
     Bytes snapshot_file;         // until then
     LogIndex applied;
+    PersistSeq handed;   // the last record that the core has handed over
+    PersistSeq written;  // the last one of the sync or rewrite under way
     PersistSeq durable;
     LeaderView told;               // what LeaderChanged said last
     std::deque<Outgoing> waiting;  // for their records
@@ -97,7 +99,8 @@ class Raft final : public Component, public Consensus {
   NodeBus& bus_;
   NodeId self_;
   RaftOptions options_;
-  LogWriter writer_;
+  wal::Log<LogFormat> log_;
+  std::vector<Record> unwritten_;  // wait until the log is free, and go out together
   std::map<GroupId, Group> groups_;
   std::size_t reads_left_ = 0;
   Bytes log_file_;

@@ -173,13 +173,9 @@ struct Store::Impl {
     snapshot_due = false;
     Writer image;
     const auto add = [&image](const LogEntry& entry) {
-      store::write_entry(image, store::FileKind::snapshot, image.size(), entry);
+      wal::write_frame(image, wal::FileKind::snapshot, image.size(), entry);
     };
-    add({.seq = journal.last_sequence(),
-         .kind = EntryKind::snapshot,
-         .partition = {},
-         .record = {},
-         .count = record_count()});
+    add({.seq = journal.last_sequence(), .kind = EntryKind::snapshot, .count = record_count()});
     for (std::uint32_t p = 0; p < partitions.size(); ++p) {
       partitions[p].records.visit("", [&add, p](const Held& held) {
         add({.seq = held.seq,

@@ -1,12 +1,11 @@
 // The hints that a node keeps: writes for owners that did not take them, in memory and, when they
 // are durable, in a file of their own, `hints`.
 //
-// The file is a row of frames as the store's log is (protocols/store/log_format.hpp): a head, the
-// hints that came with it, then hints that are kept and hints that end, with marks strewn in.
+// The file is a log: a head, the hints that came with it, then hints that are kept and hints that
+// end, with marks strewn in.
 //
 // Invariants:
-// 1. At most one sync is under way; what is appended meanwhile goes into the next one. While the
-//    file is being replaced, appends wait in memory.
+// 1. Those of every log (protocols/log/log.hpp). A sync starts as soon as the file is free.
 // 2. What was read back is durable: the file is rewritten before anyone hears of it.
 // 3. A tail that a crash has torn is cut off and reported; nobody was told of what was in it, but
 //    a hint that had ended may be there again, and be delivered once more. Damage that no crash
@@ -14,7 +13,7 @@
 //    of a write that was acknowledged (a sloppy quorum).
 // 4. A failed operation halts the process, and is never tried again.
 // 5. The file is replaced by what is left of it when it has grown by kWasteBytesMax and has
-// doubled.
+//    doubled.
 //
 // Not here: whom hints are for, how many are kept and for how long (hint_replay.hpp).
 #pragma once
@@ -23,12 +22,11 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "model/fields.hpp"
 #include "model/ids.hpp"
 #include "model/record.hpp"
-#include "model/wire.hpp"
+#include "protocols/log/recovery.hpp"
 #include "protocols/node/component.hpp"
 
 namespace rejoin::sync_detail {
@@ -68,17 +66,23 @@ struct HintEntry {
   REJOIN_FIELDS(kind, number, hint, ended, count, life, synced)
 };
 
+struct HintFormat {
+  using Entry = HintEntry;
+  static constexpr wal::FileKind kKind = wal::FileKind::hints;
+  static Entry mark(std::uint64_t n) {
+    return {.kind = HintEntryKind::mark, .number = n, .synced = n};
+  }
+  static bool is_mark(const Entry& entry) { return entry.kind == HintEntryKind::mark; }
+  static bool is_known(const Entry& entry) { return entry.kind <= kLastHintEntryKind; }
+  static std::uint64_t synced(const Entry& entry) { return entry.synced; }
+};
+
 // What a file of hints holds.
 struct HintContent {
-  struct Damage {
-    std::uint64_t offset = 0;
-    std::string what;
-    bool torn = false;  // nobody was told of what is missing; else it is corrupt
-  };
   std::uint64_t life = 0;
   std::uint64_t last = 0;  // number of the last entry
   std::map<std::uint64_t, Hint> hints;
-  std::optional<Damage> damage;
+  std::optional<wal::Damage> damage;
 };
 [[nodiscard]] HintContent read_hints(ByteView file);
 
@@ -102,7 +106,9 @@ class HintLog {
   // Another number after hints were lost with their file. Ready.
   [[nodiscard]] std::uint64_t life() const { return life_; }
   [[nodiscard]] const std::map<std::uint64_t, Hint>& hints() const { return hints_; }
-  [[nodiscard]] std::uint64_t durable_sequence() const { return durable_kept_ ? durable_ : last_; }
+  [[nodiscard]] std::uint64_t durable_sequence() const {
+    return durable_kept_ ? log_.synced() : last_;
+  }
 
   // Ready. `hint.seq` is assigned here, and returned. Publishes HintStored.
   std::uint64_t keep(Hint hint);
@@ -110,14 +116,10 @@ class HintLog {
   void end(std::uint64_t seq, const std::string& how);
 
  private:
-  enum class State : std::uint8_t { idle, syncing, replacing };
-
   void load(const IoDone& done);
-  void corrupt(std::uint64_t offset, const std::string& what);
-  void append(HintEntry entry);
+  void append(HintEntry& entry);
   void replace_file();
   void continue_file();
-  void append_mark();
 
   SubEnv& env_;
   NodeBus& bus_;
@@ -125,14 +127,9 @@ class HintLog {
   bool ready_ = false;
   std::uint64_t life_ = 0;
   std::uint64_t last_ = 0;
-  std::uint64_t durable_ = 0;
-  std::uint64_t marked_ = 0;  // the file says that entries up to here are durable
   std::map<std::uint64_t, Hint> hints_;
-  State state_ = State::idle;
-  std::uint64_t covers_ = 0;       // the sync or replace under way makes durable up to here
-  std::uint64_t file_bytes_ = 0;   // of the file, or of what it is being replaced by
+  wal::Log<HintFormat> log_{env_, kHintFile};
   std::uint64_t fresh_bytes_ = 0;  // of the file when it was last replaced
-  Writer held_back_;               // frames appended while the file is being replaced
 };
 
 }  // namespace rejoin::sync_detail

@@ -162,7 +162,7 @@ std::vector<Bytes> message_corpus() {
 void read_storage(ByteView bytes) {
   const store::LogContent log = store::read_log(bytes);
   CHECK_THAT(!log.damage || log.damage->offset <= bytes.size());
-  store::EntryReader snapshot(store::FileKind::snapshot, bytes);
+  store::EntryReader snapshot(wal::FileKind::snapshot, bytes);
   while (snapshot.next()) {}
   CHECK_THAT(snapshot.good_bytes() <= bytes.size());
   const raft::RecoveredLog votes = raft::recover_log(bytes);

@@ -60,7 +60,7 @@ struct LogFile {
   }
   void mark() {
     Writer frame;
-    append_mark(frame, {.records = ends.size() - 1}, bytes.size());
+    wal::write_frame(frame, LogFormat::kKind, bytes.size(), LogFormat::mark(ends.size() - 1));
     bytes.insert(bytes.end(), frame.view().begin(), frame.view().end());
   }
 };

@@ -75,7 +75,7 @@ HandDisk disk_with(std::uint64_t writes, StoreOptions options) {
 
 // Where the log's head ends, and each of its entries.
 std::vector<std::size_t> ends_of_entries(const HandDisk& disk) {
-  store::EntryReader reader(store::FileKind::log, disk.at("store.log").content);
+  store::EntryReader reader(wal::FileKind::log, disk.at("store.log").content);
   std::vector<std::size_t> ends;
   while (const auto entry = reader.next()) {
     if (entry->kind != store::EntryKind::mark) ends.push_back(reader.good_bytes());
