@@ -103,19 +103,16 @@ bool Replica::keep_hint(Address asker, const HintedWrite& message) {
                                .owner = message.owner,
                                .fallback = self_,
                                .version = message.version};
-  waiting_hints_.emplace(*seq, Waiting{.to = asker, .reply = reply});
+  waiting_hints_.insert(*seq, {.to = asker, .reply = reply});
   on_hints_durable();
   return true;
 }
 
 void Replica::on_hints_durable() {
   if (coordination_.hints == nullptr) return;
-  const std::uint64_t durable = coordination_.hints->durable_sequence();
-  while (!waiting_hints_.empty() &&
-         (waiting_hints_.begin()->first <= durable || MUTANT("sync-hint-not-durable"))) {
-    const auto node = waiting_hints_.extract(waiting_hints_.begin());
-    send(node.mapped().to, node.mapped().reply);
-  }
+  const std::uint64_t durable =
+      MUTANT("sync-hint-not-durable") ? UINT64_MAX : coordination_.hints->durable_sequence();
+  waiting_hints_.release(durable, [this](const Waiting& each) { send(each.to, each.reply); });
 }
 
 void Replica::direct_read(Address client, const ClientRequest& request) {
@@ -172,11 +169,8 @@ void Replica::show(const Record* record, ClientReply& reply) const {
 }
 
 void Replica::on_durable() {
-  // Answering makes no new sequence, so this ends.
-  while (!waiting_.empty() && waiting_.begin()->first <= store_.durable_sequence()) {
-    const auto node = waiting_.extract(waiting_.begin());
-    send(node.mapped().to, node.mapped().reply);
-  }
+  waiting_.release(store_.durable_sequence(),
+                   [this](const Waiting& each) { send(each.to, each.reply); });
 }
 
 std::vector<Replica::LocalReply> Replica::take_local() {
@@ -190,7 +184,7 @@ bool Replica::may_serve(PartitionId partition, Epoch asker_epoch) const {
 
 void Replica::answer(Address to, std::uint64_t seq, Reply reply) {
   if (seq != 0 && seq > store_.durable_sequence()) {
-    waiting_.emplace(seq, Waiting{.to = to, .reply = std::move(reply)});
+    waiting_.insert(seq, {.to = to, .reply = std::move(reply)});
     return;
   }
   send(to, reply);

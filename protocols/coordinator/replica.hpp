@@ -11,12 +11,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <variant>
 #include <vector>
 
 #include "protocols/coordinator/messages.hpp"
+#include "protocols/log/durable_queue.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/store/store.hpp"
 #include "protocols/sync/coordination.hpp"
@@ -78,8 +78,8 @@ class Replica {
   Store& store_;
   const Gate& gate_;
   const Coordination& coordination_;
-  std::multimap<std::uint64_t, Waiting> waiting_;  // by sequence; equal ones in order of arrival
-  std::multimap<std::uint64_t, Waiting> waiting_hints_;  // by the hints' sequence
+  wal::DurableQueue<Waiting> waiting_;        // by the store's sequence
+  wal::DurableQueue<Waiting> waiting_hints_;  // by the hints' sequence
   std::vector<LocalReply> local_;
 };
 

@@ -200,10 +200,7 @@ void Raft::on_io(const IoDone& done) {
         const PersistSeq seq = group.written;
         if (seq == group.durable) continue;
         group.durable = seq;
-        while (!group.waiting.empty() && group.waiting.front().after <= seq) {
-          transmit(group.waiting.front());
-          group.waiting.pop_front();
-        }
+        group.waiting.release(seq.value, [this](const Outgoing& out) { transmit(out); });
         group.core->on_persisted(env_.now(), seq);
         drain(id, group);
       }
@@ -294,8 +291,9 @@ void Raft::apply(GroupId id, Group& group, const CommittedRange& range) {
 }
 
 void Raft::send_or_hold(Group& group, Outgoing out) {
-  if (out.after <= group.durable) return transmit(out);
-  group.waiting.push_back(std::move(out));
+  const PersistSeq after = out.after;
+  if (after <= group.durable) return transmit(out);
+  group.waiting.push(after.value, std::move(out));
 }
 
 void Raft::transmit(const Outgoing& out) {

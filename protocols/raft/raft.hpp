@@ -15,7 +15,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,6 +22,7 @@
 
 #include "model/env.hpp"
 #include "model/options.hpp"
+#include "protocols/log/durable_queue.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/raft/consensus.hpp"
 #include "protocols/raft/core.hpp"
@@ -69,8 +69,8 @@ class Raft final : public Component, public Consensus {
     PersistSeq handed;   // the last record that the core has handed over
     PersistSeq written;  // the last one of the sync or rewrite under way
     PersistSeq durable;
-    LeaderView told;               // what LeaderChanged said last
-    std::deque<Outgoing> waiting;  // for their records
+    LeaderView told;                      // what LeaderChanged said last
+    wal::DurableQueue<Outgoing> waiting;  // for their records
   };
 
   void on_read(IoToken token, const IoDone& done);

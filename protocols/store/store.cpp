@@ -1,12 +1,12 @@
 #include "protocols/store/store.hpp"
 
 #include <algorithm>
-#include <deque>
 #include <map>
 #include <utility>
 
 #include "model/check.hpp"
 #include "model/mutant.hpp"
+#include "protocols/log/durable_queue.hpp"
 #include "protocols/store/journal.hpp"
 #include "protocols/store/record_table.hpp"
 
@@ -119,7 +119,7 @@ struct Store::Impl {
     if (erased) {
       partition.records.erase(record.key);
       partition.erased[record.key] = seq;
-      erasures.push_back({.seq = seq, .partition = id, .key = record.key});
+      erasures.push(seq, {.seq = seq, .partition = id, .key = record.key});
     } else {
       partition.records.put(record, seq);
     }
@@ -195,14 +195,12 @@ struct Store::Impl {
   }
 
   void forget_durable_erasures() {
-    while (!erasures.empty() && erasures.front().seq <= journal.durable_sequence()) {
-      const Erasure& erasure = erasures.front();
+    erasures.release(journal.durable_sequence(), [this](const Erasure& erasure) {
       auto& erased = partitions[erasure.partition.value].erased;
       const auto at_key = erased.find(erasure.key);
       // The key may have been erased again since.
       if (at_key != erased.end() && at_key->second == erasure.seq) erased.erase(at_key);
-      erasures.pop_front();
-    }
+    });
   }
 
   StoreOptions options;
@@ -211,7 +209,7 @@ struct Store::Impl {
   ChangeListener listener;
   Version newest;
   std::vector<Partition> partitions;
-  std::deque<Erasure> erasures;  // in order of sequence
+  wal::DurableQueue<Erasure> erasures;
   bool ready = false;
   bool snapshot_due = false;
   Journal journal;

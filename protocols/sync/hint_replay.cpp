@@ -371,37 +371,19 @@ bool HintTaker::on_delivery(Address from, const HintDelivery& message) {
   if (is_client(from) || message.target != context_.self) return false;
   if (!well_formed(context_.store.rules(), message.record)) return false;
   if (!context_.store.ready() || context_.map().partition_count() == 0) return true;
-  if (waiting_.size() >= kAnswersMax) return true;
+  if (answers_.full()) return true;
   const PartitionId partition = partition_of(message.record.key, context_.map().partition_count());
   HintDelivered reply{.life = message.life,
                       .seq = message.seq,
                       .target = context_.self,
                       .accepted = context_.is_owner(partition)};
-  if (!reply.accepted) {
-    answer(from, reply);
-    return true;
+  StoreWrite write;
+  if (reply.accepted) {
+    write =
+        context_.store.put(partition, message.record, MergeRule::merge, fact::WriteCause::repair);
   }
-  const std::uint64_t seq =
-      context_.store.put(partition, message.record, MergeRule::merge, fact::WriteCause::repair).seq;
-  if (seq <= context_.store.durable_sequence()) {
-    answer(from, reply);
-    return true;
-  }
-  // In order of sequence; an answer that waits for less may wait for as much.
-  waiting_.push_back({waiting_.empty() ? seq : std::max(seq, waiting_.back().seq), from, reply});
+  answers_.send(write.seq, from, reply, identity_of(reply.seq, reply.target));
   return true;
-}
-
-void HintTaker::on_store_durable() {
-  while (!waiting_.empty() && waiting_.front().seq <= context_.store.durable_sequence()) {
-    answer(waiting_.front().to, waiting_.front().answer);
-    waiting_.pop_front();
-  }
-}
-
-void HintTaker::answer(Address to, const HintDelivered& message) {
-  context_.env.send_message(to, Transport::stream, message, Purpose::repair,
-                            identity_of(message.seq, message.target));
 }
 
 }  // namespace rejoin::sync_detail

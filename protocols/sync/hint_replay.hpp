@@ -20,7 +20,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -31,6 +30,7 @@
 #include "protocols/sync/coordination.hpp"
 #include "protocols/sync/hint_log.hpp"
 #include "protocols/sync/hint_messages.hpp"
+#include "protocols/sync/outbox.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -126,24 +126,15 @@ class HintReplay final : public HintKeeper {
 // The side of the owner.
 class HintTaker {
  public:
-  static constexpr std::size_t kAnswersMax = 1024;  // beyond that hints are left unanswered
-
   explicit HintTaker(SyncContext& context) : context_(context) {}
 
   // False when it cannot be a hint for this node.
   [[nodiscard]] bool on_delivery(Address from, const HintDelivery& message);
-  void on_store_durable();
+  void on_store_durable() { answers_.on_durable(); }
 
  private:
-  struct Waiting {
-    std::uint64_t seq = 0;
-    Address to;
-    HintDelivered answer;
-  };
-  void answer(Address to, const HintDelivered& message);
-
   SyncContext& context_;
-  std::deque<Waiting> waiting_;  // seq ascends
+  Outbox answers_{context_};  // while it is full, hints are left unanswered
 };
 
 }  // namespace rejoin::sync_detail

@@ -78,10 +78,8 @@ void TombstoneKeeper::on_change(PartitionId partition, const Key& key, const Rec
   Tombstone& tombstone = held_[partition][key];
   if (tombstone.print == print) return;
   tombstone = {.print = print, .again = known != known_.end() && known->second == print};
-  fresh_.push_back({.seq = context_.store.sequence_of(partition, key),
-                    .partition = partition,
-                    .key = key,
-                    .print = print});
+  fresh_.push(context_.store.sequence_of(partition, key),
+              {.partition = partition, .key = key, .print = print});
   // Else whoever sweeps later would give it back between two sweeps, and get it back after its own.
   // Not here: the store is in the middle of it.
   if (!tombstone.again) return;
@@ -254,35 +252,24 @@ bool TombstoneKeeper::on_offer(Address from, const TombstoneOffer& offer) {
     const std::optional<Record> mine = context_.store.get(offer.partition, record.key);
     if (mine && is_deleted(*mine) && *mine != record) held.later.push_back(*mine);
   }
-  seq = waiting_.empty() ? seq : std::max(seq, waiting_.back().seq);
-  waiting_.push_back({seq, from, held});
+  answers_.hold(seq, from, held, mix(mix(held.partition.value, held.round), context_.self.value));
   on_durable();
   return true;
 }
 
 void TombstoneKeeper::note_durable() {
-  const std::uint64_t durable = context_.store.durable_sequence();
-  while (!fresh_.empty() && fresh_.front().seq <= durable) {
-    const Fresh& fresh = fresh_.front();
+  fresh_.release(context_.store.durable_sequence(), [this](const Fresh& fresh) {
     Partition& held = held_[fresh.partition];
     const auto at = held.find(fresh.key);
     if (at != held.end() && at->second.print == fresh.print && !at->second.since) {
       at->second.since = context_.env.now();
     }
-    fresh_.pop_front();
-  }
+  });
 }
 
 void TombstoneKeeper::on_durable() {
   note_durable();
-  const std::uint64_t durable = context_.store.durable_sequence();
-  while (!waiting_.empty() && waiting_.front().seq <= durable) {
-    const Waiting& next = waiting_.front();
-    context_.env.send_message(
-        next.to, Transport::stream, next.held, Purpose::repair,
-        mix(mix(next.held.partition.value, next.held.round), context_.self.value));
-    waiting_.pop_front();
-  }
+  answers_.on_durable();
 }
 
 bool TombstoneKeeper::on_held(Address from, const TombstoneHeld& held) {

@@ -30,6 +30,7 @@
 #include "model/message.hpp"
 #include "protocols/sync/context.hpp"
 #include "protocols/sync/messages.hpp"
+#include "protocols/sync/outbox.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -96,11 +97,6 @@ class TombstoneKeeper {
     std::map<Key, std::uint64_t> offered;  // to their prints
     std::set<NodeId> silent;               // owners that have not answered
   };
-  struct Waiting {
-    std::uint64_t seq = 0;
-    Address to;
-    TombstoneHeld held;
-  };
   using Partition = std::map<Key, Tombstone>;
 
   void schedule();
@@ -127,15 +123,14 @@ class TombstoneKeeper {
   std::map<PartitionId, Round> rounds_;
   std::map<Key, std::uint64_t> known_;  // collected here, to their prints
   std::deque<Key> known_order_;
-  std::deque<Waiting> waiting_;  // seq ascends
+  Outbox answers_{context_};
   // Of tombstones that are not durable yet.
   struct Fresh {
-    std::uint64_t seq = 0;  // ascends
     PartitionId partition;
     Key key;
     std::uint64_t print = 0;
   };
-  std::deque<Fresh> fresh_;
+  wal::DurableQueue<Fresh> fresh_;
   std::vector<std::tuple<PartitionId, Key, std::uint64_t>> again_;  // came back, and go at once
   MonotonicTime next_sweep_{};
 };
