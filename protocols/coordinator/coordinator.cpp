@@ -5,6 +5,7 @@
 
 #include "model/check.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
+#include "protocols/node/dispatch.hpp"
 
 namespace rejoin {
 
@@ -165,11 +166,12 @@ void Coordinator::Impl::answer(Request& request, ResultKind result) {
   send_answer(request.client, request.message, std::move(reply));
 }
 
-void Coordinator::Impl::locate(Address from, const LocateRequest& message) {
+bool Coordinator::Impl::locate(Address from, const LocateRequest& message) {
   const Member* const member = cluster.state().find(message.node);
-  if (member == nullptr) return;
+  if (member == nullptr) return true;
   env.send_message(from, LocateReply{.node = message.node, .address = member->address},
                    Purpose::foreground, mix(from.value, message.node.value));
+  return true;
 }
 
 namespace {
@@ -179,12 +181,14 @@ constexpr std::size_t kWatchersMax = 10'000;
 
 }  // namespace
 
-void Coordinator::Impl::show_map(Address from, const MapRequest& message) {
-  if (!replica.ready()) return;  // the client asks elsewhere
+bool Coordinator::Impl::show_map(Address from, const MapRequest& message) {
+  if (message.number == 0) return false;
+  if (!replica.ready()) return true;  // the client asks elsewhere
   if (map_watchers.size() < kWatchersMax) map_watchers.insert(from);
   env.send_message(from, MapReply{.number = message.number, .map = *cluster.state().map},
                    Purpose::foreground, mix(from.value, MapReply::kind.value),
                    static_cast<std::uint32_t>(message.number));
+  return true;
 }
 
 // Once each, as a watch of ZooKeeper's: whoever asks for the map watches again.
@@ -216,84 +220,53 @@ Coordinator::~Coordinator() = default;
 
 void Coordinator::start() {}
 
-namespace {
-
-bool well_formed(const ClientRequest& message) {
-  return !message.id.is_none() && message.operation <= kLastOperationKind &&
-         message.context.well_formed() && message.level <= kLastConsistency &&
-         (!message.direct || message.operation == OperationKind::read);
+bool Coordinator::Impl::on_request(Address from, const ClientRequest& message) {
+  const bool well_formed = !message.id.is_none() && message.operation <= kLastOperationKind &&
+                           message.context.well_formed() && message.level <= kLastConsistency &&
+                           (!message.direct || message.operation == OperationKind::read);
+  if (well_formed) handle(from, message);
+  return well_formed;
 }
 
-}  // namespace
-
-bool Coordinator::on_message(Address from, MessageKind kind, ByteView body) {
-  if (!is_client(from)) impl_->heard(from);
-  if (kind == ClientRequest::kind) {
-    const auto message = decode<ClientRequest>(body);
-    if (!message || !is_client(from) || !well_formed(*message)) return false;
-    impl_->handle(from, *message);
-  } else if (kind == LocateRequest::kind) {
-    const auto message = decode<LocateRequest>(body);
-    if (!message || !is_client(from)) return false;
-    impl_->locate(from, *message);
-  } else if (kind == MapRequest::kind) {
-    const auto message = decode<MapRequest>(body);
-    if (!message || !is_client(from) || message->number == 0) return false;
-    impl_->show_map(from, *message);
-  } else if (is_client(from)) {
-    return false;
-  } else if (kind == ReplicaWrite::kind) {
-    const auto message = decode<ReplicaWrite>(body);
-    if (!message || message->id.is_none()) return false;
-    if (!impl_->replica.takes(message->record)) return false;
-    impl_->replica.write(from, *message);
-  } else if (kind == ReplicaRead::kind) {
-    const auto message = decode<ReplicaRead>(body);
-    if (!message || message->id.is_none()) return false;
-    impl_->replica.read(from, *message);
-  } else if (kind == ReplicaWriteReply::kind) {
-    const auto message = decode<ReplicaWriteReply>(body);
-    if (!message) return false;
-    impl_->handle(*message);
-  } else if (kind == ReplicaReadReply::kind) {
-    const auto message = decode<ReplicaReadReply>(body);
-    if (!message || (message->record && !impl_->replica.takes(*message->record))) return false;
-    impl_->handle(*message);
-  } else if (!impl_->take_for_mechanisms(from, kind, body)) {
-    return false;
+template <class M, void (Replica::*kServe)(Address, const M&)>
+bool Coordinator::Impl::serve(Address from, const M& message) {
+  if (message.id.is_none()) return false;
+  if constexpr (requires { message.record; }) {
+    if (!replica.takes(message.record)) return false;
   }
-  impl_->handle_local_replies();
+  (replica.*kServe)(from, message);
   return true;
 }
 
-bool Coordinator::Impl::take_for_mechanisms(Address from, MessageKind kind, ByteView body) {
-  if (kind == ReplicaRepair::kind) {
-    const auto message = decode<ReplicaRepair>(body);
-    if (!message || message->id.is_none() || !replica.takes(message->record)) return false;
-    replica.repair(from, *message);
-  } else if (kind == RepairRead::kind) {
-    const auto message = decode<RepairRead>(body);
-    if (!message || message->id.is_none()) return false;
-    replica.read(from, *message);
-  } else if (kind == HintedWrite::kind) {
-    const auto message = decode<HintedWrite>(body);
-    if (!message || message->id.is_none() || !replica.takes(message->record)) return false;
-    return replica.keep_hint(from, *message);
-  } else if (kind == ReplicaRepairReply::kind) {
-    const auto message = decode<ReplicaRepairReply>(body);
-    if (!message) return false;
-    handle(*message);
-  } else if (kind == RepairReadReply::kind) {
-    const auto message = decode<RepairReadReply>(body);
-    if (!message || (message->record && !replica.takes(*message->record))) return false;
-    handle(*message);
-  } else if (kind == HintedWriteReply::kind) {
-    const auto message = decode<HintedWriteReply>(body);
-    if (!message) return false;
-    handle(*message);
-  } else {
-    return false;
+bool Coordinator::Impl::on_hint(Address from, const HintedWrite& message) {
+  return !message.id.is_none() && replica.takes(message.record) && replica.keep_hint(from, message);
+}
+
+template <class M>
+bool Coordinator::Impl::on_reply(Address /*from*/, const M& reply) {
+  if constexpr (requires { reply.record; }) {
+    if (reply.record && !replica.takes(*reply.record)) return false;
   }
+  handle(reply);
+  return true;
+}
+
+bool Coordinator::Impl::on_message(Address from, MessageKind kind, ByteView body) {
+  if (is_client(from)) {
+    return dispatch<&Impl::on_request, &Impl::locate, &Impl::show_map>(*this, from, kind, body);
+  }
+  heard(from);
+  return dispatch<&Impl::serve<ReplicaWrite, &Replica::write>, &Impl::on_reply<ReplicaWriteReply>,
+                  &Impl::serve<ReplicaRead, &Replica::read>, &Impl::on_reply<ReplicaReadReply>,
+                  &Impl::serve<ReplicaRepair, &Replica::repair>,
+                  &Impl::on_reply<ReplicaRepairReply>, &Impl::serve<RepairRead, &Replica::read>,
+                  &Impl::on_reply<RepairReadReply>, &Impl::on_hint,
+                  &Impl::on_reply<HintedWriteReply>>(*this, from, kind, body);
+}
+
+bool Coordinator::on_message(Address from, MessageKind kind, ByteView body) {
+  if (!impl_->on_message(from, kind, body)) return false;
+  impl_->handle_local_replies();
   return true;
 }
 

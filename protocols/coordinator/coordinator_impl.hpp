@@ -91,9 +91,18 @@ struct Coordinator::Impl {
         replica(env, self_id, cluster_state, store_of_node, gate_of_node, wanted),
         fallbacks(partitioning, cluster_state) {}
 
+  // Handlers of messages; false as of Component::on_message.
+  [[nodiscard]] bool on_message(Address from, MessageKind kind, ByteView body);
+  [[nodiscard]] bool on_hint(Address from, const HintedWrite& message);
+  [[nodiscard]] bool on_request(Address from, const ClientRequest& message);
+  [[nodiscard]] bool locate(Address from, const LocateRequest& message);
+  [[nodiscard]] bool show_map(Address from, const MapRequest& message);
+  template <class M, void (Replica::*kServe)(Address, const M&)>
+  [[nodiscard]] bool serve(Address from, const M& message);
+  template <class M>
+  [[nodiscard]] bool on_reply(Address from, const M& reply);
+
   void handle(Address from, const ClientRequest& message);
-  void locate(Address from, const LocateRequest& message);
-  void show_map(Address from, const MapRequest& message);
   void notify_watchers();
   void start(Request& request);
   void start_write(Request& request);
@@ -115,9 +124,6 @@ struct Coordinator::Impl {
   void on_timeout(ClientId client);
   void answer(Request& request, ResultKind result);
   void answer_read(Request& request, const std::optional<Record>& found);
-
-  // The messages of both parts below; false as of Component::on_message.
-  [[nodiscard]] bool take_for_mechanisms(Address from, MessageKind kind, ByteView body);
 
   // ---- Read repair ----
   [[nodiscard]] bool repairs(const Request& request);

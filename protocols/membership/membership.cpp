@@ -5,6 +5,7 @@
 
 #include "model/check.hpp"
 #include "protocols/membership/internal.hpp"
+#include "protocols/node/dispatch.hpp"
 
 namespace rejoin {
 
@@ -46,23 +47,9 @@ void Membership::start() {
 bool Membership::on_message(Address from, MessageKind kind, ByteView body) {
   // Only nodes speak of membership.
   if (is_client(from)) return false;
-  if (kind == JoinRequest::kind) {
-    const auto request = decode<JoinRequest>(body);
-    return request && on_join_request(from, *request);
-  }
-  if (kind == JoinReply::kind) {
-    const auto reply = decode<JoinReply>(body);
-    return reply && on_join_reply(from, *reply);
-  }
-  if (kind == HealthCheck::kind) {
-    const auto check = decode<HealthCheck>(body);
-    return check && on_health_check(from, *check);
-  }
-  if (kind == HealthReply::kind) {
-    const auto reply = decode<HealthReply>(body);
-    return reply && on_health_reply(from, *reply);
-  }
-  return false;
+  return dispatch<&Membership::on_health_check, &Membership::on_health_reply,
+                  &Membership::on_join_request, &Membership::on_join_reply>(*this, from, kind,
+                                                                            body);
 }
 
 void Membership::on_timer(TimerId timer) {

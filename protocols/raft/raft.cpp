@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "protocols/node/dispatch.hpp"
 #include "protocols/node/sending.hpp"
 
 namespace rejoin::raft {
@@ -139,15 +140,13 @@ void Raft::enter() {
 // ---- Inputs ----------------------------------------------------------------------------------
 
 template <class M>
-bool Raft::receive(Address from, ByteView body) {
-  std::optional<M> message = decode<M>(body);
-  if (!message) return false;
+bool Raft::receive(Address from, M&& message) {
   if (!ready_ || halted_) return true;
   bool taken = true;
-  if constexpr (requires { message->beats; }) {
-    for (auto& beat : message->beats) taken = deliver(from, std::move(beat)) && taken;
+  if constexpr (requires { message.beats; }) {
+    for (auto& beat : message.beats) taken = deliver(from, std::move(beat)) && taken;
   } else {
-    taken = deliver(from, std::move(*message));
+    taken = deliver(from, std::forward<M>(message));
   }
   finish();
   return taken;
@@ -162,15 +161,11 @@ bool Raft::deliver(Address from, const Message& message) {
 }
 
 bool Raft::on_message(Address from, MessageKind kind, ByteView body) {
-  if (kind == RequestVote::kind) return receive<RequestVote>(from, body);
-  if (kind == RequestVoteResponse::kind) return receive<RequestVoteResponse>(from, body);
-  if (kind == AppendEntries::kind) return receive<AppendEntries>(from, body);
-  if (kind == AppendEntriesResponse::kind) return receive<AppendEntriesResponse>(from, body);
-  if (kind == Heartbeats::kind) return receive<Heartbeats>(from, body);
-  if (kind == HeartbeatResponses::kind) return receive<HeartbeatResponses>(from, body);
-  if (kind == InstallSnapshot::kind) return receive<InstallSnapshot>(from, body);
-  if (kind == InstallSnapshotResponse::kind) return receive<InstallSnapshotResponse>(from, body);
-  return false;
+  return dispatch<&Raft::receive<Heartbeats>, &Raft::receive<HeartbeatResponses>,
+                  &Raft::receive<AppendEntries>, &Raft::receive<AppendEntriesResponse>,
+                  &Raft::receive<RequestVote>, &Raft::receive<RequestVoteResponse>,
+                  &Raft::receive<InstallSnapshot>, &Raft::receive<InstallSnapshotResponse>>(
+      *this, from, kind, body);
 }
 
 void Raft::on_timer(TimerId timer) {

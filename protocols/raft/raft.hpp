@@ -89,7 +89,7 @@ class Raft final : public Component, public Consensus {
   void send_frame(Address to, const Beats& frame);
   void arm_timer();
   template <class M>
-  [[nodiscard]] bool receive(Address from, ByteView body);
+  [[nodiscard]] bool receive(Address from, M&& message);
   [[nodiscard]] bool deliver(Address from, const Message& message);
   [[nodiscard]] const Group& group(GroupId id) const;
   [[nodiscard]] Group& group(GroupId id);
