@@ -41,6 +41,17 @@ struct SyncContext {
   [[nodiscard]] bool is_owner(PartitionId partition) const {
     return partition.value < map().partition_count() && map().owns(self, partition);
   }
+  // Whether all are of the partition, and their keys ascend strictly.
+  [[nodiscard]] bool ascend_within(PartitionId partition,
+                                   const std::vector<Record>& records) const {
+    const Key* previous = nullptr;
+    for (const Record& record : records) {
+      if (previous != nullptr && record.key <= *previous) return false;
+      if (partition_of(record.key, gate.partition_count()) != partition) return false;
+      previous = &record.key;
+    }
+    return true;
+  }
   [[nodiscard]] const Member* member(NodeId node) const { return cluster.state().find(node); }
   [[nodiscard]] std::vector<NodeId> others() const {
     std::vector<NodeId> out;

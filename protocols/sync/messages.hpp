@@ -87,7 +87,7 @@ struct FetchRequest {
   std::uint64_t number = 0;
   std::uint32_t attempt = 0;
   std::uint32_t chunk = 0;  // counted from 0
-  Key after;                // "" for the first
+  Key after{};              // "" for the first
   std::uint64_t chunk_bytes = 0;
   REJOIN_FIELDS(repair, source, partition, epoch, accept_unrepaired, number, attempt, chunk, after,
                 chunk_bytes)

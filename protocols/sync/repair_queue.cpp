@@ -55,7 +55,6 @@ void RepairQueue::abandon(PartitionId partition, std::string_view reason) {
   const auto at = active_.find(partition);
   if (at != active_.end()) {
     client_.cancel(at->second.question.repair);
-    reconciler_.cancel(at->second.question.repair);
     context_.env.disarm(TimerId(kPauseTimers + partition.value));
     ended.push_back(std::move(at->second.wanted.request));
     const std::uint64_t rounds = at->second.rounds;
@@ -250,10 +249,8 @@ void RepairQueue::ask(Repair& repair) {
     transfer.push = gives(repair, source);
     if (probing) {
       client_.probe(repair.question, source);
-    } else if (transfer.means == Means::copy) {
-      client_.copy(repair.question, source);
     } else {
-      reconciler_.run(repair.question, source, transfer);
+      client_.transfer(repair.question, source, transfer);
     }
   }
   if (repair.in_flight == 0) end_round(repair);
@@ -482,7 +479,6 @@ void RepairQueue::fail(PartitionId partition, std::string_view reason) {
   Wanted wanted = std::move(at->second.wanted);
   wanted.accept_unrepaired |= at->second.any_unrepaired;
   client_.cancel(at->second.question.repair);
-  reconciler_.cancel(at->second.question.repair);
   const std::uint64_t rounds = at->second.rounds;
   active_.erase(at);
   context_.bus.publish(fact::RepairFailed{partition, std::string(reason), rounds});

@@ -35,7 +35,6 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/sync/reconciler.hpp"
 #include "protocols/sync/source_client.hpp"
 
 namespace rejoin::sync_detail {
@@ -55,8 +54,7 @@ class RepairQueue final : public SourceListener {
   RepairQueue(SyncContext& context, TreeKeeper& trees, Completed completed, Ended ended, Met met,
               Vouches vouches)
       : context_(context),
-        client_(context, *this),
-        reconciler_(context, trees, *this),
+        client_(context, trees, *this),
         completed_(std::move(completed)),
         ended_(std::move(ended)),
         met_(std::move(met)),
@@ -72,7 +70,6 @@ class RepairQueue final : public SourceListener {
   [[nodiscard]] bool pending(PartitionId partition) const;
   [[nodiscard]] std::size_t under_way() const { return active_.size(); }
   [[nodiscard]] SourceClient& client() { return client_; }
-  [[nodiscard]] Reconciler& reconciler() { return reconciler_; }
 
   // Starts what may start now.
   void on_queue_timer();
@@ -148,7 +145,6 @@ class RepairQueue final : public SourceListener {
 
   SyncContext& context_;
   SourceClient client_;
-  Reconciler reconciler_;
   std::uint64_t joins_ = 0;
   std::map<PartitionId, Wanted> short_;  // ended without anybody whole, to be asked for again
   Completed completed_;

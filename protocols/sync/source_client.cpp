@@ -1,12 +1,15 @@
 #include "protocols/sync/source_client.hpp"
 
+#include <type_traits>
 #include <utility>
 
 #include "model/check.hpp"
-#include "model/random.hpp"
 
 namespace rejoin::sync_detail {
 
+namespace {
+
+// What a source's word on itself means for who asked.
 Outcome outcome_of(SourceState state) {
   switch (state) {
     case SourceState::ready:
@@ -22,207 +25,206 @@ Outcome outcome_of(SourceState state) {
   return Outcome::unable;
 }
 
+}  // namespace
+
+// ---- Sessions -------------------------------------------------------------------------------
+
 void SourceClient::probe(const Question& question, NodeId source) {
-  Asked& asked = open(question, source, true);
-  send({question.repair, source}, asked);
+  ask<FreshnessRequest>(open(question, source, Phase::probing));
 }
 
-void SourceClient::copy(const Question& question, NodeId source) {
-  Asked& asked = open(question, source, false);
-  if (fetch_) {
-    // From a timer of its own: the function may answer before it returns (invariant 3).
-    wait(asked, Waiting::pause, Duration::zero());
-  } else {
-    send({question.repair, source}, asked);
-  }
+void SourceClient::transfer(const Question& question, NodeId source, const Transfer& how) {
+  const bool copies = how.means == Means::copy;
+  Session& session = open(question, source, copies ? Phase::copying : Phase::comparing);
+  session.how = how;
+  if (copies && !fetch_) return ask<FetchRequest>(session);
+  // From a timer: a fetch function, or equal trees, may end it inside this call (invariant 3).
+  pause(session, context_.env.now());
 }
 
 void SourceClient::cancel(std::uint64_t repair) {
-  auto at = asked_.lower_bound({repair, NodeId{}});
-  while (at != asked_.end() && at->first.repair == repair) forget(at++);
+  auto at = sessions_.lower_bound({repair, NodeId{}});
+  while (at != sessions_.end() && at->first.repair == repair) forget((at++)->second);
+}
+
+SourceClient::Session& SourceClient::open(const Question& question, NodeId source, Phase phase) {
+  const auto [at, fresh] = sessions_.emplace(SessionKey{question.repair, source}, Session{});
+  CHECK_THAT(fresh);
+  Session& session = at->second;
+  session.question = question;
+  session.source = source;
+  session.phase = phase;
+  session.timer = TimerId(phase == Phase::comparing ? kCompareTimers + ++comparisons_
+                                                    : kQuestionTimers + ++questions_);
+  by_timer_.emplace(session.timer, at->first);
+  return session;
+}
+
+SourceClient::Session* SourceClient::find(const SessionKey& key, Phase phase) {
+  const auto at = sessions_.find(key);
+  return at != sessions_.end() && at->second.phase == phase ? &at->second : nullptr;
+}
+
+CompareHead SourceClient::head_of(const Session& session, std::uint32_t step) const {
+  const Question& question = session.question;
+  return {.repair = question.repair,
+          .source = session.source,
+          .partition = question.partition,
+          .epoch = context_.map().epoch,
+          .accept_unrepaired = question.accept_unrepaired,
+          .number = question.number,
+          .step = step,
+          .attempt = question.round * context_.options.fetch_attempts + session.attempt};
+}
+
+// A source that has left the cluster is not asked; its silence is counted like any other.
+bool SourceClient::locate(Session& session) const {
+  const Member* const member = context_.member(session.source);
+  if (member != nullptr) session.address = member->address;
+  return member != nullptr;
+}
+
+void SourceClient::pause(Session& session, MonotonicTime until) {
+  session.paused = true;
+  context_.env.arm(session.timer, until);
+}
+
+void SourceClient::await(Session& session) {
+  session.paused = false;
+  context_.env.arm(session.timer, context_.env.now() + context_.options.fetch_timeout);
+}
+
+void SourceClient::progress(Session& session) {
+  session.attempt = 0;
+  await(session);
+}
+
+void SourceClient::on_timer(TimerId timer) {
+  const auto at = by_timer_.find(timer);
+  if (at == by_timer_.end()) return;
+  Session& session = sessions_.at(at->second);
+  if (!session.paused) return fail_attempt(session);
+  if (session.phase == Phase::comparing) return begin_comparison(session);
+  if (fetch_) return call_application(session);
+  ask<FetchRequest>(session);
+}
+
+void SourceClient::fail_attempt(Session& session) {
+  session.call = 0;
+  if (++session.attempt >= context_.options.fetch_attempts || session.phase == Phase::probing) {
+    close(session, Outcome::silent);
+  } else if (session.phase == Phase::copying) {
+    pause(session, context_.env.now() + context_.options.retry_backoff);
+  } else {
+    send_open(session);
+    await(session);
+  }
+}
+
+bool SourceClient::goes_on(Session& session, SourceState state) {
+  if (state == SourceState::incomplete) session.whole = Outcome::incomplete;
+  if (!shows_data(state)) close(session, outcome_of(state));
+  return shows_data(state);
+}
+
+void SourceClient::close(Session& session, Outcome outcome) {
+  const SessionKey key{session.question.repair, session.source};
+  const bool probed = session.phase == Phase::probing;
+  forget(session);
+  if (probed) return listener_.on_probed(key.repair, {key.source, {}, 0}, outcome);
+  listener_.on_copied(key.repair, key.source, outcome);
+}
+
+void SourceClient::forget(Session& session) {
+  context_.env.disarm(session.timer);
+  by_timer_.erase(session.timer);
+  sessions_.erase(SessionKey{session.question.repair, session.source});
+}
+
+// ---- Probes and copies ----------------------------------------------------------------------
+
+template <class Request>
+void SourceClient::ask(Session& session) {
+  if (!locate(session)) return await(session);
+  const CompareHead head = head_of(session, session.step);
+  Request request{.repair = head.repair,
+                  .source = head.source,
+                  .partition = head.partition,
+                  .epoch = head.epoch,
+                  .accept_unrepaired = head.accept_unrepaired,
+                  .number = head.number,
+                  .attempt = head.attempt};
+  if constexpr (std::is_same_v<Request, FetchRequest>) {
+    request.chunk = session.step;
+    request.after = session.after;
+    request.chunk_bytes = context_.options.fetch_chunk_bytes;
+  }
+  listener_.on_round(head.repair);
+  context_.env.send_message(session.address, Transport::stream, request, Purpose::repair,
+                            identity_of(head.partition, head.number, head.source, head.step),
+                            head.attempt);
+  await(session);
 }
 
 bool SourceClient::on_freshness(Address from, const FreshnessReply& reply) {
   if (!context_.knows(reply.partition) || !known(reply.state)) return false;
-  const auto at = asked_.find({reply.repair, reply.source});
-  if (at == asked_.end() || !at->second.probe) return true;  // late
-  if (from != at->second.address || reply.partition != at->second.question.partition) return false;
-  const std::uint64_t repair = reply.repair;
-  forget(at);
-  listener_.on_probed(repair, {reply.source, reply.newest, reply.records}, outcome_of(reply.state));
+  Session* const session = find({reply.repair, reply.source}, Phase::probing);
+  if (session == nullptr) return true;  // late
+  if (from != session->address || reply.partition != session->question.partition) return false;
+  forget(*session);
+  listener_.on_probed(reply.repair, {reply.source, reply.newest, reply.records},
+                      outcome_of(reply.state));
   return true;
 }
 
 bool SourceClient::on_chunk(Address from, FetchReply reply) {
-  if (!well_formed(reply)) return false;
-  const auto at = asked_.find({reply.repair, reply.source});
-  if (at == asked_.end() || at->second.probe || fetch_) return true;  // late
-  Asked& asked = at->second;
-  if (from != asked.address || reply.partition != asked.question.partition) return false;
-  if (reply.chunk != asked.chunk) return true;  // late
-  if (!shows_data(reply.state)) {
-    close(at, outcome_of(reply.state));
-    return true;
-  }
-  if (asked.chunk > 0 && !reply.records.empty() && reply.records.front().key <= asked.after) {
+  if (!well_formed_chunk(reply)) return false;
+  Session* const session = find({reply.repair, reply.source}, Phase::copying);
+  if (session == nullptr || fetch_) return true;  // late
+  if (from != session->address || reply.partition != session->question.partition) return false;
+  if (reply.chunk != session->step) return true;  // late
+  if (session->step > 0 && !reply.records.empty() && reply.records.front().key <= session->after) {
     return false;
   }
-
-  if (reply.state == SourceState::incomplete) asked.whole = Outcome::incomplete;
-  const bool more = reply.more;
-  if (more) {
-    asked.after = reply.last;
-    ++asked.chunk;
-    asked.attempt = 0;
-    send(at->first, asked);
+  if (!goes_on(*session, reply.state)) return true;
+  if (reply.more) {
+    session->after = reply.last;
+    ++session->step;
+    session->attempt = 0;
+    ask<FetchRequest>(*session);
   }
   listener_.on_records(reply.repair, std::move(reply.records));
-  if (!more) {
-    const auto still = asked_.find({reply.repair, reply.source});
-    CHECK_THAT(still != asked_.end());
-    close(still, still->second.whole);
-  }
+  if (!reply.more) close(*session, session->whole);
   return true;
 }
 
-void SourceClient::on_timer(std::uint64_t number) {
-  const auto timer = by_timer_.find(number);
-  if (timer == by_timer_.end()) return;
-  const QuestionKey key = timer->second;
-  const auto at = asked_.find(key);
-  CHECK_THAT(at != asked_.end());
-  if (at->second.waiting == Waiting::answer) return fail_attempt(at);
-  if (fetch_) {
-    call_application(key, at->second);
-  } else {
-    send(key, at->second);
-  }
-}
-
-SourceClient::Asked& SourceClient::open(const Question& question, NodeId source, bool probe) {
-  const QuestionKey key{question.repair, source};
-  const auto [at, fresh] = asked_.emplace(key, Asked{});
-  CHECK_THAT(fresh);
-  at->second.question = question;
-  at->second.probe = probe;
-  at->second.number = ++numbers_;
-  by_timer_.emplace(numbers_, key);
-  return at->second;
-}
-
-void SourceClient::send(const QuestionKey& key, Asked& asked) {
-  const Question& question = asked.question;
-  const Member* const member = context_.member(key.source);
-  // A source that has left the cluster is not asked; its silence is counted like any other.
-  if (member != nullptr) {
-    asked.address = member->address;
-    listener_.on_round(key.repair);
-    const std::uint64_t identity =
-        identity_of(question.partition, question.number, key.source, asked.chunk);
-    const std::uint32_t attempt = question.round * context_.options.fetch_attempts + asked.attempt;
-    const Epoch epoch = context_.map().epoch;
-    if (asked.probe) {
-      const FreshnessRequest request{.repair = key.repair,
-                                     .source = key.source,
-                                     .partition = question.partition,
-                                     .epoch = epoch,
-                                     .accept_unrepaired = question.accept_unrepaired,
-                                     .number = question.number,
-                                     .attempt = attempt};
-      context_.env.send_message(asked.address, Transport::stream, request, Purpose::repair,
-                                identity, attempt);
-    } else {
-      const FetchRequest request{.repair = key.repair,
-                                 .source = key.source,
-                                 .partition = question.partition,
-                                 .epoch = epoch,
-                                 .accept_unrepaired = question.accept_unrepaired,
-                                 .number = question.number,
-                                 .attempt = attempt,
-                                 .chunk = asked.chunk,
-                                 .after = asked.after,
-                                 .chunk_bytes = context_.options.fetch_chunk_bytes};
-      context_.env.send_message(asked.address, Transport::stream, request, Purpose::repair,
-                                identity, attempt);
-    }
-  }
-  wait(asked, Waiting::answer, context_.options.fetch_timeout);
-}
-
-// The last thing that its caller does: the function may answer at once, and the question be gone.
-void SourceClient::call_application(const QuestionKey& key, Asked& asked) {
-  const std::uint64_t call = ++calls_;
-  asked.call = call;
-  wait(asked, Waiting::answer, context_.options.fetch_timeout);
+// The last thing that its caller does: the function may answer at once, and the session be gone.
+void SourceClient::call_application(Session& session) {
+  const SessionKey key{session.question.repair, session.source};
+  const std::uint64_t call = session.call = ++calls_;
+  const auto on_batch = [this, key, call](std::vector<Record> records) {
+    Session* const still = find(key, Phase::copying);
+    if (still == nullptr || still->call != call) return;
+    await(*still);  // the timeout is of a silence, not of the whole copy
+    listener_.on_records(key.repair, std::move(records));
+  };
+  const auto on_done = [this, key, call](bool ok) {
+    Session* const still = find(key, Phase::copying);
+    if (still == nullptr || still->call != call) return;
+    if (ok) return close(*still, Outcome::answered);
+    fail_attempt(*still);
+  };
+  await(session);
   const SyncManager::FetchFunction fetch = fetch_;
-  fetch(
-      asked.question.partition, key.source,
-      [this, key, call](std::vector<Record> records) {
-        on_application_batch(key, call, std::move(records));
-      },
-      [this, key, call](bool ok) { on_application_done(key, call, ok); });
+  fetch(session.question.partition, session.source, on_batch, on_done);
 }
 
-void SourceClient::on_application_batch(const QuestionKey& key, std::uint64_t call,
-                                        std::vector<Record> records) {
-  const auto at = asked_.find(key);
-  if (at == asked_.end() || at->second.call != call) return;
-  // Progress: the timeout is of a silence, not of the whole copy.
-  wait(at->second, Waiting::answer, context_.options.fetch_timeout);
-  listener_.on_records(key.repair, std::move(records));
-}
-
-void SourceClient::on_application_done(const QuestionKey& key, std::uint64_t call, bool ok) {
-  const auto at = asked_.find(key);
-  if (at == asked_.end() || at->second.call != call) return;
-  if (ok) return close(at, Outcome::answered);
-  fail_attempt(at);
-}
-
-void SourceClient::fail_attempt(AskedMap::iterator at) {
-  Asked& asked = at->second;
-  asked.call = 0;
-  ++asked.attempt;
-  if (asked.probe || asked.attempt >= context_.options.fetch_attempts) {
-    return close(at, Outcome::silent);
-  }
-  wait(asked, Waiting::pause, context_.options.retry_backoff);
-}
-
-void SourceClient::wait(Asked& asked, Waiting what, Duration length) {
-  asked.waiting = what;
-  context_.env.arm(TimerId(kQuestionTimers + asked.number), context_.env.now() + length);
-}
-
-void SourceClient::close(AskedMap::iterator at, Outcome outcome) {
-  const QuestionKey key = at->first;
-  const bool probe = at->second.probe;
-  forget(at);
-  if (probe) {
-    listener_.on_probed(key.repair, {key.source, {}, 0}, outcome);
-  } else {
-    listener_.on_copied(key.repair, key.source, outcome);
-  }
-}
-
-void SourceClient::forget(AskedMap::iterator at) {
-  context_.env.disarm(TimerId(kQuestionTimers + at->second.number));
-  by_timer_.erase(at->second.number);
-  asked_.erase(at);
-}
-
-bool SourceClient::well_formed(const FetchReply& reply) const {
+bool SourceClient::well_formed_chunk(const FetchReply& reply) const {
   if (!context_.knows(reply.partition) || !known(reply.state)) return false;
   if (!shows_data(reply.state) && (!reply.records.empty() || reply.more)) return false;
   if (reply.more && reply.records.empty()) return false;
-  const Key* previous = nullptr;
-  for (const Record& record : reply.records) {
-    const Key& key = record.key;
-    if (previous != nullptr && key <= *previous) return false;
-    if (partition_of(key, context_.gate.partition_count()) != reply.partition) return false;
-    previous = &key;
-  }
-  return reply.last == (previous != nullptr ? *previous : Key{});
+  if (!context_.ascend_within(reply.partition, reply.records)) return false;
+  return reply.last == (reply.records.empty() ? Key{} : reply.records.back().key);
 }
 
 }  // namespace rejoin::sync_detail

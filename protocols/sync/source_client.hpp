@@ -1,10 +1,17 @@
-// The asking side: questions to sources, each with its timeout and its attempts.
+// The asking side: sessions with the sources of a partition. A session probes a source, copies all
+// of its records, or compares first: then it fetches what differs, and gives what the source lacks.
 //
 // Invariants:
-// 1. One question at a time to a source of a repair; its outcome is told to the listener once,
+// 1. One session at a time with a source of a repair; its outcome is told to the listener once,
 //    unless it was cancelled.
-// 2. An answer that is not the awaited one (other repair, source or chunk) changes nothing.
-// 3. probe() and copy() never call the listener back from inside the call, but for on_round().
+// 2. An answer that is not the awaited one (other repair, source or step) changes nothing; one that
+//    no correct source would give is rejected.
+// 3. probe() and transfer() never call the listener back from inside the call, but for on_round().
+// 4. A comparison is `answered` (or `incomplete`, as the source says) when every record that
+// differed
+//    was fetched and told to the listener (`pull`), and everything that this node then held durably
+//    and the source did not is durable at the source (`push`).
+// 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times.
 //
 // Not here: which sources to ask, in which order, and what to do with the records.
 #pragma once
@@ -12,10 +19,13 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
+#include <span>
+#include <variant>
 #include <vector>
 
+#include "protocols/sync/compare_messages.hpp"
 #include "protocols/sync/context.hpp"
-#include "protocols/sync/messages.hpp"
 #include "protocols/sync/sync_manager.hpp"
 
 namespace rejoin::sync_detail {
@@ -27,9 +37,6 @@ enum class Outcome : std::uint8_t {
   unable,      // refused for another reason
   silent,      // no answer after fetch_attempts; for a probe, in one
 };
-
-// What a source's word on itself means for who asked.
-[[nodiscard]] Outcome outcome_of(SourceState state);
 
 // What is asked for; the same for every source of one repair.
 struct Question {
@@ -56,61 +63,100 @@ class SourceListener {
 
 class SourceClient {
  public:
-  SourceClient(SyncContext& context, SourceListener& listener)
-      : context_(context), listener_(listener) {}
+  SourceClient(SyncContext& context, TreeKeeper& trees, SourceListener& listener)
+      : context_(context), trees_(trees), listener_(listener) {}
 
   void set_fetch_function(SyncManager::FetchFunction fetch) { fetch_ = std::move(fetch); }
 
   // How fresh is the source? Asked once.
   void probe(const Question& question, NodeId source);
-  // All records of the partition, by the application's fetch function when there is one.
-  void copy(const Question& question, NodeId source);
-  // Forgets every question of the repair.
+  // A copy goes by the application's fetch function when there is one.
+  void transfer(const Question& question, NodeId source, const Transfer& how);
+  // Forgets every session of the repair.
   void cancel(std::uint64_t repair);
 
   [[nodiscard]] bool on_freshness(Address from, const FreshnessReply& reply);
   [[nodiscard]] bool on_chunk(Address from, FetchReply reply);
-  void on_timer(std::uint64_t number);
+  [[nodiscard]] bool on_merkle(Address from, const MerkleTold& told);
+  [[nodiscard]] bool on_list(Address from, const ListTold& told);
+  [[nodiscard]] bool on_pulled(Address from, const PullReply& reply);
+  [[nodiscard]] bool on_pushed(Address from, const PushReply& reply);
+  void on_timer(TimerId timer);
 
  private:
-  struct QuestionKey {
+  struct SessionKey {
     std::uint64_t repair = 0;
     NodeId source;
-    friend auto operator<=>(const QuestionKey&, const QuestionKey&) = default;
+    friend auto operator<=>(const SessionKey&, const SessionKey&) = default;
   };
-  enum class Waiting : std::uint8_t { answer, pause };
-  struct Asked {
+  enum class Phase : std::uint8_t { probing, copying, comparing, pulling, pushing };
+  struct Session {
     Question question;
-    bool probe = false;
-    std::uint64_t number = 0;  // of its timer
-    Waiting waiting = Waiting::answer;
-    std::uint32_t attempt = 0;
-    std::uint32_t chunk = 0;
-    Key after;
-    Outcome whole = Outcome::answered;  // incomplete once a chunk was
+    NodeId source;
     Address address;
-    std::uint64_t call = 0;  // which call of the application's function may still answer
-  };
-  using AskedMap = std::map<QuestionKey, Asked>;
+    Phase phase{};
+    TimerId timer;
+    bool paused = false;  // the timer is for asking, not for an answer
+    std::uint32_t attempt = 0;
+    std::uint32_t step = 0;             // chunks that were copied, pulled and pushed
+    Outcome whole = Outcome::answered;  // incomplete once an answer was
 
-  Asked& open(const Question& question, NodeId source, bool probe);
-  void send(const QuestionKey& key, Asked& asked);
-  void call_application(const QuestionKey& key, Asked& asked);
-  void on_application_batch(const QuestionKey& key, std::uint64_t call,
-                            std::vector<Record> records);
-  void on_application_done(const QuestionKey& key, std::uint64_t call, bool ok);
-  void fail_attempt(AskedMap::iterator at);
-  void wait(Asked& asked, Waiting what, Duration length);
-  void close(AskedMap::iterator at, Outcome outcome);
-  void forget(AskedMap::iterator at);
-  [[nodiscard]] bool well_formed(const FetchReply& reply) const;
+    // Of a copy.
+    Key after;
+    std::uint64_t call = 0;  // which call of the application's function may still answer
+
+    // Of a comparison.
+    Transfer how;
+    std::variant<std::monostate, reconcile::MerkleExchange, reconcile::DigestListExchange> exchange;
+    std::vector<Key> wanted;   // of the source, ascending
+    std::size_t pulled = 0;    // of these
+    std::set<Key> offered;     // to the source
+    std::vector<Record> sent;  // of these, by the open request
+  };
+
+  Session& open(const Question& question, NodeId source, Phase phase);
+  // Null unless there is such a session, in that phase: else an answer is late.
+  [[nodiscard]] Session* find(const SessionKey& key, Phase phase);
+  [[nodiscard]] CompareHead head_of(const Session& session, std::uint32_t step) const;
+  [[nodiscard]] bool locate(Session& session) const;
+  void pause(Session& session, MonotonicTime until);
+  void await(Session& session);
+  void progress(Session& session);
+  void fail_attempt(Session& session);
+  // Notes what the source says of itself. False: it refuses, and the session is gone.
+  [[nodiscard]] bool goes_on(Session& session, SourceState state);
+  void close(Session& session, Outcome outcome);
+  void forget(Session& session);
+
+  // ---- Probes and copies ----
+  template <class Request>
+  void ask(Session& session);
+  void call_application(Session& session);
+  [[nodiscard]] bool well_formed_chunk(const FetchReply& reply) const;
+
+  // ---- Comparisons (source_compare.cpp) ----
+  [[nodiscard]] Session* awaiting(Address from, const CompareHead& head, Phase phase);
+  [[nodiscard]] reconcile::OrderedReplica lists_of(const Session& session) const;
+  template <class Ask>
+  void send(Session& session, const Ask& message);
+  template <class Ask, class Request>
+  void send_round(Session& session, const std::vector<Request>& requests);
+  void send_open(Session& session);
+  void begin_comparison(Session& session);
+  void compared(Session& session, const reconcile::Differences& found);
+  void pull(Session& session);
+  void push(Session& session);
+  [[nodiscard]] static std::span<const Key> keys_asked(const Session& session);
+  [[nodiscard]] bool well_formed_pull(const Session& session, const PullReply& reply) const;
 
   SyncContext& context_;
+  TreeKeeper& trees_;
   SourceListener& listener_;
   SyncManager::FetchFunction fetch_;
-  AskedMap asked_;
-  std::map<std::uint64_t, QuestionKey> by_timer_;
-  std::uint64_t numbers_ = 0;
+  std::map<SessionKey, Session> sessions_;
+  std::map<TimerId, SessionKey> by_timer_;
+  std::uint64_t questions_ = 0;  // probes and copies so far
+  std::uint64_t comparisons_ = 0;
   std::uint64_t calls_ = 0;
 };
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "protocols/sync/compare_server.hpp"
+#include "protocols/node/dispatch.hpp"
 #include "protocols/sync/gate_keeper.hpp"
 #include "protocols/sync/repair_queue.hpp"
 #include "protocols/sync/source_server.hpp"
@@ -62,15 +62,12 @@ struct SyncManager::Impl {
             [this](PartitionId partition) { return keeper.vouches_for(partition); }),
         tombstones(context),
         keeper(context, queue, mechanisms),
-        server(context, state_as_source()),
-        compare_server(context, trees, state_as_source()),
+        server(context, trees,
+               [this](PartitionId partition, bool accept_unrepaired) {
+                 return keeper.state_as_source(partition, accept_unrepaired);
+               }),
         hint_taker(context) {}
 
-  [[nodiscard]] SourceStateOf state_as_source() {
-    return [this](PartitionId partition, bool accept_unrepaired) {
-      return keeper.state_as_source(partition, accept_unrepaired);
-    };
-  }
   void on_pass_ended(PartitionId partition, const std::string& mechanism) {
     for (std::size_t i = 0; i < mechanisms.size(); ++i) {
       if (context.options.mechanisms[i].name == mechanism) mechanisms[i]->on_pass_ended(partition);
@@ -85,7 +82,6 @@ struct SyncManager::Impl {
   TombstoneKeeper tombstones;
   GateKeeper keeper;
   SourceServer server;
-  CompareServer compare_server;
   std::optional<HintReplay> hints;  // unless nobody wants any kept
   HintTaker hint_taker;
 };
@@ -176,70 +172,20 @@ void SyncManager::start() {
   for (const auto& mechanism : impl_->mechanisms) mechanism->start();
 }
 
-namespace {
-
-// Whom a message is for, by its kind; false when it is none of its kind.
-template <class Message, class Handle>
-bool handled(ByteView body, Handle handle) {
-  auto message = decode<Message>(body);
-  return message && handle(*std::move(message));
-}
-
-}  // namespace
-
 bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
   Impl& own = *impl_;
   if (own.hints) own.hints->heard(from);
-  const auto is = [kind](MessageKind other) { return kind == other; };
-  const auto to = [&]<class Message>(auto&& part, auto method, std::type_identity<Message>) {
-    return handled<Message>(
-        body, [&](Message message) { return (part.*method)(from, std::move(message)); });
-  };
-  using std::type_identity;
-  Reconciler& asker = own.queue.reconciler();
-  SourceClient& client = own.queue.client();
-  CompareServer& teller = own.compare_server;
-  if (is(FreshnessRequest::kind)) {
-    return to(own.server, &SourceServer::on_freshness, type_identity<FreshnessRequest>());
-  }
-  if (is(FetchRequest::kind)) {
-    return to(own.server, &SourceServer::on_fetch, type_identity<FetchRequest>());
-  }
-  if (is(FreshnessReply::kind)) {
-    return to(client, &SourceClient::on_freshness, type_identity<FreshnessReply>());
-  }
-  if (is(FetchReply::kind)) {
-    return to(client, &SourceClient::on_chunk, type_identity<FetchReply>());
-  }
-  if (is(MerkleAsk::kind)) return to(teller, &CompareServer::on_merkle, type_identity<MerkleAsk>());
-  if (is(ListAsk::kind)) return to(teller, &CompareServer::on_list, type_identity<ListAsk>());
-  if (is(PullRequest::kind)) {
-    return to(teller, &CompareServer::on_pull, type_identity<PullRequest>());
-  }
-  if (is(PushRequest::kind)) {
-    return to(teller, &CompareServer::on_push, type_identity<PushRequest>());
-  }
-  if (is(TombstoneOffer::kind)) {
-    return to(own.tombstones, &TombstoneKeeper::on_offer, type_identity<TombstoneOffer>());
-  }
-  if (is(TombstoneHeld::kind)) {
-    return to(own.tombstones, &TombstoneKeeper::on_held, type_identity<TombstoneHeld>());
-  }
-  if (is(TombstoneDrop::kind)) {
-    return to(own.tombstones, &TombstoneKeeper::on_drop, type_identity<TombstoneDrop>());
-  }
-  if (is(MerkleTold::kind)) return to(asker, &Reconciler::on_merkle, type_identity<MerkleTold>());
-  if (is(ListTold::kind)) return to(asker, &Reconciler::on_list, type_identity<ListTold>());
-  if (is(PullReply::kind)) return to(asker, &Reconciler::on_pulled, type_identity<PullReply>());
-  if (is(PushReply::kind)) return to(asker, &Reconciler::on_pushed, type_identity<PushReply>());
-  if (is(HintDelivery::kind)) {
-    return to(own.hint_taker, &HintTaker::on_delivery, type_identity<HintDelivery>());
-  }
-  // Who keeps none has asked nobody: the answer is to a life before this one, with other options.
-  if (is(HintDelivered::kind)) {
-    return own.hints && to(*own.hints, &HintReplay::on_delivered, type_identity<HintDelivered>());
-  }
-  return false;
+  return dispatch<&SourceServer::on_freshness, &SourceServer::on_fetch, &SourceServer::on_merkle,
+                  &SourceServer::on_list, &SourceServer::on_pull, &SourceServer::on_push>(
+             own.server, from, kind, body) ||
+         dispatch<&SourceClient::on_freshness, &SourceClient::on_chunk, &SourceClient::on_merkle,
+                  &SourceClient::on_list, &SourceClient::on_pulled, &SourceClient::on_pushed>(
+             own.queue.client(), from, kind, body) ||
+         dispatch<&TombstoneKeeper::on_offer, &TombstoneKeeper::on_held, &TombstoneKeeper::on_drop>(
+             own.tombstones, from, kind, body) ||
+         dispatch<&HintTaker::on_delivery>(own.hint_taker, from, kind, body) ||
+         // Who keeps none has asked nobody: the answer is to an earlier life, with other options.
+         (own.hints && dispatch<&HintReplay::on_delivered>(*own.hints, from, kind, body));
 }
 
 void SyncManager::on_timer(TimerId timer) {
@@ -247,19 +193,14 @@ void SyncManager::on_timer(TimerId timer) {
   if (timer == kQueueTimer) return impl_->queue.on_queue_timer();
   if (timer == kSettleTimer) return impl_->keeper.on_settle_timer();
   if (timer == kTombstoneTimer) return impl_->tombstones.on_sweep_timer();
-  if (timer == kTreeTimer) return impl_->compare_server.on_tree_timer();
+  if (timer == kTreeTimer) return impl_->server.on_tree_timer();
   if (timer.value >= kMechanismTimers) {
     const std::uint64_t own = timer.value - kMechanismTimers;
     const std::uint64_t place = own >> kMechanismShift;
     CHECK_THAT(place < impl_->mechanisms.size());
     return impl_->mechanisms[place]->on_timer(own & ((1ULL << kMechanismShift) - 1));
   }
-  if (timer.value >= kCompareTimers) {
-    return impl_->queue.reconciler().on_timer(timer.value - kCompareTimers);
-  }
-  if (timer.value >= kQuestionTimers) {
-    return impl_->queue.client().on_timer(timer.value - kQuestionTimers);
-  }
+  if (timer.value >= kQuestionTimers) return impl_->queue.client().on_timer(timer);
   CHECK_THAT(timer.value >= kPauseTimers);
   const std::uint64_t partition = timer.value - kPauseTimers;
   impl_->queue.on_pause_timer(PartitionId(static_cast<std::uint32_t>(partition)));
@@ -283,7 +224,6 @@ void SyncManager::on_local(const LocalEvent& event) {
       [this]<class Event>(const Event& what) {
         if constexpr (std::is_same_v<Event, local::StoreDurable>) {
           impl_->server.on_durable();
-          impl_->compare_server.on_durable();
           impl_->tombstones.on_durable();
           impl_->queue.on_durable();
           impl_->hint_taker.on_store_durable();

@@ -226,16 +226,10 @@ void TombstoneKeeper::offer(PartitionId partition, const Partition& held) {
 
 bool TombstoneKeeper::are_tombstones(PartitionId partition,
                                      const std::vector<Record>& records) const {
-  const Key* previous = nullptr;
   for (const Record& record : records) {
-    const bool ascends = previous == nullptr || *previous < record.key;
-    if (!ascends || !is_deleted(record) || !well_formed(context_.store.rules(), record)) {
-      return false;
-    }
-    if (partition_of(record.key, context_.gate.partition_count()) != partition) return false;
-    previous = &record.key;
+    if (!is_deleted(record) || !well_formed(context_.store.rules(), record)) return false;
   }
-  return true;
+  return context_.ascend_within(partition, records);
 }
 
 bool TombstoneKeeper::on_offer(Address from, const TombstoneOffer& offer) {
