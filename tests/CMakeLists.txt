@@ -56,7 +56,7 @@ rejoin_test(versions rejoin_versions rejoin_model)
 rejoin_test(store rejoin_store rejoin_log rejoin_versions rejoin_component rejoin_model)
 rejoin_test(sync rejoin_sync rejoin_reconcile rejoin_store rejoin_versions rejoin_membership rejoin_raft rejoin_log rejoin_component
   rejoin_model)
-rejoin_test(client rejoin_client rejoin_component rejoin_model)
+rejoin_test(client rejoin_client rejoin_versions rejoin_component rejoin_model)
 rejoin_test(coordinator rejoin_coordinator rejoin_partitioning rejoin_store rejoin_versions
   rejoin_membership rejoin_raft rejoin_log rejoin_component rejoin_model)
 # The whole node on an Env that links nothing of sim/.

@@ -48,8 +48,7 @@ class Log {
   // Of the file, or of what it is being replaced by.
   [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
 
-  // Encodes an entry. The next append() or sync() hands it to the machine, in one piece with
-  // others.
+  // Encodes an entry. The next append() or sync() hands all such to the machine in one piece.
   template <class Entry>
   void stage(const Entry& entry) {
     CHECK_THAT(size_bytes_ != 0);

@@ -65,8 +65,8 @@ class LogReader {
     }
     if (last >= synced && (at_end() || ends_in_torn_mark(last))) return std::nullopt;
     synced = std::max(synced, synced_behind());
-    if (last >= synced) return Damage{at_, "torn " + noun() + where(at_), true};
-    const std::string which = noun() + " " + std::to_string(last + 1);
+    if (last >= synced) return Damage{at_, "torn " + (kNoun + where(at_)), true};
+    const std::string which = kNoun + (' ' + std::to_string(last + 1));
     const std::string lost = ", of " + std::to_string(synced) + " that were synced, does not read";
     if (kWording == Wording::records) return Damage{at_, which + where(at_) + lost};
     return Damage{at_, which + lost + where(at_)};
@@ -76,13 +76,12 @@ class LogReader {
     return {at, "damaged head" + where(at)};
   }
   [[nodiscard]] Damage out_of_place(std::size_t at) const {
-    return {at, noun() + " out of place" + where(at)};
+    return {at, kNoun + (" out of place" + where(at))};
   }
 
  private:
-  [[nodiscard]] static std::string noun() {
-    return kWording == Wording::records ? "record" : "entry";
-  }
+  static constexpr const char* kNoun = kWording == Wording::records ? "record" : "entry";
+
   [[nodiscard]] std::string where(std::size_t at) const {
     return " at byte " + std::to_string(at) + " of " + std::to_string(file_.size());
   }

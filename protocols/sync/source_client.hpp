@@ -8,9 +8,8 @@
 //    no correct source would give is rejected.
 // 3. probe() and transfer() never call the listener back from inside the call, but for on_round().
 // 4. A comparison is `answered` (or `incomplete`, as the source says) when every record that
-// differed
-//    was fetched and told to the listener (`pull`), and everything that this node then held durably
-//    and the source did not is durable at the source (`push`).
+//    differed was fetched and told to the listener (`pull`), and everything that this node then
+//    held durably and the source did not is durable at the source (`push`).
 // 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times.
 //
 // Not here: which sources to ask, in which order, and what to do with the records.

@@ -10,8 +10,7 @@ namespace rejoin::sync_detail {
 
 namespace {
 
-// Counts records into one answer. One that is larger than a chunk still travels: else it never
-// could.
+// Counts records into one answer. The last may be too large: else such a one could never travel.
 class ChunkRoom {
  public:
   explicit ChunkRoom(std::uint64_t bytes) : room_(std::clamp<std::uint64_t>(bytes, 1, kBytesMax)) {}
