@@ -14,26 +14,24 @@ namespace {
 
 // ---- What there is -------------------------------------------------------------------------
 
-// CANONICAL(Type, member...): the members of a struct, all of them. The binding is for its count
-// alone: a struct with another number of members does not compile here.
-#define CANONICAL(Type, ...)                                    \
-  constexpr std::string_view struct_name(const Type* /*any*/) { \
-    return #Type;                                               \
-  }                                                             \
-  template <class Archive, class Self>                          \
-    requires std::same_as<std::remove_const_t<Self>, Type>      \
-  void members([[maybe_unused]] Archive& ar, Self& self) {      \
-    [[maybe_unused]] auto& [__VA_ARGS__] = self;                \
-    ar REJOIN_EACH_FIELD(__VA_ARGS__);                          \
+// CANONICAL(Type, member...): the members of a struct, all of them. Their names go into the
+// fingerprint. The binding is for its count alone: a struct with another number of members does not
+// compile here. CANONICAL_BUT(Type, skipped, member...) counts one more, and does not encode it.
+#define CANONICAL_AS(Type, ...)                                             \
+  constexpr std::string_view struct_name(const Type* /*any*/) {             \
+    return #Type;                                                           \
+  }                                                                         \
+  template <class Archive, class Self>                                      \
+    requires std::same_as<std::remove_const_t<Self>, Type>                  \
+  void members([[maybe_unused]] Archive& ar, [[maybe_unused]] Self& self) { \
+    __VA_ARGS__;                                                            \
   }
-#define CANONICAL_EMPTY(Type)                                   \
-  constexpr std::string_view struct_name(const Type* /*any*/) { \
-    return #Type;                                               \
-  }                                                             \
-  static_assert(std::is_empty_v<Type>);                         \
-  template <class Archive, class Self>                          \
-    requires std::same_as<std::remove_const_t<Self>, Type>      \
-  void members(Archive& /*ar*/, Self& /*self*/) {}
+#define CANONICAL(Type, ...) \
+  CANONICAL_AS(Type, [[maybe_unused]] auto& [__VA_ARGS__] = self; ar REJOIN_EACH_FIELD(__VA_ARGS__))
+#define CANONICAL_BUT(Type, skipped, ...)                                  \
+  CANONICAL_AS(Type, [[maybe_unused]] auto& [__VA_ARGS__, skipped] = self; \
+               ar REJOIN_EACH_FIELD(__VA_ARGS__))
+#define CANONICAL_EMPTY(Type) CANONICAL_AS(Type, static_assert(std::is_empty_v<Type>))
 
 CANONICAL(DurationRange, min, max)
 CANONICAL(Share, ppm)
@@ -56,17 +54,8 @@ CANONICAL(SyncOptions::Mechanism, name, params)
 CANONICAL(SyncOptions, gate, mechanisms, fetches_in_flight, fetch_chunk_bytes, fetch_timeout,
           fetch_attempts, retry_backoff)
 // All but `changes_are_refused`, which no file says.
-constexpr std::string_view struct_name(const ClientOptions* /*any*/) {
-  return "ClientOptions";
-}
-template <class Archive, class Self>
-  requires std::same_as<std::remove_const_t<Self>, ClientOptions>
-void members(Archive& ar, Self& self) {
-  [[maybe_unused]] auto& [write, read, try_timeout, timeout, avoid_silent, tries, cached_map,
-                          map_refresh, read_first, conflict, changes_are_refused] = self;
-  ar REJOIN_EACH_FIELD(write, read, try_timeout, timeout, avoid_silent, tries, cached_map,
-                       map_refresh, read_first, conflict);
-}
+CANONICAL_BUT(ClientOptions, changes_are_refused, write, read, try_timeout, timeout, avoid_silent,
+              tries, cached_map, map_refresh, read_first, conflict)
 CANONICAL(NodeOptions, raft, membership, partitioning, store, coordinator, sync)
 
 CANONICAL(LatencyOptions::Bucket, range, weight)
@@ -92,17 +81,8 @@ CANONICAL(trigger::When, what, node, text, count, who)
 CANONICAL(trigger::Quiet, length)
 // All but `client`, which stands behind the schedule (StepClients): a schedule that names none has
 // the bytes that it had before steps could.
-constexpr std::string_view struct_name(const action::Operate* /*any*/) {
-  return "action::Operate";
-}
-template <class Archive, class Self>
-  requires std::same_as<std::remove_const_t<Self>, action::Operate>
-void members(Archive& ar, Self& self) {
-  [[maybe_unused]] auto& [kind, keys, level, via, direct, clients, every, background, expect,
-                          settings, value, client] = self;
-  ar REJOIN_EACH_FIELD(kind, keys, level, via, direct, clients, every, background, expect, settings,
-                       value);
-}
+CANONICAL_BUT(action::Operate, client, kind, keys, level, via, direct, clients, every, background,
+              expect, settings, value)
 CANONICAL(action::Inject, fault, params, lasts, may_miss)
 CANONICAL(action::End, label)
 CANONICAL_EMPTY(action::Wait)
@@ -118,15 +98,7 @@ CANONICAL(Expectation, violates, vacuous, nothing, metrics)
 CANONICAL(Limits, virtual_time, events, settle, heal, core, promises, settle_quiet, patience)
 CANONICAL(SystemOptions, name, params, settings)
 // All but `system`, which stands behind the schedule for the same reason.
-constexpr std::string_view struct_name(const ClusterOptions* /*any*/) {
-  return "ClusterOptions";
-}
-template <class Archive, class Self>
-  requires std::same_as<std::remove_const_t<Self>, ClusterOptions>
-void members(Archive& ar, Self& self) {
-  [[maybe_unused]] auto& [nodes, founders, clients, system] = self;
-  ar REJOIN_EACH_FIELD(nodes, founders, clients);
-}
+CANONICAL_BUT(ClusterOptions, system, nodes, founders, clients)
 CANONICAL(Schedule, name, file, about, seed, profile, fifo, cluster, node, client, network,
           topology, host, disk, timeline, check, check_params, expect, limits)
 
@@ -153,7 +125,7 @@ concept List = wire_detail::IsVector<T>::value;
 template <class T>
 concept Optional = wire_detail::IsOptional<T>::value;
 template <class T>
-concept Map = wire_detail::IsMap<T>::value;
+concept Map = requires { typename T::mapped_type; };
 template <class T>
 concept Variant = wire_detail::IsVariant<T>::value;
 template <class T>
@@ -172,11 +144,7 @@ class Encoder {
   template <class T>
   void put(const T& value) {
     if constexpr (std::same_as<T, Params>) {
-      out_.varint(value.all().size());
-      for (const auto& [name, param] : value.all()) {
-        put(name);
-        put(param);
-      }
+      put(value.all());
     } else if constexpr (std::same_as<T, Delay>) {
       put(value.options());
     } else if constexpr (Struct<T>) {
@@ -278,17 +246,11 @@ class Decoder {
     }
   }
   void get_params(Params& params) {
-    std::string last;
+    std::map<std::string, ParamValue> values;
+    get_map(values);
     params = {};
-    for (std::size_t left = in_.count(2); left != 0 && in_.ok(); --left) {
-      std::string name;
-      ParamValue value;
-      get(name);
-      // As they are kept: once each, in order, spelled with `_`.
-      const bool in_order = params.all().empty() || last < name;
-      if (!in_order || normal_name(name) != name) return in_.fail();
-      get(value);
-      last = name;
+    for (auto& [name, value] : values) {
+      if (normal_name(name) != name) return in_.fail();  // they are kept spelled with `_`
       params.set(name, std::move(value));
     }
   }
