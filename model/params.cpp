@@ -287,6 +287,11 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return last[b.size()];
 }
 
+char normal_letter(char c) {
+  if (c >= 'A' && c <= 'Z') return static_cast<char>(c - 'A' + 'a');
+  return c == '-' ? '_' : c;
+}
+
 }  // namespace
 
 std::string_view to_name(ParamType type) {
@@ -499,11 +504,13 @@ tl::expected<bool, std::string> parse_flag(std::string_view text) {
 
 std::string normal_name(std::string_view name) {
   std::string out(name);
-  for (char& c : out) {
-    if (c == '-') c = '_';
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
+  for (char& c : out) c = normal_letter(c);
   return out;
+}
+
+bool same_name(std::string_view a, std::string_view b) {
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
+                    [](char x, char y) { return x == y || normal_letter(x) == normal_letter(y); });
 }
 
 std::string nearest_name(std::string_view name, const std::vector<std::string>& known) {

@@ -121,6 +121,8 @@ struct ParamText {
 
 // `Key_Name` and `key-name` are alike: lookups see `key_name`.
 [[nodiscard]] std::string normal_name(std::string_view name);
+// Whether their normal names are equal; it allocates nothing.
+[[nodiscard]] bool same_name(std::string_view a, std::string_view b);
 // The known name that is nearest to `name` (edit distance at most a third of its length, at
 // least 1), or empty.
 [[nodiscard]] std::string nearest_name(std::string_view name,

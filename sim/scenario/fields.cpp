@@ -329,9 +329,8 @@ const std::vector<Field>& fields() {
 }
 
 const Field* find_field(std::string_view section, std::string_view key) {
-  const std::string wanted = normal_name(key);
   for (const Field& each : fields()) {
-    if (each.section == section && normal_name(each.key) == wanted) return &each;
+    if (each.section == section && same_name(each.key, key)) return &each;
   }
   return nullptr;
 }

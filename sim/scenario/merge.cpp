@@ -16,8 +16,7 @@ namespace rejoin::sim {
 namespace {
 
 bool is_one_of(std::string_view key, std::initializer_list<std::string_view> names) {
-  const std::string normal = normal_name(key);
-  return std::find(names.begin(), names.end(), normal) != names.end();
+  return std::any_of(names.begin(), names.end(), [key](auto name) { return same_name(name, key); });
 }
 
 // A latency that names its distribution: nothing else has such keys alone.
@@ -95,8 +94,7 @@ Tree merge_step(const Tree& base, const Tree& over, const Vocabulary& vocabulary
   const Entry* const was = action_of(base);
   const Entry* const is = action_of(over);
   if (is != nullptr && is->value.is_map() && !is_pick(is->value)) spell_out(kept, vocabulary);
-  const bool other_action =
-      was != nullptr && is != nullptr && normal_name(was->key) != normal_name(is->key);
+  const bool other_action = was != nullptr && is != nullptr && !same_name(was->key, is->key);
   const auto replaces = [&](auto is_kind) {
     return std::any_of(over.entries.begin(), over.entries.end(),
                        [&](const Entry& entry) { return is_kind(entry.key); });
@@ -184,7 +182,7 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
   const std::vector<std::string> known =
       timeline != nullptr ? labels_of(*timeline) : std::vector<std::string>{};
   for (std::size_t i = 0; i < known.size(); ++i) {
-    if (normal_name(known[i]) != normal_name(path[1])) continue;
+    if (!same_name(known[i], path[1])) continue;
     Tree step = nested(path, 2, std::move(value));
     if (!step.is_map()) {
       problems.add(mark, "a step is a map, not " + found(step));
@@ -201,7 +199,7 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
 // Names and maps of one name each, as maps of one name each.
 Tree normal_check(const Tree& check) {
   Tree out = make_list({}, check.mark);
-  for (const Tree& item : check.is_list() ? check.items : std::vector<Tree>{check}) {
+  for (const Tree& item : one_or_many(check)) {
     if (!item.is_scalar()) {
       out.items.push_back(item);
       continue;
@@ -225,7 +223,7 @@ void override_plugin(Tree& file, const std::vector<std::string>& path, Tree valu
     if (plugin.entries.empty()) continue;
     Entry& entry = plugin.entries[0];
     known.push_back(entry.key);
-    if (normal_name(entry.key) != normal_name(path[1])) continue;
+    if (!same_name(entry.key, path[1])) continue;
     entry.value = merge_maps(entry.value, nested(path, 2, std::move(value)));
     file.set(section, std::move(all));
     return;

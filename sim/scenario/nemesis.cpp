@@ -135,8 +135,7 @@ class Reader {
   // ---- Faults ----
 
   void read_presets(const Tree& presets) {
-    const std::vector<Tree> one = {presets};
-    for (const Tree& item : presets.is_list() ? presets.items : one) {
+    for (const Tree& item : one_or_many(presets)) {
       const std::string name = item.is_scalar() ? normal_name(item.text) : "";
       if (std::find(kPresets.begin(), kPresets.end(), name) != kPresets.end()) {
         add_preset(name, item.mark);
@@ -271,10 +270,8 @@ class Reader {
       }
     } else {
       const auto& specs = fault.plugin->params;
-      const auto spec = std::find_if(specs.begin(), specs.end(), [&](const ParamSpec& each) {
-        return normal_name(each.name) == key;
-      });
-      if (spec != specs.end()) return set_value(fault, std::string(spec->name), entry.value);
+      const ParamSpec* const spec = find_named(specs, key);
+      if (spec != nullptr) return set_value(fault, std::string(spec->name), entry.value);
       std::vector<std::string> known = {"every", "fault", "for"};
       for (const ParamSpec& each : specs) known.push_back(written_name(each.name));
       complain(entry.mark, "unknown key `" + entry.key + "` in `" + fault.name + "`",
@@ -284,10 +281,8 @@ class Reader {
 
   // A literal, a range or a pick.
   void set_value(NemesisFault& fault, const std::string& param, const Tree& value) {
-    const auto& specs = fault.plugin->params;
-    const auto spec = std::find_if(specs.begin(), specs.end(),
-                                   [&](const ParamSpec& each) { return each.name == param; });
-    const bool literal = spec == specs.end() || spec->type == ParamType::duration_range ||
+    const ParamSpec* const spec = find_named(fault.plugin->params, param);
+    const bool literal = spec == nullptr || spec->type == ParamType::duration_range ||
                          spec->type == ParamType::latency || spec->type == ParamType::text;
     std::erase_if(fault.values, [&](const auto& each) { return each.param == param; });
     std::optional<Alternatives> draw;
@@ -394,10 +389,7 @@ class Reader {
   // What is worse for everyone at once must leave everyone in action.
   void check_bearable(const NemesisFault& fault) {
     for (const NemesisSpec::Most& most : fault.plugin->nemesis.bearable) {
-      const auto& specs = fault.plugin->params;
-      const auto spec = std::find_if(specs.begin(), specs.end(), [&](const ParamSpec& each) {
-        return each.name == most.param;
-      });
+      const ParamSpec* const spec = find_named(fault.plugin->params, most.param);
       const auto limit = parse_param(*spec, {std::string(most.value)});
       for (const NemesisFault::Value& value : fault.values) {
         if (value.param != most.param || !limit) continue;
@@ -486,12 +478,9 @@ class Reader {
 Params params_of(const Vocabulary::Plugin& fault, const DrawnValues& values) {
   Params out = default_params(fault.params);
   for (const auto& [name, value] : values) {
-    const auto spec = std::find_if(fault.params.begin(), fault.params.end(),
-                                   [&, wanted = std::string_view(name)](const ParamSpec& each) {
-                                     return each.name == wanted;
-                                   });
+    const ParamSpec* const spec = find_named(fault.params, name);
     const auto text = as_param_text(value);
-    if (spec == fault.params.end() || !text) continue;
+    if (spec == nullptr || !text) continue;
     if (auto read = parse_param(*spec, *text)) out.set(name, *std::move(read));
   }
   return out;

@@ -46,35 +46,31 @@ Duration rounded(Duration value) {
   return value < 10ms ? value : std::chrono::duration_cast<std::chrono::milliseconds>(value);
 }
 
-Tree scalar(std::string value, const Mark& mark) {
-  return make_scalar(std::move(value), mark);
-}
-
 Tree step_of(const std::string& label, const Mark& mark, MonotonicTime at, const std::string& fault,
              Tree params, std::optional<Duration> lasts) {
   Tree out = make_map({}, mark);
   const auto put = [&](std::string key, Tree value) {
     out.entries.push_back({std::move(key), mark, std::move(value)});
   };
-  put("label", scalar(label, mark));
-  put("at", scalar(rejoin::to_text(at.time_since_epoch()), mark));
+  put("label", make_scalar(label, mark));
+  put("at", make_scalar(rejoin::to_text(at.time_since_epoch()), mark));
   put(fault, std::move(params));
-  if (lasts) put("for", scalar(rejoin::to_text(*lasts), mark));
-  put("may-miss", scalar("true", mark));
+  if (lasts) put("for", make_scalar(rejoin::to_text(*lasts), mark));
+  put("may-miss", make_scalar("true", mark));
   return out;
 }
 
 // A row of the table.
 Tree plain_step(const std::string& label, const Mark& mark, MonotonicTime at) {
-  return make_map({{"label", mark, scalar(label, mark)},
-                   {"at", mark, scalar(rejoin::to_text(at.time_since_epoch()), mark)}},
+  return make_map({{"label", mark, make_scalar(label, mark)},
+                   {"at", mark, make_scalar(rejoin::to_text(at.time_since_epoch()), mark)}},
                   mark);
 }
 
 // The same step, when that happens.
 Tree waiting(Tree step, const std::string& label, const Tree& when) {
   step.erase("at");
-  step.set("label", scalar(label, step.mark));
+  step.set("label", make_scalar(label, step.mark));
   step.entries.push_back({"when", when.mark, when});
   return step;
 }
@@ -428,13 +424,10 @@ class Drawer {
     Tree params = make_map({}, fault.mark);
     Tree victims;
     for (const auto& [name, value] : values) {
-      const auto declared =
-          std::find_if(fault.plugin->params.begin(), fault.plugin->params.end(),
-                       [&, param = name](const ParamSpec& each) { return each.name == param; });
+      const ParamSpec* const declared = find_named(fault.plugin->params, name);
       Tree concrete = value;
-      const bool hosts =
-          declared != fault.plugin->params.end() &&
-          (declared->type == ParamType::hosts || declared->type == ParamType::host_sets);
+      const bool hosts = declared != nullptr && (declared->type == ParamType::hosts ||
+                                                 declared->type == ParamType::host_sets);
       const bool out = name == spec.out || (spec.out.empty() && followed);
       if (hosts) {
         concrete = name_hosts(value, out ? pool : nodes_, schedule_,
@@ -468,7 +461,7 @@ class Drawer {
       // Whatever it waits for may come when all is to be over.
       if (lasts && until != kForever) {
         Tree over = plain_step(label + "-over", fault.mark, until);
-        over.set("end", scalar(label + "-strike", fault.mark));
+        over.set("end", make_scalar(label + "-strike", fault.mark));
         put(label + "-over", until, std::move(over));
       }
     }
@@ -488,8 +481,8 @@ class Drawer {
     if (after == After::replace) {
       if (!destroys(strike.fault, values)) return;
       Tree params = make_map({{"target", mark, victims},
-                              {"wipe", mark, scalar("true", mark)},
-                              {"if-down", mark, scalar("true", mark)}},
+                              {"wipe", mark, make_scalar("true", mark)},
+                              {"if-down", mark, make_scalar("true", mark)}},
                              mark);
       return put(
           label + "-replace", over + kUntilWipe,
@@ -507,7 +500,7 @@ class Drawer {
   void restart(const std::string& label, const Mark& mark, MonotonicTime at, const Tree& victims,
                bool wipe) {
     Tree params = make_map({{"target", mark, victims}}, mark);
-    if (wipe) params.entries.push_back({"wipe", mark, scalar("true", mark)});
+    if (wipe) params.entries.push_back({"wipe", mark, make_scalar("true", mark)});
     put(label, at, step_of(label, mark, at, "restart", std::move(params), {}));
   }
 

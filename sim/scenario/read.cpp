@@ -9,11 +9,7 @@ namespace rejoin::sim {
 
 const Vocabulary::Plugin* find_plugin(const std::vector<Vocabulary::Plugin>& among,
                                       std::string_view name) {
-  const std::string wanted = normal_name(name);
-  const auto at = std::find_if(among.begin(), among.end(), [&](const Vocabulary::Plugin& plugin) {
-    return normal_name(plugin.name) == wanted;
-  });
-  return at == among.end() ? nullptr : &*at;
+  return find_named(among, name);
 }
 
 std::vector<std::string> names_of(const std::vector<Vocabulary::Plugin>& plugins) {
@@ -39,7 +35,7 @@ bool is_written_here(const Tree& file) {
 std::string_view only_section_with(std::string_view key) {
   std::string_view out;
   for (const Field& field : fields()) {
-    if (normal_name(field.key) != normal_name(key)) continue;
+    if (!same_name(field.key, key)) continue;
     if (field.section.empty() || !out.empty()) return {};
     out = field.section;
   }
@@ -87,7 +83,7 @@ void ScheduleReader::read_section(const Tree& tree, std::string_view section,
     }
     const std::vector<std::string> within = sections_within(section);
     const auto inner = std::find_if(within.begin(), within.end(), [&](const std::string& name) {
-      return normal_name(name) == normal_name(entry.key);
+      return same_name(name, entry.key);
     });
     if (!section.empty() && inner != within.end()) {
       read_section(entry.value, std::string(section) + "." + *inner, {},
@@ -212,7 +208,7 @@ void ScheduleReader::read_sync(const Tree& sync) {
 // Names, and maps of one name and its parameters.
 void ScheduleReader::read_check(const Tree& list) {
   Tree names = make_list({}, list.mark);
-  for (const Tree& item : list.is_list() ? list.items : std::vector<Tree>{list}) {
+  for (const Tree& item : one_or_many(list)) {
     if (!item.is_map() || item.entries.size() != 1 || is_pick(item)) {
       names.items.push_back(item);
       continue;
@@ -245,8 +241,7 @@ std::vector<std::string> ScheduleReader::read_invariants(const Tree& list, std::
     wrong(list, key, "a list of invariants");
     return out;
   }
-  const std::vector<Tree> one = {list};
-  for (const Tree& item : list.is_list() ? list.items : one) {
+  for (const Tree& item : one_or_many(list)) {
     const Vocabulary::Plugin* plugin =
         item.is_scalar() ? find_plugin(vocabulary_.invariants, item.text) : nullptr;
     // A fault that touches nothing is vacuous, too.
@@ -287,9 +282,8 @@ void ScheduleReader::read_expect(const Tree& expect) {
 }
 
 std::optional<std::string> ScheduleReader::known_metric(const Mark& mark, const std::string& name) {
-  const auto known =
-      std::find_if(vocabulary_.metrics.begin(), vocabulary_.metrics.end(),
-                   [&](const std::string& each) { return normal_name(each) == normal_name(name); });
+  const auto known = std::find_if(vocabulary_.metrics.begin(), vocabulary_.metrics.end(),
+                                  [&](const std::string& each) { return same_name(each, name); });
   if (known != vocabulary_.metrics.end()) return *known;
   problems_.add(mark, "unknown metric `" + name + "`", known_hint(name, vocabulary_.metrics));
   return std::nullopt;

@@ -18,7 +18,7 @@ void ScheduleReader::read_threshold_key(const Entry& entry, Threshold& out) {
   } else if (key == "at_most") {
     out.at_most = read_figure(value, entry.key);
   } else if (key == "sync") {
-    for (const Tree& item : value.is_list() ? value.items : std::vector<Tree>{value}) {
+    for (const Tree& item : one_or_many(value)) {
       // Several in one text would be a strategy that no comparison has.
       if (!item.is_scalar() || item.text.find_first_of(", ") != std::string::npos) {
         return wrong(item, entry.key, "strategies as --sync names them, in a list: [merkle, none]");

@@ -283,7 +283,7 @@ std::string ScheduleReader::read_label(const Tree& value, std::string_view name)
   const auto text = read_as<std::string>(value, name, ParamType::text);
   if (!text) return {};
   for (const std::string& label : labels_) {
-    if (normal_name(label) == normal_name(*text)) return label;
+    if (same_name(label, *text)) return label;
   }
   problems_.add(value.mark, "no step has the label `" + *text + "`", known_hint(*text, labels_));
   return {};

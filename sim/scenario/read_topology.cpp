@@ -141,8 +141,7 @@ void ScheduleReader::read_site_hosts(const Tree& value, std::string_view name, S
                       : key == "clients" ? "clients such as client-1, or client-1..client-5"
                                          : "a map, or hosts such as node-1, or node-1..node-50";
   if (!value.is_list() && !value.is_scalar()) return wrong(value, name, wanted);
-  const std::vector<Tree> one = {value};
-  for (const Tree& item : value.is_list() ? value.items : one) {
+  for (const Tree& item : one_or_many(value)) {
     if (!item.is_scalar()) {
       wrong(item, name, wanted);
       continue;

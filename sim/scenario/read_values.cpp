@@ -306,8 +306,7 @@ void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamTyp
 void ScheduleReader::check_disks(const Tree& value, const ParamSpec& spec,
                                  const Vocabulary::Plugin& fault) {
   if (!fault.needs_disk || spec.type != ParamType::hosts) return;
-  const std::vector<Tree> one = {value};
-  for (const Tree& name : value.is_list() ? value.items : one) {
+  for (const Tree& name : one_or_many(value)) {
     const auto host =
         name.is_scalar() ? parse_selector(name.text) : tl::expected<Selector, std::string>{};
     if (!host) continue;
@@ -394,10 +393,7 @@ Params ScheduleReader::read_params(const Tree& value, const Vocabulary::Plugin& 
   if (value.is_map() && !is_pick(value)) {
     for (const Entry& entry : value.entries) {
       if (is_ignored(entry.key)) continue;
-      const auto spec = std::find_if(
-          plugin.params.begin(), plugin.params.end(),
-          [&](const ParamSpec& each) { return normal_name(each.name) == normal_name(entry.key); });
-      if (spec != plugin.params.end()) {
+      if (const ParamSpec* const spec = find_named(plugin.params, entry.key)) {
         read(entry.value, *spec);
         continue;
       }

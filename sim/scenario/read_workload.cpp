@@ -272,8 +272,7 @@ void ScheduleReader::read_keep(const Tree& value, action::Workload& out) {
   constexpr std::string_view wanted =
       "operations of clients such as client-1/7 or client-1/3..9, ascending and each once";
   out.keep.emplace();
-  const std::vector<Tree> one = {value};
-  for (const Tree& item : value.is_list() ? value.items : one) {
+  for (const Tree& item : one_or_many(value)) {
     const auto range = item.is_scalar() ? kept_range_of(item.text) : std::nullopt;
     const bool ascends =
         range &&

@@ -17,9 +17,8 @@ std::string to_text(const Mark& mark) {
 }
 
 const Tree* Tree::find(std::string_view key) const {
-  const std::string wanted = normal_name(key);
   for (const Entry& entry : entries) {
-    if (normal_name(entry.key) == wanted) return &entry.value;
+    if (same_name(entry.key, key)) return &entry.value;
   }
   return nullptr;
 }
@@ -38,8 +37,7 @@ void Tree::set(std::string_view key, Tree value) {
 }
 
 void Tree::erase(std::string_view key) {
-  const std::string unwanted = normal_name(key);
-  std::erase_if(entries, [&](const Entry& entry) { return normal_name(entry.key) == unwanted; });
+  std::erase_if(entries, [&](const Entry& entry) { return same_name(entry.key, key); });
 }
 
 Tree make_scalar(std::string text, Mark mark) {
@@ -64,6 +62,11 @@ Tree make_map(std::vector<Entry> entries, Mark mark) {
   out.entries = std::move(entries);
   out.mark = std::move(mark);
   return out;
+}
+
+std::span<const Tree> one_or_many(const Tree& tree) {
+  if (tree.is_list()) return tree.items;
+  return {&tree, 1};
 }
 
 bool is_pick(const Tree& tree) {

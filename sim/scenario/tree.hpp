@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -63,6 +64,18 @@ struct Entry {
 [[nodiscard]] Tree make_scalar(std::string text, Mark mark = {});
 [[nodiscard]] Tree make_list(std::vector<Tree> items, Mark mark = {});
 [[nodiscard]] Tree make_map(std::vector<Entry> entries, Mark mark = {});
+
+// The items of a list; anything else stands for a list of one.
+[[nodiscard]] std::span<const Tree> one_or_many(const Tree& tree);
+
+// The row of a table that has this `name` (`-` and `_` alike), or null.
+template <class Row>
+[[nodiscard]] const Row* find_named(const std::vector<Row>& rows, std::string_view name) {
+  for (const Row& row : rows) {
+    if (same_name(row.name, name)) return &row;
+  }
+  return nullptr;
+}
 
 // `{ pick: ... }`: a value that a seed chooses once for a run.
 [[nodiscard]] bool is_pick(const Tree& tree);
