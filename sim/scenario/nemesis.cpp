@@ -14,11 +14,25 @@
 
 namespace rejoin::sim {
 
+const std::vector<std::string> kNemesisPresets = {"all",   "clocks", "disks",
+                                                  "hosts", "mild",   "network"};
+
+const Form<Nemesis> kNemesisKeys = {
+    {"preset", "presets", nullptr, "classes of faults to draw from"},
+    {"from", "duration", nullptr, "no fault begins before"},
+    {"until", "duration", nullptr, "or after; all are over by then, unless it is unbounded"},
+    {"mode", "mode", nullptr,
+     "bounded: a majority stays in action; outages: all may be down at once, and come back; "
+     "unbounded: only safety is judged"},
+    {"swarm", "flag", nullptr, "each seed switches whole classes on or off"},
+    {"epoch", "range", nullptr, "how long one set of victims is at risk"},
+    {"rest", "range", nullptr, "between epochs"},
+    {"repair", "duration", nullptr, "instead, after a disk was lost"},
+    {"faults", "drawn-faults", nullptr, "what is drawn, and how"},
+};
+
 namespace {
 
-const std::vector<std::string> kPresets = {"all", "clocks", "disks", "hosts", "mild", "network"};
-const std::vector<std::string> kKeys = {"epoch",  "faults", "from",  "mode", "preset",
-                                        "repair", "rest",   "swarm", "until"};
 using Mode = Nemesis::Mode;
 constexpr std::pair<std::string_view, Mode> kModes[] = {
     {"bounded", Mode::bounded}, {"outages", Mode::outages}, {"unbounded", Mode::unbounded}};
@@ -121,7 +135,7 @@ class Reader {
       out_.swarm = *flag;
     } else if (!is_ignored(entry.key) && key != "preset" && key != "faults") {
       complain(entry.mark, "unknown key `" + entry.key + "` in `nemesis`",
-               known_hint(entry.key, kKeys));
+               known_hint(entry.key, known_keys(kNemesisKeys)));
     }
   }
 
@@ -137,10 +151,12 @@ class Reader {
   void read_presets(const Tree& presets) {
     for (const Tree& item : one_or_many(presets)) {
       const std::string name = item.is_scalar() ? normal_name(item.text) : "";
-      if (std::find(kPresets.begin(), kPresets.end(), name) != kPresets.end()) {
+      if (std::find(kNemesisPresets.begin(), kNemesisPresets.end(), name) !=
+          kNemesisPresets.end()) {
         add_preset(name, item.mark);
       } else if (item.is_scalar()) {
-        complain(item.mark, "unknown preset `" + item.text + "`", known_hint(item.text, kPresets));
+        complain(item.mark, "unknown preset `" + item.text + "`",
+                 known_hint(item.text, kNemesisPresets));
       } else {
         wrong(item, "preset", "names of presets");
       }

@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "sim/scenario/form.hpp"
 #include "sim/scenario/pick.hpp"
 #include "sim/scenario/tree.hpp"
 #include "sim/scenario/vocabulary.hpp"
@@ -60,6 +61,9 @@ struct Nemesis {
   Duration repair = 10s;       // instead, after an epoch in which a disk was lost
   std::vector<NemesisFault> faults{};
 };
+
+extern const Form<Nemesis> kNemesisKeys;
+extern const std::vector<std::string> kNemesisPresets;
 
 // The most steps that it draws: as many as a file may have, so that what it drew can be written and
 // read.

@@ -20,10 +20,6 @@ std::vector<std::string> names_of(const std::vector<Vocabulary::Plugin>& plugins
 
 namespace {
 
-const std::vector<std::string> kFileKeys = {"format",  "name",     "about",     "extends", "trials",
-                                            "sync",    "timeline", "check",     "expect",  "found",
-                                            "nemesis", "topology", "thresholds"};
-
 // Whether this program has written it: `found` is in what it saves, and its schedules have all
 // three of the others. It did not always quote names that look like several keys (`key-1-key-2`).
 bool is_written_here(const Tree& file) {
@@ -44,6 +40,28 @@ std::string_view only_section_with(std::string_view key) {
 
 }  // namespace
 
+const Form<Schedule> ScheduleReader::kFile = {
+    {"format", "format", nullptr, "the version of the file format", kRequired},
+    {"name", "text", by<&Self::read_name>, "of the scenario; else the file's stem"},
+    {"about", "text", into<&Schedule::about>, "for reports; else the comment at the top"},
+    {"extends", "string", nullptr,
+     "a file to build on, relative to this one, or a built-in one: builtin:seed/t0-t5.yaml"},
+    {"trials", "count", by<&Self::read_trials>, "runs of one command, with seeds from `seed` on"},
+    {"found", "anything", nullptr, "what a saved failure showed"},
+    {"network", "network", by<&Self::read_network>, "what a message meets on its way"},
+    {"topology", "topology", by<&Self::read_topology>, "where hosts are, and the links between"},
+    {"sync", "sync", by<&Self::read_sync>, "how a node gets data that it missed"},
+    {"timeline", "steps", by<&Self::read_timeline>, "what happens, step by step"},
+    {"nemesis", "nemesis", nullptr, "faults that a seed draws"},  // after all else
+    {"check", "check", by<&Self::read_check>, "invariants to judge, besides what is promised"},
+    {"expect", "expect", by<&Self::read_expect>, "what must be seen"},
+    {"thresholds", "thresholds", nullptr, "what `rejoin compare` must find"},  // of no run
+};
+
+const Form<Schedule> ScheduleReader::kCluster = {
+    {"system", "system", by<&Self::read_system>, "what runs on the nodes"},
+};
+
 Schedule ScheduleReader::read(const Tree& file) {
   if (!file.is_map()) {
     problems_.add(file.mark, "a scenario is a map of keys, not " + found(file));
@@ -56,101 +74,49 @@ Schedule ScheduleReader::read(const Tree& file) {
     read_field(*profile, *find_field("", "profile"));
   }
   apply_profile(schedule_);
-  if (const Tree* const cluster = file.find("cluster")) {
-    read_section(*cluster, "cluster", {"system"}, [this](const Entry& entry) {
-      const bool is_system = normal_name(entry.key) == "system";
-      if (is_system) read_system(entry.value);
-      return is_system;
-    });
-  }
-  read_section(file, "", kFileKeys, [this](const Entry& entry) { return read_file_key(entry); });
+  if (const Tree* const cluster = file.find("cluster")) read_section(*cluster, "cluster", kCluster);
+  read_section(file, "", kFile);
   read_nemesis_section(file);
   schedule_.expect.nothing = file.find("found") != nullptr;
   check_whole(file);
   return std::move(schedule_);
 }
 
-void ScheduleReader::read_section(const Tree& tree, std::string_view section,
-                                  const std::vector<std::string>& special_keys,
-                                  const Special& special) {
+// `form`: its keys that are no fields.
+void ScheduleReader::read_section(const Tree& tree, const std::string& section,
+                                  const Form<Schedule>& form) {
   if (!want_map(tree, section)) return;
+  const bool is_file = section.empty();
+  const std::string called = is_file ? "a scenario" : "`" + section + "`";
+  const std::vector<std::string> within = is_file ? sections() : sections_within(section);
   for (const Entry& entry : tree.entries) {
-    if (is_ignored(entry.key)) continue;
-    if (special(entry)) continue;
-    if (const Field* const field = find_field(section, entry.key)) {
+    const std::string name = written_name(normal_name(entry.key));
+    if (is_ignored(entry.key) || (is_file && (name == "profile" || name == "cluster"))) continue;
+    if (const auto* const key = find_named(form, name)) {
+      if (key->read != nullptr) key->read(*this, entry, schedule_);
+    } else if (const Field* const field = find_field(section, name)) {
       read_field(entry.value, *field);
-      continue;
+    } else if (std::find(within.begin(), within.end(), name) != within.end()) {
+      read_section(entry.value, is_file ? name : section + "." + name, {});
+    } else if (const std::string home(only_section_with(name)); !home.empty()) {
+      problems_.add(entry.mark, "unknown key `" + entry.key + "` in " + called,
+                    "it belongs to `" + home + "`: `" + home + "." + entry.key + "`");
+    } else {
+      std::vector<std::string> known = keys_of_section(section);
+      known.insert(known.end(), within.begin(), within.end());
+      unknown_key(entry, called, known_keys(form, std::move(known)));
     }
-    const std::vector<std::string> within = sections_within(section);
-    const auto inner = std::find_if(within.begin(), within.end(), [&](const std::string& name) {
-      return same_name(name, entry.key);
-    });
-    if (!section.empty() && inner != within.end()) {
-      read_section(entry.value, std::string(section) + "." + *inner, {},
-                   [](const Entry&) { return false; });
-      continue;
-    }
-    if (const std::string_view home = only_section_with(entry.key); !home.empty()) {
-      problems_.add(entry.mark,
-                    "unknown key `" + entry.key + "` in " +
-                        (section.empty() ? "a scenario" : "`" + std::string(section) + "`"),
-                    "it belongs to `" + std::string(home) + "`: `" + std::string(home) + "." +
-                        entry.key + "`");
-      continue;
-    }
-    std::vector<std::string> known = keys_of_section(section);
-    known.insert(known.end(), within.begin(), within.end());
-    known.insert(known.end(), special_keys.begin(), special_keys.end());
-    if (section.empty()) {
-      const std::vector<std::string> more = sections();
-      known.insert(known.end(), more.begin(), more.end());
-    }
-    std::sort(known.begin(), known.end());
-    unknown_key(entry, section.empty() ? "a scenario" : "`" + std::string(section) + "`", known);
   }
 }
 
-bool ScheduleReader::read_file_key(const Entry& entry) {
-  const std::string key = normal_name(entry.key);
-  const Tree& value = entry.value;
-  if (key == "format" || key == "extends" || key == "found" || key == "cluster") return true;
-  if (key == "thresholds") return true;                   // of no run
-  if (key == "profile" || key == "nemesis") return true;  // before and after all else
-  if (key == "name") {
-    if (const auto name = read_as<std::string>(value, "name", ParamType::text)) {
-      schedule_.name = *name;
-      if (name->empty()) wrong(value, "name", "a text");
-    }
-  } else if (key == "about") {
-    if (auto about = read_as<std::string>(value, "about", ParamType::text)) {
-      schedule_.about = *std::move(about);
-    }
-  } else if (key == "trials") {
-    const auto trials = read_as<std::int64_t>(value, "trials", ParamType::integer);
-    if (trials && (*trials < 1 || *trials > 1'000'000)) {
-      wrong(value, "trials", "a number from 1 to 1000000");
-    }
-  } else if (key == "network") {
-    read_network(value);
-  } else if (key == "topology") {
-    read_topology(value);
-  } else if (key == "sync") {
-    read_sync(value);
-  } else if (key == "timeline") {
-    read_timeline(value);
-  } else if (key == "check") {
-    read_check(value);
-  } else if (key == "expect") {
-    read_expect(value);
-  } else {
-    const std::vector<std::string> known = sections();
-    const auto section = std::find_if(known.begin(), known.end(), [&](const std::string& name) {
-      return normal_name(name) == key;
-    });
-    if (section == known.end()) return false;
-    read_section(value, *section, {}, [](const Entry&) { return false; });
-  }
-  return true;
+void ScheduleReader::read_name(const Tree& value) {
+  const auto name = read_as<std::string>(value, "name", ParamType::text);
+  if (name && name->empty()) wrong(value, "name", "a text");
+  schedule_.name = name.value_or("");
+}
+
+void ScheduleReader::read_trials(const Tree& value) {
+  (void)read_count(value, "trials");  // the scenario keeps it, not a schedule
 }
 
 void ScheduleReader::read_field(const Tree& value, const Field& field) {
@@ -171,10 +137,6 @@ void ScheduleReader::read_sync(const Tree& sync) {
   if (sync.kind == Tree::Kind::null || is_pick(sync)) {
     return wrong(sync, "sync", "a mechanism, or none");
   }
-  std::vector<std::string> known = names_of(vocabulary_.mechanisms);
-  for (const Vocabulary::Preset& preset : vocabulary_.presets) known.push_back(preset.name);
-  if (std::find(known.begin(), known.end(), "none") == known.end()) known.emplace_back("none");
-  std::sort(known.begin(), known.end());
   std::set<std::string> seen;
   const Tree mechanisms = normal_sync(sync);
   for (const Tree& item : mechanisms.items) {
@@ -191,6 +153,8 @@ void ScheduleReader::read_sync(const Tree& sync) {
     }
     const Vocabulary::Plugin* const plugin = find_plugin(vocabulary_.mechanisms, entry.key);
     if (plugin == nullptr) {
+      const auto known =
+          known_keys(vocabulary_.mechanisms, known_keys(vocabulary_.presets, {"none"}));
       problems_.add(entry.mark, "unknown mechanism `" + entry.key + "`",
                     known_hint(entry.key, known));
       continue;
@@ -262,22 +226,32 @@ std::vector<std::string> ScheduleReader::read_invariants(const Tree& list, std::
   return out;
 }
 
+const Form<Expectation> ScheduleReader::kExpect = {
+    {"violates", "invariants", by<&Self::read_expected>, "exactly these invariants break"},
+    {"vacuous", "invariants-or-faults", by<&Self::read_expected>,
+     "these may have judged, or touched, nothing"},
+    {"metrics", "metrics", by<&Self::read_metrics>},
+};
+
+const Form<MetricBound> ScheduleReader::kBound = {
+    {"at-least", "figure", into<&MetricBound::at_least>},
+    {"at-most", "figure", into<&MetricBound::at_most>},
+    {"equals", "figure", into<&MetricBound::equals>},
+};
+
 void ScheduleReader::read_expect(const Tree& expect) {
-  if (!want_map(expect, "expect")) return;
-  for (const Entry& entry : expect.entries) {
-    const std::string key = normal_name(entry.key);
-    if (key == "violates") {
-      schedule_.expect.violates = read_invariants(entry.value, "violates");
-    } else if (key == "vacuous") {
-      schedule_.expect.vacuous = read_invariants(entry.value, "vacuous");
-    } else if (key == "metrics") {
-      if (!want_map(entry.value, "metrics")) continue;
-      for (const Entry& metric : entry.value.entries) {
-        if (!is_ignored(metric.key)) read_metric(metric);
-      }
-    } else if (!is_ignored(entry.key)) {
-      unknown_key(entry, "`expect`", {"metrics", "vacuous", "violates"});
-    }
+  if (want_map(expect, "expect")) read_form(expect, "`expect`", kExpect, schedule_.expect);
+}
+
+void ScheduleReader::read_expected(const Entry& entry, Expectation& out) {
+  const std::string key = normal_name(entry.key);
+  (key == "violates" ? out.violates : out.vacuous) = read_invariants(entry.value, key);
+}
+
+void ScheduleReader::read_metrics(const Tree& metrics) {
+  if (!want_map(metrics, "metrics")) return;
+  for (const Entry& metric : metrics.entries) {
+    if (!is_ignored(metric.key)) read_metric(metric);
   }
 }
 
@@ -309,18 +283,7 @@ void ScheduleReader::read_metric(const Entry& entry) {
   if (!entry.value.is_map()) {
     bound.equals = read_figure(entry.value, entry.key);
   } else {
-    for (const Entry& each : entry.value.entries) {
-      const std::string key = normal_name(each.key);
-      if (key == "at_least") {
-        bound.at_least = read_figure(each.value, each.key);
-      } else if (key == "at_most") {
-        bound.at_most = read_figure(each.value, each.key);
-      } else if (key == "equals") {
-        bound.equals = read_figure(each.value, each.key);
-      } else if (!is_ignored(each.key)) {
-        unknown_key(each, "a bound", {"at-least", "at-most", "equals"});
-      }
-    }
+    read_form(entry.value, "a bound", kBound, bound);
     if (!bound.at_least && !bound.at_most && !bound.equals && problems_.empty()) {
       wrong(entry.value, entry.key, "at-least, at-most or equals");
     }

@@ -8,11 +8,13 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "model/comparison_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/scenario/fields.hpp"
+#include "sim/scenario/form.hpp"
 #include "sim/scenario/tree.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
@@ -41,14 +43,80 @@ class ScheduleReader {
   // What is right and may be meant otherwise; a sentence each.
   [[nodiscard]] const std::set<std::string>& notes() const { return notes_; }
 
+  // The maps of a file. Each is defined beside the functions that read its keys.
+  static const Form<Schedule> kFile;
+  static const Form<Schedule> kCluster;
+  static const Form<Expectation> kExpect;
+  static const Form<MetricBound> kBound;
+  static const Form<Threshold> kThreshold;
+  static const Form<Schedule> kNetwork;
+  static const Form<NetworkOptions::Link> kLink;
+  static const Form<LatencyOptions::Part> kPart;
+  static const Form<LatencyOptions::Bucket> kBucket;
+  static const Form<TopologyOptions> kTopology;
+  static const Form<TopologyOptions::Site> kSite;
+  static const Form<TopologyOptions::Link> kSiteLink;
+  static const Form<action::Workload> kWorkload;
+  static const Form<action::Workload::Popularity> kHot;
+  static const Form<Step> kStep;
+  static const Form<trigger::When> kNthSync;
+  static const Form<trigger::When> kCommitted;
+  static const Form<action::Operate> kOperate;
+  static constexpr std::uint32_t kCountMax = 1'000'000;
+
  private:
-  // True when it took the entry.
-  using Special = std::function<bool(const Entry& entry)>;
+  using Self = ScheduleReader;
+
+  // ---- Forms ----
+  // How a row reads its key: into a member, as that member's type says; or by a function.
+  template <auto Member, class T>
+  static void into(Self& self, const Entry& entry, T& out) {
+    self.read_into(entry, out.*Member);
+  }
+  template <auto Read, class T>
+  static void by(Self& self, const Entry& entry, T& out) {
+    if constexpr (std::is_invocable_v<decltype(Read), Self&, const Entry&, T&>) {
+      (self.*Read)(entry, out);
+    } else if constexpr (std::is_invocable_v<decltype(Read), Self&, const Tree&, T&>) {
+      (self.*Read)(entry.value, out);
+    } else {
+      (self.*Read)(entry.value);
+    }
+  }
+  template <class T>
+  void read_into(const Entry& entry, T& out);
+  // Null: the key is ignored, or was complained about. `called`: the map, as complaints name it.
+  template <class Row>
+  const Row* known_row(const Entry& entry, std::string_view called, const std::vector<Row>& rows) {
+    const Row* const row = find_named(rows, entry.key);
+    if (row == nullptr && !is_ignored(entry.key)) unknown_key(entry, called, known_keys(rows));
+    return row;
+  }
+  template <class T>
+  void read_entries(const Tree& map, std::string_view called, const Form<T>& form, T& out) {
+    for (const Entry& entry : map.entries) {
+      const FormKey<T>* const key = known_row(entry, called, form);
+      if (key != nullptr && key->read != nullptr) key->read(*this, entry, out);
+    }
+  }
+  // The same, and complains about required keys that are missing: `at` there, or at the map.
+  template <class T>
+  void read_form(const Tree& map, std::string_view called, const Form<T>& form, T& out,
+                 const Mark* at = nullptr) {
+    read_entries(map, called, form, out);
+    for (const FormKey<T>& key : form) {
+      if (!key.required || map.find(key.name) != nullptr) continue;
+      problems_.add(at != nullptr ? *at : map.mark,
+                    std::string(called) + " needs `" + std::string(key.name) + "`");
+    }
+  }
 
   // ---- read.cpp: the file and its sections ----
-  void read_section(const Tree& tree, std::string_view section,
-                    const std::vector<std::string>& special_keys, const Special& special);
-  bool read_file_key(const Entry& entry);
+  void read_section(const Tree& tree, const std::string& section, const Form<Schedule>& form);
+  void read_name(const Tree& value);
+  void read_trials(const Tree& value);
+  void read_expected(const Entry& entry, Expectation& out);
+  void read_metrics(const Tree& metrics);
   void read_field(const Tree& value, const Field& field);
   void read_sync(const Tree& sync);
   void read_check(const Tree& list);
@@ -59,7 +127,9 @@ class ScheduleReader {
   [[nodiscard]] std::optional<std::string> known_metric(const Mark& mark, const std::string& name);
   // A count, a duration or a size.
   [[nodiscard]] std::optional<std::int64_t> read_figure(const Tree& value, std::string_view name);
-  void read_threshold_key(const Entry& entry, Threshold& out);
+  void read_threshold_metric(const Entry& entry, Threshold& out);
+  void read_statistic(const Entry& entry, Threshold& out);
+  void read_strategies(const Entry& entry, Threshold& out);
   void read_nemesis_section(const Tree& file);  // read_nemesis.cpp
   // The plugin that a section names.
   void check_name(const Tree* section, std::string_view key,
@@ -77,21 +147,27 @@ class ScheduleReader {
 
   // ---- read_network.cpp: what a message meets ----
   void read_network(const Tree& network);
-  void read_network_key(const Entry& entry);
+  void read_usual_latency(const Tree& value);
+  void read_latencies(const Entry& entry, Schedule& out);
+  void read_links(const Tree& list);
+  void read_between(const Tree& ends, NetworkOptions::Link& link);
+  void read_purpose(const Tree& value, NetworkOptions::Link& link);
   void read_link(const Tree& item);
   [[nodiscard]] NetworkOptions::End read_end(const Tree& value, std::string_view name);
   void check_network(const Tree& network);
   void read_latency(const Tree& value, LatencyOptions& out);
   [[nodiscard]] static const Tree& blamed(const Tree& latency, const LatencyOptions& options,
                                           const ValueProblem& problem);
-  void read_parts(const Tree& list, LatencyOptions& out);
-  void read_buckets(const Tree& list, LatencyOptions& out);
-  [[nodiscard]] std::uint64_t read_weight(const Tree& value);
+  template <class T>
+  [[nodiscard]] std::vector<T> read_list(const Tree& list, std::string_view name,
+                                         const Form<T>& form, std::string_view item_called);
 
   // ---- read_topology.cpp: where hosts are ----
   void read_topology(const Tree& topology);
   void read_site(const Entry& entry);
-  void read_site_hosts(const Tree& value, std::string_view name, TopologyOptions::Site& site);
+  void read_site_hosts(const Entry& entry, TopologyOptions::Site& site);
+  void read_site_kind(const Tree& value, TopologyOptions::Site& site);
+  void read_bandwidth(const Tree& value, TopologyOptions::Link& link);
   void read_site_link(const Tree& item);
   void read_ends(const Tree& ends, TopologyOptions::Link& link);
   void check_site_tree(const Tree& sites);
@@ -103,14 +179,16 @@ class ScheduleReader {
   [[nodiscard]] Trigger read_trigger(const Entry& entry);
   [[nodiscard]] Trigger read_when(const Tree& when);
   [[nodiscard]] std::string read_label(const Tree& value, std::string_view name);
-  [[nodiscard]] Trigger read_when_sync(trigger::When when, const Entry& entry);
-  [[nodiscard]] Trigger read_when_committed(trigger::When when, const Entry& entry);
-  void read_who(const Tree& value, std::string_view name, trigger::When& when);
+  void read_nth(const Entry& entry, trigger::When& when);
+  void read_committed(const Entry& entry, trigger::When& when);
+  void read_who(const Entry& entry, trigger::When& when);
   [[nodiscard]] Action read_action(const Entry& entry);
   [[nodiscard]] bool is_known_action(std::string_view key) const;
   void unknown_action(const Entry& entry, const Tree& step);
   [[nodiscard]] action::Operate read_operate(const Entry& entry, OperationKind kind);
-  void read_operate_key(const Entry& entry, action::Operate& out);
+  void read_by(const Tree& value, action::Operate& out);
+  void read_element(const Tree& value, action::Operate& out);
+  void read_clients(const Tree& value, action::Operate& out);
   void check_change(const Entry& entry, const action::Operate& operate);
   [[nodiscard]] action::Operate read_configure(const Entry& entry);
   void read_step_expect(const Tree& value, action::Operate& operate);
@@ -120,11 +198,15 @@ class ScheduleReader {
 
   // ---- read_workload.cpp: a step that generates operations ----
   [[nodiscard]] action::Workload read_workload(const Entry& entry);
-  void read_workload_key(const Entry& entry, action::Workload& out);
+  void read_operations(const Tree& value, action::Workload& out);
+  void read_elements(const Tree& value, action::Workload& out);
+  void read_lasts(const Tree& value, action::Workload& out);
+  void read_workload_clients(const Tree& value, action::Workload& out);
+  void read_arrivals(const Tree& value, action::Workload& out);
   void read_workload_levels(const Tree& workload, action::Workload& out);
   void read_mix(const Tree& mix, action::Workload& out);
-  void read_popularity(const Tree& value, action::Workload::Popularity& out);
-  void read_value_size(const Tree& value, action::Workload::SizeRange& out);
+  void read_popularity(const Tree& value, action::Workload& workload);
+  void read_value_size(const Tree& value, action::Workload& out);
   void read_rate(const Tree& value, action::Workload& out);
   void read_keep(const Tree& value, action::Workload& out);
 
@@ -143,6 +225,17 @@ class ScheduleReader {
     if (!read) return std::nullopt;
     return std::get<T>(*std::move(read));
   }
+  template <class Enum>
+  [[nodiscard]] std::optional<Enum> read_enum(const Tree& value, std::string_view name,
+                                              const std::vector<std::string_view>& names) {
+    const auto text = read_as<std::string>(value, name, ParamType::choice, names);
+    if (!text) return std::nullopt;
+    return static_cast<Enum>(std::find(names.begin(), names.end(), *text) - names.begin());
+  }
+  // From 1 to `most`; 1 after a complaint.
+  [[nodiscard]] std::uint32_t read_count(const Tree& value, std::string_view name,
+                                         std::uint32_t most = kCountMax,
+                                         const std::string& most_called = {});
   [[nodiscard]] std::optional<Consistency> read_level(const Tree& value, std::string_view name);
   [[nodiscard]] Params read_params(const Tree& value, const Vocabulary::Plugin& plugin,
                                    const Mark& name, bool first_alone);
@@ -201,5 +294,40 @@ class ScheduleReader {
   };
   std::vector<FaultUse> faults_;
 };
+
+template <class T>
+void ScheduleReader::read_into(const Entry& entry, T& out) {
+  const Tree& value = entry.value;
+  const std::string name = normal_name(entry.key);
+  if constexpr (std::is_same_v<T, bool>) {
+    out = read_as<T>(value, name, ParamType::flag).value_or(out);
+  } else if constexpr (std::is_same_v<T, Duration>) {
+    out = read_as<T>(value, name, ParamType::duration).value_or(out);
+  } else if constexpr (std::is_same_v<T, DurationRange>) {
+    out = read_as<T>(value, name, ParamType::duration_range).value_or(out);
+  } else if constexpr (std::is_same_v<T, Share>) {
+    out = read_as<T>(value, name, ParamType::share).value_or(out);
+  } else if constexpr (std::is_same_v<T, NodeId>) {
+    out = read_as<T>(value, name, ParamType::node).value_or(out);
+  } else if constexpr (std::is_same_v<T, std::string>) {
+    out = read_as<T>(value, name, ParamType::text).value_or(out);
+  } else if constexpr (std::is_same_v<T, std::uint64_t>) {
+    out = static_cast<T>(read_as<std::int64_t>(value, name, ParamType::integer).value_or(1));
+  } else if constexpr (std::is_same_v<T, ClientId>) {
+    out = read_client(value).value_or(out);
+  } else if constexpr (std::is_same_v<T, std::vector<Key>>) {
+    out = read_keys(value);
+  } else if constexpr (std::is_same_v<T, NetworkOptions::End>) {
+    out = read_end(value, name);
+  } else if constexpr (std::is_same_v<T, std::optional<Consistency>>) {
+    out = read_level(value, name);
+  } else if constexpr (std::is_same_v<T, std::optional<std::int64_t>>) {
+    out = read_figure(value, entry.key);
+  } else if constexpr (std::is_same_v<T, std::optional<LatencyOptions>>) {
+    read_latency(value, out.emplace());
+  } else {
+    read_latency(value, out);
+  }
+}
 
 }  // namespace rejoin::sim

@@ -1,6 +1,4 @@
 // What a message meets: latencies, links, troubles.
-#include <algorithm>
-#include <array>
 #include <utility>
 
 #include "model/distribution.hpp"
@@ -9,91 +7,71 @@
 
 namespace rejoin::sim {
 
-namespace {
+const Form<Schedule> ScheduleReader::kNetwork = {
+    {"latency", "latency", by<&Self::read_usual_latency>},
+    {"latency-by-purpose", "latencies", by<&Self::read_latencies>},
+    {"links", "links", by<&Self::read_links>},
+};
 
-constexpr std::array<Purpose, kPurposeCount> kPurposes = {Purpose::foreground, Purpose::repair,
-                                                          Purpose::membership, Purpose::consensus};
+const Form<NetworkOptions::Link> ScheduleReader::kLink = {
+    {"from", "end", into<&NetworkOptions::Link::from>, "a host, or the hosts of zone(SITE)"},
+    {"to", "end", into<&NetworkOptions::Link::to>, "a host, or the hosts of zone(SITE)"},
+    {"between", "two-ends", by<&Self::read_between>, "two ends, both ways"},
+    {"purpose", "purpose", by<&Self::read_purpose>},
+    {"latency", "latency", into<&NetworkOptions::Link::latency>, "", kRequired},
+};
 
-std::optional<std::size_t> purpose_index(std::string_view name) {
-  for (std::size_t i = 0; i < kPurposes.size(); ++i) {
-    if (normal_name(to_name(kPurposes[i])) == normal_name(name)) return i;
+std::vector<PurposeKey> purpose_keys() {
+  std::vector<PurposeKey> out;
+  for (std::size_t i = 0; i < kPurposeCount; ++i) {
+    out.push_back({to_name(static_cast<Purpose>(i)), static_cast<Purpose>(i)});
   }
-  return std::nullopt;
-}
-
-std::vector<std::string> purpose_names() {
-  std::vector<std::string> out;
-  for (const Purpose purpose : kPurposes) out.emplace_back(to_name(purpose));
-  std::sort(out.begin(), out.end());
   return out;
 }
 
-}  // namespace
-
 void ScheduleReader::read_network(const Tree& network) {
-  read_section(
-      network, "network", {"latency", "latency-by-purpose", "links"}, [this](const Entry& entry) {
-        const std::string key = normal_name(entry.key);
-        const bool mine = key == "latency" || key == "latency_by_purpose" || key == "links";
-        if (mine) read_network_key(entry);
-        return mine;
-      });
+  read_section(network, "network", kNetwork);
   check_network(network);
 }
 
-void ScheduleReader::read_network_key(const Entry& entry) {
-  const std::string key = normal_name(entry.key);
-  NetworkOptions& network = schedule_.network;
-  if (key == "latency") return read_latency(entry.value, network.latency);
-  if (key == "links") {
-    if (!entry.value.is_list()) {
-      return wrong(entry.value, "links", "a list of { from, to, purpose, latency }");
-    }
-    for (const Tree& item : entry.value.items) read_link(item);
-    return;
-  }
+void ScheduleReader::read_usual_latency(const Tree& value) {
+  read_latency(value, schedule_.network.latency);
+}
+
+void ScheduleReader::read_latencies(const Entry& entry, Schedule& out) {
   if (!want_map(entry.value, entry.key)) return;
+  const std::vector<PurposeKey> purposes = purpose_keys();
   for (const Entry& each : entry.value.entries) {
-    if (is_ignored(each.key)) continue;
-    if (const auto index = purpose_index(each.key)) {
-      read_latency(each.value, network.latency_by_purpose[*index].emplace());
-    } else {
-      unknown_key(each, "`latency-by-purpose`", purpose_names());
+    if (const PurposeKey* const key = known_row(each, "`latency-by-purpose`", purposes)) {
+      const auto index = static_cast<std::size_t>(key->purpose);
+      read_latency(each.value, out.network.latency_by_purpose[index].emplace());
     }
   }
+}
+
+void ScheduleReader::read_links(const Tree& list) {
+  if (!list.is_list()) return wrong(list, "links", "a list of { from, to, purpose, latency }");
+  for (const Tree& item : list.items) read_link(item);
+}
+
+void ScheduleReader::read_between(const Tree& ends, NetworkOptions::Link& link) {
+  if (ends.items.size() != 2) return wrong(ends, "between", "two ends such as [node-1, zone(eu)]");
+  link.from = read_end(ends.items[0], "between");
+  link.to = read_end(ends.items[1], "between");
+}
+
+void ScheduleReader::read_purpose(const Tree& value, NetworkOptions::Link& link) {
+  for (const PurposeKey& key : purpose_keys()) {
+    if (value.is_scalar() && same_name(key.name, value.text)) link.purpose = key.purpose;
+  }
+  if (!link.purpose) wrong(value, "purpose", "one of consensus, foreground, membership, repair");
 }
 
 void ScheduleReader::read_link(const Tree& item) {
   if (!want_map(item, "links")) return;
   NetworkOptions::Link link;
-  bool both_ways = false;
-  for (const Entry& entry : item.entries) {
-    const std::string key = normal_name(entry.key);
-    if (key == "from" || key == "to") {
-      (key == "from" ? link.from : link.to) = read_end(entry.value, key);
-    } else if (key == "between") {
-      both_ways = true;
-      const bool two = entry.value.is_list() && entry.value.items.size() == 2;
-      if (!two) {
-        wrong(entry.value, "between", "two ends such as [node-1, zone(eu)]");
-        continue;
-      }
-      link.from = read_end(entry.value.items[0], "between");
-      link.to = read_end(entry.value.items[1], "between");
-    } else if (key == "purpose") {
-      const auto index = entry.value.is_scalar() ? purpose_index(entry.value.text) : std::nullopt;
-      if (index) {
-        link.purpose = kPurposes[*index];
-      } else {
-        wrong(entry.value, "purpose", "one of consensus, foreground, membership, repair");
-      }
-    } else if (key == "latency") {
-      read_latency(entry.value, link.latency);
-    } else if (!is_ignored(entry.key)) {
-      unknown_key(entry, "a link", {"between", "from", "latency", "purpose", "to"});
-    }
-  }
-  if (item.find("latency") == nullptr) problems_.add(item.mark, "a link needs `latency`");
+  read_form(item, "a link", kLink, link);
+  const bool both_ways = item.find("between") != nullptr;
   if (both_ways && (item.find("from") != nullptr || item.find("to") != nullptr)) {
     problems_.add(item.find("between")->mark, "`between` is for both ways, `from` and `to` for one",
                   "keep either");
@@ -142,6 +120,32 @@ void ScheduleReader::check_network(const Tree& network) {
 
 // ---- Latencies -----------------------------------------------------------------------------
 
+const Form<LatencyOptions::Part> ScheduleReader::kPart = {
+    {"weight", "positive", into<&LatencyOptions::Part::weight>, "relative to the others'"},
+    {"latency", "latency", into<&LatencyOptions::Part::latency>, "", kRequired},
+};
+
+const Form<LatencyOptions::Bucket> ScheduleReader::kBucket = {
+    {"range", "range", into<&LatencyOptions::Bucket::range>, "", kRequired},
+    {"weight", "positive", into<&LatencyOptions::Bucket::weight>, "relative to the others'"},
+};
+
+template <class T>
+std::vector<T> ScheduleReader::read_list(const Tree& list, std::string_view name,
+                                         const Form<T>& form, std::string_view item_called) {
+  std::string keys;
+  for (const FormKey<T>& key : form) keys += (keys.empty() ? "" : ", ") + std::string(key.name);
+  std::vector<T> out;
+  for (const Tree& item : one_or_many(list)) {
+    if (list.is_list() && item.is_map()) {
+      read_form(item, item_called, form, out.emplace_back());
+    } else {
+      wrong(item, name, "a list of { " + keys + " }");
+    }
+  }
+  return out;
+}
+
 void ScheduleReader::read_latency(const Tree& value, LatencyOptions& out) {
   constexpr std::string_view wanted =
       "a duration, a range, or a distribution such as { exponential: 1ms, floor: 200us }";
@@ -168,19 +172,16 @@ void ScheduleReader::read_latency(const Tree& value, LatencyOptions& out) {
     }
     const DistributionSpec* const spec = Distributions::find(entry.key);
     if (spec == nullptr) {
-      std::vector<std::string> known = Distributions::names();
-      known.insert(known.end(), {"cap", "floor"});
-      std::sort(known.begin(), known.end());
-      unknown_key(entry, "`latency`", known);
+      unknown_key(entry, "`latency`", known_keys(Distributions::all(), {"cap", "floor"}));
       out.distribution = "unknown";
       continue;
     }
     if (!out.distribution.empty()) return wrong(value, "latency", wanted);
     out.distribution = spec->name;
     if (spec->has_parts) {
-      read_parts(entry.value, out);
+      out.parts = read_list(entry.value, "mixture", kPart, "a part of a mixture");
     } else if (spec->has_buckets) {
-      read_buckets(entry.value, out);
+      out.buckets = read_list(entry.value, "histogram", kBucket, "a bucket of a histogram");
     } else {
       const Vocabulary::Plugin plugin{std::string(spec->name), spec->params};
       out.params = read_params(entry.value, plugin, entry.mark, true);
@@ -207,64 +208,6 @@ const Tree& ScheduleReader::blamed(const Tree& latency, const LatencyOptions& op
   }
   const Tree* const value = inner->is_map() ? inner->find(problem.value) : nullptr;
   return value != nullptr ? *value : *inner;
-}
-
-void ScheduleReader::read_parts(const Tree& list, LatencyOptions& out) {
-  constexpr std::string_view wanted = "a list of { weight, latency }";
-  if (!list.is_list()) return wrong(list, "mixture", wanted);
-  for (const Tree& item : list.items) {
-    if (!item.is_map()) {
-      wrong(item, "mixture", wanted);
-      continue;
-    }
-    LatencyOptions::Part part;
-    for (const Entry& entry : item.entries) {
-      const std::string key = normal_name(entry.key);
-      if (key == "weight") {
-        part.weight = read_weight(entry.value);
-      } else if (key == "latency") {
-        read_latency(entry.value, part.latency);
-      } else if (!is_ignored(entry.key)) {
-        unknown_key(entry, "a part of a mixture", {"latency", "weight"});
-      }
-    }
-    if (item.find("latency") == nullptr) {
-      problems_.add(item.mark, "a part of a mixture needs `latency`");
-    }
-    out.parts.push_back(std::move(part));
-  }
-}
-
-void ScheduleReader::read_buckets(const Tree& list, LatencyOptions& out) {
-  constexpr std::string_view wanted = "a list of { range, weight }";
-  if (!list.is_list()) return wrong(list, "histogram", wanted);
-  for (const Tree& item : list.items) {
-    if (!item.is_map()) {
-      wrong(item, "histogram", wanted);
-      continue;
-    }
-    LatencyOptions::Bucket bucket;
-    for (const Entry& entry : item.entries) {
-      const std::string key = normal_name(entry.key);
-      if (key == "range") {
-        bucket.range = read_as<DurationRange>(entry.value, "range", ParamType::duration_range)
-                           .value_or(DurationRange{});
-      } else if (key == "weight") {
-        bucket.weight = read_weight(entry.value);
-      } else if (!is_ignored(entry.key)) {
-        unknown_key(entry, "a bucket of a histogram", {"range", "weight"});
-      }
-    }
-    if (item.find("range") == nullptr) {
-      problems_.add(item.mark, "a bucket of a histogram needs `range`");
-    }
-    out.buckets.push_back(bucket);
-  }
-}
-
-std::uint64_t ScheduleReader::read_weight(const Tree& value) {
-  const auto weight = read_as<std::int64_t>(value, "weight", ParamType::integer);
-  return static_cast<std::uint64_t>(weight.value_or(1));
 }
 
 }  // namespace rejoin::sim

@@ -3,30 +3,33 @@
 
 namespace rejoin::sim {
 
-void ScheduleReader::read_threshold_key(const Entry& entry, Threshold& out) {
-  const std::string key = normal_name(entry.key);
-  const Tree& value = entry.value;
-  if (key == "metric") {
-    if (!value.is_scalar()) return wrong(value, entry.key, "the name of a metric");
-    out.metric = known_metric(value.mark, value.text).value_or("");
-  } else if (key == "of") {
-    const auto of = threshold_of(value.is_scalar() ? value.text : "");
-    if (!of) return wrong(value, entry.key, "min, p10, median, p90, p99 or max");
-    out.of = *of;
-  } else if (key == "at_least") {
-    out.at_least = read_figure(value, entry.key);
-  } else if (key == "at_most") {
-    out.at_most = read_figure(value, entry.key);
-  } else if (key == "sync") {
-    for (const Tree& item : one_or_many(value)) {
-      // Several in one text would be a strategy that no comparison has.
-      if (!item.is_scalar() || item.text.find_first_of(", ") != std::string::npos) {
-        return wrong(item, entry.key, "strategies as --sync names them, in a list: [merkle, none]");
-      }
-      out.strategies.push_back(item.text);
+const Form<Threshold> ScheduleReader::kThreshold = {
+    {"metric", "metric", by<&Self::read_threshold_metric>, "of each strategy and cell", kRequired},
+    {"of", "statistic", by<&Self::read_statistic>, "over the seeds; the median unless said"},
+    {"at-least", "figure", into<&Threshold::at_least>},
+    {"at-most", "figure", into<&Threshold::at_most>},
+    {"sync", "strings", by<&Self::read_strategies>,
+     "strategies as --sync names them; all unless said"},
+};
+
+void ScheduleReader::read_threshold_metric(const Entry& entry, Threshold& out) {
+  if (!entry.value.is_scalar()) return wrong(entry.value, entry.key, "the name of a metric");
+  out.metric = known_metric(entry.value.mark, entry.value.text).value_or("");
+}
+
+void ScheduleReader::read_statistic(const Entry& entry, Threshold& out) {
+  const auto of = threshold_of(entry.value.is_scalar() ? entry.value.text : "");
+  if (!of) return wrong(entry.value, entry.key, "min, p10, median, p90, p99 or max");
+  out.of = *of;
+}
+
+void ScheduleReader::read_strategies(const Entry& entry, Threshold& out) {
+  for (const Tree& item : one_or_many(entry.value)) {
+    // Several in one text would be a strategy that no comparison has.
+    if (!item.is_scalar() || item.text.find_first_of(", ") != std::string::npos) {
+      return wrong(item, entry.key, "strategies as --sync names them, in a list: [merkle, none]");
     }
-  } else if (!is_ignored(entry.key)) {
-    unknown_key(entry, "a threshold", {"at-least", "at-most", "metric", "of", "sync"});
+    out.strategies.push_back(item.text);
   }
 }
 
@@ -44,7 +47,7 @@ std::vector<Threshold> ScheduleReader::read_thresholds(const Tree& list) {
     const std::size_t before = problems_.size();
     Threshold& threshold = out.emplace_back();
     threshold.where = to_text(item.mark);
-    for (const Entry& entry : item.entries) read_threshold_key(entry, threshold);
+    read_entries(item, "a threshold", kThreshold, threshold);
     if (problems_.size() != before) continue;
     if (threshold.metric.empty()) problems_.add(item.mark, "a threshold names its `metric`");
     if (!threshold.at_least && !threshold.at_most) {

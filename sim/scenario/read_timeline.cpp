@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "model/lookalikes.hpp"
@@ -15,58 +14,17 @@ namespace {
 constexpr std::size_t kStepsMax = 10'000;
 constexpr Duration kShortestQuiet = 1ms;
 
-constexpr std::array<std::pair<std::string_view, OperationKind>, 8> kOperations = {
-    {{"write", OperationKind::write},
-     {"overwrite", OperationKind::write},
-     {"delete", OperationKind::remove},
-     {"read", OperationKind::read},
-     {"set", OperationKind::configure},
-     {"increment", OperationKind::increment},
-     {"add", OperationKind::add},
-     {"discard", OperationKind::discard}}};
-
 using Awaited = trigger::When::What;
-constexpr std::array<std::pair<std::string_view, Awaited>, 18> kFacts = {
-    {{"removed", Awaited::removed},
-     {"joined", Awaited::joined},
-     {"leader", Awaited::leader},
-     {"rebalanced", Awaited::rebalanced},
-     {"repair_started", Awaited::repair_started},
-     {"repair_completed", Awaited::repair_completed},
-     {"started", Awaited::started},
-     {"ended", Awaited::ended},
-     {"crashed", Awaited::crashed},
-     {"halted", Awaited::halted},
-     {"storage_corrupt", Awaited::storage_corrupt},
-     {"gate_opened", Awaited::gate_opened},
-     {"hook_fired", Awaited::hook_fired},
-     {"upgraded", Awaited::upgraded},
-     {"committed", Awaited::committed_index},
-     {"logged", Awaited::logged},
-     {"sync_requested", Awaited::sync_requested},
-     {"sync_completed", Awaited::sync_completed}}};
 
-const std::vector<std::string> kFactNames = {
-    "committed",        "crashed",        "ended",      "gate-opened",
-    "halted",           "hook-fired",     "joined",     "leader",
-    "logged",           "quiet",          "rebalanced", "removed",
-    "repair-completed", "repair-started", "started",    "storage-corrupt",
-    "sync-completed",   "sync-requested", "upgraded"};
-
-// Faults that can be taken back.
-std::vector<std::string> lasting(const std::vector<Vocabulary::Plugin>& faults) {
-  std::vector<std::string> out;
+// A hint that names the faults that can be taken back.
+std::string lasting(const std::vector<Vocabulary::Plugin>& faults) {
+  std::string names;
   for (const Vocabulary::Plugin& fault : faults) {
-    if (fault.ends) out.push_back(fault.name);
+    if (fault.ends) names += (names.empty() ? "" : ", ") + fault.name;
   }
-  return out;
+  return "faults that last: " + names;
 }
 
-std::string joined(const std::vector<std::string>& names) {
-  std::string out;
-  for (const std::string& name : names) out += (out.empty() ? "" : ", ") + name;
-  return out;
-}
 // `{ size: 20KiB }`: a text that nobody wants to write down.
 std::optional<std::string> filled(const Tree& value) {
   constexpr std::uint64_t kMost = 1024 * 1024;
@@ -78,6 +36,31 @@ std::optional<std::string> filled(const Tree& value) {
 }
 
 }  // namespace
+
+const std::vector<OperationKey> kOperationKeys = {
+    {"write", OperationKind::write},         {"overwrite", OperationKind::write},
+    {"delete", OperationKind::remove},       {"read", OperationKind::read},
+    {"increment", OperationKind::increment}, {"add", OperationKind::add},
+    {"discard", OperationKind::discard},
+};
+
+// Besides operations and faults. These keys depend on each other, so read_step() reads them.
+const Form<Step> ScheduleReader::kStep = {
+    {"label", "label", nullptr, "unique; how others name this step"},
+    {"at", "duration", nullptr, "fires at that time of the run"},
+    {"after", "duration", nullptr, "fires so long after the step before has completed"},
+    {"when", "when", nullptr, "fires when that has been observed"},
+    {"set", "settings", nullptr, "changes settings of the cluster"},
+    {"workload", "workload", nullptr, "operations that are drawn one by one"},
+    {"wait", "nothing", nullptr, "nothing: a row in the table"},
+    {"end", "string", nullptr, "takes back the fault of the step with that label"},
+    {"expect", "result", nullptr, "of every operation of the step"},
+    {"client", "client", nullptr, "who asks; client-1 unless said"},
+    {"background", "flag", nullptr, "the next step does not wait for its operations"},
+    {"for", "duration", nullptr, "how long the fault lasts"},
+    {"may-miss", "flag", nullptr, "a fault that touches nothing proves nothing wrong"},
+    {"remove", "true", nullptr, "drops the inherited step with that label"},
+};
 
 void ScheduleReader::read_timeline(const Tree& timeline) {
   if (!timeline.is_list()) return wrong(timeline, "timeline", "a list of steps");
@@ -192,7 +175,7 @@ void ScheduleReader::read_step_option(const Entry& entry, Step& step) {
   const Vocabulary::Plugin* const fault = find_plugin(vocabulary_.faults, inject->fault);
   if (fault != nullptr && !fault->ends) {
     problems_.add(entry.mark, "`" + fault->name + "` does not last, so it takes no `for`",
-                  "faults that last: " + joined(lasting(vocabulary_.faults)));
+                  lasting(vocabulary_.faults));
     return;
   }
   const auto lasts = read_as<Duration>(value, "for", ParamType::duration);
@@ -204,6 +187,37 @@ void ScheduleReader::read_step_option(const Entry& entry, Step& step) {
 }
 
 // ---- Triggers ------------------------------------------------------------------------------
+
+const std::vector<FactKey> kFactKeys = {
+    {"removed", "who", Awaited::removed, "the leader has applied its removal"},
+    {"joined", "who", Awaited::joined, "the leader has applied its addition"},
+    {"crashed", "who", Awaited::crashed, "its process has died or halted"},
+    {"halted", "who", Awaited::halted, "its process has stopped by itself"},
+    {"storage-corrupt", "who", Awaited::storage_corrupt, "it has found what it read to be corrupt"},
+    {"leader", "who", Awaited::leader, "it leads"},
+    {"rebalanced", "any", Awaited::rebalanced, "the leader has applied a new map"},
+    {"repair-started", "who", Awaited::repair_started, "of any partition there"},
+    {"repair-completed", "who", Awaited::repair_completed, "of any partition there"},
+    {"gate-opened", "who", Awaited::gate_opened, "it answers reads of some partition from now on"},
+    {"hook-fired", "who", Awaited::hook_fired, "a hook of a change of partitions has run there"},
+    {"upgraded", "who", Awaited::upgraded, "it has started with software of another version"},
+    {"committed", "committed", Awaited::committed_index, "by consensus"},
+    {"logged", "string", Awaited::logged, "a program has written a line that contains this"},
+    {"sync-requested", "nth-sync", Awaited::sync_requested, "the count-th sync of that disk"},
+    {"sync-completed", "nth-sync", Awaited::sync_completed, "the count-th sync of that disk"},
+    {"started", "string", Awaited::started, "the step with that label fires"},
+    {"ended", "string", Awaited::ended, "the fault of that step has been taken back"},
+};
+
+const Form<trigger::When> ScheduleReader::kNthSync = {
+    {"node", "who", by<&Self::read_who>, "", kRequired},
+    {"count", "positive", by<&Self::read_nth>, "", kRequired},
+};
+
+const Form<trigger::When> ScheduleReader::kCommitted = {
+    {"index", "positive", by<&Self::read_nth>, "that entry of the cluster's log"},
+    {"count", "positive", by<&Self::read_nth>, "so many more than by then"},
+};
 
 Trigger ScheduleReader::read_trigger(const Entry& entry) {
   if (normal_name(entry.key) == "when") return read_when(entry.value);
@@ -220,8 +234,7 @@ Trigger ScheduleReader::read_when(const Tree& when) {
     return {};
   }
   const Entry& entry = when.entries[0];
-  const std::string name = normal_name(entry.key);
-  if (name == "quiet") {
+  if (same_name(entry.key, "quiet")) {
     const auto length = read_as<Duration>(entry.value, "quiet", ParamType::duration);
     // While something is open it is looked at again and again, so long apart.
     if (length && *length < kShortestQuiet) {
@@ -230,50 +243,30 @@ Trigger ScheduleReader::read_when(const Tree& when) {
     }
     return trigger::Quiet{length.value_or(0ns)};
   }
-  const auto fact = std::find_if(kFacts.begin(), kFacts.end(),
-                                 [&](const auto& each) { return each.first == name; });
-  if (fact == kFacts.end()) {
-    unknown_key(entry, "`when`", kFactNames);
+  const FactKey* const fact = find_named(kFactKeys, entry.key);
+  if (fact == nullptr) {
+    unknown_key(entry, "`when`", known_keys(kFactKeys, {"quiet"}));
     return {};
   }
   trigger::When out;
-  out.what = fact->second;
-  switch (out.what) {
-    case Awaited::removed:
-    case Awaited::joined:
-    case Awaited::leader:
-    case Awaited::crashed:
-    case Awaited::halted:
-    case Awaited::storage_corrupt:
-    case Awaited::gate_opened:
-    case Awaited::hook_fired:
-    case Awaited::upgraded:
-    case Awaited::repair_started:
-    case Awaited::repair_completed:
-      read_who(entry.value, entry.key, out);
-      break;
-    case Awaited::committed_index:
-    case Awaited::committed_count:
-      return read_when_committed(out, entry);
-    case Awaited::rebalanced:
-      if (!entry.value.is_scalar() || normal_name(entry.value.text) != "any") {
-        wrong(entry.value, entry.key, "any");
-      }
-      break;
-    case Awaited::logged:
-      out.text = read_as<std::string>(entry.value, entry.key, ParamType::text).value_or("");
-      break;
-    case Awaited::started:
-    case Awaited::ended:
-      out.text = read_label(entry.value, entry.key);
-      if (out.what == Awaited::ended && !out.text.empty()) {
-        ends_.push_back({entry.value.mark, out.text});
-        waits_.push_back(ends_.back());
-      }
-      break;
-    case Awaited::sync_requested:
-    case Awaited::sync_completed:
-      return read_when_sync(out, entry);
+  out.what = fact->what;
+  if (fact->takes == "who") {
+    read_who(entry, out);
+  } else if (fact->takes == "committed") {
+    read_committed(entry, out);
+  } else if (fact->takes == "nth-sync") {
+    if (!want_map(entry.value, entry.key)) return {};
+    read_form(entry.value, "`" + entry.key + "`", kNthSync, out, &entry.mark);
+  } else if (fact->takes == "any") {
+    if (!same_name(entry.value.text, "any")) wrong(entry.value, entry.key, "any");
+  } else if (out.what == Awaited::logged) {
+    read_into(entry, out.text);
+  } else {
+    out.text = read_label(entry.value, entry.key);
+  }
+  if (out.what == Awaited::ended && !out.text.empty()) {
+    ends_.push_back({entry.value.mark, out.text});
+    waits_.push_back(ends_.back());
   }
   return out;
 }
@@ -289,57 +282,28 @@ std::string ScheduleReader::read_label(const Tree& value, std::string_view name)
   return {};
 }
 
-Trigger ScheduleReader::read_when_sync(trigger::When when, const Entry& entry) {
-  if (!want_map(entry.value, entry.key)) return {};
-  for (const Entry& each : entry.value.entries) {
-    const std::string key = normal_name(each.key);
-    if (key == "node") {
-      read_who(each.value, "node", when);
-    } else if (key == "count") {
-      const auto count = read_as<std::int64_t>(each.value, "count", ParamType::integer);
-      when.count = static_cast<std::uint64_t>(count.value_or(1));
-      if (when.count == 0) wrong(each.value, "count", "a number from 1");
-    } else if (!is_ignored(each.key)) {
-      unknown_key(each, "`" + entry.key + "`", {"count", "node"});
-    }
-  }
-  for (const std::string_view key : {"node", "count"}) {
-    if (entry.value.find(key) == nullptr) {
-      problems_.add(entry.mark, "`" + entry.key + "` needs `" + std::string(key) + "`");
-    }
-  }
-  return when;
+void ScheduleReader::read_nth(const Entry& entry, trigger::When& when) {
+  read_into(entry, when.count);
+  if (when.count == 0) wrong(entry.value, normal_name(entry.key), "a number from 1");
 }
 
 // `{ index: 40 }`, or `{ count: 10 }` more than by then.
-Trigger ScheduleReader::read_when_committed(trigger::When when, const Entry& entry) {
+void ScheduleReader::read_committed(const Entry& entry, trigger::When& when) {
   if (!entry.value.is_map() || is_pick(entry.value)) {
-    wrong(entry.value, entry.key, "{ index: 40 } or { count: 10 }");
-    return {};
+    return wrong(entry.value, entry.key, "{ index: 40 } or { count: 10 }");
   }
-  std::size_t given = 0;
-  for (const Entry& each : entry.value.entries) {
-    if (is_ignored(each.key)) continue;
-    const std::string key = normal_name(each.key);
-    if (key != "index" && key != "count") {
-      unknown_key(each, "`" + entry.key + "`", {"count", "index"});
-      continue;
-    }
-    ++given;
-    when.what = key == "index" ? Awaited::committed_index : Awaited::committed_count;
-    const auto number = read_as<std::int64_t>(each.value, key, ParamType::integer);
-    when.count = static_cast<std::uint64_t>(number.value_or(1));
-    if (when.count == 0) wrong(each.value, key, "a number from 1");
-  }
-  if (given != 1) {
+  read_form(entry.value, "`" + entry.key + "`", kCommitted, when);
+  const bool counts = entry.value.find("count") != nullptr;
+  if (counts) when.what = Awaited::committed_count;
+  if (counts == (entry.value.find("index") != nullptr)) {
     problems_.add(entry.mark, "`" + entry.key + "` needs either `index` or `count`",
                   "{ index: 40 }: that entry is; { count: 10 }: so many more are");
   }
-  return when;
 }
 
 // A node, `any`, or selectors that are resolved when the waiting begins.
-void ScheduleReader::read_who(const Tree& value, std::string_view name, trigger::When& when) {
+void ScheduleReader::read_who(const Entry& entry, trigger::When& when) {
+  const auto& [name, mark, value] = entry;
   if (value.is_scalar() && normal_name(value.text) == "any") return;
   const auto who = read_as<Selectors>(value, name, ParamType::hosts);
   if (!who) return;
@@ -348,13 +312,11 @@ void ScheduleReader::read_who(const Tree& value, std::string_view name, trigger:
   for (const Selector& each : *who) {
     using Kind = Selector::Kind;
     if (each.kind == Kind::client || each.kind == Kind::clients || each.kind == Kind::all) {
-      problems_.add(
-          value.mark,
-          "`" + std::string(name) + "` takes nodes, and `" + to_text(each) + "` has clients",
-          "`nodes` is every node, and `any` whichever is first");
-    } else if (each.kind == Kind::twin && of_member) {
       problems_.add(value.mark,
-                    "`" + std::string(name) + "` takes members, and a twin is not one itself");
+                    "`" + name + "` takes nodes, and `" + to_text(each) + "` has clients",
+                    "`nodes` is every node, and `any` whichever is first");
+    } else if (each.kind == Kind::twin && of_member) {
+      problems_.add(value.mark, "`" + name + "` takes members, and a twin is not one itself");
     }
   }
   const bool plain = who->size() == 1 && who->front().kind == Selector::Kind::node;
@@ -369,10 +331,9 @@ void ScheduleReader::read_who(const Tree& value, std::string_view name, trigger:
 
 Action ScheduleReader::read_action(const Entry& entry) {
   const std::string name = normal_name(entry.key);
-  for (const auto& [operation, kind] : kOperations) {
-    if (operation != name) continue;
-    return kind == OperationKind::configure ? read_configure(entry) : read_operate(entry, kind);
-  }
+  if (const auto* const key = find_named(kOperationKeys, name))
+    return read_operate(entry, key->kind);
+  if (name == "set") return read_configure(entry);
   if (name == "workload") return read_workload(entry);
   if (name == "wait") {
     if (entry.value.kind != Tree::Kind::null &&
@@ -398,21 +359,13 @@ Action ScheduleReader::read_action(const Entry& entry) {
 
 bool ScheduleReader::is_known_action(std::string_view key) const {
   const std::string name = normal_name(key);
-  return name == "workload" || name == "wait" || name == "end" ||
-         std::any_of(kOperations.begin(), kOperations.end(),
-                     [&](const auto& each) { return each.first == name; }) ||
+  return name == "workload" || name == "wait" || name == "end" || name == "set" ||
+         find_named(kOperationKeys, key) != nullptr ||
          find_plugin(vocabulary_.faults, key) != nullptr;
 }
 
 void ScheduleReader::unknown_action(const Entry& entry, const Tree& step) {
-  std::vector<std::string> known = names_of(vocabulary_.faults);
-  for (const auto& operation : kOperations) known.emplace_back(operation.first);
-  for (const std::string_view key :
-       {"wait", "workload", "end", "label", "at", "after", "when", "for", "may-miss", "expect",
-        "background", "client", "remove"}) {
-    known.emplace_back(key);
-  }
-  std::sort(known.begin(), known.end());
+  const auto known = known_keys(kStep, known_keys(kOperationKeys, names_of(vocabulary_.faults)));
   std::string stray = hint_for_stray(entry);
   // `write:` above `keys: key-1`, in one column.
   const auto empty = std::find_if(step.entries.begin(), step.entries.end(), [&](const Entry& each) {
@@ -421,10 +374,25 @@ void ScheduleReader::unknown_action(const Entry& entry, const Tree& step) {
   if (stray.empty() && empty != step.entries.end()) {
     stray = "what belongs to `" + empty->key + "` is indented more than it";
   }
-  if (stray.empty()) stray = hint_for_operation_key(entry, step);
+  if (stray.empty() && find_named(kOperate, entry.key)) stray = hint_for_operation_key(entry, step);
   problems_.add(entry.mark, "unknown action or key `" + entry.key + "` in a step",
                 stray.empty() ? known_hint(entry.key, known) : stray);
 }
+
+const Form<action::Operate> ScheduleReader::kOperate = {
+    {"key", "keys", into<&action::Operate::keys>},
+    {"keys", "keys", into<&action::Operate::keys>, "key-1..key-100, or a list"},
+    {"level", "level", into<&action::Operate::level>},
+    {"via", "node", into<&action::Operate::via>, "coordinator, or the node that is read directly"},
+    {"client", "client", into<&action::Operate::client>,
+     "who does it all; or beside the operation"},
+    {"clients", "integer", by<&Self::read_clients>, "that share the keys"},
+    {"every", "duration", into<&action::Operate::every>,
+     "pause of a client between two operations"},
+    {"by", "signed", by<&Self::read_by>, "up, or down; 1 unless said"},
+    {"element", "string", by<&Self::read_element>},
+    {"direct", "flag", into<&action::Operate::direct>, "reads the store of `via` itself"},
+};
 
 action::Operate ScheduleReader::read_operate(const Entry& entry, OperationKind kind) {
   action::Operate out;
@@ -440,9 +408,7 @@ action::Operate ScheduleReader::read_operate(const Entry& entry, OperationKind k
     problems_.add(entry.mark, "`" + std::string(one) + "` and `" + other + "` in one step",
                   "keep one of them");
   }
-  for (const Entry& each : entry.value.entries) {
-    if (!is_ignored(each.key)) read_operate_key(each, out);
-  }
+  read_form(entry.value, "an operation", kOperate, out);
   const Tree* const plural = entry.value.find("keys");
   const Tree* const keys = plural != nullptr ? plural : entry.value.find("key");
   if (keys != nullptr && !makes_keys(kind)) {
@@ -480,48 +446,34 @@ void ScheduleReader::check_change(const Entry& entry, const action::Operate& ope
   }
 }
 
-void ScheduleReader::read_operate_key(const Entry& entry, action::Operate& out) {
-  const std::string key = normal_name(entry.key);
-  const Tree& value = entry.value;
-  if (key == "key" || key == "keys") {
-    out.keys = read_keys(value);
-  } else if (key == "level") {
-    out.level = read_level(value, "level");
-  } else if (key == "via") {
-    out.via = read_as<NodeId>(value, "via", ParamType::node).value_or(NodeId{});
-  } else if (key == "direct") {
-    out.direct = read_as<bool>(value, "direct", ParamType::flag).value_or(false);
-  } else if (key == "every") {
-    out.every = read_as<Duration>(value, "every", ParamType::duration).value_or(0ns);
-  } else if (key == "by") {
-    const std::string text = value.is_scalar() ? value.text : "";
-    if (!parse_integer(text.substr(text.starts_with('-') ? 1 : 0))) {
-      return wrong(value, "by", "a number such as 1 or -5");
-    }
-    out.value = text;
-  } else if (key == "element") {
-    // As with keys: `apple, pear` would be one element.
-    if (value.is_scalar() && !value.quoted &&
-        (value.text.find_first_of(",;") != std::string::npos || find_lookalike(value.text))) {
-      return wrong(value, "element", "one element", "write a name with such characters in quotes");
-    }
-    out.value = read_as<std::string>(value, "element", ParamType::text).value_or("");
-  } else if (key == "clients") {
-    const auto clients = read_as<std::int64_t>(value, "clients", ParamType::integer);
-    if (!clients) return;
-    if (cluster_known_ && (*clients < 1 || *clients > schedule_.cluster.clients)) {
-      problems_.add(value.mark,
-                    "`clients` is a number from 1 to " + std::to_string(schedule_.cluster.clients) +
-                        ", not " + found(value),
-                    "cluster.clients says how many there are");
-      return;
-    }
-    out.clients = static_cast<std::uint32_t>(*clients);
-  } else if (key == "client") {
-    out.client = read_client(value).value_or(ClientId{});
-  } else {
-    unknown_key(entry, "an operation", operation_keys());
+void ScheduleReader::read_by(const Tree& value, action::Operate& out) {
+  const std::string text = value.is_scalar() ? value.text : "";
+  if (!parse_integer(text.substr(text.starts_with('-') ? 1 : 0))) {
+    return wrong(value, "by", "a number such as 1 or -5");
   }
+  out.value = text;
+}
+
+void ScheduleReader::read_element(const Tree& value, action::Operate& out) {
+  // As with keys: `apple, pear` would be one element.
+  if (value.is_scalar() && !value.quoted &&
+      (value.text.find_first_of(",;") != std::string::npos || find_lookalike(value.text))) {
+    return wrong(value, "element", "one element", "write a name with such characters in quotes");
+  }
+  out.value = read_as<std::string>(value, "element", ParamType::text).value_or("");
+}
+
+void ScheduleReader::read_clients(const Tree& value, action::Operate& out) {
+  const auto clients = read_as<std::int64_t>(value, "clients", ParamType::integer);
+  if (!clients) return;
+  if (cluster_known_ && (*clients < 1 || *clients > schedule_.cluster.clients)) {
+    problems_.add(value.mark,
+                  "`clients` is a number from 1 to " + std::to_string(schedule_.cluster.clients) +
+                      ", not " + found(value),
+                  "cluster.clients says how many there are");
+    return;
+  }
+  out.clients = static_cast<std::uint32_t>(*clients);
 }
 
 action::Operate ScheduleReader::read_configure(const Entry& entry) {
@@ -568,7 +520,7 @@ void ScheduleReader::check_ends() {
     return std::find_if(schedule_.timeline.begin(), schedule_.timeline.end(),
                         [&](const Step& step) { return step.label == label; });
   };
-  const std::string wanted = "faults that last: " + joined(lasting(vocabulary_.faults));
+  const std::string wanted = lasting(vocabulary_.faults);
   for (const Use& use : ends_) {
     const auto step = step_of(use.name);
     if (step == schedule_.timeline.end()) continue;  // it is complained about itself

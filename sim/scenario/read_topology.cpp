@@ -60,40 +60,27 @@ Groups joined_for_free(const TopologyOptions& topology) {
   return out;
 }
 
-const char* name_of(TopologyOptions::Kind kind) {
-  switch (kind) {
-    case TopologyOptions::Kind::region:
-      return "region";
-    case TopologyOptions::Kind::zone:
-      return "zone";
-    case TopologyOptions::Kind::rack:
-      return "rack";
-  }
-  return "";
+std::string name_of(TopologyOptions::Kind kind) {
+  return std::string(kSiteKinds.at(static_cast<std::size_t>(kind)));
 }
 
 }  // namespace
 
+// Links name sites, so the sites are read first.
+const Form<TopologyOptions> ScheduleReader::kTopology = {
+    {"sites", "sites", nullptr},
+    {"links", "site-links", nullptr},
+};
+
 void ScheduleReader::read_topology(const Tree& topology) {
-  const Tree nothing = make_map({});
-  const Tree* sites = &nothing;
-  const Tree no_links = make_list({});
-  const Tree* links = &no_links;
   if (!want_map(topology, "topology")) return;
-  for (const Entry& entry : topology.entries) {
-    const std::string key = normal_name(entry.key);
-    if (key == "sites") {
-      if (want_map(entry.value, "sites")) sites = &entry.value;
-    } else if (key == "links") {
-      if (entry.value.is_list()) {
-        links = &entry.value;
-      } else {
-        wrong(entry.value, "links", "a list of { between: [site, site], latency }");
-      }
-    } else if (!is_ignored(entry.key)) {
-      unknown_key(entry, "`topology`", {"links", "sites"});
-    }
-  }
+  read_form(topology, "`topology`", kTopology, schedule_.topology);
+  const Tree nothing = make_list({});
+  const Tree* sites = topology.find("sites");
+  if (sites == nullptr || !want_map(*sites, "sites")) sites = &nothing;
+  const Tree* links = topology.find("links");
+  if (links == nullptr) links = &nothing;
+  if (!links->is_list()) wrong(*links, "links", "a list of { between: [site, site], latency }");
   for (const Entry& entry : sites->entries) {
     if (!is_ignored(entry.key)) read_site(entry);
   }
@@ -104,6 +91,17 @@ void ScheduleReader::read_topology(const Tree& topology) {
 
 // ---- Sites ---------------------------------------------------------------------------------
 
+const Form<TopologyOptions::Site> ScheduleReader::kSite = {
+    {"kind", "site-kind", by<&Self::read_site_kind>},
+    {"within", "string", into<&Site::within>, "the site that holds it"},
+    {"nodes", "strings", by<&Self::read_site_hosts>, "node-1, or node-1..node-50, or a list"},
+    {"clients", "strings", by<&Self::read_site_hosts>, "client-1, or client-1..client-5"},
+};
+
+void ScheduleReader::read_site_kind(const Tree& value, TopologyOptions::Site& site) {
+  site.kind = read_enum<TopologyOptions::Kind>(value, "kind", kSiteKinds).value_or(site.kind);
+}
+
 void ScheduleReader::read_site(const Entry& entry) {
   Site site{.name = entry.key};
   if (const auto odd = find_lookalike(entry.key); odd && !odd->of_script && !written_here_) {
@@ -111,31 +109,18 @@ void ScheduleReader::read_site(const Entry& entry) {
   }
   const Tree& value = entry.value;
   if (!value.is_map()) {
-    read_site_hosts(value, entry.key, site);
+    read_site_hosts(entry, site);
   } else if (is_pick(value)) {
     return wrong(value, entry.key, "a map");
   }
-  for (const Entry& each : value.entries) {
-    const std::string key = normal_name(each.key);
-    if (key == "kind") {
-      const auto kind =
-          read_as<std::string>(each.value, "kind", ParamType::choice, {"region", "zone", "rack"});
-      if (kind == "region") site.kind = TopologyOptions::Kind::region;
-      if (kind == "rack") site.kind = TopologyOptions::Kind::rack;
-    } else if (key == "within") {
-      site.within = read_as<std::string>(each.value, "within", ParamType::text).value_or("");
-    } else if (key == "nodes" || key == "clients") {
-      read_site_hosts(each.value, each.key, site);
-    } else if (!is_ignored(each.key)) {
-      unknown_key(each, "a site", {"clients", "kind", "nodes", "within"});
-    }
-  }
+  read_form(value, "a site", kSite, site);
   std::sort(site.hosts.begin(), site.hosts.end());
   schedule_.topology.sites.push_back(std::move(site));
 }
 
 // Names, and ranges of them such as node-1..node-50.
-void ScheduleReader::read_site_hosts(const Tree& value, std::string_view name, Site& site) {
+void ScheduleReader::read_site_hosts(const Entry& entry, Site& site) {
+  const auto& [name, mark, value] = entry;
   const std::string key = normal_name(name);
   const auto wanted = key == "nodes"     ? "nodes such as node-1, or node-1..node-50"
                       : key == "clients" ? "clients such as client-1, or client-1..client-5"
@@ -193,7 +178,7 @@ void ScheduleReader::check_site_tree(const Tree& sites) {
                     "`" + site.name + "` is within itself: " + way + " within `" + site.name + "`");
     } else if (all[*holder].kind >= site.kind) {
       problems_.add(mark,
-                    "a " + std::string(name_of(site.kind)) + " cannot be within the " +
+                    "a " + name_of(site.kind) + " cannot be within the " +
                         name_of(all[*holder].kind) + " `" + site.within + "`",
                     "a region holds zones and racks, a zone holds racks");
     }
@@ -202,34 +187,24 @@ void ScheduleReader::check_site_tree(const Tree& sites) {
 
 // ---- Links ---------------------------------------------------------------------------------
 
+const Form<TopologyOptions::Link> ScheduleReader::kSiteLink = {
+    {"between", "two-sites", by<&Self::read_ends>, "two sites", kRequired},
+    {"name", "string", into<&Link::name>, "for cuts; `a--b` unless it has one"},
+    {"latency", "latency", into<&Link::latency>, "", kRequired},
+    {"back", "latency", into<&Link::back>, "the other way, where it differs"},
+    {"bandwidth", "size", by<&Self::read_bandwidth>, "a second, each way"},
+    {"loss", "share", into<&Link::loss>},
+};
+
+void ScheduleReader::read_bandwidth(const Tree& value, TopologyOptions::Link& link) {
+  const auto size = read_as<Size>(value, "bandwidth", ParamType::size);
+  if (size) link.bandwidth_bytes_per_s = size->bytes;
+}
+
 void ScheduleReader::read_site_link(const Tree& item) {
   if (!want_map(item, "links")) return;
   Link link;
-  for (const Entry& entry : item.entries) {
-    const std::string key = normal_name(entry.key);
-    if (key == "between") {
-      read_ends(entry.value, link);
-    } else if (key == "latency") {
-      read_latency(entry.value, link.latency);
-    } else if (key == "back") {
-      read_latency(entry.value, link.back.emplace());
-    } else if (key == "bandwidth") {
-      link.bandwidth_bytes_per_s =
-          read_as<Size>(entry.value, "bandwidth", ParamType::size).value_or(Size{}).bytes;
-    } else if (key == "loss") {
-      link.loss = read_as<Share>(entry.value, "loss", ParamType::share).value_or(Share{});
-    } else if (key == "name") {
-      link.name = read_as<std::string>(entry.value, "name", ParamType::text).value_or("");
-    } else if (!is_ignored(entry.key)) {
-      unknown_key(entry, "a link of the topology",
-                  {"back", "bandwidth", "between", "latency", "loss", "name"});
-    }
-  }
-  for (const std::string_view key : {"between", "latency"}) {
-    if (item.find(key) == nullptr) {
-      problems_.add(item.mark, "a link of the topology needs `" + std::string(key) + "`");
-    }
-  }
+  read_form(item, "a link of the topology", kSiteLink, link);
   if (link.name.empty()) link.name = link.a + "--" + link.b;
   schedule_.topology.links.push_back(std::move(link));
 }

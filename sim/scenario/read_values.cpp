@@ -204,11 +204,15 @@ std::optional<ParamValue> ScheduleReader::read_value(const Tree& value, const Pa
 }
 
 std::optional<Consistency> ScheduleReader::read_level(const Tree& value, std::string_view name) {
-  const std::vector<std::string_view> names(kConsistencyNames.begin(), kConsistencyNames.end());
-  const auto level = read_as<std::string>(value, name, ParamType::choice, names);
-  if (!level) return std::nullopt;
-  const auto at = std::find(names.begin(), names.end(), *level);
-  return static_cast<Consistency>(at - names.begin());
+  return read_enum<Consistency>(value, name, {kConsistencyNames.begin(), kConsistencyNames.end()});
+}
+
+std::uint32_t ScheduleReader::read_count(const Tree& value, std::string_view name,
+                                         std::uint32_t most, const std::string& most_called) {
+  const std::int64_t count = read_as<std::int64_t>(value, name, ParamType::integer).value_or(1);
+  if (count >= 1 && count <= most) return static_cast<std::uint32_t>(count);
+  wrong(value, name, "a number from 1 to " + most_called + std::to_string(most));
+  return 1;
 }
 
 bool ScheduleReader::check_bounds(const Tree& value, const Field& field, const ParamValue& read) {

@@ -1,6 +1,4 @@
 // Steps that generate operations: `workload: { keys, operations, mix, ... }`.
-#include <algorithm>
-#include <array>
 #include <limits>
 #include <utility>
 
@@ -15,19 +13,6 @@ namespace {
 constexpr std::uint32_t kPpm = 1'000'000;
 constexpr std::int64_t kExponentMaxPpm = 10'000'000;
 constexpr std::uint64_t kRateMax = 1'000'000;  // a second
-
-constexpr std::array<std::pair<std::string_view, OperationKind>, 6> kMixed = {
-    {{"read", OperationKind::read},
-     {"write", OperationKind::write},
-     {"delete", OperationKind::remove},
-     {"increment", OperationKind::increment},
-     {"add", OperationKind::add},
-     {"discard", OperationKind::discard}}};
-
-const std::vector<std::string> kWorkloadKeys = {
-    "arrivals", "clients",    "elements",   "for",        "keep", "keys",
-    "level",    "mix",        "operations", "popularity", "rate", "read-level",
-    "think",    "value-size", "via",        "write-level"};
 
 std::string share_text(std::uint64_t ppm) {
   return rejoin::to_text(ParamValue(Share{.ppm = static_cast<std::uint32_t>(ppm)}));
@@ -74,14 +59,48 @@ std::optional<std::pair<std::uint64_t, std::uint64_t>> rate_of(std::string_view 
 
 }  // namespace
 
+const std::vector<OperationKey> kMixKeys = {
+    {"read", OperationKind::read},     {"write", OperationKind::write},
+    {"delete", OperationKind::remove}, {"increment", OperationKind::increment},
+    {"add", OperationKind::add},       {"discard", OperationKind::discard},
+};
+
+const Form<action::Workload> ScheduleReader::kWorkload = {
+    {"keys", "keys", into<&action::Workload::keys>,
+     "key-1..key-100, or a list; the most popular first", kRequired},
+    {"operations", "count-or-pick", by<&Self::read_operations>, "of all clients together"},
+    {"for", "duration", by<&Self::read_lasts>, "instead: as many as begin within it"},
+    {"clients", "integer", by<&Self::read_workload_clients>, "that take turns"},
+    {"mix", "mix", by<&Self::read_mix>, "shares, together 100%; read and write 50% each"},
+    {"popularity", "popularity", by<&Self::read_popularity>, "of keys"},
+    {"value-size", "sizes", by<&Self::read_value_size>, "16B, or 1KiB..4KiB"},
+    {"elements", "count", by<&Self::read_elements>,
+     "of add and discard: element-1 to element-N; 8"},
+    {"rate", "frequency", by<&Self::read_rate>,
+     "open loop: so many begin, 200/s, of all clients together"},
+    {"arrivals", "arrivals", by<&Self::read_arrivals>, "of an open loop"},
+    {"think", "range", into<&action::Workload::think>,
+     "closed loop: from an answer to the next operation"},
+    {"level", "level", nullptr, "of reads and writes"},
+    {"read-level", "level", nullptr},
+    {"write-level", "level", nullptr, "of all that changes a key"},
+    {"via", "node", into<&action::Workload::via>, "coordinator"},
+    {"keep", "strings", by<&Self::read_keep>,
+     "what is left of it: client-1/7, client-1/3..9; written by shrink"},
+};
+
+const Form<action::Workload::Popularity> ScheduleReader::kHot = {
+    {"share", "share", into<&action::Workload::Popularity::share>,
+     "of the operations; 90% unless said"},
+    {"of", "share", into<&action::Workload::Popularity::of>, "of the keys; 10% unless said"},
+};
+
 action::Workload ScheduleReader::read_workload(const Entry& entry) {
   action::Workload out;
   if (!want_map(entry.value, entry.key)) return out;
   out.mix = {{OperationKind::read, Share{.ppm = kPpm / 2}},
              {OperationKind::write, Share{.ppm = kPpm / 2}}};
-  for (const Entry& each : entry.value.entries) {
-    if (!is_ignored(each.key)) read_workload_key(each, out);
-  }
+  read_entries(entry.value, "`workload`", kWorkload, out);
   read_workload_levels(entry.value, out);
   const Tree* const keys = entry.value.find("keys");
   if (keys == nullptr) {
@@ -98,56 +117,28 @@ action::Workload ScheduleReader::read_workload(const Entry& entry) {
   return out;
 }
 
-void ScheduleReader::read_workload_key(const Entry& entry, action::Workload& out) {
-  const std::string key = normal_name(entry.key);
-  const Tree& value = entry.value;
-  const auto number = [&](std::int64_t most, std::string_view wanted) -> std::uint64_t {
-    const auto read = read_as<std::int64_t>(value, key, ParamType::integer);
-    if (!read) return 1;
-    if (*read >= 1 && *read <= most) return static_cast<std::uint64_t>(*read);
-    wrong(value, entry.key, wanted);
-    return 1;
-  };
-  if (key == "keys") {
-    out.keys = read_keys(value);
-  } else if (key == "operations") {
-    out.operations = number(1'000'000, "a number from 1 to 1000000");
-  } else if (key == "for") {
-    const auto lasts = read_as<Duration>(value, "for", ParamType::duration);
-    if (lasts && *lasts <= 0ns) {
-      problems_.add(value.mark, "`for` must be above zero, not " + found(value));
-    }
-    out.lasts = lasts;
-  } else if (key == "clients") {
-    const std::int64_t most =
-        cluster_known_ ? schedule_.cluster.clients : std::numeric_limits<std::uint32_t>::max();
-    out.clients = static_cast<std::uint32_t>(
-        number(most, "a number from 1 to cluster.clients, " + std::to_string(most)));
-  } else if (key == "mix") {
-    read_mix(value, out);
-  } else if (key == "popularity") {
-    read_popularity(value, out.popularity);
-  } else if (key == "value_size") {
-    read_value_size(value, out.value_size);
-  } else if (key == "elements") {
-    out.elements = number(1'000'000, "a number from 1 to 1000000");
-  } else if (key == "rate") {
-    read_rate(value, out);
-  } else if (key == "arrivals") {
-    const auto text =
-        read_as<std::string>(value, "arrivals", ParamType::choice, {"poisson", "even"});
-    out.arrivals =
-        text == "even" ? action::Workload::Arrivals::even : action::Workload::Arrivals::poisson;
-  } else if (key == "think") {
-    out.think =
-        read_as<DurationRange>(value, "think", ParamType::duration_range).value_or(DurationRange{});
-  } else if (key == "via") {
-    out.via = read_as<NodeId>(value, "via", ParamType::node).value_or(NodeId{});
-  } else if (key == "keep") {
-    read_keep(value, out);
-  } else if (key != "level" && key != "read_level" && key != "write_level") {
-    unknown_key(entry, "`workload`", kWorkloadKeys);
-  }
+void ScheduleReader::read_operations(const Tree& value, action::Workload& out) {
+  out.operations = read_count(value, "operations");
+}
+
+void ScheduleReader::read_elements(const Tree& value, action::Workload& out) {
+  out.elements = read_count(value, "elements");
+}
+
+void ScheduleReader::read_lasts(const Tree& value, action::Workload& out) {
+  out.lasts = read_as<Duration>(value, "for", ParamType::duration);
+  if (out.lasts == 0ns) problems_.add(value.mark, "`for` must be above zero, not " + found(value));
+}
+
+void ScheduleReader::read_workload_clients(const Tree& value, action::Workload& out) {
+  const std::uint32_t most =
+      cluster_known_ ? schedule_.cluster.clients : std::numeric_limits<std::uint32_t>::max();
+  out.clients = read_count(value, "clients", most, "cluster.clients, ");
+}
+
+void ScheduleReader::read_arrivals(const Tree& value, action::Workload& out) {
+  using Arrivals = action::Workload::Arrivals;
+  out.arrivals = read_enum<Arrivals>(value, "arrivals", kArrivals).value_or(Arrivals::poisson);
 }
 
 // `level` is both.
@@ -177,18 +168,12 @@ void ScheduleReader::read_mix(const Tree& mix, action::Workload& out) {
   bool whole = true;
   for (const Entry& each : mix.entries) {
     if (is_ignored(each.key)) continue;
-    const std::string name = normal_name(each.key);
-    const auto* const kind = std::find_if(kMixed.begin(), kMixed.end(),
-                                          [&](const auto& known) { return known.first == name; });
-    if (kind == kMixed.end()) {
-      unknown_key(each, "`mix`", {"add", "delete", "discard", "increment", "read", "write"});
-      whole = false;
-      continue;
-    }
-    const auto share = read_as<Share>(each.value, each.key, ParamType::share);
+    const OperationKey* const key = known_row(each, "`mix`", kMixKeys);
+    const auto share =
+        key != nullptr ? read_as<Share>(each.value, each.key, ParamType::share) : std::nullopt;
     whole = whole && share.has_value();
     if (!share) continue;
-    out.mix[kind->second] = *share;
+    out.mix[key->kind] = *share;
     sum += share->ppm;
   }
   if (!whole || sum == kPpm) return;
@@ -196,7 +181,8 @@ void ScheduleReader::read_mix(const Tree& mix, action::Workload& out) {
                 sum < kPpm ? share_text(kPpm - sum) + " of the operations are of no kind" : "");
 }
 
-void ScheduleReader::read_popularity(const Tree& value, action::Workload::Popularity& out) {
+void ScheduleReader::read_popularity(const Tree& value, action::Workload& workload) {
+  action::Workload::Popularity& out = workload.popularity;
   using Kind = action::Workload::Popularity::Kind;
   constexpr std::string_view wanted = "uniform, { zipf: 0.99 } or { hot: { share: 90%, of: 10% } }";
   if (value.is_scalar() && value.text == "uniform") return;
@@ -217,23 +203,14 @@ void ScheduleReader::read_popularity(const Tree& value, action::Workload::Popula
   } else if (normal_name(entry.key) == "hot") {
     out.kind = Kind::hot;
     if (!want_map(entry.value, "hot")) return;
-    for (const Entry& each : entry.value.entries) {
-      const std::string key = normal_name(each.key);
-      if (key == "share") {
-        out.share = read_as<Share>(each.value, "share", ParamType::share).value_or(out.share);
-      } else if (key == "of") {
-        out.of = read_as<Share>(each.value, "of", ParamType::share).value_or(out.of);
-        if (out.of.ppm == 0) wrong(each.value, "of", "a share of the keys above zero");
-      } else if (!is_ignored(each.key)) {
-        unknown_key(each, "`hot`", {"of", "share"});
-      }
-    }
+    read_form(entry.value, "`hot`", kHot, out);
+    if (out.of.ppm == 0) wrong(*entry.value.find("of"), "of", "a share of the keys above zero");
   } else {
     unknown_key(entry, "`popularity`", {"hot", "uniform", "zipf"});
   }
 }
 
-void ScheduleReader::read_value_size(const Tree& value, action::Workload::SizeRange& out) {
+void ScheduleReader::read_value_size(const Tree& value, action::Workload& out) {
   constexpr std::string_view wanted = "a size such as 16B, or a range such as 1KiB..4KiB";
   if (!value.is_scalar()) return wrong(value, "value-size", wanted);
   const auto sizes = sizes_of(value.text);
@@ -247,7 +224,7 @@ void ScheduleReader::read_value_size(const Tree& value, action::Workload::SizeRa
                   "write the smaller size first");
     return;
   }
-  out = {.min = first, .max = last};
+  out.value_size = {.min = first, .max = last};
 }
 
 void ScheduleReader::read_rate(const Tree& value, action::Workload& out) {

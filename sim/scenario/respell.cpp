@@ -7,6 +7,7 @@
 
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "sim/scenario/form.hpp"
 
 namespace rejoin::sim {
 
@@ -380,17 +381,8 @@ std::string hint_for_stray(const Entry& entry) {
   return "several values stand in brackets: `[" + value + ", " + key + "]`";
 }
 
-const std::vector<std::string>& operation_keys() {
-  static const std::vector<std::string> all = {"by",    "client", "clients", "direct", "element",
-                                               "every", "key",    "keys",    "level",  "via"};
-  return all;
-}
-
 std::string hint_for_operation_key(const Entry& entry, const Tree& step) {
-  const std::vector<std::string>& keys = operation_keys();
-  if (std::find(keys.begin(), keys.end(), normal_name(entry.key)) == keys.end()) return {};
-  for (const char* const name :
-       {"write", "overwrite", "read", "delete", "increment", "add", "discard"}) {
+  for (const auto& [name, kind] : kOperationKeys) {
     const Tree* const operated = step.find(name);
     if (operated == nullptr || !operated->is_scalar() || !entry.value.is_scalar()) continue;
     return "it belongs to the operation: " + std::string(name) + ": { keys: " + operated->text +

@@ -26,9 +26,7 @@ using Accepts = std::function<bool(const std::string& text)>;
 // The same of a key without a value: a hint, or empty.
 [[nodiscard]] std::string hint_for_stray(const Entry& entry);
 
-// What an operation takes besides its keys: `write: { keys: key-1, via: node-3 }`.
-[[nodiscard]] const std::vector<std::string>& operation_keys();
-// `read: key-1, via: node-3`: such a key beside an operation, and how it is written; or empty.
+// `read: key-1, via: node-3`: a key of an operation beside it, and how it is written; or empty.
 [[nodiscard]] std::string hint_for_operation_key(const Entry& entry, const Tree& step);
 
 }  // namespace rejoin::sim

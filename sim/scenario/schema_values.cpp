@@ -1,8 +1,7 @@
 #include "sim/scenario/schema_values.hpp"
 
-#include <algorithm>
-
 #include "sim/scenario/selectors.hpp"
+#include "sim/scenario/tree.hpp"
 
 namespace rejoin::sim::schema {
 
@@ -10,17 +9,11 @@ namespace {
 
 constexpr std::string_view kNumber = "[0-9]+(\\.[0-9]+)?";
 
-std::string join(const std::vector<std::string>& parts) {
-  std::string out;
-  for (const std::string& part : parts) out += part;
-  return out;
-}
-
 // Units in falling order, each once, at least one of them.
 std::string duration_pattern() {
   std::string out = "(?=[0-9])";
   for (const char* unit : {"d", "h", "m", "s", "ms", "us", "ns"}) {
-    out += join({"(", std::string(kNumber), unit, ")?"});
+    out += "(" + std::string(kNumber) + unit + ")?";
   }
   return out;
 }
@@ -32,11 +25,8 @@ Json text_matching(const std::string& pattern, std::vector<std::string> examples
 }
 
 Json or_pick(std::vector<Json> alternatives) {
-  Json out;
-  out["anyOf"] = Json::array();
-  for (Json& each : alternatives) out["anyOf"].push_back(std::move(each));
-  out["anyOf"].push_back(ref("pick"));
-  return out;
+  alternatives.push_back(ref("pick"));
+  return any_of(std::move(alternatives));
 }
 
 std::string escaped(std::string_view text) {
@@ -62,52 +52,23 @@ std::string selector_pattern() {
                                        : "[^)]+";
       out += "\\)";
     } else {
-      out += join({std::string(text.substr(0, text.rfind('-') + 1)), "[1-9][0-9]*"});
+      out += std::string(text.substr(0, text.rfind('-') + 1)) + "[1-9][0-9]*";
     }
   }
   return out + ")";
 }
 
 std::string_view definition_of(ParamType type) {
-  switch (type) {
-    case ParamType::flag:
-      return "flag";
-    case ParamType::integer:
-      return "integer";
-    case ParamType::duration:
-      return "duration";
-    case ParamType::duration_range:
-      return "range";
-    case ParamType::size:
-      return "size";
-    case ParamType::share:
-      return "share";
-    case ParamType::choice:
-    case ParamType::text:
-    case ParamType::folder:
-      return "text";
-    case ParamType::node:
-      return "node";
-    case ParamType::hosts:
-      return "hosts";
-    case ParamType::host_sets:
-      return "host-sets";
-    case ParamType::offset:
-      return "offset";
-    case ParamType::rate:
-      return "rate";
-    case ParamType::latency:
-      return "latency";
-  }
-  return "text";
+  if (type == ParamType::duration_range) return "range";
+  if (type == ParamType::host_sets) return "host-sets";
+  if (type == ParamType::choice || type == ParamType::folder) return "text";
+  return to_name(type);
 }
 
 }  // namespace
 
-std::string spelled(std::string_view name) {
-  std::string out(name);
-  std::replace(out.begin(), out.end(), '_', '-');
-  return out;
+Json any_of(std::vector<Json> alternatives) {
+  return {{"anyOf", Json(std::move(alternatives))}};
 }
 
 Json ref(std::string_view definition) {
@@ -158,7 +119,7 @@ Json of(const ParamSpec& spec) {
                                             : ref(definition_of(spec.type));
   // `none` stands for no hosts where that is the default.
   if (spec.fallback == "none" && spec.type != ParamType::choice) {
-    out = {{"anyOf", Json::array({std::move(out), {{"const", "none"}}})}};
+    out = any_of({std::move(out), {{"const", "none"}}});
   }
   if (!spec.fallback.empty()) help += " (default: " + std::string(spec.fallback) + ")";
   return described(std::move(out), help);
@@ -173,7 +134,7 @@ Json of(const Field& field) {
     if (field.bounds.most != Bounds{}.most) number["maximum"] = field.bounds.most;
     out = or_pick({std::move(number)});
   } else if (field.type == ParamType::hosts) {
-    out = {{"anyOf", Json::array({std::move(out), {{"const", "none"}}})}};
+    out = any_of({std::move(out), {{"const", "none"}}});
   }
   return described(std::move(out), field.help);
 }
@@ -182,8 +143,8 @@ Json of_params(const std::vector<ParamSpec>& specs, bool complete) {
   std::vector<std::pair<std::string, Json>> keys;
   std::vector<std::string> required;
   for (const ParamSpec& spec : specs) {
-    keys.emplace_back(spelled(spec.name), of(spec));
-    if (complete && spec.fallback.empty()) required.push_back(spelled(spec.name));
+    keys.emplace_back(written_name(spec.name), of(spec));
+    if (complete && spec.fallback.empty()) required.push_back(written_name(spec.name));
   }
   return map_of(std::move(keys), required);
 }
@@ -192,8 +153,8 @@ std::vector<std::pair<std::string, Json>> definitions() {
   const std::string number(kNumber);
   const std::string duration = duration_pattern();
   const Json selector = text_matching(selector_pattern(), {"node-3", "leader", "owner(key-7)"});
-  const Json chosen = {{"anyOf", Json::array({{{"type", "string"}, {"pattern", "\\.\\."}},
-                                              {{"type", "array"}, {"minItems", 1}}})}};
+  const Json chosen =
+      any_of({{{"type", "string"}, {"pattern", "\\.\\."}}, {{"type", "array"}, {"minItems", 1}}});
   Json pick = {{"description", "chosen once for a run, by the seed: a range, or one of a list"},
                {"type", "object"},
                {"properties", {{"pick", chosen}}},
@@ -204,23 +165,20 @@ std::vector<std::pair<std::string, Json>> definitions() {
       {"flag", or_pick({{{"type", "boolean"}}})},
       {"integer", or_pick({{{"type", "integer"}, {"minimum", 0}}})},
       {"duration", or_pick({text_matching(duration, {"20s", "1h30m", "250us"})})},
-      {"range",
-       or_pick({text_matching(join({duration, "(\\.\\.", duration, ")?"}), {"150ms..300ms"})})},
-      {"size", or_pick({text_matching(join({number, "(TiB|TB|GiB|GB|MiB|MB|KiB|kB|B)"}),
-                                      {"64KiB", "100MB"})})},
-      {"share", or_pick({text_matching(join({number, "%"}), {"10%", "0.5%"}),
+      {"range", or_pick({text_matching(duration + "(\\.\\." + duration + ")?", {"150ms..300ms"})})},
+      {"size",
+       or_pick({text_matching(number + "(TiB|TB|GiB|GB|MiB|MB|KiB|kB|B)", {"64KiB", "100MB"})})},
+      {"share", or_pick({text_matching(number + "%", {"10%", "0.5%"}),
                          {{"type", "number"}, {"minimum", 0}, {"maximum", 1}}})},
-      {"offset", or_pick({text_matching(join({"[+-]?", duration}), {"-5s", "+250ms"})})},
-      {"rate",
-       or_pick({text_matching(join({"[+-]?(", number, "%?|[0-9]+ppm)"}), {"+200ppm", "-1%"}),
-                {{"type", "number"}, {"exclusiveMinimum", -1}, {"maximum", 1}}})},
+      {"offset", or_pick({text_matching("[+-]?" + duration, {"-5s", "+250ms"})})},
+      {"rate", or_pick({text_matching("[+-]?(" + number + "%?|[0-9]+ppm)", {"+200ppm", "-1%"}),
+                        {{"type", "number"}, {"exclusiveMinimum", -1}, {"maximum", 1}}})},
       {"text", or_pick({{{"type", {"string", "number", "boolean"}}}})},
       {"node", or_pick({text_matching("(node-[1-9][0-9]*)", {"node-3"})})},
       {"client", or_pick({text_matching("(client-[1-9][0-9]*)", {"client-2"})})},
       {"host", or_pick({selector})},
       {"hosts",
-       {{"anyOf", Json::array({ref("host"),
-                               {{"type", "array"}, {"items", ref("host")}, {"minItems", 1}}})}}},
+       any_of({ref("host"), {{"type", "array"}, {"items", ref("host")}, {"minItems", 1}}})},
       {"host-sets",
        {{"type", "array"},
         {"minItems", 1},

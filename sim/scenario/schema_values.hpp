@@ -14,8 +14,7 @@ namespace rejoin::sim::schema {
 
 using Json = nlohmann::ordered_json;
 
-// The spelling of a key or name that files are written in.
-[[nodiscard]] std::string spelled(std::string_view name);
+[[nodiscard]] Json any_of(std::vector<Json> alternatives);
 [[nodiscard]] Json ref(std::string_view definition);
 [[nodiscard]] Json described(Json schema, std::string_view help);
 [[nodiscard]] Json one_of(std::vector<std::string> values);  // or a pick among them

@@ -3,8 +3,10 @@
 #include <limits>
 #include <utility>
 
+#include "model/check.hpp"
 #include "model/params.hpp"
 #include "sim/scenario/fields.hpp"
+#include "sim/scenario/form.hpp"
 #include "sim/scenario/keys.hpp"
 #include "sim/scenario/print.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -65,12 +67,6 @@ Tree tree_of(const ParamValue& value) {
   if (const auto* delay = std::get_if<Delay>(&value)) return tree_of(delay->options());
   return make_scalar(to_text(value));
 }
-
-namespace {
-
-// Names as files and the schema spell them.
-
-}  // namespace
 
 Tree tree_of(const Params& params) {
   Tree out = make_map({});
@@ -138,51 +134,18 @@ void add_trigger(const Trigger& trigger, Tree& step) {
   const Tree node = when->who.empty()
                         ? make_scalar(when->node.is_none() ? "any" : to_name(when->node))
                         : tree_of(ParamValue(when->who));
-  const auto fact = [&](std::string name, Tree value) {
-    step.set("when", map_of({{std::move(name), std::move(value)}}));
-  };
+  const bool counts = when->what == What::committed_count;
+  const What what = counts ? What::committed_index : when->what;  // one key is for both
+  const auto fact = std::find_if(kFactKeys.begin(), kFactKeys.end(),
+                                 [what](const FactKey& each) { return each.what == what; });
+  CHECK_THAT(fact != kFactKeys.end());
   const Tree count = tree_of(when->count);
-  const auto sync = [&] { return map_of({{"node", node}, {"count", count}}); };
-  switch (when->what) {
-    case What::removed:
-      return fact("removed", node);
-    case What::joined:
-      return fact("joined", node);
-    case What::leader:
-      return fact("leader", node);
-    case What::rebalanced:
-      return fact("rebalanced", make_scalar("any"));
-    case What::repair_started:
-      return fact("repair-started", node);
-    case What::repair_completed:
-      return fact("repair-completed", node);
-    case What::started:
-      return fact("started", make_scalar(when->text));
-    case What::ended:
-      return fact("ended", make_scalar(when->text));
-    case What::crashed:
-      return fact("crashed", node);
-    case What::halted:
-      return fact("halted", node);
-    case What::storage_corrupt:
-      return fact("storage-corrupt", node);
-    case What::gate_opened:
-      return fact("gate-opened", node);
-    case What::hook_fired:
-      return fact("hook-fired", node);
-    case What::upgraded:
-      return fact("upgraded", node);
-    case What::logged:
-      return fact("logged", make_scalar(when->text));
-    case What::committed_index:
-      return fact("committed", map_of({{"index", count}}));
-    case What::committed_count:
-      return fact("committed", map_of({{"count", count}}));
-    case What::sync_requested:
-      return fact("sync-requested", sync());
-    case What::sync_completed:
-      return fact("sync-completed", sync());
-  }
+  Tree value = node;
+  if (fact->takes == "any") value = make_scalar("any");
+  if (fact->takes == "string") value = make_scalar(when->text);
+  if (fact->takes == "committed") value = map_of({{counts ? "count" : "index", count}});
+  if (fact->takes == "nth-sync") value = map_of({{"node", node}, {"count", count}});
+  step.set("when", map_of({{std::string(fact->name), std::move(value)}}));
 }
 
 Tree of_setting(const std::string& value) {

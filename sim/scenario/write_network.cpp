@@ -1,8 +1,8 @@
 // Network and topology as scenario files have them.
-#include <array>
 #include <utility>
 
 #include "model/distribution.hpp"
+#include "sim/scenario/form.hpp"
 #include "sim/scenario/write.hpp"
 
 namespace rejoin::sim {
@@ -58,8 +58,8 @@ Tree hosts_tree(const std::vector<Address>& hosts) {
 }
 
 Tree site_tree(const TopologyOptions::Site& site) {
-  constexpr std::array kKinds = {"region", "zone", "rack"};  // in the order of their enum
-  Tree out = map_of({{"kind", make_scalar(kKinds.at(static_cast<std::size_t>(site.kind)))}});
+  const std::string kind(kSiteKinds.at(static_cast<std::size_t>(site.kind)));
+  Tree out = map_of({{"kind", make_scalar(kind)}});
   if (!site.within.empty()) out.set("within", make_scalar(site.within));
   std::vector<Address> nodes;
   std::vector<Address> clients;
