@@ -323,6 +323,11 @@ void ScheduleReader::check_whole(const Tree& file) {
   if (schedule_.timeline.empty() && file.find("timeline") == nullptr) {
     problems_.add(file.mark, "a scenario needs a `timeline`");
   }
+  check_steps();
+}
+
+// What the steps that this reader has read refer to.
+void ScheduleReader::check_steps() {
   check_keys();
   check_sites();
   check_ends();

@@ -15,6 +15,7 @@
 #include "model/schedule.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/form.hpp"
+#include "sim/scenario/nemesis.hpp"
 #include "sim/scenario/tree.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
@@ -29,6 +30,12 @@ namespace rejoin::sim {
          kind == OperationKind::add;
 }
 
+// A file that was read without a seed: all of it but the steps that its nemesis draws.
+struct Undrawn {
+  Schedule schedule;
+  std::optional<Nemesis> nemesis;  // points into the vocabulary
+};
+
 class ScheduleReader {
  public:
   // `seed`: of what a nemesis draws; none checks each alternative of what it could draw instead.
@@ -38,6 +45,10 @@ class ScheduleReader {
 
   // Once. Meaningless when a problem was found.
   [[nodiscard]] Schedule read(const Tree& file);
+  // After read(); none: the file has none.
+  [[nodiscard]] const std::optional<Nemesis>& nemesis() const { return nemesis_; }
+  // Instead of read(), with a seed: the same schedule, from what was read of `file` before.
+  [[nodiscard]] Schedule complete(const Undrawn& undrawn, const Tree& file);
   // What a file asks of a comparison, apart from the schedule (read_thresholds.cpp).
   [[nodiscard]] std::vector<Threshold> read_thresholds(const Tree& list);
   // What is right and may be meant otherwise; a sentence each.
@@ -131,12 +142,14 @@ class ScheduleReader {
   void read_statistic(const Entry& entry, Threshold& out);
   void read_strategies(const Entry& entry, Threshold& out);
   void read_nemesis_section(const Tree& file);  // read_nemesis.cpp
+  void read_drawn(const Nemesis& nemesis, const Tree& section);
   // The plugin that a section names.
   void check_name(const Tree* section, std::string_view key,
                   const std::vector<Vocabulary::Plugin>& among, std::string& name);
   void check_whole(const Tree& file);
   void check_compositions(const Tree& file);
   void check_operations();
+  void check_steps();
   void check_sites();
   void check_faults();
 
@@ -260,6 +273,7 @@ class ScheduleReader {
   Problems& problems_;
   std::optional<std::uint64_t> seed_;
   Schedule schedule_;
+  std::optional<Nemesis> nemesis_;
   Mark home_;                  // of the file
   bool cluster_known_ = true;  // the number of nodes and clients was read
   bool keys_known_ = true;     // no step's were refused

@@ -516,6 +516,7 @@ void ScheduleReader::read_step_expect(const Tree& value, action::Operate& operat
 
 // What is to be ended, or waited for until it has, must be a fault that does end.
 void ScheduleReader::check_ends() {
+  if (ends_.empty()) return;
   const auto step_of = [&](const std::string& label) {
     return std::find_if(schedule_.timeline.begin(), schedule_.timeline.end(),
                         [&](const Step& step) { return step.label == label; });

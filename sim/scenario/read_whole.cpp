@@ -34,6 +34,7 @@ void ScheduleReader::check_operations() {
 // scenario that expects just that would pass for the wrong reason.
 void ScheduleReader::check_keys() {
   if (!keys_known_) return;  // what a refused step would have written may be just these
+  if (asked_for_.empty()) return;
   std::set<Key> written;
   for (const Step& step : schedule_.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);

@@ -28,6 +28,8 @@ struct Scenario::Impl {
   std::uint32_t trials = 1;
   std::vector<Threshold> thresholds;
   std::vector<std::string> notes;
+  // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
+  std::optional<Undrawn> undrawn;
 };
 
 namespace {
@@ -147,12 +149,12 @@ class Loader {
   std::vector<Tree> files_;
 };
 
-Schedule read_schedule(const Scenario::Impl& impl, const Tree& tree, std::uint64_t seed,
-                       Problems& problems) {
+Schedule read_schedule(const Scenario::Impl& impl, std::uint64_t seed, Problems& problems) {
   ScheduleReader reader(impl.vocabulary, problems, seed);
-  Schedule schedule = reader.read(tree);
-  schedule.file = impl.file;
-  return schedule;
+  if (impl.undrawn) return reader.complete(*impl.undrawn, impl.tree);
+  Tree tree = impl.tree;
+  resolve_picks(tree, seed, problems);
+  return reader.read(tree);
 }
 
 std::vector<Threshold> read_thresholds(const Scenario::Impl& impl, Problems& problems) {
@@ -169,7 +171,8 @@ void check_all(Scenario::Impl& impl, Problems& problems) {
     Tree tree = impl.tree;
     resolve_picks_of_round(tree, round, problems);
     ScheduleReader reader(impl.vocabulary, problems);
-    (void)reader.read(tree);
+    Schedule schedule = reader.read(tree);
+    if (rounds == 1) impl.undrawn = Undrawn{std::move(schedule), reader.nemesis()};
     notes.insert(reader.notes().begin(), reader.notes().end());
   }
   impl.notes.insert(impl.notes.end(), notes.begin(), notes.end());
@@ -219,10 +222,9 @@ std::string Scenario::merged() const {
 
 tl::expected<Schedule, Diagnostics> Scenario::materialise(std::uint64_t seed) const {
   Problems problems;
-  Tree tree = impl_->tree;
-  resolve_picks(tree, seed, problems);
-  Schedule schedule = read_schedule(*impl_, tree, seed, problems);
+  Schedule schedule = read_schedule(*impl_, seed, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
+  schedule.file = impl_->file;
   schedule.seed = seed;
   if (!impl_->about.empty()) schedule.about = impl_->about;
   return schedule;

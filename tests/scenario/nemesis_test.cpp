@@ -492,3 +492,11 @@ TEST_CASE("what presets draw is bearable, and every limit is one of a parameter"
     }
   }
 }
+
+TEST_CASE("a file that is read once draws what it draws when each seed reads it again") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    // A pick with two alternatives makes each seed read the file.
+    const Schedule again = drawn("nemesis: all\nfifo: { pick: [false, false] }\n", seed);
+    CHECK(to_yaml(drawn("nemesis: all\n", seed)) == to_yaml(again));
+  }
+}
