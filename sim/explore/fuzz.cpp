@@ -15,6 +15,17 @@ double seconds_since(Clock::time_point time) {
   return std::chrono::duration<double>(Clock::now() - time).count();
 }
 
+// Adds one for each name that a seed has counted. Both maps have nearly the same names in the same
+// order, so the hint saves the search.
+void count_seed(const std::map<std::string, std::uint64_t>& counts,
+                std::map<std::string, std::uint64_t>& seeds) {
+  auto at = seeds.begin();
+  for (const auto& [name, count] : counts) {
+    if (at == seeds.end() || at->first != name) at = seeds.try_emplace(at, name);
+    (at++)->second += count == 0 ? 0U : 1U;
+  }
+}
+
 // A saved file, if it still is a schedule; else why not.
 tl::expected<Schedule, std::string> load_saved(const std::string& file,
                                                const Vocabulary& vocabulary) {
@@ -238,10 +249,8 @@ class Fuzz final : public CampaignListener {
       for (const auto& [phase, count] : phases) record.injected_in[fault][phase] += count;
     }
     // Of a phase, and of a kind of message, the seeds that came so far.
-    for (const auto& [name, count] : trial.reached) record.reached[name] += count == 0 ? 0U : 1U;
-    for (const auto& [name, count] : trial.messages_sent) {
-      record.messages_sent[name] += count == 0 ? 0U : 1U;
-    }
+    count_seed(trial.reached, record.reached);
+    count_seed(trial.messages_sent, record.messages_sent);
     if (trial.failed()) record.failing.push_back(trial.seed);
     if (options_.on_trial) options_.on_trial(trial);
     ++(trial.failed() ? record.failed : record.passed);

@@ -110,7 +110,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
   Reached reached;
   counting.phases = &phases;
   counting.reached = &reached;
-  const RunRecord record = run(schedule, counting);
+  RunRecord record = run(schedule, counting);
   Trial out{.seed = schedule.seed,
             .verdict = record.verdict,
             .says = record.verdict_says,
@@ -120,9 +120,9 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
             .virtual_end = record.virtual_end,
             .signatures = signatures_of(record),
             .broke = {},
-            .judged = record.judged,
-            .unjudged = record.unjudged,
-            .injected = record.injected,
+            .judged = std::move(record.judged),
+            .unjudged = std::move(record.unjudged),
+            .injected = std::move(record.injected),
             .injected_in = std::move(phases),
             .began = {},
             .reached = std::move(reached.phases),

@@ -241,13 +241,11 @@ std::optional<Workers::Answer> Workers::next(std::chrono::milliseconds wait) {
 
 // Takes what is there; an answer when that completes it, or ends the worker.
 std::optional<Workers::Answer> Workers::read_from(Worker& worker) {
-  constexpr std::size_t kAtOnce = 64 * 1024;
-  const std::size_t had = worker.reply.size();
-  worker.reply.resize(had + kAtOnce);
-  const ::ssize_t n = ::read(worker.line, worker.reply.data() + had, kAtOnce);
-  worker.reply.resize(had + (n > 0 ? static_cast<std::size_t>(n) : 0));
+  std::array<std::uint8_t, 64 * 1024> chunk;  // not cleared: that costs more than most answers
+  const ::ssize_t n = ::read(worker.line, chunk.data(), chunk.size());
   if (n < 0 && errno == EINTR) return std::nullopt;
   if (n <= 0) return bury(worker, false);
+  worker.reply.insert(worker.reply.end(), chunk.begin(), chunk.begin() + n);
   if (worker.reply.size() < kLengthBytes) return std::nullopt;
   const std::uint64_t length = length_of(worker.reply);
   if (worker.reply.size() - kLengthBytes < length) return std::nullopt;
