@@ -17,14 +17,14 @@ namespace {
 // CANONICAL(Type, member...): the members of a struct, all of them. Their names go into the
 // fingerprint. The binding is for its count alone: a struct with another number of members does not
 // compile here. CANONICAL_BUT(Type, skipped, member...) counts one more, and does not encode it.
-#define CANONICAL_AS(Type, ...)                                             \
-  constexpr std::string_view struct_name(const Type* /*any*/) {             \
-    return #Type;                                                           \
-  }                                                                         \
-  template <class Archive, class Self>                                      \
-    requires std::same_as<std::remove_const_t<Self>, Type>                  \
-  void members([[maybe_unused]] Archive& ar, [[maybe_unused]] Self& self) { \
-    __VA_ARGS__;                                                            \
+#define CANONICAL_AS(Type, ...)                                                  \
+  [[maybe_unused]] constexpr std::string_view struct_name(const Type* /*any*/) { \
+    return #Type;                                                                \
+  }                                                                              \
+  template <class Archive, class Self>                                           \
+    requires std::same_as<std::remove_const_t<Self>, Type>                       \
+  void members([[maybe_unused]] Archive& ar, [[maybe_unused]] Self& self) {      \
+    __VA_ARGS__;                                                                 \
   }
 #define CANONICAL(Type, ...) \
   CANONICAL_AS(Type, [[maybe_unused]] auto& [__VA_ARGS__] = self; ar REJOIN_EACH_FIELD(__VA_ARGS__))
