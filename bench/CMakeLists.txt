@@ -22,6 +22,7 @@ rejoin_bench(memory_bench rejoin_bench_schedule ${REJOIN_CORE})
 rejoin_bench(reconcile_bench rejoin_reconcile rejoin_model)
 rejoin_bench(repair_bench rejoin_reconcile rejoin_store rejoin_log rejoin_versions rejoin_component rejoin_model)
 rejoin_bench(versions_bench rejoin_versions rejoin_model)
+add_subdirectory(peers)
 # Starts the program as its second process.
 rejoin_bench(verify_bench rejoin_bench_schedule ${REJOIN_COMMANDS} ${REJOIN_CORE})
 target_compile_definitions(verify_bench PRIVATE REJOIN_BINARY_DIR="${PROJECT_BINARY_DIR}")

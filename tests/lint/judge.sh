@@ -26,6 +26,8 @@ cmake -S . -B "$BUILD" -G Ninja -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON >/dev/null
 mkdir -p "$KNOWN"
 tidy() { # FILE
   local command key
+  # bench/peers/run compiles these against other simulators; they get the format check alone.
+  case $1 in bench/peers/ns3.cpp | bench/peers/simgrid.cpp) return 0 ;; esac
   command=$(grep -m1 -- "-c [^ ]*/$1\"" "$BUILD/compile_commands.json" | sed "s/^ *.command.: .//; s/ -o .*//")
   # Its library is not installed.
   [ -n "$command" ] || [ "$1" != scenarios/systems/libraft/libraft.cpp ] || return 0
