@@ -105,9 +105,10 @@ std::uint64_t HintLog::keep(Hint hint) {
   hint.seq = seq;
   bus_.publish(fact::HintStored{
       .owner = hint.owner, .key = hint.record.key, .origin = hint.record.origin, .seq = seq});
-  HintEntry entry{.kind = HintEntryKind::keep, .hint = std::move(hint)};
+  HintEntry entry{.kind = HintEntryKind::keep, .hint = hint};
+  // First: the append may write the file anew, from the hints that are here.
+  hints_.emplace(seq, std::move(hint));
   append(entry);
-  hints_.emplace(seq, std::move(entry.hint));
   return seq;
 }
 

@@ -46,6 +46,19 @@ struct Keeper {
   HintLog log;
 };
 
+TEST_CASE("the hint by which the file grows enough to be written anew is in the new file") {
+  HandDisk disk;
+  Keeper keeper(disk);
+  keeper.settle();
+  for (std::size_t kept = 1; kept <= 12; ++kept) {
+    Hint hint;
+    hint.record.value = std::string(100'000, 'x');
+    keeper.log.keep(std::move(hint));
+    keeper.settle();
+    CHECK(read_hints(disk["sync.hints"].content).hints.size() == kept);
+  }
+}
+
 TEST_CASE(
     "hints whose tail is torn at any byte are no corruption, and the durable ones are there") {
   for (std::size_t steps = 0; steps <= kSteps; ++steps) {
