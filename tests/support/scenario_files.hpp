@@ -9,10 +9,10 @@ namespace rejoin::test {
 // Those that run programs and libraries of others need them: tests/systems/ and tests/real/ run
 // these.
 inline bool is_scenario(const std::filesystem::path& file) {
-  return file.extension() == ".yaml" &&
-         file.generic_string().find("/systems/libraft/") == std::string::npos &&
-         file.generic_string().find("/scenarios/maelstrom/") == std::string::npos &&
-         file.generic_string().find("/scenarios/real/") == std::string::npos;
+  const std::string path = "/" + file.generic_string();
+  return file.extension() == ".yaml" && path.find("/systems/libraft/") == std::string::npos &&
+         path.find("/scenarios/maelstrom/") == std::string::npos &&
+         path.find("/scenarios/real/") == std::string::npos;
 }
 
 }  // namespace rejoin::test
