@@ -19,11 +19,10 @@ option(REJOIN_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(REJOIN_BENCH "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
 option(REJOIN_CORE_ONLY "Only the core, which needs no YAML: any compiler, library, machine" OFF)
 option(REJOIN_FUZZER "Build rejoin_fuzzer, which takes clang" OFF)
-# For whole builds: a fifth of the time. A change to one file then compiles its neighbours, too.
-if(PROJECT_IS_TOP_LEVEL)
-  option(REJOIN_UNITY "Compile the files of a folder together" OFF)
-else()
-  option(REJOIN_UNITY "Compile the files of a folder together" ON)
+# A whole build takes a fifth of the time, and runs are faster: the compiler sees the small functions
+# that an event passes through together. A change to one file compiles its neighbours, too.
+option(REJOIN_UNITY "Compile the files of a folder together" ON)
+if(NOT PROJECT_IS_TOP_LEVEL)
   # Of what is here, a project that has this one in it builds what it links.
   set_directory_properties(PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
@@ -109,10 +108,10 @@ function(rejoin_library name kind folder)
   cmake_parse_arguments(PARSE_ARGV 3 its "" HEADERS_OF PRECOMPILE)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   # Some folders hold several things: what a component sees of its node, and the node; the commands,
-  # the guard, the program, and what `rejoin init` writes; systems, and a library that is loaded as one;
+  # the allocator, the guard, the program, and what `rejoin init` writes; systems, and a library that is loaded as one;
   # the playground, and what it takes in a browser.
   list(FILTER sources EXCLUDE REGEX
-    "/(node/component|app/guard|app/main|app/init/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
+    "/(node/component|app/allocator|app/guard|app/main|app/init/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
   if(NOT REJOIN_REAL)
     list(FILTER sources EXCLUDE REGEX "/hosting/real/")
   endif()
@@ -320,6 +319,14 @@ rejoin_library(rejoin_systems OBJECT scenarios/systems)
 set(REJOIN_SIMULATOR rejoin_systems rejoin_run rejoin_faults rejoin_invariants rejoin_kernel rejoin_distributions)
 set(REJOIN_CORE ${REJOIN_SIMULATOR} ${REJOIN_PROTOCOLS})
 
+# For our own programs alone: others that link the simulator keep their allocator.
+if(REJOIN_SANITIZE)
+  add_library(rejoin_allocator INTERFACE)
+else()
+  add_library(rejoin_allocator OBJECT EXCLUDE_FROM_ALL sim/app/allocator.cpp)
+  target_link_libraries(rejoin_allocator PUBLIC rejoin_flags)
+endif()
+
 # Runs canonical schedules; built by every compiler to show that they agree.
 add_executable(rejoin_digests EXCLUDE_FROM_ALL tests/digest/digests.cpp
   tests/support/seed_schedule.cpp)
@@ -338,7 +345,7 @@ if(NOT REJOIN_CORE_ONLY)
       return()
     endif()
     add_executable(${name} sim/app/main.cpp)
-    rejoin_link(${name} ${REJOIN_COMMANDS} ${REJOIN_SIMULATOR} ${ARGN})
+    rejoin_link(${name} rejoin_allocator ${REJOIN_COMMANDS} ${REJOIN_SIMULATOR} ${ARGN})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
   endfunction()
   rejoin_program(rejoin ${REJOIN_PROTOCOLS})

@@ -1,5 +1,5 @@
-// The search for failures: seeds an hour of one worker by the number of nodes, what a second worker
-// adds, the memory of a worker after few and after many seeds, and how long shrinking takes.
+// The search for failures: seeds an hour by the number of nodes and of workers,
+// the memory of a worker after few and after many seeds, and how long shrinking takes.
 #include <benchmark/benchmark.h>
 #include <sys/resource.h>
 
@@ -60,27 +60,18 @@ double seconds_of(const Scenario& scenario, std::uint64_t seeds, std::uint32_t j
 
 void seeds_an_hour(benchmark::State& state) {
   const Scenario scenario = partition_rejoin(static_cast<std::uint32_t>(state.range(0)));
-  constexpr std::uint64_t kSeeds = 400;
+  constexpr std::uint64_t kSeeds = 2'000;
   double seconds = 0;
-  for (auto _ : state) seconds += seconds_of(scenario, kSeeds, 1);
+  for (auto _ : state)
+    seconds += seconds_of(scenario, kSeeds, static_cast<std::uint32_t>(state.range(1)));
   const double seeds = static_cast<double>(kSeeds) * static_cast<double>(state.iterations());
   state.counters["seeds_an_hour"] = 3'600 * seeds / seconds;
 }
-BENCHMARK(seeds_an_hour)->Arg(3)->Arg(5)->Arg(9)->Iterations(1)->Unit(benchmark::kMillisecond);
-
-// In turns, so that a busy machine is busy for both.
-void two_workers(benchmark::State& state) {
-  const Scenario scenario = partition_rejoin(3);
-  constexpr std::uint64_t kSeeds = 400;
-  double one = 0;
-  double two = 0;
-  for (auto _ : state) {
-    one += seconds_of(scenario, kSeeds, 1);
-    two += seconds_of(scenario, kSeeds, 2);
-  }
-  state.counters["times_one"] = one / two;
-}
-BENCHMARK(two_workers)->Iterations(3)->Unit(benchmark::kMillisecond);
+BENCHMARK(seeds_an_hour)
+    ->ArgNames({"nodes", "workers"})
+    ->ArgsProduct({{3, 5, 9}, {1, 2}})
+    ->Iterations(1)
+    ->Unit(benchmark::kMillisecond);
 
 // The largest worker that there ever was: few seeds first, as it never shrinks.
 void memory(benchmark::State& state) {

@@ -3,6 +3,7 @@
 //
 // Both pay for all that a run pays for: keyed draws, the network model, the digest.
 #include <benchmark/benchmark.h>
+#include <sys/resource.h>
 
 #include <memory>
 #include <string>
@@ -87,15 +88,17 @@ void clusters(benchmark::State& state) {
     events += record.events;
   }
   state.SetItemsProcessed(static_cast<std::int64_t>(events));
+  ::rusage used{};
+  ::getrusage(RUSAGE_SELF, &used);
+  state.counters["peak_MiB"] =
+      static_cast<double>(used.ru_maxrss) / 1'024;  // of the process so far
 }
 
 BENCHMARK(deliveries)->Name("deliveries/nodes")->Arg(3)->Arg(100)->Arg(1'000)->Arg(10'000);
 // Nodes, and how long they run, in simulated milliseconds.
 BENCHMARK(clusters)
     ->Name("cluster/nodes/ms")
-    ->Args({3, 30'000})
-    ->Args({100, 10'000})
-    ->Args({1'000, 2'000})
+    ->ArgsProduct({{3, 100, 1'000, 10'000}, {60'000}})
     ->Unit(benchmark::kMillisecond);
 
 }  // namespace

@@ -76,8 +76,9 @@ class Env {
   // Where this process listens.
   [[nodiscard]] virtual Address self() const = 0;
 
-  // `frame` is what encode_message made. Delivery is not promised by either transport.
-  virtual void send(Address to, Transport transport, Bytes frame, const Tag& tag) = 0;
+  // `frame` is what encode_message made; the machine copies it. Neither transport promises
+  // delivery.
+  virtual void send(Address to, Transport transport, ByteView frame, const Tag& tag) = 0;
 
   // Fires Process::on_timer once at `deadline`, or at once when that has passed.
   virtual void arm(TimerId timer, MonotonicTime deadline) = 0;

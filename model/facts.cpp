@@ -108,7 +108,8 @@ std::string describe(const Fact& fact) {
 }
 
 void encode_fact(Writer& writer, const Fact& fact) {
-  writer.put(fact);
+  writer.varint(fact.index());
+  std::visit([&writer](const auto& each) { writer.put(each); }, fact);
 }
 
 Bytes encode_fact(const Fact& fact) {

@@ -167,6 +167,7 @@ struct MemberInfo {
   NodeId node;
   Incarnation incarnation;
   Address address;
+  friend bool operator==(const MemberInfo&, const MemberInfo&) = default;
   REJOIN_FIELDS(node, incarnation, address)
 };
 // `on_leader`: the publishing node led the cluster group when it applied this.
@@ -417,6 +418,30 @@ using Fact = std::variant<
     fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned, fact::ConflictLost,
     fact::HintStored, fact::HintsDurable, fact::HintEnded, fact::Claimed, fact::LeadingShown,
     fact::Logged, fact::ProgramFailed, fact::ReplayMayDiffer>;
+
+// The index of T in Fact, for a `switch (fact.index())`.
+template <class T, std::size_t I = 0>
+[[nodiscard]] constexpr std::size_t fact_index() {
+  if constexpr (std::is_same_v<T, std::variant_alternative_t<I, Fact>>) {
+    return I;
+  } else {
+    return fact_index<T, I + 1>();
+  }
+}
+
+// A set of kinds of facts, a bit each: fact_set<fact::BecameLeader, fact::Committed>().
+using FactSet = std::uint64_t;
+static_assert(std::variant_size_v<Fact> <= 64);
+template <class... T>
+[[nodiscard]] constexpr FactSet fact_set() {
+  return (FactSet{0} | ... | (FactSet{1} << fact_index<T>()));
+}
+
+template <class... T>
+[[nodiscard]] bool is_any(const Fact& fact) {
+  constexpr FactSet kKinds = fact_set<T...>();
+  return (kKinds >> fact.index() & 1U) != 0;
+}
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

@@ -2,6 +2,13 @@
 // printing (model/wire.hpp). Fields are only ever appended: their order is the wire's.
 #pragma once
 
+// For the few functions that a codec calls for each field: inlined, its cursor stays in a register.
+#ifdef __OPTIMIZE__
+#define REJOIN_INLINE [[gnu::always_inline]]
+#else
+#define REJOIN_INLINE
+#endif
+
 #define REJOIN_PARENS ()
 #define REJOIN_EXPAND(...) REJOIN_EXPAND3(REJOIN_EXPAND3(REJOIN_EXPAND3(__VA_ARGS__)))
 #define REJOIN_EXPAND3(...) REJOIN_EXPAND2(REJOIN_EXPAND2(REJOIN_EXPAND2(__VA_ARGS__)))
@@ -12,8 +19,8 @@
   (#name, self.name) __VA_OPT__(REJOIN_NEXT_FIELD REJOIN_PARENS(__VA_ARGS__))
 #define REJOIN_NEXT_FIELD() REJOIN_ONE_FIELD
 
-#define REJOIN_FIELDS(...)                                                        \
-  template <class Archive, class Self>                                            \
-  static void fields([[maybe_unused]] Archive& ar, [[maybe_unused]] Self& self) { \
-    __VA_OPT__(ar REJOIN_EACH_FIELD(__VA_ARGS__);)                                \
+#define REJOIN_FIELDS(...)                                                                      \
+  template <class Archive, class Self>                                                          \
+  REJOIN_INLINE static void fields([[maybe_unused]] Archive& ar, [[maybe_unused]] Self& self) { \
+    __VA_OPT__(ar REJOIN_EACH_FIELD(__VA_ARGS__);)                                              \
   }

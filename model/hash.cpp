@@ -7,10 +7,10 @@
 
 namespace rejoin {
 
-std::uint64_t hash64(ByteView bytes) {
+[[gnu::flatten]] std::uint64_t hash64(ByteView bytes) {
   return XXH3_64bits(bytes.data(), bytes.size());
 }
-std::uint64_t hash64(std::string_view text) {
+[[gnu::flatten]] std::uint64_t hash64(std::string_view text) {
   return XXH3_64bits(text.data(), text.size());
 }
 
@@ -28,6 +28,14 @@ std::string to_hex(const Hash128& hash) {
     }
   }
   return out;
+}
+
+[[gnu::flatten]] std::uint32_t md5_head(std::string_view text) {
+  boost::uuids::detail::md5 hasher;
+  hasher.process_bytes(text.data(), text.size());
+  boost::uuids::detail::md5::digest_type words;
+  hasher.get_digest(words);
+  return words[0];
 }
 
 std::array<std::uint8_t, 16> md5(std::string_view text) {

@@ -25,5 +25,7 @@ struct Hash128 {
 
 // MD5 (RFC 1321): for placement as ClusterKit computes it, never for security.
 [[nodiscard]] std::array<std::uint8_t, 16> md5(std::string_view text);
+// Its first four bytes, big-endian.
+[[nodiscard]] std::uint32_t md5_head(std::string_view text);
 
 }  // namespace rejoin

@@ -9,19 +9,19 @@ namespace {
 
 // `key-17` is ("key-", 17); no number when there is none, or when it would not print the same.
 struct NumberedName {
-  std::string stem;
+  std::string_view stem;
   std::uint64_t number = 0;
   bool numbered = false;
 };
 
-NumberedName numbered(const std::string& name) {
+NumberedName numbered(std::string_view name) {
   std::size_t digits = name.size();
   while (digits > 0 && name[digits - 1] >= '0' && name[digits - 1] <= '9') --digits;
   NumberedName out;
   const auto [end, error] =
       std::from_chars(name.data() + digits, name.data() + name.size(), out.number);
   out.numbered = error == std::errc{} && end == name.data() + name.size() &&
-                 std::to_string(out.number).size() == name.size() - digits;
+                 (name[digits] != '0' || digits + 1 == name.size());
   out.stem = out.numbered ? name.substr(0, digits) : name;
   return out;
 }
@@ -45,12 +45,13 @@ std::string grouped(std::int64_t number) {
 std::string name_ranges(const std::vector<std::string>& names, std::size_t shown_max) {
   std::vector<NumberedName> all;
   for (const std::string& name : names) all.push_back(numbered(name));
-  std::stable_sort(all.begin(), all.end(), [](const NumberedName& a, const NumberedName& b) {
+  const auto is_before = [](const NumberedName& a, const NumberedName& b) {
     if (a.stem != b.stem) return a.stem < b.stem;
     return a.number < b.number;
-  });
+  };
+  if (!std::ranges::is_sorted(all, is_before)) std::ranges::stable_sort(all, is_before);
   const auto text = [](const NumberedName& name) {
-    return name.numbered ? name.stem + std::to_string(name.number) : name.stem;
+    return std::string(name.stem) + (name.numbered ? std::to_string(name.number) : "");
   };
   std::string out;
   std::size_t shown = 0;

@@ -175,6 +175,11 @@ std::uint64_t times_exp(std::uint64_t base, std::int64_t exponent_q32) {
 
 Duration transfer_time(std::uint64_t bytes, std::uint64_t bytes_per_s) {
   if (bytes_per_s == 0) return Duration{};
+  // Nearly always; a division of 128 bits is a call.
+  if ((bytes | bytes_per_s) >> 33U == 0) {
+    return Duration(
+        static_cast<std::int64_t>((bytes * 1'000'000'000U + bytes_per_s - 1) / bytes_per_s));
+  }
   const Wide nanoseconds =
       (static_cast<Wide>(bytes) * 1'000'000'000U + bytes_per_s - 1) / bytes_per_s;
   return Duration(static_cast<std::int64_t>(nanoseconds));

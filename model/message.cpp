@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include "model/check.hpp"
-#include "model/hash.hpp"
 #include "model/random.hpp"
 
 namespace rejoin {
@@ -21,7 +23,7 @@ bool kind_less(const MessageSpec& spec, MessageKind kind) {
 
 // Of head (wire and kind), mixed with that of the body, so that neither can change unnoticed.
 std::uint64_t checksum(ByteView head, ByteView body) {
-  return mix(hash64(head), hash64(body));
+  return mix(XXH3_64bits(head.data(), head.size()), XXH3_64bits(body.data(), body.size()));
 }
 
 constexpr std::size_t checksum_bytes(WireFormat format) {
@@ -41,8 +43,42 @@ void patch_checksum(Writer& writer, std::size_t head, WireFormat format) {
   if (format != kFirstFormat) writer.patch32(head + 4, static_cast<std::uint32_t>(sum >> 32U));
 }
 
-std::size_t head_bytes(MessageKind kind) {
-  return 1 + (kind.value < 0x80 ? 1U : kind.value < 0x4000 ? 2U : 3U);
+Bytes frame_of(MessageKind kind, ByteView body, WireFormat format, WireFormat reads) {
+  Writer writer;
+  const std::uint8_t wire = wire_byte(format, reads);
+  writer.raw({&wire, 1});
+  writer.varint(kind.value);
+  const std::size_t head = writer.size();
+  writer.fixed32(0);
+  if (format != kFirstFormat) writer.fixed32(0);
+  writer.raw(body);
+  patch_checksum(writer, head, format);
+  return writer.take();
+}
+
+// Of a frame whose head, of so many bytes, has been read.
+std::optional<Frame> checked(ByteView bytes, std::size_t head, WireFormat format,
+                             MessageKind kind) {
+  Reader reader(bytes.subspan(head));
+  std::uint64_t sum = reader.fixed32();
+  if (format != kFirstFormat) sum |= std::uint64_t{reader.fixed32()} << 32U;
+  if (!reader.ok()) return std::nullopt;
+  const ByteView body = reader.raw(reader.left());
+  std::uint64_t expected = checksum(bytes.first(head), body);
+  if (format == kFirstFormat) expected &= 0xffffffffU;
+  if (sum != expected) return std::nullopt;
+  return Frame{.kind = kind, .body = body, .sender_reads = static_cast<WireFormat>(bytes[0] >> 4U)};
+}
+
+[[gnu::noinline]] std::optional<Frame> decode_any_frame(ByteView bytes, WireFormat reads) {
+  Reader reader(bytes);
+  const ByteView wire = reader.raw(1);
+  MessageKind kind;
+  reader.get(kind.value);
+  if (!reader.ok()) return std::nullopt;
+  const auto format = static_cast<WireFormat>(wire[0] & 0x0fU);
+  if (format < kFirstFormat || format > std::min(reads, kNewestFormat)) return std::nullopt;
+  return checked(bytes, bytes.size() - reader.left(), format, kind);
 }
 
 }  // namespace
@@ -79,63 +115,27 @@ bool register_message(const MessageSpec& spec) {
   return true;
 }
 
-namespace message_detail {
-
-void open_frame(Writer& writer, MessageKind kind) {
-  constexpr std::uint8_t wire = wire_byte(kFirstFormat, kFirstFormat);
-  writer.raw({&wire, 1});
-  writer.varint(kind.value);
-  writer.fixed32(0);
+[[gnu::flatten]] void message_detail::seal(Writer& writer) {
+  patch_checksum(writer, kUsualHeadBytes, kFirstFormat);
 }
 
-Bytes close_frame(Writer& writer, MessageKind kind) {
-  patch_checksum(writer, head_bytes(kind), kFirstFormat);
-  return writer.take();
-}
-
-}  // namespace message_detail
-
-std::optional<Frame> decode_frame(ByteView bytes, WireFormat reads) {
-  Reader reader(bytes);
-  const ByteView wire = reader.raw(1);
-  std::uint16_t kind = 0;
-  reader.get(kind);
-  if (!reader.ok()) return std::nullopt;
-  const auto format = static_cast<WireFormat>(wire[0] & 0x0fU);
-  const std::size_t head = bytes.size() - reader.left();
-  if (format < kFirstFormat || format > std::min(reads, kNewestFormat)) return std::nullopt;
-  std::uint64_t sum = reader.fixed32();
-  if (format != kFirstFormat) sum |= std::uint64_t{reader.fixed32()} << 32U;
-  if (!reader.ok()) return std::nullopt;
-  const ByteView body = reader.raw(reader.left());
-  std::uint64_t expected = checksum(bytes.subspan(0, head), body);
-  if (format == kFirstFormat) expected &= 0xffffffffU;
-  if (sum != expected) return std::nullopt;
-  return Frame{.kind = MessageKind(kind),
-               .body = body,
-               .sender_reads = static_cast<WireFormat>(wire[0] >> 4U)};
+[[gnu::flatten]] std::optional<Frame> decode_frame(ByteView bytes, WireFormat reads) {
+  using message_detail::kUsualHeadBytes;
+  const bool is_usual = bytes.size() >= kUsualHeadBytes + 4 && (bytes[0] & 0x0fU) == kFirstFormat &&
+                        bytes[1] >= 0x80 && bytes[2] != 0 && bytes[2] < 0x80;
+  if (!is_usual) return decode_any_frame(bytes, reads);
+  const MessageKind kind(static_cast<std::uint16_t>((bytes[1] & 0x7f) | bytes[2] << 7));
+  return checked(bytes, kUsualHeadBytes, kFirstFormat, kind);
 }
 
 Bytes reframe(ByteView frame, WireFormat format, WireFormat reads) {
   const std::optional<Frame> decoded = decode_frame(frame);
   CHECK_THAT(decoded && format >= kFirstFormat && format <= kNewestFormat);
-  Writer writer;
-  writer.reserve(frame.size() + checksum_bytes(format));
-  const std::uint8_t wire = wire_byte(format, reads);
-  writer.raw({&wire, 1});
-  writer.varint(decoded->kind.value);
-  writer.fixed32(0);
-  if (format != kFirstFormat) writer.fixed32(0);
-  writer.raw(decoded->body);
-  patch_checksum(writer, head_bytes(decoded->kind), format);
-  return writer.take();
+  return frame_of(decoded->kind, decoded->body, format, reads);
 }
 
 Bytes encode_frame(MessageKind kind, ByteView body) {
-  Writer writer;
-  message_detail::open_frame(writer, kind);
-  writer.raw(body);
-  return message_detail::close_frame(writer, kind);
+  return frame_of(kind, body, kFirstFormat, kFirstFormat);
 }
 
 std::string describe_frame(ByteView bytes) {

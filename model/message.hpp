@@ -11,6 +11,7 @@
 // REGISTER_MESSAGE. The high byte of a kind is the channel: which component of a node it is for.
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -89,17 +90,30 @@ std::optional<Frame> decode_frame(Bytes&& bytes, WireFormat reads = kNewestForma
 [[nodiscard]] std::string describe_frame(ByteView bytes);
 
 namespace message_detail {
-void open_frame(Writer& writer, MessageKind kind);
-[[nodiscard]] Bytes close_frame(Writer& writer, MessageKind kind);
+// The kind of every message of a channel takes two bytes.
+inline constexpr std::size_t kUsualHeadBytes = 3;
+// Fills in the checksum of a frame in the first format that has such a head.
+void seal(Writer& writer);
 }  // namespace message_detail
+
+// The frame of the message in the first format, in place of what the writer held.
+template <class M>
+[[nodiscard]] ByteView encode_message(Writer& writer, const M& message) {
+  static_assert(M::kind.value >= 0x80 && M::kind.value < 0x4000);
+  static constexpr std::array<std::uint8_t, message_detail::kUsualHeadBytes + 4> kUnsealed{
+      kFirstFormat << 4U | kFirstFormat, (M::kind.value & 0x7fU) | 0x80U, M::kind.value >> 7U};
+  writer.clear();
+  writer.raw(kUnsealed);
+  writer.put_fields(message);
+  message_detail::seal(writer);
+  return writer.view();
+}
 
 template <class M>
 [[nodiscard]] Bytes encode_message(const M& message) {
   Writer writer;
-  writer.reserve(64);
-  message_detail::open_frame(writer, M::kind);
-  M::fields(writer, message);
-  return message_detail::close_frame(writer, M::kind);
+  (void)encode_message(writer, message);
+  return writer.take();
 }
 
 template <class M>

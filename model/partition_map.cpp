@@ -7,17 +7,17 @@
 
 namespace rejoin {
 
-bool PartitionMap::owns(NodeId node, PartitionId partition) const {
-  if (partition.value >= owners.size()) return false;
-  const auto& nodes = owners[partition.value];
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+PartitionId partition_of(std::string_view key, std::size_t partition_count) {
+  return PartitionId(static_cast<std::uint32_t>(md5_head(key) % partition_count));
 }
 
-PartitionId partition_of(std::string_view key, std::size_t partition_count) {
-  const auto digest = md5(key);
-  std::uint32_t head = 0;
-  for (std::size_t i = 0; i < 4; ++i) head = head << 8U | digest[i];
-  return PartitionId(static_cast<std::uint32_t>(head % partition_count));
+PartitionId RecentKeys::partition_of(std::string_view key, std::size_t partition_count) {
+  Known& known = known_[hash64(key) % known_.size()];
+  if (known.key != key || key.empty()) {
+    known.key = key;
+    known.head = md5_head(key);
+  }
+  return PartitionId(static_cast<std::uint32_t>(known.head % partition_count));
 }
 
 std::uint64_t fingerprint(const PartitionMap& map) {

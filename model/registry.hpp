@@ -31,9 +31,8 @@ class Registry {
   [[nodiscard]] static const std::vector<Spec>& all() { return storage(); }
   // `name` as users write it: `-` and `_` are alike.
   [[nodiscard]] static const Spec* find(std::string_view name) {
-    const std::string wanted = normal_name(name);
     for (const Spec& spec : storage()) {
-      if (normal_name(spec.name) == wanted) return &spec;
+      if (same_name(spec.name, name)) return &spec;
     }
     return nullptr;
   }

@@ -1,82 +1,43 @@
 #include "model/wire.hpp"
 
-#include <array>
+#include <algorithm>
 
 namespace rejoin {
 
-void Writer::fixed32(std::uint32_t value) {
-  for (unsigned shift = 0; shift < 32; shift += 8) {
-    out_.push_back(static_cast<std::uint8_t>(value >> shift));
-  }
+std::uint8_t* wire_detail::Cursor::close_long_struct(std::uint8_t* body, std::size_t length) {
+  std::size_t more = 0;
+  for (std::size_t rest = length >> 7U; rest != 0; rest >>= 7U) ++more;
+  std::memmove(body + more, body, length);
+  Cursor{body - 1}.varint(length);
+  return body + more + length;
 }
 
-void Writer::patch32(std::size_t at, std::uint32_t value) {
-  for (unsigned shift = 0; shift < 32; shift += 8) {
-    out_[at++] = static_cast<std::uint8_t>(value >> shift);
-  }
+Bytes Writer::take() {
+  Bytes out(bytes_.get(), bytes_.get() + size_);
+  clear();
+  return out;
 }
 
-// A struct is usually shorter than 128 bytes: one byte is kept for its length, and the body moves
-// only when it turned out longer.
-std::size_t Writer::open_struct() {
-  out_.push_back(0);
-  return out_.size();
+[[gnu::noinline]] void Writer::grow(std::size_t bytes) {
+  capacity_ = std::max({size_ + bytes, 2 * capacity_, std::size_t{240}});
+  std::unique_ptr<std::uint8_t[]> larger(new std::uint8_t[capacity_]);
+  std::copy_n(bytes_.get(), size_, larger.get());
+  bytes_ = std::move(larger);
 }
 
-void Writer::close_struct(std::size_t mark) {
-  std::size_t length = out_.size() - mark;
-  if (length < 0x80) {
-    out_[mark - 1] = static_cast<std::uint8_t>(length);
-    return;
-  }
-  std::array<std::uint8_t, 10> bytes{};
-  std::size_t n = 0;
-  while (length >= 0x80) {
-    bytes[n++] = static_cast<std::uint8_t>(length | 0x80U);
-    length >>= 7U;
-  }
-  bytes[n++] = static_cast<std::uint8_t>(length);
-  out_[mark - 1] = bytes[0];
-  out_.insert(out_.begin() + static_cast<std::ptrdiff_t>(mark), bytes.begin() + 1,
-              bytes.begin() + static_cast<std::ptrdiff_t>(n));
-}
-
-std::uint64_t Reader::long_varint() {
+Reader::Varint Reader::long_varint(const std::uint8_t* at, const std::uint8_t* end) {
   std::uint64_t value = 0;
+#pragma GCC unroll 10
   for (unsigned shift = 0; shift < 64; shift += 7) {
-    if (at_ == end_) break;
-    const std::uint8_t byte = *at_++;
-    const std::uint64_t bits = byte & 0x7fU;
-    // The tenth byte holds the 64th bit only.
-    if (shift == 63 && bits > 1) break;
-    value |= bits << shift;
-    if ((byte & 0x80U) == 0) {
-      // Canonical: a last byte of zero says nothing and may not be there.
-      if (byte == 0 && shift != 0) break;
-      return value;
-    }
+    if (at == end) break;
+    const std::uint64_t byte = *at++;
+    value |= (byte & 0x7fU) << shift;
+    if (byte >= 0x80) continue;
+    // A last byte of zero says nothing and may not be there; the tenth holds the 64th bit only.
+    if (byte == 0 || (shift == 63 && byte > 1)) break;
+    return {.value = value, .after = at};
   }
-  fail();
-  return 0;
-}
-
-std::uint32_t Reader::fixed32() {
-  const ByteView bytes = raw(4);
-  std::uint32_t value = 0;
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    value |= static_cast<std::uint32_t>(bytes[i]) << (8U * static_cast<unsigned>(i));
-  }
-  return value;
-}
-
-ByteView Reader::raw(std::size_t size) {
-  if (size > left()) {
-    fail();
-    return {};
-  }
-  const ByteView bytes(at_, size);
-  at_ += size;
-  return bytes;
+  return {};
 }
 
 void Describer::quote(std::string_view text) {

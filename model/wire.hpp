@@ -28,6 +28,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <iterator>
 #include <limits>
 #include <map>
@@ -42,6 +43,7 @@
 
 #include "model/bytes.hpp"
 #include "model/ids.hpp"
+#include "model/shared.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -76,9 +78,9 @@ template <class T>
 struct IsOptional<std::optional<T>> : std::true_type {};
 // Encoded as an optional is.
 template <class T>
-struct IsShared : std::false_type {};
+struct IsPointer : std::false_type {};
 template <class T>
-struct IsShared<std::shared_ptr<const T>> : std::true_type {
+struct IsPointer<std::shared_ptr<const T>> : std::true_type {
   using Item = T;
 };
 template <class T>
@@ -86,9 +88,15 @@ struct IsVector : std::false_type {};
 template <class T>
 struct IsVector<std::vector<T>> : std::true_type {};
 template <class T>
-struct IsMap : std::false_type {};
-template <class K, class V>
-struct IsMap<std::map<K, V>> : std::true_type {};
+    struct IsMap : std::bool_constant < requires {
+  typename T::mapped_type;
+} > {};
+
+template <class T>
+struct IsShared : std::false_type {};
+template <class T>
+struct IsShared<Shared<T>> : std::true_type {};
+
 template <class T>
 struct IsVariant : std::false_type {};
 template <class... T>
@@ -101,6 +109,122 @@ struct IsVariant<std::variant<T...>> : std::true_type {};
   return static_cast<std::int64_t>(v >> 1U) ^ -static_cast<std::int64_t>(v & 1U);
 }
 
+// What is one varint on the wire.
+template <class T>
+concept Number = std::integral<T> || std::is_enum_v<T> || IsStrongId<T>::value ||
+                 std::same_as<T, Duration> || IsTimePoint<T>::value;
+
+template <Number T>
+[[nodiscard]] constexpr std::uint64_t number_of(T value) {
+  if constexpr (std::signed_integral<T>) {
+    return zigzag(value);
+  } else if constexpr (IsStrongId<T>::value) {
+    return value.value;
+  } else if constexpr (std::same_as<T, Duration>) {
+    return zigzag(value.count());
+  } else if constexpr (IsTimePoint<T>::value) {
+    return zigzag(value.time_since_epoch().count());
+  } else {
+    return static_cast<std::uint64_t>(value);
+  }
+}
+
+// A value is encoded twice: into a Bound, for how much room it takes at most (mostly a constant to
+// the compiler), and then at a Cursor, which need not ask for room at each byte.
+struct Bound {
+  static constexpr std::size_t kVarintBytesMax = 10;
+  std::size_t bytes = 0;
+
+  void varint(std::uint64_t /*value*/) { bytes += kVarintBytesMax; }
+  void raw(const void* /*data*/, std::size_t size) { bytes += size; }
+  void close_struct(Bound /*body*/) {}
+};
+
+struct Cursor {
+  std::uint8_t* at = nullptr;
+
+  REJOIN_INLINE void varint(std::uint64_t value) {
+    while (value >= 0x80) [[unlikely]] {
+      *at++ = static_cast<std::uint8_t>(value | 0x80U);
+      value >>= 7U;
+    }
+    *at++ = static_cast<std::uint8_t>(value);
+  }
+  void raw(const void* data, std::size_t size) {
+    if (size != 0) std::memcpy(at, data, size);
+    at += size;
+  }
+  // One byte was kept for the length; the body moves only when that turns out too few.
+  REJOIN_INLINE void close_struct(Cursor body) {
+    const auto length = static_cast<std::size_t>(at - body.at);
+    body.at[-1] = static_cast<std::uint8_t>(length);
+    if (length >= 0x80) [[unlikely]]
+      at = close_long_struct(body.at, length);
+  }
+  static std::uint8_t* close_long_struct(std::uint8_t* body, std::size_t length);
+};
+
+// Sinks are passed and returned by value: one whose address is known to anybody would have to be
+// read again after each byte that is written.
+template <class Sink>
+struct Encoder {
+  Sink sink;
+
+  template <class T>
+  REJOIN_INLINE Encoder& operator()(std::string_view /*name*/, const T& value) {
+    put(value);
+    return *this;
+  }
+
+  template <class T>
+  REJOIN_INLINE void put(const T& value) {
+    if constexpr (Number<T>) {
+      sink.varint(number_of(value));
+    } else {
+      sink = after(sink, value);
+    }
+  }
+
+  template <class T>
+  static Sink after_fields(Sink start, const T& value) {
+    static_assert(Described<const T>, "this type does not say how it is encoded");
+    Encoder out{start};
+    T::fields(out, value);
+    return out.sink;
+  }
+
+  template <class T>
+  static Sink after(Sink start, const T& value) {
+    Encoder out{start};
+    if constexpr (Number<T>) {
+      out.put(value);
+    } else if constexpr (std::same_as<T, std::string> || std::same_as<T, Bytes>) {
+      out.put(value.size());
+      out.sink.raw(value.data(), value.size());
+    } else if constexpr (IsOptional<T>::value || IsPointer<T>::value) {
+      out.put(static_cast<bool>(value));
+      if (value) out.put(*value);
+    } else if constexpr (IsShared<T>::value) {
+      out.put(*value);
+    } else if constexpr (IsVector<T>::value) {
+      out.put(value.size());
+      for (const typename T::value_type& item : value) out.put(item);
+    } else if constexpr (IsMap<T>::value) {
+      out.put(value.size());
+      for (const auto& [key, item] : value) out("key", key)("item", item);
+    } else if constexpr (IsVariant<T>::value) {
+      out.put(value.index());
+      return std::visit([at = out.sink](const auto& item) { return after(at, item); }, value);
+    } else {
+      out.sink.varint(0);
+      const Sink body = out.sink;
+      out.sink = after_fields(body, value);
+      out.sink.close_struct(body);
+    }
+    return out.sink;
+  }
+};
+
 }  // namespace wire_detail
 
 // Appends encodings to a buffer that it owns.
@@ -111,78 +235,67 @@ class Writer {
     put(value);
     return *this;
   }
-
   template <class T>
   void put(const T& value) {
     using namespace wire_detail;
-    if constexpr (std::same_as<T, bool>) {
-      out_.push_back(value ? 1 : 0);
-    } else if constexpr (std::is_enum_v<T>) {
-      varint(static_cast<std::uint64_t>(value));
-    } else if constexpr (std::unsigned_integral<T>) {
-      varint(value);
-    } else if constexpr (std::signed_integral<T>) {
-      varint(zigzag(value));
-    } else if constexpr (IsStrongId<T>::value) {
-      varint(value.value);
-    } else if constexpr (std::same_as<T, Duration>) {
-      varint(zigzag(value.count()));
-    } else if constexpr (IsTimePoint<T>::value) {
-      varint(zigzag(value.time_since_epoch().count()));
-    } else if constexpr (std::same_as<T, std::string>) {
-      varint(value.size());
-      raw(as_bytes(value));
-    } else if constexpr (std::same_as<T, Bytes>) {
-      varint(value.size());
-      raw(value);
-    } else if constexpr (IsOptional<T>::value) {
-      put(value.has_value());
-      if (value) put(*value);
-    } else if constexpr (IsShared<T>::value) {
-      put(value != nullptr);
-      if (value != nullptr) put(*value);
-    } else if constexpr (IsVector<T>::value) {
-      varint(value.size());
-      for (const auto& item : value) put(item);
-    } else if constexpr (IsMap<T>::value) {
-      varint(value.size());
-      for (const auto& [key, item] : value) {
-        put(key);
-        put(item);
-      }
-    } else if constexpr (IsVariant<T>::value) {
-      varint(value.index());
-      std::visit([this](const auto& item) { this->put(item); }, value);
-    } else {
-      static_assert(Described<const T>, "this type does not say how it is encoded");
-      const std::size_t mark = open_struct();
-      T::fields(*this, value);
-      close_struct(mark);
-    }
+    moved_to(Encoder<Cursor>::after(room(Encoder<Bound>::after({}, value).bytes), value));
+  }
+  // Of a struct, without a length before them.
+  template <class T>
+  void put_fields(const T& value) {
+    using namespace wire_detail;
+    const Bound bound = Encoder<Bound>::after_fields({}, value);
+    moved_to(Encoder<Cursor>::after_fields(room(bound.bytes), value));
   }
 
-  void varint(std::uint64_t value) {
-    while (value >= 0x80) {
-      out_.push_back(static_cast<std::uint8_t>(value | 0x80U));
-      value >>= 7U;
-    }
-    out_.push_back(static_cast<std::uint8_t>(value));
+  void varint(std::uint64_t value) { put(value); }
+  void raw(ByteView bytes) {
+    room(bytes.size()).raw(bytes.data(), bytes.size());
+    size_ += bytes.size();
   }
-  void raw(ByteView bytes) { out_.insert(out_.end(), bytes.begin(), bytes.end()); }
-  void fixed32(std::uint32_t value);  // little-endian
-  void patch32(std::size_t at, std::uint32_t value);
+  // Little-endian.
+  void fixed32(std::uint32_t value) {
+    reserve(4);
+    patch32(std::exchange(size_, size_ + 4), value);
+  }
+  void patch32(std::size_t at, std::uint32_t value) {
+    std::uint8_t* const out = bytes_.get() + at;
+    out[0] = static_cast<std::uint8_t>(value);
+    out[1] = static_cast<std::uint8_t>(value >> 8U);
+    out[2] = static_cast<std::uint8_t>(value >> 16U);
+    out[3] = static_cast<std::uint8_t>(value >> 24U);
+  }
 
-  [[nodiscard]] std::size_t size() const { return out_.size(); }
-  [[nodiscard]] ByteView view() const { return out_; }
-  [[nodiscard]] Bytes take() { return std::move(out_); }
-  void reserve(std::size_t bytes) { out_.reserve(bytes); }
-  void clear() { out_.clear(); }  // keeps its memory: a writer that is used again allocates nothing
+  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] ByteView view() const { return {bytes_.get(), size_}; }
+  [[nodiscard]] Bytes take();  // and clears
+  // For so many bytes more.
+  void reserve(std::size_t bytes) {
+    if (size_ + bytes > capacity_) [[unlikely]]
+      grow(bytes);
+  }
+  // Keeps its memory, unless that is much: a writer that is used again allocates nothing.
+  void clear() {
+    size_ = 0;
+    if (capacity_ > kKeptBytesMax) [[unlikely]]
+      *this = {};
+  }
 
  private:
-  std::size_t open_struct();
-  void close_struct(std::size_t mark);
+  static constexpr std::size_t kKeptBytesMax = std::size_t{16} * 1024;
 
-  Bytes out_;
+  wire_detail::Cursor room(std::size_t bytes) {
+    reserve(bytes);
+    return {bytes_.get() + size_};
+  }
+  void moved_to(wire_detail::Cursor end) {
+    size_ = static_cast<std::size_t>(end.at - bytes_.get());
+  }
+  void grow(std::size_t bytes);
+
+  std::unique_ptr<std::uint8_t[]> bytes_;  // a vector would fill what is reserved
+  std::size_t size_ = 0;
+  std::size_t capacity_ = 0;
 };
 
 // Reads encodings from bytes that it does not own and that must outlive it.
@@ -190,22 +303,27 @@ class Reader {
  public:
   explicit Reader(ByteView bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
 
+  // The fields of a struct, which are all of these bytes; false when they are malformed.
+  // Invariant 2: they may end early or late.
   template <class T>
-  Reader& operator()(std::string_view /*name*/, T& value) {
-    // Invariant 2: an older writer's struct ends early; what it lacks keeps its default.
-    if (in_struct_ && at_ == end_) return *this;
-    get(value);
+  [[nodiscard]] static bool get_fields(ByteView bytes, T& value) {
+    static_assert(wire_detail::Described<T>, "this type does not say how it is decoded");
+    Reader reader(bytes);
+    T::fields(reader, value);
+    return reader.ok_;
+  }
+
+  template <class T>
+  REJOIN_INLINE Reader& operator()(std::string_view /*name*/, T& value) {
+    if (at_ != end_) [[likely]]
+      get(value);
     return *this;
   }
 
   template <class T>
-  void get(T& value) {
+  REJOIN_INLINE void get(T& value) {
     using namespace wire_detail;
-    if constexpr (std::same_as<T, bool>) {
-      const std::uint64_t v = varint();
-      if (v > 1) fail();
-      value = v == 1;
-    } else if constexpr (std::is_enum_v<T>) {
+    if constexpr (std::is_enum_v<T>) {
       // The receiver of an enum checks its range: an unknown value may be a newer peer's.
       value = static_cast<T>(narrow<std::underlying_type_t<T>>(varint()));
     } else if constexpr (std::unsigned_integral<T>) {
@@ -216,71 +334,48 @@ class Reader {
       value = static_cast<T>(v);
     } else if constexpr (IsStrongId<T>::value) {
       value = T(narrow<typename T::rep>(varint()));
-    } else if constexpr (std::same_as<T, Duration>) {
-      value = Duration(unzigzag(varint()));
-    } else if constexpr (IsTimePoint<T>::value) {
+    } else if constexpr (Number<T>) {
       value = T(Duration(unzigzag(varint())));
     } else if constexpr (std::same_as<T, std::string>) {
       const ByteView bytes = raw(count(1));
-      value.assign(reinterpret_cast<const char*>(bytes.data()), bytes.size());
-    } else if constexpr (std::same_as<T, Bytes>) {
-      const ByteView bytes = raw(count(1));
-      value.assign(bytes.begin(), bytes.end());
-    } else if constexpr (IsOptional<T>::value) {
-      bool present = false;
-      get(present);
-      value.reset();
-      if (present) get(value.emplace());
-    } else if constexpr (IsShared<T>::value) {
-      bool present = false;
-      get(present);
-      value.reset();
-      if (!present) return;
-      auto item = std::make_shared<typename IsShared<T>::Item>();
-      get(*item);
-      value = std::move(item);
-    } else if constexpr (IsVector<T>::value) {
-      const std::size_t n = count(1);
       value.clear();
-      value.reserve(n);
-      for (std::size_t i = 0; i < n && ok_; ++i) get(value.emplace_back());
-    } else if constexpr (IsMap<T>::value) {
-      get_map(value);
-    } else if constexpr (IsVariant<T>::value) {
-      get_variant(value, varint(), std::make_index_sequence<std::variant_size_v<T>>{});
+      if (!bytes.empty()) value.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    } else if constexpr (Described<T>) {
+      if (!get_fields(raw(count(1)), value)) fail();
     } else {
-      static_assert(Described<T>, "this type does not say how it is decoded");
-      const std::size_t length = count(1);
-      const std::uint8_t* const outer_end = end_;
-      const bool outer_in_struct = in_struct_;
-      end_ = at_ + length;
-      in_struct_ = true;
-      T::fields(*this, value);
-      // Invariant 2: what a newer writer appended is skipped.
-      if (ok_) at_ = end_;
-      end_ = outer_end;
-      in_struct_ = outer_in_struct;
-      if (!ok_) at_ = end_;
+      get_container(value);
     }
   }
 
-  [[nodiscard]] std::uint64_t varint() {
-    // Nearly all are below 128.
-    if (at_ != end_ && *at_ < 0x80) return *at_++;
-    return long_varint();
+  [[nodiscard]] REJOIN_INLINE std::uint64_t varint() {
+    if (at_ != end_ && *at_ < 0x80) [[likely]]
+      return *at_++;
+    const auto [value, after] = long_varint(at_, end_);
+    at_ = after;
+    if (after == nullptr) fail();
+    return value;
   }
-  [[nodiscard]] std::uint32_t fixed32();
-  [[nodiscard]] ByteView raw(std::size_t size);
+  // Little-endian.
+  [[nodiscard]] std::uint32_t fixed32() {
+    const ByteView bytes = raw(4);
+    if (bytes.empty()) return 0;
+    return std::uint32_t{bytes[0]} | std::uint32_t{bytes[1]} << 8U |
+           std::uint32_t{bytes[2]} << 16U | std::uint32_t{bytes[3]} << 24U;
+  }
+  [[nodiscard]] REJOIN_INLINE ByteView raw(std::size_t size) {
+    if (size <= left()) [[likely]]
+      return {std::exchange(at_, at_ + size), size};
+    fail();
+    return {};
+  }
   // A count of items of at least `item_size_min` bytes each; fails when they cannot all be here.
-  [[nodiscard]] std::size_t count(std::size_t item_size_min) {
+  [[nodiscard]] REJOIN_INLINE std::size_t count(std::size_t item_size_min) {
     const std::uint64_t n = varint();
-    if (n <= left() / item_size_min) return static_cast<std::size_t>(n);
+    if (n <= left() / item_size_min) [[likely]]
+      return static_cast<std::size_t>(n);
     fail();
     return 0;
   }
-
-  // The bytes are the fields of one struct: it may end early or late (invariant 2).
-  void enter_fields() { in_struct_ = true; }
 
   void fail() {
     ok_ = false;
@@ -291,29 +386,57 @@ class Reader {
   [[nodiscard]] std::size_t left() const { return static_cast<std::size_t>(end_ - at_); }
 
  private:
-  [[nodiscard]] std::uint64_t long_varint();
+  struct Varint {
+    std::uint64_t value = 0;
+    const std::uint8_t* after = nullptr;  // null: it is none
+  };
+  [[nodiscard]] static Varint long_varint(const std::uint8_t* at, const std::uint8_t* end);
+
   template <class T>
-  [[nodiscard]] T narrow(std::uint64_t v) {
-    if (v > static_cast<std::uint64_t>(std::numeric_limits<T>::max())) {
-      fail();
-      return T{};
-    }
-    return static_cast<T>(v);
+  [[nodiscard]] REJOIN_INLINE T narrow(std::uint64_t v) {
+    if (v <= static_cast<std::uint64_t>(std::numeric_limits<T>::max())) return static_cast<T>(v);
+    fail();
+    return T{};
   }
-  template <class K, class V>
-  void get_map(std::map<K, V>& value) {
-    const std::size_t n = count(2);
-    value.clear();
-    for (std::size_t i = 0; i < n && ok_; ++i) {
-      K key{};
-      V item{};
-      get(key);
-      get(item);
-      // Invariant 1: keys ascend strictly, as a map writes them.
-      if (!value.empty() && !(std::prev(value.end())->first < key)) return fail();
-      value.emplace_hint(value.end(), std::move(key), std::move(item));
+
+  template <class T>
+  void get_container(T& value) {
+    using namespace wire_detail;
+    if constexpr (std::same_as<T, Bytes>) {
+      const ByteView bytes = raw(count(1));
+      value.assign(bytes.begin(), bytes.end());
+    } else if constexpr (IsOptional<T>::value) {
+      value.reset();
+      if (narrow<bool>(varint())) get(value.emplace());
+    } else if constexpr (IsPointer<T>::value) {
+      value.reset();
+      if (!narrow<bool>(varint())) return;
+      auto item = std::make_shared<typename IsPointer<T>::Item>();
+      get(*item);
+      value = std::move(item);
+    } else if constexpr (IsShared<T>::value) {
+      get(value.edit());
+    } else if constexpr (IsVector<T>::value) {
+      const std::size_t n = count(1);
+      value.clear();
+      value.reserve(n);
+      for (std::size_t i = 0; i < n && ok_; ++i) get(value.emplace_back());
+    } else if constexpr (IsMap<T>::value) {
+      const std::size_t n = count(2);
+      value.clear();
+      for (std::size_t i = 0; i < n && ok_; ++i) {
+        typename T::key_type key{};
+        get(key);
+        // Invariant 1: keys ascend strictly, as a map writes them.
+        if (!value.empty() && !(std::prev(value.end())->first < key)) return fail();
+        get(value.try_emplace(value.end(), std::move(key))->second);
+      }
+    } else {
+      static_assert(IsVariant<T>::value, "this type does not say how it is decoded");
+      get_variant(value, varint(), std::make_index_sequence<std::variant_size_v<T>>{});
     }
   }
+
   template <class T, std::size_t... I>
   void get_variant(T& value, std::uint64_t index, std::index_sequence<I...>) {
     if (index >= sizeof...(I)) return fail();
@@ -322,7 +445,6 @@ class Reader {
 
   const std::uint8_t* at_;
   const std::uint8_t* end_;
-  bool in_struct_ = false;
   bool ok_ = true;
 };
 
@@ -361,18 +483,11 @@ class Describer {
       quote(value);
     } else if constexpr (std::same_as<T, Bytes>) {
       out_ += std::to_string(value.size()) + " B";
-    } else if constexpr (IsOptional<T>::value) {
-      if (value) {
-        put(*value);
-      } else {
-        out_ += "none";
-      }
+    } else if constexpr (IsOptional<T>::value || IsPointer<T>::value) {
+      if (value) return put(*value);
+      out_ += "none";
     } else if constexpr (IsShared<T>::value) {
-      if (value != nullptr) {
-        put(*value);
-      } else {
-        out_ += "none";
-      }
+      put(*value);
     } else if constexpr (IsVector<T>::value) {
       list(value, [this](const auto& item) { this->put(item); });
     } else if constexpr (IsMap<T>::value) {
@@ -431,7 +546,7 @@ template <class T>
 [[nodiscard]] Bytes encode(const T& value) {
   Writer writer;
   if constexpr (wire_detail::Described<const T>) {
-    T::fields(writer, value);
+    writer.put_fields(value);
   } else {
     writer.put(value);
   }
@@ -442,13 +557,11 @@ template <class T>
 // fields and are skipped; of anything else they are an error.
 template <class T>
 [[nodiscard]] std::optional<T> decode(ByteView bytes) {
-  Reader reader(bytes);
   std::optional<T> value(std::in_place);
   if constexpr (wire_detail::Described<T>) {
-    reader.enter_fields();
-    T::fields(reader, *value);
-    if (!reader.ok()) value.reset();
+    if (!Reader::get_fields(bytes, *value)) value.reset();
   } else {
+    Reader reader(bytes);
     reader.get(*value);
     if (!reader.ok() || !reader.at_end()) value.reset();
   }

@@ -72,6 +72,7 @@ rejoin_test(invariants rejoin_invariants rejoin_model
 rejoin_test(scenario rejoin_hosting rejoin_scenario ${REJOIN_CORE} nlohmann_json::nlohmann_json)
 rejoin_test(run rejoin_hosting rejoin_scenario ${REJOIN_CORE}
   PRECOMPILE <algorithm> sim/run/run.hpp sim/scenario/scenario.hpp tests/support/seed_schedule.hpp)
+rejoin_test(scale ${REJOIN_CORE})
 rejoin_test(explore rejoin_explore rejoin_scenario ${REJOIN_CORE})
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)

@@ -358,7 +358,7 @@ void Client::Impl::on_unavailable(NodeId node) {
 void Client::Impl::finish(ResultKind result) {
   open->operation.result = result;
   open->operation.returned = env.now();
-  publish(fact::OperationReturned{.operation = open->operation});
+  publish(fact::OperationReturned{.operation = std::move(open->operation)});
   close();
 }
 

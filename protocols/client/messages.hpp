@@ -98,5 +98,3 @@ void send_for_request(Env& env, Address to, const M& message, Purpose purpose = 
 }
 
 }  // namespace rejoin
-
-#include "protocols/coordinator/messages.hpp"

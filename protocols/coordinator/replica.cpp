@@ -21,7 +21,8 @@ bool Replica::ready() const {
 }
 
 PartitionId Replica::partition_of_key(const Key& key) const {
-  return partition_of(key, cluster_.state().map->partition_count());
+  return cluster_.commons().of<RecentKeys>().partition_of(key,
+                                                          cluster_.state().map->partition_count());
 }
 
 void Replica::write(Address asker, const ReplicaWrite& message) {

@@ -14,10 +14,10 @@ template <class Item>
 class DurableQueue {
  public:
   // The item leaves after all that are here, even if it waits for less than they do.
-  void push(std::uint64_t seq, Item item) { waiting_.push_back({seq, std::move(item)}); }
+  void push(std::uint64_t seq, Item&& item) { waiting_.push_back({seq, std::move(item)}); }
 
   // The item overtakes those that wait for more.
-  void insert(std::uint64_t seq, Item item) {
+  void insert(std::uint64_t seq, Item&& item) {
     const auto ahead = std::find_if(waiting_.rbegin(), waiting_.rend(),
                                     [seq](const Waiting& each) { return each.seq <= seq; });
     waiting_.insert(ahead.base(), {seq, std::move(item)});

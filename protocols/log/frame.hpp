@@ -7,6 +7,7 @@
 // an entry. A body is never empty.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -26,10 +27,9 @@ void seal_frame(Writer& out, std::size_t start, FileKind kind, std::uint64_t at)
 template <class Entry>
 void write_frame(Writer& out, FileKind kind, std::uint64_t at, const Entry& entry) {
   const std::size_t start = out.size();
-  out.fixed32(0);
-  out.fixed32(0);
+  out.raw(std::array<std::uint8_t, kFrameHeadBytes>{});
   if constexpr (wire_detail::Described<const Entry>) {
-    Entry::fields(out, entry);
+    out.put_fields(entry);
   } else {
     out.put(entry);
   }

@@ -16,7 +16,7 @@ struct Image {
   std::uint32_t format = 0;
   ClusterId cluster;
   std::vector<Member> members;
-  std::map<NodeId, Incarnation> incarnations;
+  Shared<NodeMap<Incarnation>> incarnations;
   PartitionMap map;
   std::map<std::string, std::string> settings;
   std::map<ClientId, std::uint64_t> sessions;
@@ -65,11 +65,6 @@ local::ClusterChanged difference(const ClusterState& before, const ClusterState&
 
 }  // namespace
 
-const Member* ClusterState::find(NodeId node) const {
-  const auto at = members.find(node);
-  return at == members.end() ? nullptr : &at->second;
-}
-
 std::vector<NodeId> ClusterState::member_ids() const {
   std::vector<NodeId> ids;
   ids.reserve(members.size());
@@ -91,8 +86,8 @@ bool ClusterState::is_over(NodeId node, Incarnation incarnation) const {
 }
 
 Incarnation ClusterState::highest_incarnation(NodeId node) const {
-  const auto at = incarnations.find(node);
-  return at == incarnations.end() ? Incarnation{} : at->second;
+  const Incarnation* const highest = incarnations->find(node);
+  return highest == nullptr ? Incarnation{} : *highest;
 }
 
 Bytes encode_state(const ClusterState& state) {
@@ -113,18 +108,20 @@ std::optional<ClusterState> decode_state(ByteView bytes) {
   if (!image || image->format != Image::kFormat || !well_formed(image->map)) return std::nullopt;
   ClusterState state;
   state.cluster = image->cluster;
+  state.incarnations = image->incarnations;
+  if (!state.incarnations.empty() && state.incarnations.begin()->first.is_none())
+    return std::nullopt;
+  NodeMap<Member>& members = state.members.edit();
   for (const Member& member : image->members) {
-    const auto highest = image->incarnations.find(member.node);
-    if (!well_formed(member) || highest == image->incarnations.end()) return std::nullopt;
-    if (highest->second < member.incarnation) return std::nullopt;
-    if (!state.members.emplace(member.node, member).second) return std::nullopt;
+    if (!well_formed(member) || state.highest_incarnation(member.node) < member.incarnation)
+      return std::nullopt;
+    members[member.node] = member;
   }
+  if (members.size() != image->members.size()) return std::nullopt;
   for (const auto& [node, admission] : image->admissions) {
-    const auto highest = image->incarnations.find(node);
-    if (highest == image->incarnations.end()) return std::nullopt;
-    if (highest->second != admission.incarnation) return std::nullopt;
+    const Incarnation* const highest = state.incarnations->find(node);
+    if (highest == nullptr || *highest != admission.incarnation) return std::nullopt;
   }
-  state.incarnations = std::move(image->incarnations);
   state.map = std::make_shared<const PartitionMap>(std::move(image->map));
   state.settings = std::move(image->settings);
   state.sessions = std::move(image->sessions);
@@ -148,6 +145,7 @@ void ClusterStateMachine::apply(LogIndex index, Term /*term*/, ByteView bytes, b
 void ClusterStateMachine::took_effect(LogIndex index, RequestId request,
                                       local::ClusterChanged changed) {
   bus_.publish(fact::CommandApplied{.group = kClusterGroup, .index = index, .request = request});
+  share_tables();
   changed.new_map = state_.map;
   bus_.post(std::move(changed));
 }
@@ -179,8 +177,8 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMember
       changed.joined.push_back(wanted.node);
     }
   }
-  state_.members[wanted.node] = wanted;
-  state_.incarnations[wanted.node] = wanted.incarnation;
+  state_.members.edit()[wanted.node] = wanted;
+  state_.incarnations.edit()[wanted.node] = wanted.incarnation;
   state_.admissions.erase(wanted.node);
   publish_members();
   took_effect(index, RequestId{}, std::move(changed));
@@ -190,7 +188,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::RemoveMem
                                         bool leading) {
   const Member* current = state_.find(command.node);
   if (current == nullptr || current->incarnation != command.incarnation) return;
-  state_.members.erase(command.node);
+  state_.members.edit().erase(command.node);
   bus_.publish(fact::MemberRemoved{
       .node = command.node, .incarnation = command.incarnation, .on_leader = leading});
   publish_members();
@@ -206,7 +204,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::Admit& co
   if (known != nullptr && known->nonce == command.nonce) return;
   const Incarnation highest = state_.highest_incarnation(command.node);
   const bool returns = known != nullptr ? known->returns : !highest.is_none();
-  state_.incarnations[command.node] = highest.next();
+  state_.incarnations.edit()[command.node] = highest.next();
   state_.admissions[command.node] =
       Admission{.incarnation = highest.next(), .nonce = command.nonce, .returns = returns};
   took_effect(index, RequestId{}, {});
@@ -258,6 +256,7 @@ tl::expected<void, raft::SnapshotRefused> ClusterStateMachine::restore(ByteView 
   local::ClusterChanged changed = difference(state_, *restored);
   changed.from_snapshot = true;
   state_ = std::move(*restored);
+  share_tables();
   if (!changed.joined.empty() || !changed.removed.empty() || !changed.updated.empty()) {
     publish_members();
   }
@@ -266,11 +265,16 @@ tl::expected<void, raft::SnapshotRefused> ClusterStateMachine::restore(ByteView 
   return {};
 }
 
+void ClusterStateMachine::share_tables() {
+  commons().share(state_.members);
+  commons().share(state_.incarnations);
+}
+
 void ClusterStateMachine::publish_members() {
   fact::MembersApplied applied;
   applied.members.reserve(state_.members.size());
   for (const auto& [node, member] : state_.members) applied.members.push_back(info_of(member));
-  bus_.publish(applied);
+  bus_.publish(std::move(applied));
 }
 
 void ClusterStateMachine::publish_map(bool leading) {

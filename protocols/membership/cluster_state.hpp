@@ -89,15 +89,15 @@ using ClusterCommand = std::variant<command::SetMember, command::RemoveMember, c
 // A value; copied into snapshots.
 struct ClusterState {
   ClusterId cluster{};
-  std::map<NodeId, Member> members{};
-  std::map<NodeId, Incarnation> incarnations{};  // highest ever given, removed nodes included
-  std::shared_ptr<const PartitionMap> map{};     // never null
+  Shared<NodeMap<Member>> members{};
+  Shared<NodeMap<Incarnation>> incarnations{};  // highest ever given, removed nodes included
+  std::shared_ptr<const PartitionMap> map{};    // never null
   std::map<std::string, std::string> settings{};
   std::map<ClientId, std::uint64_t> sessions{};  // last request that took effect, by client
   std::map<NodeId, Admission> admissions{};      // of nodes that are no members; their highest
 
   // Null when the node is no member.
-  [[nodiscard]] const Member* find(NodeId node) const;
+  [[nodiscard]] const Member* find(NodeId node) const { return members->find(node); }
   [[nodiscard]] const Admission* find_admission(NodeId node) const;
   [[nodiscard]] std::vector<NodeId> member_ids() const;  // ascending
   // None when the node was never given one.
@@ -118,6 +118,7 @@ class ClusterStateMachine final : public raft::StateMachine {
   ClusterStateMachine(NodeBus& bus, std::uint32_t partitions);
 
   [[nodiscard]] const ClusterState& state() const { return state_; }
+  [[nodiscard]] Commons& commons() const { return bus_.commons(); }
 
   void apply(LogIndex index, Term term, ByteView command, bool leading) override;
   [[nodiscard]] Bytes snapshot() const override;
@@ -130,6 +131,7 @@ class ClusterStateMachine final : public raft::StateMachine {
   void apply_command(LogIndex index, const command::ChangeSetting& command, bool leading);
   void apply_command(LogIndex index, const command::Admit& command, bool leading);
   void took_effect(LogIndex index, RequestId request, local::ClusterChanged changed);
+  void share_tables();
   void publish_members();
   void publish_map(bool leading);
 

@@ -30,7 +30,7 @@ class FailureDetector {
  public:
   virtual ~FailureDetector() = default;
   virtual void on_check(const CheckOutcome& outcome) = 0;
-  // Asked after each check of any member; its removal is proposed while it is so.
+  // Asked after each check of its member; its removal is proposed while it is so.
   [[nodiscard]] virtual bool suspects() const = 0;
 };
 

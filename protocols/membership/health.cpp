@@ -25,6 +25,7 @@ void Membership::start_checks() {
   CHECK_THAT(spec != nullptr);
   if (spec->make == nullptr) return;
   watched_.clear();
+  suspects_.clear();
   cycle_ = 0;
   cycle_due_ = false;
   next_cycle_ = env_.now() + options_.interval;
@@ -36,6 +37,7 @@ void Membership::stop_checks() {
   env_.disarm(membership::kCheckTimer);
   checking_.reset();
   watched_.clear();
+  suspects_.clear();
 }
 
 // A ticker: a cycle that outlasts the interval is followed by the next at once, and the beat stays.
@@ -55,21 +57,20 @@ void Membership::begin_cycle() {
   check_number_ = consensus_.term(kClusterGroup).value << 32U | (++cycle_ & 0xffffffffU);
   cycle_due_ = false;
   position_ = 0;
-  to_check_ = cluster_.state().member_ids();
+  to_check_ = cluster_.state().members;
   check_next();
 }
 
 void Membership::check_next() {
   checking_.reset();
   for (; position_ < to_check_.size(); ++position_) {
-    const NodeId node = to_check_[position_];
+    const NodeId node = to_check_.begin()[static_cast<std::ptrdiff_t>(position_)].first;
     const Member* member = cluster_.state().find(node);
     if (node == self_ || member == nullptr) continue;
     checking_ = node;
     ++position_;
-    Bytes check = encode_message(HealthCheck{.number = check_number_});
-    const Transport transport = transport_for(check.size());
-    env_.send(member->address, transport, std::move(check),
+    env_.send(member->address, Transport::datagram,
+              env_.frame_of(HealthCheck{.number = check_number_}),
               {.kind = HealthCheck::kind,
                .purpose = Purpose::membership,
                .identity = check_number_,
@@ -87,6 +88,8 @@ void Membership::judge(bool healthy) {
     Watched& member = watched(node);
     failures = member.failures = healthy ? 0 : member.failures + 1;
     member.detector->on_check({.at = env_.now(), .healthy = healthy, .failures = failures});
+    suspects_.erase(node);
+    if (member.detector->suspects()) suspects_.insert(node);
   }
   bus_.publish(fact::HealthChecked{.target = node, .healthy = healthy, .failures = failures});
   if (leading_) remove_suspects();
@@ -103,8 +106,7 @@ Membership::Watched& Membership::watched(NodeId node) {
 
 // Again at every check and every change, as a proposal may be refused or lost.
 void Membership::remove_suspects() {
-  for (const auto& [node, member] : watched_) {
-    if (!member.detector->suspects()) continue;
+  for (const NodeId node : suspects_) {
     // Out of the configuration: its removal is in the log already.
     if (consensus_.configuration(kClusterGroup).find(node) == nullptr) continue;
     propose_removal(node);

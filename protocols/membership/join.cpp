@@ -46,10 +46,10 @@ Incarnation Membership::asked_incarnation() const {
 }
 
 // Whom to ask, best first. What a removed node knows about members is old: it asks its seeds first.
-std::vector<Address> Membership::targets() const {
+std::vector<Address> Membership::targets(std::size_t most) const {
   std::vector<Address> all;
   const auto offer = [&](Address address) {
-    if (address == env_.self() || address.is_none()) return;
+    if (all.size() == most || address == env_.self() || address.is_none()) return;
     if (std::find(all.begin(), all.end(), address) == all.end()) all.push_back(address);
   };
   const auto offer_seeds = [&] {
@@ -62,6 +62,7 @@ std::vector<Address> Membership::targets() const {
   if (wants_life_) offer_seeds();
   if (const auto leader = consensus_.leader(kClusterGroup)) offer(leader->address);
   for (const auto& [node, member] : cluster_.state().members) {
+    if (all.size() == most) return all;
     if (node != self_) offer(member.address);
   }
   // After a start nothing is applied yet that the log holds: where members have moved since the
@@ -77,7 +78,7 @@ void Membership::ask() {
   CHECK_THAT(standing_ == Standing::asking);
   if (consensus_.leads(kClusterGroup) && is_applied_member()) return settle();
   if (moved_while_leading()) return wait_and_ask();
-  const std::vector<Address> all = targets();
+  const std::vector<Address> all = targets(rotation_ + 1);
   if (all.empty()) {
     // The founder waits to hear from a leader that it is a member; that may never be.
     if (!options_.join_through_founder) wait_and_ask();

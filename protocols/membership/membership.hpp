@@ -23,6 +23,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -92,7 +93,7 @@ class Membership final : public Component {
   void ask_at(Address target);
   void wait_and_ask();
   void on_join_timer();
-  [[nodiscard]] std::vector<Address> targets() const;
+  [[nodiscard]] std::vector<Address> targets(std::size_t most) const;
   [[nodiscard]] Incarnation asked_incarnation() const;
   [[nodiscard]] bool on_join_reply(Address from, const membership::JoinReply& reply);
   void take_answer(Address from, const membership::JoinReply& reply);
@@ -159,11 +160,12 @@ class Membership final : public Component {
 
   // ---- Of whoever checks ----
   std::map<NodeId, Watched> watched_;  // since their first check
+  std::set<NodeId> suspects_;          // of them, as of their last
   std::uint64_t cycle_ = 0;            // since it checks
   std::uint64_t check_number_ = 0;     // of the cycle's checks
   MonotonicTime next_cycle_{};
   bool cycle_due_ = false;  // the interval passed while a cycle was under way
-  std::vector<NodeId> to_check_;
+  Shared<NodeMap<Member>> to_check_;
   std::size_t position_ = 0;        // in to_check_
   std::optional<NodeId> checking_;  // and unanswered
 

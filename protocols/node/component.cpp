@@ -1,7 +1,6 @@
 #include "protocols/node/component.hpp"
 
 #include "model/check.hpp"
-#include "protocols/node/sending.hpp"
 
 namespace rejoin {
 
@@ -14,17 +13,11 @@ std::uint64_t prefixed(Channel channel, std::uint64_t id) {
 
 }  // namespace
 
-std::string SubEnv::file_name(std::string_view file) const {
-  std::string name;
-  name.reserve(files_.size() + 1 + file.size());
-  name.append(files_).append(1, '.').append(file);
-  return name;
+std::string_view SubEnv::file_name(std::string_view file) {
+  if (std::string_view(file_).substr(prefix_) != file) file_.erase(prefix_).append(file);
+  return file_;
 }
 
-void SubEnv::send(Address to, Transport transport, Bytes frame, const Tag& tag) {
-  const Transport fitting = transport_for(frame.size(), transport);
-  machine_.send(to, fitting, std::move(frame), tag);
-}
 void SubEnv::arm(TimerId timer, MonotonicTime deadline) {
   machine_.arm(TimerId(prefixed(channel_, timer.value)), deadline);
 }

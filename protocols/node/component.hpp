@@ -23,6 +23,8 @@
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/partition_map.hpp"
+#include "model/shared.hpp"
+#include "protocols/node/sending.hpp"
 
 namespace rejoin {
 
@@ -89,9 +91,17 @@ using LocalEvent = std::variant<local::IdentityKnown, local::LeaderChanged, loca
 // Where a component publishes: facts for observers, local events for its siblings.
 class NodeBus {
  public:
+  // Without commons it has its own, as a node on a real machine would.
+  explicit NodeBus(std::shared_ptr<Commons> commons)
+      : commons_(commons ? std::move(commons) : std::make_shared<Commons>()) {}
+  NodeBus() : NodeBus(nullptr) {}
   virtual ~NodeBus() = default;
   virtual void post(LocalEvent event) = 0;
   virtual void publish(const Fact& fact) = 0;
+  [[nodiscard]] Commons& commons() const { return *commons_; }
+
+ private:
+  std::shared_ptr<Commons> commons_;
 };
 
 // An Env for one component: same machine, its own channel of messages, timers, tokens and files.
@@ -100,12 +110,17 @@ class SubEnv final : public Env {
  public:
   // `files` prefixes file names: component `raft` gets `raft.log` for `log`.
   SubEnv(Env& machine, Channel channel, std::string_view files)
-      : machine_(machine), channel_(channel), files_(files) {}
+      : machine_(machine),
+        channel_(channel),
+        file_(std::string(files) + "."),
+        prefix_(file_.size()) {}
 
   [[nodiscard]] MonotonicTime now() const override { return machine_.now(); }
   [[nodiscard]] WallTime wall_now() const override { return machine_.wall_now(); }
   [[nodiscard]] Address self() const override { return machine_.self(); }
-  void send(Address to, Transport transport, Bytes frame, const Tag& tag) override;
+  void send(Address to, Transport transport, ByteView frame, const Tag& tag) override {
+    machine_.send(to, transport_for(frame.size(), transport), frame, tag);
+  }
   void arm(TimerId timer, MonotonicTime deadline) override;
   void disarm(TimerId timer) override;
   void append(std::string_view file, ByteView data) override;
@@ -128,15 +143,22 @@ class SubEnv final : public Env {
   template <class M>
   void send_message(Address to, Transport transport, const M& message, Purpose purpose,
                     std::uint64_t identity, std::uint32_t attempt = 0) {
-    send(to, transport, encode_message(message), Tag{M::kind, purpose, identity, attempt});
+    send(to, transport, frame_of(message), Tag{M::kind, purpose, identity, attempt});
+  }
+  // For `send`; until the next message.
+  template <class M>
+  [[nodiscard]] ByteView frame_of(const M& message) {
+    return encode_message(frame_, message);
   }
 
  private:
-  [[nodiscard]] std::string file_name(std::string_view file) const;
+  [[nodiscard]] std::string_view file_name(std::string_view file);  // until the next
 
   Env& machine_;
   Channel channel_;
-  std::string files_;
+  std::string file_;    // the last full name
+  std::size_t prefix_;  // its length, up to the dot
+  Writer frame_;
 };
 
 inline constexpr unsigned kChannelShift = 56;

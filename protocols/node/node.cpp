@@ -1,11 +1,11 @@
 #include "protocols/node/node.hpp"
 
 #include <array>
-#include <deque>
+#include <span>
 #include <utility>
 
 #include "model/check.hpp"
-#include "protocols/client/coordinator.hpp"
+#include "protocols/coordinator/coordinator.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/membership.hpp"
 #include "protocols/node/component.hpp"
@@ -28,7 +28,9 @@ constexpr std::size_t kLocalEventsMax = 1'000'000;
 
 class Bus final : public NodeBus {
  public:
-  Bus(Observer& observer, NodeId self) : observer_(observer) { source_.node = self; }
+  Bus(Observer& observer, const NodeConfig& config) : NodeBus(config.commons), observer_(observer) {
+    source_.node = config.node;
+  }
 
   void post(LocalEvent event) override {
     if (const auto* identity = std::get_if<local::IdentityKnown>(&event)) {
@@ -39,20 +41,23 @@ class Bus final : public NodeBus {
   void publish(const Fact& fact) override { observer_.on_fact(source_, fact); }
 
   // Delivers what was posted, and what that posts, to every component in order.
-  template <class Components>
-  void drain(const Components& components) {
-    for (std::size_t n = 0; !events_.empty(); ++n) {
-      CHECK_THAT(n < kLocalEventsMax);
-      const LocalEvent event = std::move(events_.front());
-      events_.pop_front();
-      for (Component* component : components) component->on_local(event);
-    }
+  void drain(std::span<Component* const> components) {
+    if (!events_.empty()) deliver_all(components);
   }
 
  private:
+  [[gnu::noinline]] void deliver_all(std::span<Component* const> components) {
+    for (std::size_t n = 0; n < events_.size(); ++n) {
+      CHECK_THAT(n < kLocalEventsMax);
+      const LocalEvent event = std::move(events_[n]);
+      for (Component* component : components) component->on_local(event);
+    }
+    events_.clear();
+  }
+
   Observer& observer_;
   FactSource source_;
-  std::deque<LocalEvent> events_;
+  std::vector<LocalEvent> events_;
 };
 
 constexpr std::uint64_t kIdMask = (1ULL << kChannelShift) - 1;
@@ -61,8 +66,9 @@ constexpr std::uint64_t kIdMask = (1ULL << kChannelShift) - 1;
 
 struct Node::Impl {
   Impl(Env& machine, Observer& observer, const NodeConfig& config)
-      : bus(observer, config.node),
-        env(machine, config.reads),
+      : bus(observer, config),
+        wire(machine, config.reads),
+        env(config.reads == kFirstFormat ? machine : wire),
         cluster(bus, config.options.partitioning.partitions),
         gate(config.options.partitioning.partitions,
              config.options.sync.gate == GateMode::redirect),
@@ -76,27 +82,33 @@ struct Node::Impl {
         sync(env, bus, config.node, config.options.sync, config.options.partitioning.replication,
              cluster, store, gate, coordination),
         components{&raft, &membership, &partitioning, &store, &coordinator, &sync} {
+    for (Component* each : components) CHECK_THAT(find(each->channel()) == each);
     raft.add_group(kClusterGroup, cluster);
   }
 
   // Null when no component has the channel: the id or kind is not one of ours.
   [[nodiscard]] Component* find(Channel channel) const {
-    for (Component* component : components) {
-      if (component->channel() == channel) return component;
-    }
-    return nullptr;
+    const auto index = static_cast<std::size_t>(channel) - static_cast<std::size_t>(Channel::raft);
+    return index < components.size() ? components[index] : nullptr;
   }
+
   [[nodiscard]] Component& owner_of(std::uint64_t id) const {
     Component* const component = find(static_cast<Channel>(id >> kChannelShift));
     CHECK_THAT(component != nullptr);
     return *component;
   }
-  void reject(std::string reason) {
-    bus.publish(fact::MessageRejected{.reason = std::move(reason)});
+  [[gnu::noinline]] void reject(Address from, const std::optional<Frame>& frame) {
+    if (!frame) return bus.publish(fact::MessageRejected{"corrupt frame"});
+    const MessageSpec* const spec = find_message_spec(frame->kind);
+    if (spec == nullptr || find(frame->kind.channel()) == nullptr) {
+      return bus.publish(fact::MessageRejected{"unknown kind of message"});
+    }
+    bus.publish(fact::MessageRejected{std::string(spec->name) + " from " + to_name(from)});
   }
 
   Bus bus;
-  WireEnv env;
+  WireEnv wire;
+  Env& env;  // the machine itself, where there is one format to speak
   ClusterStateMachine cluster;
   Gate gate;
   Coordination coordination;
@@ -106,7 +118,7 @@ struct Node::Impl {
   Store store;
   Coordinator coordinator;
   SyncManager sync;
-  std::array<Component*, 6> components;
+  std::array<Component*, 6> components;  // in the order of their channels
 };
 
 Node::Node(Env& env, Observer& observer, const NodeConfig& config)
@@ -119,13 +131,10 @@ void Node::start() {
 }
 
 void Node::on_message(Address from, ByteView bytes) {
-  const std::optional<Frame> frame = impl_->env.decode(from, bytes);
-  if (!frame) return impl_->reject("corrupt frame");
-  Component* const component = impl_->find(frame->kind.channel());
-  const MessageSpec* const spec = find_message_spec(frame->kind);
-  if (component == nullptr || spec == nullptr) return impl_->reject("unknown kind of message");
-  if (!component->on_message(from, frame->kind, frame->body)) {
-    impl_->reject(std::string(spec->name) + " from " + to_name(from));
+  const std::optional<Frame> frame = impl_->wire.decode(from, bytes);
+  Component* const component = frame ? impl_->find(frame->kind.channel()) : nullptr;
+  if (component == nullptr || !component->on_message(from, frame->kind, frame->body)) {
+    impl_->reject(from, frame);
   }
   impl_->bus.drain(impl_->components);
 }
@@ -156,23 +165,23 @@ constexpr Incarnation kFirstIncarnation{1};
 }  // namespace
 
 Founding::Founding(ClusterId cluster, const std::vector<Founder>& founders,
-                   const NodeOptions& options)
+                   const NodeOptions& options, Commons* commons)
     : cluster_(cluster) {
   ClusterState state{.cluster = cluster};
   raft::Configuration configuration;
   std::uint32_t voters = 0;
   for (const Founder& founder : founders) {
-    state.members[founder.node] = {
+    state.members.edit()[founder.node] = {
         .node = founder.node, .incarnation = kFirstIncarnation, .address = founder.address};
-    state.incarnations[founder.node] = kFirstIncarnation;
-    configuration.servers.push_back({.node = founder.node,
-                                     .incarnation = kFirstIncarnation,
-                                     .address = founder.address,
-                                     .voter = voters++ < options.raft.voters_max});
+    state.incarnations.edit()[founder.node] = kFirstIncarnation;
+    configuration.servers.edit().push_back({.node = founder.node,
+                                            .incarnation = kFirstIncarnation,
+                                            .address = founder.address,
+                                            .voter = voters++ < options.raft.voters_max});
   }
   state.map = std::make_shared<const PartitionMap>();
   if (options.partitioning.founded_with_map) {
-    auto map = make_map(Epoch(1), options.partitioning, state.member_ids());
+    auto map = make_map(Epoch(1), options.partitioning, state.member_ids(), commons);
     CHECK_THAT(map.has_value());  // whoever describes a cluster checks that it can be founded
     state.map = std::make_shared<const PartitionMap>(std::move(*map));
   }

@@ -22,7 +22,8 @@ struct NodeConfig {
   NodeId node;
   std::vector<Address> seeds;  // whom to ask to join, never itself; in order
   NodeOptions options;
-  WireFormat reads = kFirstFormat;  // the newest that this software reads and speaks
+  WireFormat reads = kFirstFormat;     // the newest that this software reads and speaks
+  std::shared_ptr<Commons> commons{};  // with the other nodes of a simulation; may be null
 };
 
 class Node final : public Process {
@@ -52,7 +53,8 @@ struct Founder {
 // machine without them joins through its seeds.
 class Founding {
  public:
-  Founding(ClusterId cluster, const std::vector<Founder>& founders, const NodeOptions& options);
+  Founding(ClusterId cluster, const std::vector<Founder>& founders, const NodeOptions& options,
+           Commons* commons = nullptr);
   [[nodiscard]] std::vector<DiskFile> files_of(NodeId self) const;
 
  private:

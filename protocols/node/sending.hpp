@@ -26,9 +26,9 @@ inline constexpr std::size_t kDatagramBytesMax = 1024;
 template <class M>
 void send_by_size(Env& env, Address to, const M& message, Purpose purpose, std::uint64_t identity,
                   std::uint32_t attempt = 0) {
-  Bytes frame = encode_message(message);
-  const Transport transport = transport_for(frame.size());
-  env.send(to, transport, std::move(frame),
+  Writer writer;
+  const ByteView frame = encode_message(writer, message);
+  env.send(to, transport_for(frame.size()), frame,
            {.kind = M::kind, .purpose = purpose, .identity = identity, .attempt = attempt});
 }
 

@@ -23,9 +23,14 @@ class WireEnv final : public Env {
   WireEnv(Env& machine, WireFormat reads) : machine_(machine), reads_(reads) {}
 
   // None when the bytes are no frame that this software reads. Learns what the sender reads.
-  [[nodiscard]] std::optional<Frame> decode(Address from, ByteView bytes);
+  [[nodiscard]] std::optional<Frame> decode(Address from, ByteView bytes) {
+    std::optional<Frame> frame = decode_frame(bytes, reads_);
+    // Software of the first format has no use for what others read.
+    if (reads_ != kFirstFormat && frame) learn(from, frame->sender_reads);
+    return frame;
+  }
 
-  void send(Address to, Transport transport, Bytes frame, const Tag& tag) override;
+  void send(Address to, Transport transport, ByteView frame, const Tag& tag) override;
 
   [[nodiscard]] MonotonicTime now() const override { return machine_.now(); }
   [[nodiscard]] WallTime wall_now() const override { return machine_.wall_now(); }
@@ -46,6 +51,8 @@ class WireEnv final : public Env {
   void halt(std::string_view reason) override { machine_.halt(reason); }
 
  private:
+  void learn(Address peer, WireFormat reads);
+
   Env& machine_;
   WireFormat reads_;
   std::map<Address, WireFormat> peers_;  // those that have shown to read more than the first

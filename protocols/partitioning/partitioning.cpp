@@ -75,12 +75,14 @@ void Partitioning::on_leader_changed(const local::LeaderChanged& changed) {
 void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {
   for (const NodeId node : changed.removed) {
     removed_.insert(node);
-    joined_.erase(node);
+    if (node == self_) came_.reset();
   }
   for (const NodeId node : changed.joined) {
-    removed_.erase(node);
+    if (!removed_.empty()) removed_.erase(node);
+    if (node != self_) continue;
     const Member* member = cluster_.state().find(node);
-    joined_[node] = member != nullptr && member->incarnation.value > 1;
+    const bool is_back = member != nullptr && member->incarnation.value > 1;
+    came_ = is_back ? fact::ChangeReason::rejoin : fact::ChangeReason::added;
   }
   if (changed.old_map != nullptr) {
     CHECK_THAT(changed.new_map != nullptr);
@@ -134,7 +136,7 @@ void Partitioning::rebalance() {
   if (!membership_settled()) return schedule(kRetry);
   const ClusterState& state = cluster_.state();
   const std::vector<NodeId> members = state.member_ids();
-  const auto wanted = make_map(state.map->epoch.next(), options_, members);
+  const auto wanted = make_map(state.map->epoch.next(), options_, members, &bus_.commons());
   if (!wanted) return refuse(wanted.error(), members);
   refused_for_.reset();
   // Who is configured for another number of partitions has no state, and cannot lead.
@@ -161,13 +163,15 @@ void Partitioning::refuse(const std::string& reason, const std::vector<NodeId>& 
 void Partitioning::run_hooks(const PartitionMap& before, const PartitionMap& after) {
   const std::vector<NodeId> nobody;
   const std::vector<NodeId> members = cluster_.state().member_ids();
-  const fact::ChangeReason reason = reason_for(self_);
+  const fact::ChangeReason reason = came_.value_or(removed_.empty() ? fact::ChangeReason::rebalance
+                                                                    : fact::ChangeReason::removed);
   for (std::uint32_t i = 0; i < after.partition_count(); ++i) {
     const PartitionId p(i);
     if (!after.owns(self_, p)) continue;
     const OwnerChange change{.before = i < before.partition_count() ? before.owners_of(p) : nobody,
                              .after = after.owners_of(p),
                              .members = members};
+    if (change.before == change.after) continue;
     for (const NodeId target : hook_targets(change, options_)) {
       if (target != self_) continue;
       std::vector<NodeId> sources = hook_sources(change, target, options_);
@@ -179,22 +183,10 @@ void Partitioning::run_hooks(const PartitionMap& before, const PartitionMap& aft
   }
 }
 
-fact::ChangeReason Partitioning::reason_for(NodeId target) const {
-  const auto came = joined_.find(target);
-  if (came != joined_.end()) {
-    return came->second ? fact::ChangeReason::rejoin : fact::ChangeReason::added;
-  }
-  return removed_.empty() ? fact::ChangeReason::rebalance : fact::ChangeReason::removed;
-}
-
 // A map that names a node has taken account of its coming, one that does not, of its going.
 void Partitioning::forget_explained(const PartitionMap& after) {
-  for (auto at = joined_.begin(); at != joined_.end();) {
-    at = names(after, at->first) ? joined_.erase(at) : std::next(at);
-  }
-  for (auto at = removed_.begin(); at != removed_.end();) {
-    at = names(after, *at) ? std::next(at) : removed_.erase(at);
-  }
+  if (names(after, self_)) came_.reset();
+  std::erase_if(removed_, [&after](NodeId node) { return !names(after, node); });
 }
 
 }  // namespace rejoin

@@ -49,7 +49,6 @@ class Partitioning final : public Component {
   [[nodiscard]] bool membership_settled() const;
   void refuse(const std::string& reason, const std::vector<NodeId>& members);
   void run_hooks(const PartitionMap& before, const PartitionMap& after);
-  [[nodiscard]] fact::ChangeReason reason_for(NodeId target) const;
   void forget_explained(const PartitionMap& after);
 
   SubEnv env_;
@@ -69,8 +68,8 @@ class Partitioning final : public Component {
 
   // ---- Of every node ----
   bool has_baseline_ = false;
-  // Members that came (true: again) and went since a map took account of it.
-  std::map<NodeId, bool> joined_;
+  // Since a map took account of it: how this node came, if it did, and the members that went.
+  std::optional<fact::ChangeReason> came_;
   std::set<NodeId> removed_;
 };
 

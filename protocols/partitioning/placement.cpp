@@ -7,8 +7,30 @@
 
 namespace rejoin {
 
+namespace {
+
+struct Placed {
+  const PlacementSpec* by = nullptr;
+  PlacementInput input;
+  std::vector<std::vector<NodeId>> owners;
+};
+
+const Placed& placed(const PlacementSpec& by, PlacementInput input, std::vector<Placed>& known) {
+  constexpr std::size_t kKnownMax = 8;
+  for (const Placed& each : known) {
+    if (each.by == &by && each.input == input) return each;
+  }
+  if (known.size() == kKnownMax) known.erase(known.begin());
+  auto owners = by.place(input, default_params(by.params));
+  CHECK_THAT(owners.size() == input.partitions);
+  known.push_back({&by, std::move(input), std::move(owners)});
+  return known.back();
+}
+
+}  // namespace
+
 tl::expected<PartitionMap, std::string> make_map(Epoch epoch, const PartitioningOptions& options,
-                                                 std::vector<NodeId> members) {
+                                                 std::vector<NodeId> members, Commons* commons) {
   const PlacementSpec* placement = Placements::find(options.placement);
   if (placement == nullptr) {
     return tl::unexpected("no placement is called \"" + options.placement + "\"");
@@ -24,13 +46,12 @@ tl::expected<PartitionMap, std::string> make_map(Epoch epoch, const Partitioning
     return tl::unexpected("not enough nodes: " + std::to_string(members.size()) + " of " +
                           std::to_string(options.replication));
   }
-  PartitionMap map{.epoch = epoch,
-                   .owners = placement->place({.partitions = options.partitions,
-                                               .replication = options.replication,
-                                               .members = std::move(members)},
-                                              default_params(placement->params))};
-  CHECK_THAT(map.owners.size() == options.partitions);
-  return map;
+  std::vector<Placed> none;
+  std::vector<Placed>& known = commons == nullptr ? none : commons->of<std::vector<Placed>>();
+  PlacementInput input{.partitions = options.partitions,
+                       .replication = options.replication,
+                       .members = std::move(members)};
+  return PartitionMap{.epoch = epoch, .owners = placed(*placement, std::move(input), known).owners};
 }
 
 }  // namespace rejoin

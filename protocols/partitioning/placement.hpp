@@ -17,6 +17,7 @@
 #include "model/params.hpp"
 #include "model/partition_map.hpp"
 #include "model/registry.hpp"
+#include "model/shared.hpp"
 
 namespace rejoin {
 
@@ -24,6 +25,7 @@ struct PlacementInput {
   std::uint32_t partitions = 0;
   std::uint32_t replication = 0;  // at least 1
   std::vector<NodeId> members;    // ascending, at least one
+  friend bool operator==(const PlacementInput&, const PlacementInput&) = default;
 };
 
 struct PlacementSpec {
@@ -38,9 +40,11 @@ struct PlacementSpec {
 using Placements = Registry<PlacementSpec>;
 
 // The map that the options ask for with these members (in any order). The error is a sentence for
-// people: `not enough nodes: 2 of 3`, `no placement is called "x"`.
+// people: `not enough nodes: 2 of 3`, `no placement is called "x"`. The last few that were
+// computed are remembered in `commons`.
 [[nodiscard]] tl::expected<PartitionMap, std::string> make_map(Epoch epoch,
                                                                const PartitioningOptions& options,
-                                                               std::vector<NodeId> members);
+                                                               std::vector<NodeId> members,
+                                                               Commons* commons = nullptr);
 
 }  // namespace rejoin

@@ -12,20 +12,17 @@ namespace rejoin::partitioning::rendezvous {
 
 namespace {
 
-std::uint32_t score(PartitionId partition, NodeId node) {
-  const auto digest = md5(to_name(partition) + to_name(node));
-  std::uint32_t head = 0;
-  for (std::size_t i = 0; i < 4; ++i) head = head << 8U | digest[i];
-  return head;
-}
-
 std::vector<std::vector<NodeId>> place(const PlacementInput& input, const Params& /*params*/) {
   const std::size_t copies = std::min<std::size_t>(input.replication, input.members.size());
   std::vector<std::vector<NodeId>> owners(input.partitions);
   std::vector<std::pair<std::uint32_t, NodeId>> ranked(input.members.size());
+  std::vector<std::string> names;
+  for (const NodeId member : input.members) names.push_back(to_name(member));
   for (std::uint32_t p = 0; p < input.partitions; ++p) {
+    std::string both = to_name(PartitionId(p));
+    const std::size_t prefix = both.size();
     for (std::size_t i = 0; i < ranked.size(); ++i) {
-      ranked[i] = {score(PartitionId(p), input.members[i]), input.members[i]};
+      ranked[i] = {md5_head(both.erase(prefix).append(names[i])), input.members[i]};
     }
     // Four bytes collide: the node id breaks the tie, so that the order is total.
     const auto end = ranked.begin() + static_cast<std::ptrdiff_t>(copies);

@@ -12,9 +12,8 @@ namespace rejoin::raft {
 namespace {
 
 void put_server(Configuration& configuration, const Server& server) {
-  auto& servers = configuration.servers;
-  const auto at = std::lower_bound(servers.begin(), servers.end(), server.node,
-                                   [](const Server& s, NodeId node) { return s.node < node; });
+  auto& servers = configuration.servers.edit();
+  const auto at = place_of(servers, &Server::node, server.node);
   if (at != servers.end() && at->node == server.node) {
     *at = server;
   } else {
@@ -52,11 +51,11 @@ Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Byt
       // Replacing a voter by another life of its node as a voter would be two changes in one:
       // the quorums {a1, b} of {a1, b, c} and {a2, c} of {a2, b, c} do not meet.
       server.voter = server.voter && present == nullptr && !options_.learners &&
-                     configuration().voter_count() < options_.voters_max;
+                     voters().size() < options_.voters_max;
     }
     put_server(next, server);
   } else {
-    std::erase_if(next.servers, [&](const Server& s) { return s.node == change.remove; });
+    std::erase_if(next.servers.edit(), [&](const Server& s) { return s.node == change.remove; });
   }
   if (next == configuration()) return {.index = {}, .refusal = Refusal::no_change};
   if (next.voter_count() == 0) return {.index = {}, .refusal = Refusal::last_voter};
@@ -64,9 +63,9 @@ Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Byt
   // to be elected: those who could have gone on without the leader never lead. (etcd asks for the
   // same before it removes a member, by its strict reconfiguration check.) Lately: who is refused
   // asks again.
-  const bool loses_voter = next.voter_count() < configuration().voter_count();
+  const bool loses_voter = next.voter_count() < voters().size();
   const bool looks = options_.check_quorum && !MUTANT("raft-no-check-quorum");
-  if (looks && loses_voter && !quorum_is_heard(next, kHeardBeats * options_.heartbeat)) {
+  if (looks && loses_voter && !quorum_is_heard(*next.servers, kHeardBeats * options_.heartbeat)) {
     return {.index = {}, .refusal = Refusal::too_few_heard};
   }
   append_configuration(std::move(next), std::move(command));
@@ -82,17 +81,18 @@ void Core::append_configuration(Configuration next, Bytes command) {
 // The leader replicates to the servers of the configuration in force, itself excepted.
 void Core::follow_configuration() {
   const Configuration& now_in_force = configuration();
-  std::erase_if(peers_, [&](const auto& item) {
+  peers_.erase_if([&](const auto& item) {
     const Server* server = now_in_force.find(item.first);
     return server == nullptr || server->incarnation != item.second.server.incarnation;
   });
   for (const Server& server : now_in_force.servers) {
     if (server.node == self_->node) continue;
-    const auto [at, fresh] = peers_.try_emplace(server.node);
-    at->second.server = server;
+    const bool fresh = !peers_.contains(server.node);
+    Progress& peer = peers_[server.node];
+    peer.server = server;
     if (!fresh) continue;
-    at->second.next = log_.last_index();
-    at->second.heard = now_;
+    peer.next = log_.last_index();
+    peer.heard = now_;
   }
 }
 
@@ -101,14 +101,13 @@ void Core::follow_configuration() {
 bool Core::may_vote_now(const Server& learner) const {
   // Without learners only the replacement of a voter passes through here.
   if (!options_.learners) return true;
-  const auto at = peers_.find(learner.node);
-  return at != peers_.end() && at->second.match >= commit_ &&
-         now_ - at->second.heard < options_.election.min;
+  const Progress* const peer = peers_.find(learner.node);
+  return peer != nullptr && peer->match >= commit_ && now_ - peer->heard < options_.election.min;
 }
 
 void Core::promote_learner() {
   if (refuse_change() || configurations_.back().index > commit_) return;
-  if (configuration().voter_count() >= options_.voters_max) return;
+  if (voters().size() >= options_.voters_max) return;
   for (const Server& server : configuration().servers) {
     if (server.voter || !may_vote_now(server)) continue;
     Configuration next = configuration();

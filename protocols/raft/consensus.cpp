@@ -4,13 +4,6 @@
 
 namespace rejoin::raft {
 
-const Server* Configuration::find(NodeId node) const {
-  const auto at =
-      std::lower_bound(servers.begin(), servers.end(), node,
-                       [](const Server& server, NodeId wanted) { return server.node < wanted; });
-  return at != servers.end() && at->node == node ? &*at : nullptr;
-}
-
 std::size_t Configuration::voter_count() const {
   return static_cast<std::size_t>(std::count_if(servers.begin(), servers.end(),
                                                 [](const Server& server) { return server.voter; }));

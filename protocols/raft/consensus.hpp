@@ -12,6 +12,8 @@
 #include "model/bytes.hpp"
 #include "model/fields.hpp"
 #include "model/ids.hpp"
+#include "model/node_map.hpp"
+#include "model/shared.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin::raft {
@@ -30,9 +32,12 @@ struct Server {
 // Ordered by node; at most one server a node. In force from the moment it is in the log
 // (dissertation 4.1), so one change at a time suffices.
 struct Configuration {
-  std::vector<Server> servers;
+  Shared<std::vector<Server>> servers;
 
-  [[nodiscard]] const Server* find(NodeId node) const;
+  [[nodiscard]] const Server* find(NodeId node) const {
+    const auto at = place_of(servers, &Server::node, node);
+    return at != servers.end() && at->node == node ? &*at : nullptr;
+  }
   [[nodiscard]] std::size_t voter_count() const;
 
   friend bool operator==(const Configuration&, const Configuration&) = default;

@@ -21,9 +21,11 @@ std::string_view to_name(Role role) {
   return "?";
 }
 
-Core::Core(GroupId group, const RaftOptions& options, Restored restored, MonotonicTime now)
+Core::Core(GroupId group, const RaftOptions& options, Restored restored, MonotonicTime now,
+           Commons* commons)
     : group_(group),
       options_(options),
+      commons_(commons),
       now_(now),
       term_(restored.term),
       vote_(restored.vote),
@@ -47,11 +49,13 @@ Core::Core(GroupId group, const RaftOptions& options, Restored restored, Monoton
     term_ = log_.last_term();
     vote_ = {};
   }
-  snapshot_.state.clear();
-  configurations_.push_back({snapshot_.index, snapshot_.configuration});
+  snapshot_.state = Bytes();
+  share(snapshot_.configuration.servers);
+  if (snapshot_encoded_ != nullptr) share(snapshot_encoded_);
+  put_in_force(snapshot_.index, snapshot_.configuration);
   for (const Entry& entry : log_.entries()) {
     if (entry.index <= snapshot_.index || !entry.configuration) continue;
-    configurations_.push_back({entry.index, *entry.configuration});
+    put_in_force(entry.index, *entry.configuration);
   }
   want_draw();
 }
@@ -75,9 +79,14 @@ void Core::evict(MonotonicTime now) {
   if (role_ != Role::follower) become_follower(term_, std::nullopt);
 }
 
-bool Core::on_message(MonotonicTime now, Address from, const Message& message) {
-  now_ = now;
-  const Header& header = header_of(message);
+void Core::put_in_force(LogIndex index, Configuration configuration) {
+  share(configuration.servers);
+  std::vector<Server> voting;
+  std::ranges::copy_if(*configuration.servers, std::back_inserter(voting), &Server::voter);
+  configurations_.push_back({index, configuration, std::move(voting)});
+}
+
+bool Core::is_for_me(const Header& header) const {
   if (header.group != group_) return false;
   if (!self_) return true;
   // A message for another life of this node promised something that this life never said.
@@ -86,8 +95,23 @@ bool Core::on_message(MonotonicTime now, Address from, const Message& message) {
   }
   // A wiped server may still have messages under way that its disk no longer backs.
   const Server* sender = configuration().find(header.from.node);
-  if (sender != nullptr && header.from.incarnation < sender->incarnation) return false;
+  return sender == nullptr || header.from.incarnation >= sender->incarnation;
+}
 
+bool Core::on_message(MonotonicTime now, Address from, const Heartbeat& message) {
+  now_ = now;
+  return is_for_me(message.header) && (!self_ || heartbeat(from, message));
+}
+
+bool Core::on_message(MonotonicTime now, Address from, const HeartbeatResponse& message) {
+  now_ = now;
+  return is_for_me(message.header) && (!self_ || heartbeat_response(from, message));
+}
+
+bool Core::on_message(MonotonicTime now, Address from, const Message& message) {
+  now_ = now;
+  if (!is_for_me(header_of(message))) return false;
+  if (!self_) return true;
   struct Dispatch {
     Core& core;
     Address from;
@@ -197,10 +221,6 @@ void Core::set_term(Term term, ServerId vote) {
 
 void Core::want_draw() {
   draw_wanted_ = ElectionDraw{term_, draw_attempt_};
-}
-
-void Core::send(Address to, Message message, PersistSeq after) {
-  output_.messages.push_back({to, std::move(message), after <= synced_ ? PersistSeq{} : after});
 }
 
 void Core::send_in_order(Address to, Message message, PersistSeq after) {

@@ -36,6 +36,11 @@ enum class Role : std::uint8_t { follower, pre_candidate, candidate, leader };
 [[nodiscard]] std::string_view to_name(Role role);
 
 struct Outgoing {
+  // Not an aggregate, of which the whole variant would be zeroed first.
+  template <class M>
+  Outgoing(Address address, M&& what, PersistSeq record)
+      : to(address), message(std::forward<M>(what)), after(record) {}
+
   Address to;
   Message message;
   PersistSeq after;
@@ -66,6 +71,10 @@ struct Output {
   bool caught_up = false;    // see local::CaughtUp
   std::uint64_t missed = 0;  // likewise
 
+  [[nodiscard]] bool has_only_messages() const {
+    return facts.empty() && !restore && committed.empty() && records.empty() && saves.empty() &&
+           !rewrite_log && !caught_up;
+  }
   // Keeps the memory: most events ask for one message.
   void clear();
 };
@@ -97,7 +106,7 @@ struct Progress {
   LogIndex next;
   LogIndex commit_told;
   MonotonicTime heard{};
-  std::deque<InFlight> in_flight;
+  std::vector<InFlight> in_flight;
   std::uint32_t resends = 0;  // since the last progress
   // RaftOptions::append_backoff: while it is not 0, nothing but heartbeats is sent before retry_at.
   Duration pause{};
@@ -113,7 +122,9 @@ inline constexpr int kHeardBeats = 2;
 
 class Core {
  public:
-  Core(GroupId group, const RaftOptions& options, Restored restored, MonotonicTime now);
+  // Configurations and snapshots are shared in `commons`, if there are any; they outlive it.
+  Core(GroupId group, const RaftOptions& options, Restored restored, MonotonicTime now,
+       Commons* commons = nullptr);
 
   // ---- Inputs --------------------------------------------------------------------------------
   // Before the first, every message is dropped. Another incarnation is another server.
@@ -122,6 +133,9 @@ class Core {
   void evict(MonotonicTime now);
   // False when the sender may not send this. `from` is where an answer goes.
   [[nodiscard]] bool on_message(MonotonicTime now, Address from, const Message& message);
+  // The same without a variant, for what is most of all messages.
+  [[nodiscard]] bool on_message(MonotonicTime now, Address from, const Heartbeat& message);
+  [[nodiscard]] bool on_message(MonotonicTime now, Address from, const HeartbeatResponse& message);
   // Does nothing before deadline().
   void on_timer(MonotonicTime now);
   // All records up to this one are durable.
@@ -147,10 +161,10 @@ class Core {
   [[nodiscard]] LogIndex durable() const { return durable_; }
   [[nodiscard]] const EntryLog& log() const { return log_; }
   [[nodiscard]] LogIndex snapshot_index() const { return snapshot_.index; }
-  [[nodiscard]] std::optional<Server> leader() const { return leader_; }
+  [[nodiscard]] const std::optional<Server>& leader() const { return leader_; }
   [[nodiscard]] std::optional<MonotonicTime> leader_heard() const { return leader_heard_; }
   [[nodiscard]] const Configuration& configuration() const { return configurations_.back().value; }
-  [[nodiscard]] const std::map<NodeId, Progress>& peers() const { return peers_; }
+  [[nodiscard]] const NodeMap<Progress>& peers() const { return peers_; }
   // When on_timer must be called; kForever when never.
   [[nodiscard]] MonotonicTime deadline() const;
   [[nodiscard]] std::optional<ElectionDraw> election_draw() const { return draw_wanted_; }
@@ -161,6 +175,7 @@ class Core {
   struct LoggedConfiguration {
     LogIndex index;
     Configuration value;
+    std::vector<Server> voters;  // a handful, among thousands who learn
   };
   // To be applied before we are caught up, said by the leader of that term.
   struct SettledTarget {
@@ -194,11 +209,22 @@ class Core {
   };
 
   // ---- core.cpp: identity, persistence ----
+  [[nodiscard]] bool is_for_me(const Header& header) const;
+  template <class Table>
+  void share(Table& table) {
+    if (commons_ != nullptr) commons_->share(table);
+  }
+  void put_in_force(LogIndex index, Configuration configuration);
+  [[nodiscard]] const std::vector<Server>& voters() const { return configurations_.back().voters; }
   [[nodiscard]] const Server* self_in_configuration() const;
   [[nodiscard]] bool is_voter() const;
   PersistSeq persist(Record record);
   void set_term(Term term, ServerId vote);
-  void send(Address to, Message message, PersistSeq after = {});
+  template <class M>
+  void send(Address to, M&& message, PersistSeq after = {}) {
+    output_.messages.emplace_back(to, std::forward<M>(message),
+                                  after <= synced_ ? PersistSeq{} : after);
+  }
   void send_in_order(Address to, Message message, PersistSeq after);
   [[nodiscard]] Header header_to(const Server& server, std::uint32_t attempt) const;
   [[nodiscard]] Header answer_to(const Header& request) const;
@@ -207,13 +233,13 @@ class Core {
   void want_draw();
 
   // ---- election.cpp ----
-  void campaign();
+  [[gnu::noinline]] void campaign();
   void start_pre_vote();
   void start_election();
   void request_votes(bool pre);
   void count_votes();
   void become_leader();
-  void become_follower(Term term, std::optional<Server> leader);
+  [[gnu::noinline]] void become_follower(Term term, const std::optional<Server>& leader);
   [[nodiscard]] bool heard_leader_recently() const;
   [[nodiscard]] bool log_is_behind_mine(const RequestVote& m) const;
   bool request_vote(Address from, const RequestVote& m);
@@ -234,17 +260,17 @@ class Core {
   void append_entry(EntryType type, Bytes command, std::optional<Configuration> configuration);
   void append_to_log(Entry entry);
   void truncate_log(LogIndex from);
-  void replicate(Progress& peer);
+  [[gnu::noinline]] void replicate(Progress& peer);
   void send_entries(Progress& peer);
   [[nodiscard]] bool is_lost(const Progress& peer, std::uint64_t round) const;
-  void resend(Progress& peer, LogIndex syncing);
+  [[gnu::noinline]] void resend(Progress& peer, LogIndex syncing);
   void tell_commit(Progress& peer);
   void review_pause(Progress& peer) const;
   void broadcast();
   void beat();
-  [[nodiscard]] bool quorum_is_heard(const Configuration& configuration, Duration within) const;
+  [[nodiscard]] bool quorum_is_heard(const std::vector<Server>& servers, Duration within) const;
   void advance_commit();
-  void commit_to(LogIndex index);
+  [[gnu::noinline]] void commit_to(LogIndex index);
   // The voters whose durable copies of the log up to `index` this leader counts.
   [[nodiscard]] std::vector<fact::RaftServer> holders(LogIndex index) const;
 
@@ -253,13 +279,13 @@ class Core {
   [[nodiscard]] LogIndex settled() const;
   void note_settled(LogIndex index);
   void hear_of(LogIndex commit, LogIndex settled);
-  void look_whether_caught_up();
+  [[gnu::noinline]] void look_whether_caught_up();
 
   // ---- configuration.cpp ----
   [[nodiscard]] std::optional<Refusal> refuse_change() const;
   void append_configuration(Configuration next, Bytes command);
   void follow_configuration();
-  void promote_learner();
+  [[gnu::noinline]] void promote_learner();
   [[nodiscard]] bool may_vote_now(const Server& learner) const;
 
   // ---- snapshot.cpp ----
@@ -272,6 +298,7 @@ class Core {
 
   GroupId group_;
   RaftOptions options_;
+  Commons* commons_;
   MonotonicTime now_;
   std::optional<ServerId> self_;
   bool evicted_ = false;
@@ -312,7 +339,7 @@ class Core {
   std::uint32_t campaign_attempt_ = 0;
 
   // Leader.
-  std::map<NodeId, Progress> peers_;
+  NodeMap<Progress> peers_;
   LogIndex term_start_;            // the no-op of this leader
   std::uint64_t round_ = 0;        // of heartbeats, across terms
   std::uint64_t first_round_ = 0;  // of this leadership

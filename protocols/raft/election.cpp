@@ -44,8 +44,8 @@ void Core::start_election() {
 }
 
 void Core::request_votes(bool pre) {
-  for (const Server& server : configuration().servers) {
-    if (!server.voter || server.node == self_->node) continue;
+  for (const Server& server : voters()) {
+    if (server.node == self_->node) continue;
     Header header = header_to(server, campaign_attempt_);
     if (pre) header.term = term_.next();
     send(server.address,
@@ -58,7 +58,7 @@ void Core::request_votes(bool pre) {
 }
 
 void Core::count_votes() {
-  const std::size_t voters = configuration().voter_count();
+  const std::size_t all = voters().size();
   std::size_t granted = 0;
   std::size_t refused = 0;
   for (const auto& [node, yes] : votes_) {
@@ -66,13 +66,13 @@ void Core::count_votes() {
     if (server == nullptr || !server->voter) continue;
     ++(yes ? granted : refused);
   }
-  if (granted > voters / 2) {
+  if (granted > all / 2) {
     if (role_ == Role::pre_candidate) {
       start_election();
     } else {
       become_leader();
     }
-  } else if (refused >= voters - voters / 2) {
+  } else if (refused >= all - all / 2) {
     become_follower(term_, std::nullopt);
   }
 }
@@ -83,9 +83,9 @@ void Core::become_leader() {
   leader_ = *self_in_configuration();
   leader_heard_ = now_;
   fact::BecameLeader won{.group = group_, .term = term_};
-  for (const Server& server : configuration().servers) {
+  for (const Server& server : voters()) {
     const auto vote = votes_.find(server.node);
-    if (server.voter && vote != votes_.end() && vote->second) {
+    if (vote != votes_.end() && vote->second) {
       won.voters.push_back({server.node, server.incarnation});
     }
   }
@@ -104,7 +104,7 @@ void Core::become_leader() {
   broadcast();
 }
 
-void Core::become_follower(Term term, std::optional<Server> leader) {
+void Core::become_follower(Term term, const std::optional<Server>& leader) {
   CHECK_THAT(term >= term_);
   if (role_ == Role::leader) {
     output_.facts.emplace_back(fact::LostLeadership{group_, term_});
@@ -114,7 +114,7 @@ void Core::become_follower(Term term, std::optional<Server> leader) {
   }
   role_ = Role::follower;
   votes_.clear();
-  leader_ = std::move(leader);
+  leader_ = leader;
   if (term > term_) set_term(term, {});
 }
 

@@ -39,10 +39,9 @@ void EntryLog::truncate(LogIndex from) {
 void EntryLog::compact(LogIndex index) {
   const std::optional<Term> term = term_at(index);
   CHECK_THAT(term.has_value());
-  while (start_index_ < index) {
-    entries_.pop_front();
-    start_index_ = start_index_.next();
-  }
+  entries_.erase(entries_.begin(),
+                 entries_.begin() + static_cast<std::ptrdiff_t>(index.value - start_index_.value));
+  start_index_ = index;
   start_term_ = *term;
 }
 

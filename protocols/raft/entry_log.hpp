@@ -6,8 +6,8 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <optional>
+#include <vector>
 
 #include "protocols/raft/messages.hpp"
 
@@ -27,7 +27,7 @@ class EntryLog {
   [[nodiscard]] Term last_term() const {
     return entries_.empty() ? start_term_ : entries_.back().term;
   }
-  [[nodiscard]] const std::deque<Entry>& entries() const { return entries_; }
+  [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
   // None before start_index() and after last_index().
   [[nodiscard]] std::optional<Term> term_at(LogIndex index) const;
   // index: start_index() + 1 .. last_index().
@@ -46,7 +46,7 @@ class EntryLog {
  private:
   LogIndex start_index_;
   Term start_term_;
-  std::deque<Entry> entries_;
+  std::vector<Entry> entries_;
 };
 
 }  // namespace rejoin::raft

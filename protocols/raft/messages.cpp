@@ -101,7 +101,7 @@ std::string_view name_of(const Message& message) {
 std::uint64_t identity_of(const Message& message) {
   const Header& header = header_of(message);
   const std::uint64_t about = std::visit([](const auto& m) { return meaning(m); }, message);
-  return mix(mix(header.group.value, header.term.value), about);
+  return identity_of(header, about);
 }
 
 }  // namespace rejoin::raft

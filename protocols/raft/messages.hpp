@@ -132,7 +132,7 @@ struct HeartbeatResponse {
   LogIndex syncing{};
 
   template <class Archive, class Self>
-  static void fields(Archive& ar, Self& self) {
+  REJOIN_INLINE static void fields(Archive& ar, Self& self) {
     ar("header", self.header)("round", self.round);
     if constexpr (std::is_const_v<Self>) {
       if (self.syncing.is_none()) return;
@@ -181,5 +181,8 @@ using Message =
 [[nodiscard]] std::string_view name_of(const Message& message);
 // What it means: (group, term, index or round), for the tag.
 [[nodiscard]] std::uint64_t identity_of(const Message& message);
+[[nodiscard]] inline std::uint64_t identity_of(const Header& header, std::uint64_t about) {
+  return mix(mix(header.group.value, header.term.value), about);
+}
 
 }  // namespace rejoin::raft

@@ -44,7 +44,8 @@ Raft::Raft(Env& machine, NodeBus& bus, NodeId self, const RaftOptions& options)
 
 void Raft::add_group(GroupId id, StateMachine& machine) {
   CHECK_THAT(!id.is_none() && reads_left_ == 0);
-  groups_[id].machine = &machine;
+  const auto place = std::ranges::upper_bound(groups_, id, {}, &std::pair<GroupId, Group>::first);
+  groups_.emplace(place, id, Group{})->second.machine = &machine;
 }
 
 void Raft::halt(std::string_view reason) {
@@ -115,7 +116,8 @@ bool Raft::recover_group(GroupId id, Group& group, GroupLog log) {
     return false;
   }
   group.applied = restored->snapshot.index;
-  group.core = std::make_unique<Core>(id, options_, std::move(*restored), env_.now());
+  group.core =
+      std::make_unique<Core>(id, options_, std::move(*restored), env_.now(), &bus_.commons());
   bus_.publish(fact::LogRecovered{id, group.core->snapshot_index(), group.core->log().last_index(),
                                   group.core->term()});
   return true;
@@ -142,33 +144,46 @@ void Raft::enter() {
 template <class M>
 bool Raft::receive(Address from, M&& message) {
   if (!ready_ || halted_) return true;
-  bool taken = true;
-  if constexpr (requires { message.beats; }) {
-    for (auto& beat : message.beats) taken = deliver(from, std::move(beat)) && taken;
-  } else {
-    taken = deliver(from, std::forward<M>(message));
-  }
+  const GroupId id = message.header.group;
+  const bool taken = deliver(from, id, Message(std::forward<M>(message)));
   finish();
   return taken;
 }
 
-bool Raft::deliver(Address from, const Message& message) {
-  const auto at = groups_.find(header_of(message).group);
-  if (at == groups_.end()) return false;
-  const bool taken = at->second.core->on_message(env_.now(), from, message);
-  drain(at->first, at->second);
+template <class Frame>
+bool Raft::receive_beats(Address from, ByteView body, Frame& frame) {
+  frame.beats.clear();
+  if (!Reader::get_fields(body, frame)) return false;
+  if (!ready_ || halted_) return true;
+  bool taken = true;
+  for (const auto& beat : frame.beats) taken = deliver(from, beat.header.group, beat) && taken;
+  finish();
+  return taken;
+}
+
+template <class M>
+bool Raft::deliver(Address from, GroupId id, const M& message) {
+  Group* const to = find(id);
+  if (to == nullptr) return false;
+  const bool taken = to->core->on_message(env_.now(), from, message);
+  drain(id, *to);
   return taken;
 }
 
 bool Raft::on_message(Address from, MessageKind kind, ByteView body) {
-  return dispatch<&Raft::receive<Heartbeats>, &Raft::receive<HeartbeatResponses>,
-                  &Raft::receive<AppendEntries>, &Raft::receive<AppendEntriesResponse>,
+  if (kind == Heartbeats::kind) return receive_beats(from, body, beats_.frame);
+  if (kind == HeartbeatResponses::kind) return receive_beats(from, body, beat_answers_.frame);
+  return receive_other(from, kind, body);
+}
+
+bool Raft::receive_other(Address from, MessageKind kind, ByteView body) {
+  return dispatch<&Raft::receive<AppendEntries>, &Raft::receive<AppendEntriesResponse>,
                   &Raft::receive<RequestVote>, &Raft::receive<RequestVoteResponse>,
                   &Raft::receive<InstallSnapshot>, &Raft::receive<InstallSnapshotResponse>>(
       *this, from, kind, body);
 }
 
-void Raft::on_timer(TimerId timer) {
+[[gnu::flatten]] void Raft::on_timer(TimerId timer) {
   CHECK_THAT(timer.value == id_of(kNoGroup, Id::wake));
   armed_.reset();
   if (!ready_ || halted_) return;
@@ -236,14 +251,32 @@ void Raft::on_local(const LocalEvent& event) {
 
 // ---- Outputs ---------------------------------------------------------------------------------
 
+// Most inputs lead to nothing but a message.
 void Raft::drain(GroupId id, Group& group) {
+  Core& core = *group.core;
+  Output& out = core.output();
+  const bool is_plain = out.has_only_messages();
+  if (!is_plain && !take_state(id, group)) return;
+  for (Outgoing& message : out.messages) {
+    const PersistSeq after = message.after;
+    after <= group.durable ? transmit(message)
+                           : group.waiting.push(after.value, std::move(message));
+  }
+  out.messages.clear();
+  if (!is_plain || core.election_draw() || core.compaction_due() ||
+      LeaderView::of(core) != group.told)
+    take_rest(id, group);
+}
+
+bool Raft::take_state(GroupId id, Group& group) {
   Core& core = *group.core;
   Output& out = core.output();
   for (const Fact& fact : out.facts) bus_.publish(fact);
   if (out.restore) {
     if (const auto taken = group.machine->restore(*out.restore); !taken) {
       const std::string what = "raft: the snapshot of group " + std::to_string(id.value) + ": ";
-      return halt(taken.error().damaged ? what + taken.error().why : taken.error().why);
+      halt(taken.error().damaged ? what + taken.error().why : taken.error().why);
+      return false;
     }
     group.applied = core.snapshot_index();
   }
@@ -251,7 +284,12 @@ void Raft::drain(GroupId id, Group& group) {
   for (Record& record : out.records) unwritten_.push_back(std::move(record));
   group.handed = core.last_seq();
   rewrite_wanted_ = rewrite_wanted_ || out.rewrite_log;
-  for (Outgoing& message : out.messages) send_or_hold(group, std::move(message));
+  return true;
+}
+
+void Raft::take_rest(GroupId id, Group& group) {
+  Core& core = *group.core;
+  Output& out = core.output();
   if (const auto draw = core.election_draw()) {
     core.supply_draw(env_.random("election", mix(id.value, draw->term.value), draw->attempt));
   }
@@ -261,8 +299,7 @@ void Raft::drain(GroupId id, Group& group) {
     env_.replace(snapshot_file(id), *save.encoded, IoToken(id_of(id, Id::save_snapshot)));
   }
   const std::optional<Server> leader = core.leader();
-  LeaderView view{core.term(), std::nullopt};
-  if (leader) view.leader = ServerId{leader->node, leader->incarnation};
+  const LeaderView view = LeaderView::of(core);
   if (view != group.told) {
     group.told = view;
     bus_.post(local::LeaderChanged{.group = id,
@@ -285,21 +322,17 @@ void Raft::apply(GroupId id, Group& group, const CommittedRange& range) {
   }
 }
 
-void Raft::send_or_hold(Group& group, Outgoing out) {
-  const PersistSeq after = out.after;
-  if (after <= group.durable) return transmit(out);
-  group.waiting.push(after.value, std::move(out));
-}
-
 void Raft::transmit(const Outgoing& out) {
   if (const auto* beat = std::get_if<Heartbeat>(&out.message)) {
-    beats_[out.to].beats.push_back(*beat);
-    return;
+    beats_.due.emplace_back(out.to, *beat);
+  } else if (const auto* answer = std::get_if<HeartbeatResponse>(&out.message)) {
+    beat_answers_.due.emplace_back(out.to, *answer);
+  } else {
+    send_now(out);
   }
-  if (const auto* answer = std::get_if<HeartbeatResponse>(&out.message)) {
-    beat_answers_[out.to].beats.push_back(*answer);
-    return;
-  }
+}
+
+void Raft::send_now(const Outgoing& out) {
   const std::uint64_t identity = identity_of(out.message);
   const std::uint32_t attempt = header_of(out.message).attempt;
   std::visit(
@@ -317,40 +350,50 @@ void Raft::transmit(const Outgoing& out) {
 
 // A stream would hold heartbeats back behind what it has lost, for longer than an election timeout.
 // So those of many groups take as many datagrams as they need.
-template <class Beats>
-void Raft::send_frame(Address to, const Beats& frame) {
-  if (frame.beats.size() > kBeatsMax) {
-    const auto middle = frame.beats.begin() + static_cast<std::ptrdiff_t>(frame.beats.size() / 2);
-    send_frame(to, Beats{.beats = {frame.beats.begin(), middle}});
-    return send_frame(to, Beats{.beats = {middle, frame.beats.end()}});
+template <class Frame>
+[[gnu::flatten]] void Raft::send_frame(Frame& frame,
+                                       std::span<const typename Beats<Frame>::Addressed> due) {
+  if (due.size() > kBeatsMax) {
+    send_frame(frame, due.first(due.size() / 2));
+    return send_frame(frame, due.subspan(due.size() / 2));
   }
   std::uint64_t identity = 0;
-  for (const auto& beat : frame.beats) identity = mix(identity, identity_of(beat));
-  env_.send_message(to, frame, Purpose::consensus, identity);
+  frame.beats.clear();
+  for (const auto& [to, beat] : due) {
+    identity = mix(identity, identity_of(beat.header, beat.round));
+    frame.beats.push_back(beat);
+  }
+  env_.send_message(due.front().first, frame, Purpose::consensus, identity);
 }
 
-void Raft::send_beats() {
-  const auto send_all = [this](auto& frames) {
-    for (auto& [to, frame] : frames) {
-      if (frame.beats.empty()) continue;
-      send_frame(to, frame);
-      frame.beats.clear();
-    }
-  };
-  send_all(beats_);
-  send_all(beat_answers_);
+// In order of address.
+template <class Frame>
+void Raft::send_beats(Beats<Frame>& beats) {
+  auto& due = beats.due;
+  constexpr auto kTo = &Beats<Frame>::Addressed::first;
+  if (due.size() == 1) {
+    send_frame(beats.frame, due);
+    return due.clear();
+  }
+  if (!std::ranges::is_sorted(due, {}, kTo)) std::ranges::stable_sort(due, {}, kTo);
+  for (auto first = due.begin(), end = first; first != due.end(); first = end) {
+    while (++end != due.end() && end->first == first->first) {}
+    send_frame(beats.frame, {first, end});
+  }
+  due.clear();
 }
 
 // At the end of each event.
 void Raft::finish() {
   if (halted_) return;
-  send_beats();
-  write_log();
+  if (!beats_.due.empty()) send_beats(beats_);
+  if (!beat_answers_.due.empty()) send_beats(beat_answers_);
+  if (rewrite_wanted_ || !unwritten_.empty()) write_log();
   arm_timer();
 }
 
 void Raft::write_log() {
-  if (!log_.idle() || (unwritten_.empty() && !rewrite_wanted_)) return;
+  if (!log_.idle()) return;
   const IoToken token(id_of(kNoGroup, Id::write_log));
   if (rewrite_wanted_) {
     rewrite_wanted_ = false;
@@ -381,15 +424,19 @@ void Raft::arm_timer() {
 
 // ---- Consensus -------------------------------------------------------------------------------
 
-const Raft::Group& Raft::group(GroupId id) const {
-  const auto at = groups_.find(id);
-  CHECK_THAT(at != groups_.end());
-  return at->second;
+Raft::Group* Raft::find(GroupId id) {
+  const auto at = place_of(groups_, &std::pair<GroupId, Group>::first, id);
+  return at != groups_.end() && at->first == id ? &at->second : nullptr;
 }
+
+const Raft::Group& Raft::group(GroupId id) const {
+  return const_cast<Raft*>(this)->group(id);
+}
+
 Raft::Group& Raft::group(GroupId id) {
-  const auto at = groups_.find(id);
-  CHECK_THAT(at != groups_.end());
-  return at->second;
+  Group* const found = find(id);
+  CHECK_THAT(found != nullptr);
+  return *found;
 }
 
 bool Raft::leads(GroupId id) const {

@@ -15,9 +15,9 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "model/env.hpp"
@@ -58,7 +58,11 @@ class Raft final : public Component, public Consensus {
  private:
   struct LeaderView {
     Term term;
-    std::optional<ServerId> leader;
+    ServerId leader;  // may be none
+    [[nodiscard]] static LeaderView of(const Core& core) {
+      const std::optional<Server>& known = core.leader();
+      return {core.term(), known ? ServerId{known->node, known->incarnation} : ServerId{}};
+    }
     friend bool operator==(const LeaderView&, const LeaderView&) = default;
   };
   struct Group {
@@ -73,6 +77,15 @@ class Raft final : public Component, public Consensus {
     wal::DurableQueue<Outgoing> waiting;  // for their records
   };
 
+  // Heartbeats or their answers. All of it keeps its memory from event to event.
+  template <class Frame>
+  struct Beats {
+    using Beat = typename decltype(Frame::beats)::value_type;
+    using Addressed = std::pair<Address, Beat>;
+    std::vector<Addressed> due;  // at the end of the event being handled, in a frame for each peer
+    Frame frame;                 // being received, or sent
+  };
+
   void on_read(IoToken token, const IoDone& done);
   void recover();
   [[nodiscard]] bool recover_group(GroupId id, Group& group, GroupLog log);
@@ -80,17 +93,27 @@ class Raft final : public Component, public Consensus {
   void enter();
   void drain(GroupId id, Group& group);
   void apply(GroupId id, Group& group, const CommittedRange& range);
-  void send_or_hold(Group& group, Outgoing out);
+  // False when it has halted.
+  [[nodiscard, gnu::noinline]] bool take_state(GroupId id, Group& group);
+  [[gnu::noinline]] void take_rest(GroupId id, Group& group);
+  [[gnu::noinline]] void send_now(const Outgoing& out);
   void transmit(const Outgoing& out);
   void finish();
-  void write_log();
-  void send_beats();
-  template <class Beats>
-  void send_frame(Address to, const Beats& frame);
+  [[gnu::noinline]] void write_log();
+  template <class Frame>
+  [[gnu::noinline]] void send_beats(Beats<Frame>& beats);
+  template <class Frame>
+  void send_frame(Frame& frame, std::span<const typename Beats<Frame>::Addressed> due);
   void arm_timer();
   template <class M>
   [[nodiscard]] bool receive(Address from, M&& message);
-  [[nodiscard]] bool deliver(Address from, const Message& message);
+  template <class Frame>
+  [[nodiscard, gnu::flatten, gnu::noinline]] bool receive_beats(Address from, ByteView body,
+                                                                Frame& frame);
+  [[nodiscard, gnu::noinline]] bool receive_other(Address from, MessageKind kind, ByteView body);
+  template <class M>
+  [[nodiscard]] bool deliver(Address from, GroupId id, const M& message);
+  [[nodiscard]] Group* find(GroupId id);
   [[nodiscard]] const Group& group(GroupId id) const;
   [[nodiscard]] Group& group(GroupId id);
   void halt(std::string_view reason);
@@ -101,7 +124,7 @@ class Raft final : public Component, public Consensus {
   RaftOptions options_;
   wal::Log<LogFormat> log_;
   std::vector<Record> unwritten_;  // wait until the log is free, and go out together
-  std::map<GroupId, Group> groups_;
+  std::vector<std::pair<GroupId, Group>> groups_;  // ascending
   std::size_t reads_left_ = 0;
   Bytes log_file_;
   bool log_found_ = false;
@@ -112,10 +135,8 @@ class Raft final : public Component, public Consensus {
   std::optional<ServerId> identity_;
   bool evicted_ = false;
   std::optional<MonotonicTime> armed_;
-  // Of the event being handled, by peer: a frame each at its end. Emptied, not erased: the next
-  // beat needs them again.
-  std::map<Address, Heartbeats> beats_;
-  std::map<Address, HeartbeatResponses> beat_answers_;
+  Beats<Heartbeats> beats_;
+  Beats<HeartbeatResponses> beat_answers_;
 };
 
 // The files, with their full names, of a founding member of `group`: one snapshot at index 1 of

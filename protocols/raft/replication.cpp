@@ -47,7 +47,8 @@ bool Core::accept_leader(Address from, const Header& header) {
   const Server* known = configuration().find(header.from.node);
   Server leader{.node = header.from.node, .incarnation = header.from.incarnation, .address = from};
   if (known != nullptr) leader.voter = known->voter;
-  become_follower(header.term, leader);
+  if (role_ != Role::follower || header.term != term_) become_follower(header.term, leader);
+  leader_ = leader;
   leader_heard_ = now_;
   election_since_ = now_;
   return true;
@@ -114,7 +115,7 @@ bool Core::heartbeat(Address from, const Heartbeat& m) {
   if (accept_leader(from, m.header)) {
     answer.header.term = term_;
     hear_of(m.commit, m.settled);
-    commit_to(std::min({m.commit, m.match, log_.last_index()}));
+    if (m.commit > commit_) commit_to(std::min({m.commit, m.match, log_.last_index()}));
     answer.syncing = syncing();
   }
   send(from, answer, hard_state_seq_);
@@ -131,7 +132,10 @@ LogIndex Core::syncing() const {
 
 void Core::append_to_log(Entry entry) {
   output_.facts.emplace_back(fact::EntryAppended{group_, entry.index, entry.term, digest(entry)});
-  if (entry.configuration) configurations_.push_back({entry.index, *entry.configuration});
+  if (entry.configuration) {
+    put_in_force(entry.index, *entry.configuration);
+    entry.configuration = configuration();  // the one that is shared
+  }
   log_.append(entry);
   persist(record::Append{group_, std::move(entry)});
 }
@@ -165,10 +169,10 @@ void Core::commit_to(LogIndex index) {
 
 std::vector<fact::RaftServer> Core::holders(LogIndex index) const {
   std::vector<fact::RaftServer> out;
-  for (const Server& server : configuration().servers) {
-    const auto at = peers_.find(server.node);
-    const LogIndex copy = at == peers_.end() ? durable_ : at->second.match;
-    if (server.voter && copy >= index) out.push_back({server.node, server.incarnation});
+  for (const Server& server : voters()) {
+    const Progress* const peer = peers_.find(server.node);
+    const LogIndex copy = peer == nullptr ? durable_ : peer->match;
+    if (copy >= index) out.push_back({server.node, server.incarnation});
   }
   return out;
 }
@@ -281,12 +285,10 @@ Progress* Core::answering_peer(const Header& header) {
     return nullptr;
   }
   if (role_ != Role::leader || header.term < term_) return nullptr;
-  const auto at = peers_.find(header.from.node);
-  if (at == peers_.end() || at->second.server.incarnation != header.from.incarnation) {
-    return nullptr;
-  }
-  at->second.heard = now_;
-  return &at->second;
+  Progress* const peer = peers_.find(header.from.node);
+  if (peer == nullptr || peer->server.incarnation != header.from.incarnation) return nullptr;
+  peer->heard = now_;
+  return peer;
 }
 
 bool Core::append_entries_response(Address /*from*/, const AppendEntriesResponse& m) {
@@ -299,7 +301,7 @@ bool Core::append_entries_response(Address /*from*/, const AppendEntriesResponse
       peer->resends = 0;
     }
     while (!peer->in_flight.empty() && peer->in_flight.front().last <= peer->match) {
-      peer->in_flight.pop_front();
+      peer->in_flight.erase(peer->in_flight.begin());
     }
     if (peer->mode == Progress::Mode::probe) {
       peer->mode = Progress::Mode::replicate;
@@ -341,6 +343,7 @@ bool Core::heartbeat_response(Address /*from*/, const HeartbeatResponse& m) {
   if (m.round < first_round_ || m.round > round_) return true;
   if (m.syncing > log_.last_index()) return false;
   if (peer->pause != Duration::zero()) return true;
+  if (peer->in_flight.empty() && peer->next > log_.last_index()) return true;  // it has all
   // The answer to what is being synced may come after that to the next heartbeat.
   for (Progress::InFlight& sent : peer->in_flight) {
     if (sent.last <= m.syncing) sent.round = m.round + 1;
@@ -376,14 +379,17 @@ void Core::review_pause(Progress& peer) const {
 }
 
 void Core::beat() {
+  const Duration lately = kHeardBeats * options_.heartbeat;
+  const bool is_followed = quorum_is_heard(voters(), lately);
+  const bool is_heard = (is_followed && lately <= options_.election.max) ||
+                        quorum_is_heard(voters(), options_.election.max);
   // Dissertation 6.2: a leader that cannot reach a quorum makes way for clients to find another.
-  if (options_.check_quorum && !quorum_is_heard(configuration(), options_.election.max) &&
-      !MUTANT("raft-no-check-quorum")) {
+  if (options_.check_quorum && !is_heard && !MUTANT("raft-no-check-quorum")) {
     become_follower(term_, std::nullopt);
     return;
   }
   leader_heard_ = now_;
-  followed_ = quorum_is_heard(configuration(), kHeardBeats * options_.heartbeat);
+  followed_ = is_followed;
   // On the multiples of the interval, so that the heartbeats of all groups share their frames.
   const std::int64_t interval = options_.heartbeat.count();
   next_beat_ = MonotonicTime(Duration((now_.time_since_epoch().count() / interval + 1) * interval));
@@ -401,29 +407,27 @@ void Core::beat() {
                    .round = round_},
          hard_state_seq_);
   }
-  promote_learner();
+  if (voters().size() != configuration().servers.size()) promote_learner();
 }
 
-// Of this configuration, which may be one that is not in force yet.
-bool Core::quorum_is_heard(const Configuration& configuration, Duration within) const {
-  std::size_t heard = 0;
-  for (const Server& server : configuration.servers) {
+// Of the voters among these, who may be of a configuration that is not in force yet.
+bool Core::quorum_is_heard(const std::vector<Server>& servers, Duration within) const {
+  std::int64_t more_heard = 0;  // than not
+  for (const Server& server : servers) {
     if (!server.voter) continue;
-    const auto at = peers_.find(server.node);
-    const bool self = at == peers_.end();
-    if (self || now_ - at->second.heard < within) ++heard;
+    const Progress* const peer = server.node == self_->node ? nullptr : peers_.find(server.node);
+    more_heard += peer == nullptr || now_ - peer->heard < within ? 1 : -1;
   }
-  return heard > configuration.voter_count() / 2;
+  return more_heard > 0;
 }
 
 void Core::advance_commit() {
   std::vector<LogIndex> copies;
-  for (const Server& server : configuration().servers) {
-    if (!server.voter) continue;
-    const auto at = peers_.find(server.node);
+  for (const Server& server : voters()) {
+    const Progress* const peer = peers_.find(server.node);
     // Invariant 3: the leader's own copy counts once it is durable, and only if it is a voter
     // (a leader that removes itself does not count: dissertation 4.2.2).
-    copies.push_back(at == peers_.end() ? durable_ : at->second.match);
+    copies.push_back(peer == nullptr ? durable_ : peer->match);
   }
   CHECK_THAT(!copies.empty());
   // Indices alone are sorted: no ties that could be seen.

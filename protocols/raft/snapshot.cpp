@@ -33,7 +33,8 @@ void Core::compact(MonotonicTime now, Bytes state) {
                     .configuration = in_force->value,
                     .state = std::move(state)};
   auto encoded = std::make_shared<const Bytes>(encode_snapshot(snapshot));
-  snapshot.state.clear();
+  share(encoded);
+  snapshot.state = Bytes();
   output_.saves.push_back({encoded});
   saving_.push_back({.meta = std::move(snapshot),
                      .encoded = std::move(encoded),
@@ -177,6 +178,8 @@ bool Core::install_snapshot(Address from, const InstallSnapshot& m) {
   incoming_.reset();
   std::optional<Snapshot> snapshot = decode_snapshot(*encoded);
   if (!snapshot || snapshot->index != m.index || snapshot->term != m.index_term) return false;
+  share(encoded);
+  share(snapshot->configuration.servers);
   std::optional<Bytes> state = std::exchange(snapshot->state, {});
   output_.saves.push_back({encoded});
   saving_.push_back({.meta = std::move(*snapshot),
@@ -201,12 +204,11 @@ void Core::finish_install(Saving saved) {
     log_ = EntryLog(saved.meta.index, saved.meta.term);
   }
   if (role_ != Role::follower) become_follower(term_, std::nullopt);
-  std::vector<LoggedConfiguration> configurations;
-  configurations.push_back({saved.meta.index, saved.meta.configuration});
+  configurations_.clear();
+  put_in_force(saved.meta.index, saved.meta.configuration);
   for (const Entry& entry : log_.entries()) {
-    if (entry.configuration) configurations.push_back({entry.index, *entry.configuration});
+    if (entry.configuration) put_in_force(entry.index, *entry.configuration);
   }
-  configurations_ = std::move(configurations);
   snapshot_ = std::move(saved.meta);
   snapshot_encoded_ = std::move(saved.encoded);
   commit_ = snapshot_.index;

@@ -7,11 +7,12 @@ namespace rejoin::store {
 namespace {
 
 // The record without its key. It never leaves the process, so that fields may come and go.
-template <class Archive, class AnyRecord>
-void rest_of(Archive& ar, AnyRecord& record) {
-  ar("value", record.value)("deleted", record.deleted)("version", record.version);
-  ar("origin", record.origin)("causality", record.causality);
-}
+template <class AnyRecord>
+struct Rest {
+  std::uint64_t seq = 0;
+  AnyRecord& record;
+  REJOIN_FIELDS(seq, record.value, record.deleted, record.version, record.origin, record.causality)
+};
 
 }  // namespace
 
@@ -29,18 +30,16 @@ std::optional<std::uint64_t> RecordTable::sequence_of(const Key& key) const {
 
 void RecordTable::put(const Record& record, std::uint64_t seq) {
   packed_.clear();
-  packed_.varint(seq);
-  rest_of(packed_, record);
+  packed_.put_fields(Rest<const Record>{seq, record});
   entries_.put(record.key, packed_.view());
 }
 
 Held RecordTable::unpack(std::string_view key, ByteView rest) {
-  Reader reader(rest);
   Held held;
   held.record.key = key;
-  held.seq = reader.varint();
-  rest_of(reader, held.record);
-  CHECK_THAT(reader.ok() && reader.at_end());
+  Rest<Record> fields{0, held.record};
+  CHECK_THAT(Reader::get_fields(rest, fields));
+  held.seq = fields.seq;
   return held;
 }
 

@@ -82,13 +82,13 @@ struct Store::Impl {
   }
 
   // `arrived`: what the merge was asked to take, when that is not what it made.
-  StoreWrite store(PartitionId id, const Merged& merged, fact::WriteCause cause,
-                   const Record* arrived = nullptr) {
+  StoreWrite store(PartitionId id, Merged&& merged, const std::optional<Record>& before,
+                   fact::WriteCause cause, const Record* arrived = nullptr) {
     for (const Loss& loss : merged.lost) {
       bus.publish(
           fact::ConflictLost{.key = merged.record.key, .lost = loss.lost, .kept = loss.kept});
     }
-    if (merged.changed) return write(id, merged.record, cause);
+    if (merged.changed) return write(id, std::move(merged.record), before, cause);
     const std::optional<Held> known = at(id).records.get(merged.record.key);
     CHECK_THAT(known.has_value());
     const Record& refused = arrived == nullptr ? merged.record : *arrived;
@@ -104,18 +104,18 @@ struct Store::Impl {
     return {.seq = known->seq, .stored = false};
   }
 
-  StoreWrite write(PartitionId id, const Record& record, fact::WriteCause cause) {
+  StoreWrite write(PartitionId id, Record&& written, const std::optional<Record>& before,
+                   fact::WriteCause cause) {
     Partition& partition = at(id);
-    const bool erased = erases(record, cause);
+    const bool erased = erases(written, cause);
     const std::uint64_t seq = journal.last_sequence() + 1;
     LogEntry entry{.seq = seq,
                    .kind = erased ? EntryKind::erase : EntryKind::put,
                    .partition = id,
-                   .record = record};
+                   .record = std::move(written)};
+    const Record& record = entry.record;
     log(entry);
     newest = std::max(newest, record.version);
-    std::optional<Record> before;
-    if (auto known = partition.records.get(record.key)) before = std::move(known->record);
     if (erased) {
       partition.records.erase(record.key);
       partition.erased[record.key] = seq;
@@ -226,12 +226,12 @@ bool Store::ready() const {
 StoreWrite Store::put(PartitionId id, const Record& record, MergeRule rule,
                       fact::WriteCause cause) {
   const bool blind = MUTANT("sync-blind-merge") && cause == fact::WriteCause::repair;
-  if (rule == MergeRule::overwrite || blind) return impl_->store(id, {record, true, {}}, cause);
   const std::optional<Record> known = get(id, record.key);
+  if (rule == MergeRule::overwrite || blind) return impl_->write(id, Record(record), known, cause);
   Merged merged = merge(impl_->rules, known ? &*known : nullptr, record);
   if (rule == MergeRule::resolve) merged.changed |= merged.record.version == record.version;
   if (MUTANT("store-keeps-value") && known) merged.record.value = known->value;
-  return impl_->store(id, merged, cause, &record);
+  return impl_->store(id, std::move(merged), known, cause, &record);
 }
 
 StoreUpdate Store::update(PartitionId id, const Key& key, const CausalWrite& write,
@@ -240,14 +240,14 @@ StoreUpdate Store::update(PartitionId id, const Key& key, const CausalWrite& wri
   const Dot next{.actor = actor,
                  .counter = MUTANT("versions-counter-restarts") ? 1 : last_sequence() + 1};
   Merged merged = rejoin::update(impl_->rules, key, known ? &*known : nullptr, write, next);
-  const StoreWrite stored = impl_->store(id, merged, fact::WriteCause::foreground);
+  const StoreWrite stored = impl_->store(id, Merged(merged), known, fact::WriteCause::foreground);
   return {.seq = stored.seq, .record = std::move(merged.record)};
 }
 
 void Store::collect(PartitionId id, const Key& key) {
   const std::optional<Record> record = get(id, key);
   if (!record || !is_deleted(*record)) return;
-  impl_->write(id, *record, fact::WriteCause::collection);
+  impl_->write(id, Record(*record), record, fact::WriteCause::collection);
 }
 
 std::uint64_t Store::drop(PartitionId id) {

@@ -47,7 +47,9 @@ struct SyncContext {
     const Key* previous = nullptr;
     for (const Record& record : records) {
       if (previous != nullptr && record.key <= *previous) return false;
-      if (partition_of(record.key, gate.partition_count()) != partition) return false;
+      if (bus.commons().of<RecentKeys>().partition_of(record.key, gate.partition_count()) !=
+          partition)
+        return false;
       previous = &record.key;
     }
     return true;

@@ -88,6 +88,10 @@ bool CampaignOutputs::takes_standard_output() const {
                      [](const Target& target) { return target.file == STDOUT_FILENO; });
 }
 
+bool CampaignOutputs::takes_lines() const {
+  return std::ranges::find(targets_, CampaignOutKind::jsonl, &Target::kind) != targets_.end();
+}
+
 void CampaignOutputs::line(const std::string& text) {
   for (const Target& target : targets_) {
     if (target.kind == CampaignOutKind::jsonl) put(target, text);

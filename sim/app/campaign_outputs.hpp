@@ -27,6 +27,7 @@ class CampaignOutputs {
   [[nodiscard]] std::optional<std::string> open(const std::vector<CampaignOut>& asked,
                                                 const std::string& folder);
   [[nodiscard]] bool takes_standard_output() const;
+  [[nodiscard]] bool takes_lines() const;
   void line(const std::string& text);
   void finish(const std::vector<CampaignRecord>& records);
   // The page that was written; empty: none was, to a file.

@@ -204,7 +204,7 @@ ExitStatus execute(const FuzzCommand& command) {
   for (Search& search : *searches) {
     sim::FuzzOptions options = options_of(command, search);
     options.on_trial = [&](const sim::Trial& trial) {
-      outputs.line(json_line(search.job.scenario.name(), trial));
+      if (outputs.takes_lines()) outputs.line(json_line(search.job.scenario.name(), trial));
     };
     options.on_progress = [&](const sim::FuzzProgress& now) { progress.show(progress_text(now)); };
     options.trouble = [&] { return outputs.failure(); };

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "model/check.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/sync_words.hpp"
 #include "sim/run/check.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -90,6 +91,8 @@ std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed) {
   for (const sim::Complaint& each : sim::complaints_about(*schedule)) {
     out += sim::to_text(scenario.at(each.where, each.what, each.allowed));
   }
+  const auto lack = out.empty() ? sim::lack_of_memory(*schedule, memory_limit()) : std::nullopt;
+  if (lack) return sim::to_text(scenario.at(lack->where, lack->what, lack->allowed));
   return out;
 }
 

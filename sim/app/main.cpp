@@ -12,6 +12,7 @@
 #include "model/mutant.hpp"
 #include "sim/app/command_line.hpp"
 #include "sim/app/commands.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/shell.hpp"
 
 namespace {
@@ -79,6 +80,9 @@ int main(int argc, char** argv) {
     rejoin::app::set_program_words(is_other ? rejoin::app::shell_word(typed.string()) : "rejoin");
 #endif
     status = act({argv + (argc > 0 ? 1 : 0), argv + argc});
+  } catch (const std::bad_alloc&) {
+    rejoin::app::print_error(
+        rejoin::app::error_text("out of memory: " + to_clause(rejoin::app::memory_limit())));
   } catch (const std::exception& failure) {
     rejoin::app::print_error(
         rejoin::app::error_text("a failure of rejoin itself: " + std::string(failure.what())));

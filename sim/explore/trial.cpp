@@ -108,6 +108,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
   std::map<std::string, std::map<std::string, std::uint64_t>> phases;
   RunOptions counting = options;
   Reached reached;
+  counting.verdict_only = true;
   counting.phases = &phases;
   counting.reached = &reached;
   RunRecord record = run(schedule, counting);

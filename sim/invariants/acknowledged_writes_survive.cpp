@@ -32,8 +32,8 @@ class AcknowledgedWritesSurvive final : public Invariant {
   // Or the newest delete, when older values are all that is left.
   static const Operation* lost_write(const World& world, const KeyHistory& history,
                                      const std::vector<NodeId>& owners) {
-    const Key& key = history.writes.front().key;
-    for (const Operation* write : world.newest_acknowledged(key, kForever)) {
+    for (const std::size_t newest : history.newest) {
+      const Operation* const write = &history.writes[newest];
       if (write->kind == OperationKind::remove) {
         if (!world.delete_survives(history, *write, owners)) return write;
         continue;
@@ -43,10 +43,10 @@ class AcknowledgedWritesSurvive final : public Invariant {
           std::any_of(history.deletes.begin(), history.deletes.end(),
                       [&](std::size_t d) { return !world.older(operations[d].id, write->id); });
       const bool held = std::any_of(owners.begin(), owners.end(), [&](NodeId owner) {
-        const ShadowRecord* record = world.stored(owner, key);
-        if (record == nullptr || record->seq > world.node(owner).durable_seq) return false;
-        const std::vector<RequestId> origins = record->origins();
-        return std::any_of(origins.begin(), origins.end(), [&](RequestId origin) {
+        const ShadowRecord* record = history.stored->remembered_by(world.node(owner));
+        if (record == nullptr || record->erased || record->seq > world.node(owner).durable_seq)
+          return false;
+        return record->any_origin([&](RequestId origin) {
           return world.find_write(origin) != nullptr && !world.older(origin, write->id);
         });
       });

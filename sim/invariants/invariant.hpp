@@ -27,6 +27,9 @@
 
 namespace rejoin::sim {
 
+using rejoin::fact_set;
+using rejoin::FactSet;
+
 inline constexpr std::size_t kViolationsMax = 100;
 
 struct FactEvent {
@@ -36,27 +39,6 @@ struct FactEvent {
   const Fact& fact;  // as the history has it: see Judges
   const Fact& told;  // as it was published; the same one, unless it says what is not so
 };
-
-// A set of kinds of facts, by their index in the variant.
-using FactSet = std::uint64_t;
-static_assert(std::variant_size_v<Fact> <= 64);
-
-namespace invariant_detail {
-template <class T, std::size_t I = 0>
-[[nodiscard]] constexpr FactSet bit_of() {
-  if constexpr (std::is_same_v<T, std::variant_alternative_t<I, Fact>>) {
-    return FactSet{1} << I;
-  } else {
-    return bit_of<T, I + 1>();
-  }
-}
-}  // namespace invariant_detail
-
-// fact_set<fact::BecameLeader, fact::Committed>()
-template <class... T>
-[[nodiscard]] constexpr FactSet fact_set() {
-  return (FactSet{0} | ... | invariant_detail::bit_of<T>());
-}
 
 // What a plugin reports: what `says` and `evidence` are is told at Violation.
 struct Finding {

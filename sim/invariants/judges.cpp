@@ -31,8 +31,7 @@ Judges::Judges(const ClusterShape& shape, const std::vector<std::string>& invari
 }
 
 std::optional<Fact> Judges::corrected(const Fact& told) const {
-  const auto* const returned = std::get_if<fact::OperationReturned>(&told);
-  if (returned == nullptr) return std::nullopt;
+  const auto* const returned = &std::get<fact::OperationReturned>(told);
   const Operation& operation = returned->operation;
   const std::optional<MonotonicTime> invoked = world_.invoked_at(operation.id);
   std::optional<Answer> answer = belied(operation, world_);
@@ -43,11 +42,12 @@ std::optional<Fact> Judges::corrected(const Fact& told) const {
   return out;
 }
 
-std::optional<Fact> Judges::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
-                                    const Fact& told) {
+const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSource& source,
+                          const Fact& told) {
   CHECK_THAT(!ended_);
-  std::optional<Fact> instead = corrected(told);
-  const Fact& fact = instead ? *instead : told;
+  const bool is_return = std::holds_alternative<fact::OperationReturned>(told);
+  if (is_return) instead_ = corrected(told);
+  const Fact& fact = is_return && instead_ ? *instead_ : told;
   const std::vector<Invariant*>& interested = interested_[fact.index()];
   const FactEvent shown{at, event, source, fact, told};
   const auto sees = [&source](const Invariant* invariant) {
@@ -64,7 +64,7 @@ std::optional<Fact> Judges::on_fact(MonotonicTime at, std::uint64_t event, const
     invariant->after(shown, world_);
     invariant->note_roles(world_);
   }
-  return instead;
+  return fact;
 }
 
 void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath) {

@@ -32,9 +32,14 @@ class Judges {
   Judges(const ClusterShape& shape, const std::vector<std::string>& invariants,
          const std::map<std::string, Params>& params = {});
 
-  // Returns the fact as it was judged, where that is not as it was told.
-  std::optional<Fact> on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
-                              const Fact& told);
+  // Returns the fact as it was judged: `told`, or one that lasts until the next operation returns.
+  const Fact& on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
+                      const Fact& told) {
+    if (ended_ || !interested_[told.index()].empty() || is_any<fact::OperationReturned>(told))
+      return judge(at, event, source, told);
+    world_.absorb(at, event, source, told);
+    return told;
+  }
   // Once, when the run has settled; no fact may follow.
   void at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath = {});
 
@@ -52,11 +57,14 @@ class Judges {
     std::unique_ptr<Invariant> invariant;
   };
 
+  const Fact& judge(MonotonicTime at, std::uint64_t event, const FactSource& source,
+                    const Fact& told);
   [[nodiscard]] std::optional<Fact> corrected(const Fact& told) const;
 
   World world_;
   std::vector<Judge> judges_;  // ordered by name
   std::array<std::vector<Invariant*>, std::variant_size_v<Fact>> interested_;
+  std::optional<Fact> instead_;
   bool ended_ = false;
 };
 

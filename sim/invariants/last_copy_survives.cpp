@@ -12,11 +12,9 @@ class LastCopySurvives final : public Invariant {
 
   void before(const FactEvent& event, const World& world) override {
     if (const auto* dropped = std::get_if<fact::PartitionDropped>(&event.fact)) {
-      const auto& stores = world.node(event.source.node).records;
-      const auto records = stores.find(dropped->partition);
-      if (records == stores.end()) return;
-      for (const auto& [key, record] : records->second) {
-        judge(event, key, record, "dropped " + to_name(dropped->partition), world);
+      for (const auto place : world.node(event.source.node).records_of(dropped->partition)) {
+        judge(event, place.of->key, *place.record(), "dropped " + to_name(dropped->partition),
+              world);
       }
       return;
     }

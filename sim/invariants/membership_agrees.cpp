@@ -15,7 +15,8 @@ class MembershipAgrees final : public Invariant {
 
   void after(const FactEvent& event, const World& /*world*/) override {
     if (const auto* applied = std::get_if<fact::MembersApplied>(&event.fact)) {
-      applied_[event.source.node] = {event.at, applied->members};
+      Applied& last = applied_[event.source.node] = {event.at, applied->members};
+      lists_.share(last.members);
     } else {
       applied_.erase(event.source.node);  // a process knows what it has applied itself
     }
@@ -31,7 +32,7 @@ class MembershipAgrees final : public Invariant {
     for (const NodeId node : live) {
       count_judgement();
       const auto found = applied_.find(node);
-      if (found != applied_.end() && same(found->second.members, newest)) continue;
+      if (found != applied_.end() && *found->second.members == newest) continue;
       Evidence evidence;
       evidence.add(at, "the newest list", text_of(newest));
       std::string says = "at the end " + to_name(node) + ", a member that is up, ";
@@ -39,8 +40,8 @@ class MembershipAgrees final : public Invariant {
         says += "has applied no list of members";
         evidence.add(at, to_name(node), "has applied none since it started");
       } else {
-        says += "takes " + text_of(found->second.members) + " for the members";
-        evidence.add(found->second.at, to_name(node), "applies " + text_of(found->second.members));
+        says += "takes " + text_of(*found->second.members) + " for the members";
+        evidence.add(found->second.at, to_name(node), "applies " + text_of(*found->second.members));
       }
       says += ", and not " + text_of(newest);
       report(at, event, {.node = node, .says = std::move(says), .evidence = evidence.lines()});
@@ -54,15 +55,8 @@ class MembershipAgrees final : public Invariant {
  private:
   struct Applied {
     MonotonicTime at{};
-    std::vector<fact::MemberInfo> members{};
+    Shared<std::vector<fact::MemberInfo>> members{};
   };
-
-  // By node, as lists are: the life of each member, and where it is reached.
-  static bool same(const std::vector<fact::MemberInfo>& a, const std::vector<fact::MemberInfo>& b) {
-    return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
-      return x.node == y.node && x.incarnation == y.incarnation && x.address == y.address;
-    });
-  }
 
   static std::string text_of(const std::vector<fact::MemberInfo>& members) {
     std::vector<std::string> items;
@@ -74,6 +68,7 @@ class MembershipAgrees final : public Invariant {
   }
 
   std::map<NodeId, Applied> applied_;  // by this life of the node
+  Commons lists_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MembershipAgrees>(

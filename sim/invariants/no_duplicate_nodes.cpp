@@ -17,6 +17,8 @@ class NoDuplicateNodes final : public Invariant {
   void after(const FactEvent& event, const World& /*world*/) override {
     count_judgement();
     const auto& applied = std::get<fact::MembersApplied>(event.fact);
+    if (applied.members == last_) return;  // every node applies it
+    last_ = applied.members;
     std::map<NodeId, Address> nodes;
     std::map<Address, NodeId> addresses;
     for (const fact::MemberInfo& member : applied.members) {
@@ -55,6 +57,8 @@ class NoDuplicateNodes final : public Invariant {
             .says = what + ", in the member list that " + to_name(event.source.node) + " applied",
             .evidence = evidence.lines()});
   }
+
+  std::vector<fact::MemberInfo> last_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoDuplicateNodes>(

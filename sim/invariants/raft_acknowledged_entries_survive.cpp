@@ -55,7 +55,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
       syncs_.erase(node);
       if (wiped->part == "data") return;
       untrue_.erase(node);
-      std::erase_if(servers_, [node](const auto& each) { return each.first.second == node; });
+      std::erase_if(servers_, [node](const auto& each) { return each.first.first == node; });
     } else if (const auto* appended = std::get_if<fact::EntryAppended>(&event.fact)) {
       append(event, server_of(event, appended->group), appended->index);
     } else if (const auto* truncated = std::get_if<fact::LogTruncated>(&event.fact)) {
@@ -96,7 +96,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   };
 
   Server& server_of(const FactEvent& event, GroupId group) {
-    Server& server = servers_[{group, event.source.node}];
+    Server& server = servers_[{event.source.node, group}];
     const Incarnation now = event.source.incarnation;
     if (now.is_none() || now == server.incarnation) return server;
     // Another life of its node is another server, which has promised nothing.
@@ -114,8 +114,8 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   }
 
   void sync(NodeId node, std::uint64_t completed) {
-    for (auto at = servers_.begin(); at != servers_.end(); ++at) {
-      if (at->first.second != node) continue;
+    for (auto at = servers_.lower_bound({node, {}});
+         at != servers_.end() && at->first.first == node; ++at) {
       Server& server = at->second;
       while (!server.unsynced.empty() && server.unsynced.front().after < completed) {
         server.durable = std::max(server.durable, server.unsynced.front().last);
@@ -179,7 +179,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
 
   void count(const FactEvent& event, const fact::Committed& committed,
              const fact::RaftServer& holder) {
-    const auto found = servers_.find({committed.group, holder.node});
+    const auto found = servers_.find({holder.node, committed.group});
     if (found == servers_.end() || doubled_.contains(holder.node)) return;
     Server& server = found->second;
     if (server.incarnation != holder.incarnation) return;
@@ -220,7 +220,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   static std::string number(LogIndex index) { return std::to_string(index.value); }
   static std::string entry(const Server& server) { return "entry " + number(server.acknowledged); }
 
-  std::map<std::pair<GroupId, NodeId>, Server> servers_;
+  std::map<std::pair<NodeId, GroupId>, Server> servers_;
   std::map<NodeId, std::uint64_t> syncs_;  // requested so far, of the machine
   std::set<NodeId> doubled_;
   std::set<NodeId> untrue_;  // whose disk may have lied since it was empty

@@ -47,11 +47,12 @@ class RaftLeaderCompleteness final : public Invariant {
       const std::optional<ShadowEntry> entry = server->log.at(i);
       if (entry) committed[i] = {*entry, fact.term, event.source.node, event.at};
     }
-    settled = std::max(settled, fact.index);
+    if (fact.index <= settled) return;  // one more server hears of it
+    settled = fact.index;
     // A leader of a later term that is there already must have them, too.
     for (const auto& [id, other] : shadow_.servers()) {
-      if (id.first == fact.group && other.leads && other.leads_term > fact.term) {
-        judge(event, fact.group, id.second, first);
+      if (id.second == fact.group && other.leads && other.leads_term > fact.term) {
+        judge(event, fact.group, id.first, first);
       }
     }
   }

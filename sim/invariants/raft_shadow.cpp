@@ -61,7 +61,7 @@ void ShadowLog::recover(LogIndex snapshot, LogIndex last_index) {
 }
 
 const ShadowServer* RaftShadow::find(GroupId group, NodeId node) const {
-  const auto at = servers_.find({group, node});
+  const auto at = servers_.find({node, group});
   return at == servers_.end() ? nullptr : &at->second;
 }
 
@@ -74,8 +74,9 @@ void RaftShadow::absorb_process(const FactEvent& event) {
   const auto* wiped = std::get_if<fact::DiskWiped>(&event.fact);
   const NodeId node = event.source.node;
   if (wiped == nullptr) up_[node] = started;
-  for (auto& [id, server] : servers_) {
-    if (id.second != node) continue;
+  for (auto at = servers_.lower_bound({node, {}}); at != servers_.end() && at->first.first == node;
+       ++at) {
+    ShadowServer& server = at->second;
     // Of half of its files nobody knows what is left, until the log is read.
     if (wiped != nullptr && wiped->part != "data") server.log = ShadowLog();
     // The term of its new life may be lower: what was not durable never happened.
@@ -97,7 +98,7 @@ void RaftShadow::absorb(const FactEvent& event) {
     return;
   }
   const auto server_of_group = [&](GroupId group) -> ShadowServer& {
-    auto [at, is_new] = servers_.try_emplace({group, event.source.node});
+    auto [at, is_new] = servers_.try_emplace({event.source.node, group});
     if (is_new) at->second.up = up_[event.source.node];
     return at->second;
   };

@@ -72,7 +72,7 @@ class RaftShadow {
                fact::BecameLeader, fact::LostLeadership, fact::VoteGranted, fact::EntryAppended,
                fact::LogTruncated, fact::Committed, fact::EntryApplied, fact::SnapshotInstalled,
                fact::LogCompacted, fact::LogRecovered>();
-  using Id = std::pair<GroupId, NodeId>;
+  using Id = std::pair<NodeId, GroupId>;
 
   void absorb(const FactEvent& event);
 

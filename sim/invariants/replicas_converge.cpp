@@ -54,9 +54,10 @@ class ReplicasConverge final : public Invariant {
   ReplicasConverge() : Invariant(FactSet{0}) {}
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    std::map<PartitionId, std::vector<Key>> acknowledged;
+    std::vector<std::vector<const ShadowKey*>> acknowledged(world.partition_count());
     for (const auto& [key, history] : world.keys()) {
-      if (!history.acknowledged.empty()) acknowledged[history.partition].push_back(key);
+      if (!history.acknowledged.empty())
+        acknowledged[history.partition.value].push_back(history.stored);
     }
     Found found;
     std::map<NodeId, std::uint64_t> keys_judged;
@@ -65,8 +66,10 @@ class ReplicasConverge final : public Invariant {
       const std::vector<NodeId> owners = world.live_owners(PartitionId(p));
       if (owners.size() < 2) continue;
       count_judgement();
-      const auto keys = keys_of(world, owners, PartitionId(p), acknowledged[PartitionId(p)]);
-      for (const Key& key : keys) compare(world, owners, key, found);
+      const auto keys = keys_of(world, owners, PartitionId(p), std::move(acknowledged[p]));
+      for (const ShadowKey* key : keys) {
+        if (!all_hold_the_last_write(world, owners, *key)) compare(world, owners, key->key, found);
+      }
       for (const NodeId owner : owners) keys_judged[owner] += keys.size();
       keys_in_all += keys.size();
     }
@@ -81,21 +84,41 @@ class ReplicasConverge final : public Invariant {
   }
 
  private:
-  static std::set<Key> keys_of(const World& world, const std::vector<NodeId>& owners,
-                               PartitionId partition, const std::vector<Key>& acknowledged) {
-    std::set<Key> keys(acknowledged.begin(), acknowledged.end());
+  // The acknowledged keys, and the others that an owner has, in order.
+  static std::vector<const ShadowKey*> keys_of(const World& world,
+                                               const std::vector<NodeId>& owners,
+                                               PartitionId partition,
+                                               std::vector<const ShadowKey*> keys) {
+    const std::size_t acknowledged = keys.size();
     for (const NodeId owner : owners) {
-      const auto& records = world.node(owner).records;
-      const auto at = records.find(partition);
-      if (at == records.end()) continue;
-      for (const auto& [key, record] : at->second) keys.insert(key);
+      const auto* const places = world.node(owner).records.find(partition.value);
+      if (places == nullptr) continue;
+      for (const ShadowNode::Place place : *places) {
+        const KeyHistory* const history = place.of->history;
+        const bool is_there =
+            history != nullptr && !history->acknowledged.empty() && history->partition == partition;
+        if (place.record() && !is_there) keys.push_back(place.of);
+      }
     }
+    if (keys.size() == acknowledged) return keys;
+    std::ranges::stable_sort(keys, {}, &ShadowKey::key);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
     return keys;
+  }
+
+  static bool all_hold_the_last_write(const World& world, const std::vector<NodeId>& owners,
+                                      const ShadowKey& key) {
+    return key.history != nullptr && std::ranges::all_of(owners, [&](NodeId owner) {
+             const ShadowRecord* const record = key.remembered_by(world.node(owner));
+             return record != nullptr && !record->deleted && record->others.empty() &&
+                    record->origin == key.history->writes.back().id;
+           });
   }
 
   static std::vector<Copy> copies_of(const World& world, const std::vector<NodeId>& owners,
                                      const Key& key) {
     std::vector<Copy> copies;
+    copies.reserve(owners.size());
     for (const NodeId owner : owners) {
       Copy copy{.node = owner};
       std::vector<RequestId> held;
@@ -107,10 +130,10 @@ class ReplicasConverge final : public Invariant {
           const Operation* const write = world.find_write(id);
           return write != nullptr && write->kind == OperationKind::remove;
         });
-        std::stable_sort(copy.live.begin(), copy.live.end());
+        if (copy.live.size() > 1) std::stable_sort(copy.live.begin(), copy.live.end());
       }
       copy.missed = world.missed_write(key, held, kForever);
-      copies.push_back(copy);
+      copies.push_back(std::move(copy));
     }
     return copies;
   }

@@ -6,45 +6,74 @@
 #include <variant>
 
 #include "model/check.hpp"
+#include "model/node_map.hpp"
 
 namespace rejoin::sim {
 
 namespace {
 
-void put(ShadowNode& node, PartitionId partition, const Key& key,
-         const std::optional<ShadowRecord>& record) {
-  if (record) {
-    node.records[partition][key] = *record;
-  } else {
-    node.records[partition].erase(key);
-  }
+void put(ShadowNode& node, ShadowNode::Place place, const std::optional<ShadowRecord>& record) {
+  std::optional<ShadowRecord>& held = place.record();
+  node.live_keys -= held && !held->deleted ? 1U : 0U;
+  held = record;
+  node.live_keys += held && !held->deleted ? 1U : 0U;
 }
 
-template <class T>
-constexpr bool kIsChange =
-    std::is_same_v<T, fact::BecameLeader> || std::is_same_v<T, fact::LostLeadership> ||
-    std::is_same_v<T, fact::LeadingShown> || std::is_same_v<T, fact::MembersApplied> ||
-    std::is_same_v<T, fact::MapApplied> || std::is_same_v<T, fact::PartitionDropped> ||
-    std::is_same_v<T, fact::OperationInvoked> || std::is_same_v<T, fact::OperationReturned> ||
-    std::is_same_v<T, fact::OperationAbandoned>;
+void change(ShadowNode& node, std::uint64_t seq, ShadowNode::Place place,
+            const std::optional<ShadowRecord>& record) {
+  if (seq > node.durable_seq) {
+    ShadowNode::Change& last = node.changes.emplace_back();
+    last.seq = seq;
+    last.place = place;
+    last.before = place.record();
+    last.after = record;
+    ++node.volatile_changes;
+  }
+  put(node, place, record);
+}
+
+auto first_volatile(ShadowNode& node) {
+  return node.changes.end() - static_cast<std::ptrdiff_t>(node.volatile_changes);
+}
+
+std::vector<ShadowNode::Change> take_volatile(ShadowNode& node) {
+  std::vector<ShadowNode::Change> out(first_volatile(node), node.changes.end());
+  node.changes.resize(node.changes.size() - std::exchange(node.volatile_changes, 0));
+  return out;
+}
 
 bool changes_cluster(const Fact& fact, const ShadowNode* node) {
-  return std::visit(
-      [node](const auto& f) {
-        using T = std::decay_t<decltype(f)>;
-        if constexpr (std::is_same_v<T, fact::RecordWritten>) return f.stored;
-        // Upkeep that finds nothing to do goes on for ever.
-        if constexpr (std::is_same_v<T, fact::RepairCompleted>) return f.claims || f.changed != 0;
-        if constexpr (std::is_same_v<T, fact::ProcessCrashed> ||
-                      std::is_same_v<T, fact::ProcessHalted>) {
-          return node != nullptr && node->leader;
-        }
-        return kIsChange<T>;
-      },
-      fact);
+  if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) return written->stored;
+  // Upkeep that finds nothing to do goes on for ever.
+  if (const auto* f = std::get_if<fact::RepairCompleted>(&fact))
+    return f->claims || f->changed != 0;
+  if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact))
+    return node != nullptr && node->leader;
+  return is_any<fact::BecameLeader, fact::LostLeadership, fact::LeadingShown, fact::MembersApplied,
+                fact::MapApplied, fact::PartitionDropped, fact::OperationInvoked,
+                fact::OperationReturned, fact::OperationAbandoned>(fact);
+}
+
+void count_copy(NodeSnapshot& snapshot, Copy copy) {
+  if (copy != Copy::current) ++(copy == Copy::stale ? snapshot.stale_keys : snapshot.missing_keys);
 }
 
 }  // namespace
+
+NodeState ShadowNode::state() const {
+  if (!up) return member ? NodeState::dead : NodeState::offline;
+  if (!member) return NodeState::evicted;
+  return repairing.empty() ? NodeState::alive : NodeState::syncing;
+}
+
+std::vector<ShadowNode::Place> ShadowNode::records_of(PartitionId partition) const {
+  const std::vector<Place>* const all = records.find(partition.value);
+  std::vector<Place> out = all == nullptr ? std::vector<Place>() : *all;
+  std::erase_if(out, [](Place place) { return !place.record(); });
+  // A node has a key once in a partition: no ties.
+  std::sort(out.begin(), out.end(), [](Place a, Place b) { return a.of->key < b.of->key; });
+  return out;
+}
 
 std::string_view role_of(const ShadowNode& node) {
   if (node.renewed) return "renewed";
@@ -73,21 +102,40 @@ World::World(const ClusterShape& shape)
 }
 
 ShadowNode& World::shadow(NodeId node) {
-  ShadowNode& found = nodes_[node];
-  found.node = node;
-  return found;
+  if (ShadowNode* const known = find_node(node)) return *known;
+  if (node.value >= by_id_.size()) by_id_.resize(node.value + 1);
+  ShadowNode& added = *(by_id_[node.value] = &nodes_[node]);
+  added.node = node;
+  return added;
 }
 
 const ShadowNode& World::node(NodeId node) const {
-  const auto at = nodes_.find(node);
-  CHECK_THAT(at != nodes_.end());
-  return at->second;
+  const ShadowNode* const found = find_node(node);
+  CHECK_THAT(found != nullptr);
+  return *found;
+}
+
+ShadowKey* World::find_key(const Key& key) const {
+  const auto* const found = stored_.find(key);
+  return found == nullptr ? nullptr : found->get();
+}
+
+ShadowKey& World::shadow(const Key& key) {
+  if (ShadowKey* const known = find_key(key)) return *known;
+  auto added = std::make_unique<ShadowKey>();
+  added->key = key;
+  added->partition = partition_of(key, partitions_);
+  added->holders.reserve(copies_);
+  auto& place = stored_[added->key];
+  place = std::move(added);
+  return *place;
 }
 
 void World::absorb(MonotonicTime at, std::uint64_t /*event*/, const FactSource& source,
                    const Fact& fact) {
   ++order_;
-  ShadowNode* node = source.node.is_none() || source.twin ? nullptr : &shadow(source.node);
+  ShadowNode* node = source.twin ? nullptr : find_node(source.node);
+  if (node == nullptr && !source.twin && !source.node.is_none()) node = &shadow(source.node);
   if (changes_cluster(fact, node)) last_change_ = at;
   if (source.twin) {
     if (const auto* map = std::get_if<fact::MapApplied>(&fact)) absorb_map(*map);
@@ -101,7 +149,8 @@ void World::absorb(MonotonicTime at, std::uint64_t /*event*/, const FactSource& 
     if (node->incarnation != source.incarnation) node->renewed |= !node->incarnation.is_none();
     node->incarnation = source.incarnation;
   }
-  absorb_node(at, *node, fact);
+  if (!is_any<fact::SyncRequested, fact::SyncCompleted, fact::GateOpened>(fact))
+    absorb_node(at, *node, fact);
 }
 
 void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
@@ -109,11 +158,10 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
     absorb_record(node, *f);
   } else if (const auto* durable = std::get_if<fact::StoreDurable>(&fact)) {
     node.durable_seq = std::max(node.durable_seq, durable->up_to);
-    auto& changes = node.volatile_changes;
-    while (!changes.empty() && changes.front().seq <= node.durable_seq) {
-      node.durable_changes.push_back(std::move(changes.front()));
-      changes.pop_front();
-    }
+    if (node.volatile_changes != 0 && node.changes.back().seq <= node.durable_seq)
+      node.volatile_changes = 0;
+    while (node.volatile_changes != 0 && first_volatile(node)->seq <= node.durable_seq)
+      --node.volatile_changes;
   } else if (const auto* applied = std::get_if<fact::EntryApplied>(&fact)) {
     if (applied->group == kClusterGroup) node.applied = std::max(node.applied, applied->index);
   } else if (std::holds_alternative<fact::ProcessStarted>(fact)) {
@@ -135,13 +183,13 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
     if (snapshot->group == kClusterGroup) node.applied = std::max(node.applied, snapshot->index);
   } else if (const auto* leads = std::get_if<fact::BecameLeader>(&fact)) {
     if (leads->group == kClusterGroup) {
-      node.leader = true;
+      lead(node, true);
       node.leader_term = leads->term;
     }
   } else if (const auto* lost = std::get_if<fact::LostLeadership>(&fact)) {
-    if (lost->group == kClusterGroup) node.leader = false;
+    if (lost->group == kClusterGroup) lead(node, false);
   } else if (const auto* shown = std::get_if<fact::LeadingShown>(&fact)) {
-    node.leader = shown->leads;
+    lead(node, shown->leads);
   } else if (const auto* members = std::get_if<fact::MembersApplied>(&fact)) {
     absorb_members(at, node, *members);
   } else if (const auto* map = std::get_if<fact::MapApplied>(&fact)) {
@@ -153,18 +201,17 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     node.repairing.erase(failed->partition);
   }
-  node.repairs_under_way = static_cast<std::uint32_t>(node.repairing.size());
 }
 
 void World::absorb_client(MonotonicTime at, const Fact& fact) {
   if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
     invoke(at, invoked->operation);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
-    open_.erase(returned->operation.id);
+    close(returned->operation.id);
     returns_.push_back({.at = at, .order = order_, .client = returned->operation.id.client});
     if (returned->operation.result == ResultKind::ok) acknowledge(at, returned->operation);
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
-    open_.erase(abandoned->operation.id);
+    close(abandoned->operation.id);
   }
 }
 
@@ -172,97 +219,87 @@ void World::absorb_client(MonotonicTime at, const Fact& fact) {
 
 void World::absorb_record(ShadowNode& node, const fact::RecordWritten& written) {
   if (!written.stored) return;
-  shows_stores_ = true;
-  auto& records = node.records[written.partition];
-  const auto at = records.find(written.key);
-  ShadowNode::Change change{written.seq, written.partition, written.key, std::nullopt,
-                            ShadowRecord{.origin = written.origin,
-                                         .deleted = written.deleted || written.erased,
-                                         .erased = written.erased,
-                                         .seq = written.seq,
-                                         .others = written.others}};
-  if (at != records.end()) {
-    change.before = at->second;
-    at->second = *change.after;
-  } else {
-    records.emplace(written.key, *change.after);
+  if (!std::exchange(shows_stores_, true)) ++view_;
+  ShadowKey& key = shadow(written.key);
+  ShadowNode::Place place{.of = &key};
+  for (const ShadowKey::Holder& holder : key.holders) {
+    if (holder.node == &node && holder.partition == written.partition) break;
+    ++place.holder;
   }
-  if (written.seq > node.durable_seq) node.volatile_changes.push_back(std::move(change));
+  if (place.holder == key.holders.size()) {
+    key.holders.push_back({.node = &node, .partition = written.partition, .record = {}});
+    node.records[written.partition.value].push_back(place);
+  }
+  change(node, written.seq, place,
+         ShadowRecord{.origin = written.origin,
+                      .deleted = written.deleted || written.erased,
+                      .erased = written.erased,
+                      .seq = written.seq,
+                      .others = written.others});
 }
 
 void World::drop(ShadowNode& node, const fact::PartitionDropped& dropped) {
-  auto& records = node.records[dropped.partition];
-  for (auto at = records.begin(); at != records.end();) {
-    ShadowNode::Change change{dropped.seq, dropped.partition, at->first, at->second, std::nullopt};
-    if (at->second.deleted) {
-      // It knew of the delete; if an older value comes back now, that is a resurrection.
-      at->second.erased = true;
-      change.after = at->second;
-      ++at;
-    } else {
-      at = records.erase(at);
-    }
-    if (dropped.seq > node.durable_seq) node.volatile_changes.push_back(std::move(change));
+  for (const ShadowNode::Place place : node.records_of(dropped.partition)) {
+    std::optional<ShadowRecord> left = place.record();
+    // It knew of a delete; if an older value comes back now, that is a resurrection.
+    left->erased = true;
+    if (!left->deleted) left.reset();
+    change(node, dropped.seq, place, left);
   }
 }
 
 void World::crash(ShadowNode& node) {
   node.up = false;
-  node.leader = false;
+  lead(node, false);
   node.applied = LogIndex();
   node.repairing.clear();
-  auto& changes = node.volatile_changes;
-  for (auto at = changes.rbegin(); at != changes.rend(); ++at) {
-    put(node, at->partition, at->key, at->before);
-  }
   // A second crash before the disk was read leaves the tail as uncertain as it was.
-  if (!changes.empty()) node.torn = std::exchange(changes, {});
+  if (node.volatile_changes == 0) return;
+  node.torn = take_volatile(node);
+  for (auto at = node.torn.rbegin(); at != node.torn.rend(); ++at) put(node, at->place, at->before);
 }
 
 void World::wipe(ShadowNode& node, const fact::DiskWiped& wiped) {
   node.renewed = true;
   if (wiped.part == "consensus") return;
-  std::deque<ShadowNode::Change> lost = std::exchange(node.durable_changes, {});
-  lost.insert(lost.end(), node.torn.begin(), node.torn.end());
-  node.records.clear();
-  node.volatile_changes.clear();
-  node.torn.clear();
-  node.durable_seq = 0;
+  node.records.for_each([&node](std::uint64_t, const std::vector<ShadowNode::Place>& places) {
+    for (const ShadowNode::Place place : places) put(node, place, std::nullopt);
+  });
   // Each file is gone or not: how far its data goes the node says when it has read its disk.
-  if (wiped.part == "half") node.torn = std::move(lost);
+  if (wiped.part == "half") {
+    node.torn.insert(node.torn.begin(), node.changes.begin(), first_volatile(node));
+  } else {
+    node.torn.clear();
+  }
+  node.changes.clear();
+  node.volatile_changes = 0;
+  node.durable_seq = 0;
 }
 
 void World::recover(ShadowNode& node, std::uint64_t up_to) {
-  auto& durable = node.durable_changes;
-  while (!durable.empty() && durable.back().seq > up_to) {
-    put(node, durable.back().partition, durable.back().key, durable.back().before);
-    durable.pop_back();
+  const std::vector<ShadowNode::Change> since_start = take_volatile(node);
+  for (; !node.changes.empty() && node.changes.back().seq > up_to; node.changes.pop_back()) {
+    put(node, node.changes.back().place, node.changes.back().before);
   }
-  for (ShadowNode::Change& change : node.torn) {
-    if (change.seq > up_to) break;
-    put(node, change.partition, change.key, change.after);
-    durable.push_back(std::move(change));
+  for (ShadowNode::Change& torn : std::exchange(node.torn, {})) {
+    if (torn.seq > up_to) break;
+    put(node, torn.place, torn.after);
+    node.changes.push_back(std::move(torn));
   }
-  node.torn.clear();
+  node.changes.insert(node.changes.end(), since_start.begin(), since_start.end());
+  node.volatile_changes = since_start.size();
   node.durable_seq = up_to;
 }
 
 PartitionId World::partition_of_key(const Key& key) const {
-  const auto at = keys_.find(key);
-  return at != keys_.end() ? at->second.partition : partition_of(key, partitions_);
+  const ShadowKey* const known = find_key(key);
+  return known != nullptr ? known->partition : partition_of(key, partitions_);
 }
 
-const ShadowRecord* World::remembered(const ShadowNode& node, PartitionId partition,
-                                      const Key& key) {
-  const auto records = node.records.find(partition);
-  if (records == node.records.end()) return nullptr;
-  const auto at = records->second.find(key);
-  return at == records->second.end() ? nullptr : &at->second;
-}
-
-const ShadowRecord* World::remembered(NodeId node, const Key& key) const {
-  const auto at = nodes_.find(node);
-  return at == nodes_.end() ? nullptr : remembered(at->second, partition_of_key(key), key);
+const ShadowRecord* World::remembered(NodeId id, const Key& key) const {
+  const ShadowNode* const node = find_node(id);
+  const ShadowKey* const known = find_key(key);
+  return node == nullptr || known == nullptr ? nullptr : known->remembered_by(*node);
 }
 
 const ShadowRecord* World::stored(NodeId node, const Key& key) const {
@@ -274,7 +311,9 @@ const ShadowRecord* World::stored(NodeId node, const Key& key) const {
 
 void World::absorb_map(const fact::MapApplied& applied) {
   if (applied.map == nullptr || applied.map->epoch <= map_->epoch) return;
-  if (applied.map->partition_count() == partitions_) map_ = applied.map;
+  if (applied.map->partition_count() != partitions_) return;
+  map_ = applied.map;
+  ++view_;
 }
 
 void World::absorb_members(MonotonicTime at, const ShadowNode& node,
@@ -282,6 +321,8 @@ void World::absorb_members(MonotonicTime at, const ShadowNode& node,
   // A node that replays its log applies lists that are history elsewhere.
   if (node.applied < members_index_) return;
   members_index_ = node.applied;
+  if (applied.members == members_) return;
+  ++view_;
   auto known = members_.begin();  // both lists are ordered by node
   for (const fact::MemberInfo& member : applied.members) {
     known = std::find_if(known, members_.end(),
@@ -298,66 +339,79 @@ void World::absorb_members(MonotonicTime at, const ShadowNode& node,
 std::vector<NodeId> World::live_owners(PartitionId partition) const {
   std::vector<NodeId> live;
   if (!shows_stores_) return live;
+  live.reserve(map_->owners_of(partition).size());
   for (const NodeId owner : map_->owners_of(partition)) {
-    const auto at = nodes_.find(owner);
-    if (at != nodes_.end() && at->second.up && at->second.member) live.push_back(owner);
+    const ShadowNode* const node = find_node(owner);
+    if (node != nullptr && node->up && node->member) live.push_back(owner);
   }
   return live;
 }
 
+void World::lead(ShadowNode& node, bool leads) {
+  node.leader = leads;
+  leaders_.erase(node.node);
+  if (leads) leaders_.insert(node.node);
+}
+
 NodeId World::leader() const {
   const ShadowNode* best = nullptr;
-  for (const auto& [id, node] : nodes_) {
-    if (node.leader && (best == nullptr || node.leader_term > best->leader_term)) best = &node;
+  for (const NodeId id : leaders_) {
+    if (best == nullptr || node(id).leader_term > best->leader_term) best = &node(id);
   }
   return best == nullptr ? NodeId() : best->node;
 }
 
 // ---- Tables ----------------------------------------------------------------------------------
 
-Copy World::copy_of(NodeId id, const Key& key) const {
-  const auto node = nodes_.find(id);
+Copy World::copy_of(NodeId node, const Key& key) const {
   const KeyHistory* const history = history_of(key);
-  if (node == nodes_.end() || history == nullptr) return Copy::current;
-  return copy_of(node->second, key, *history);
+  return history == nullptr ? Copy::current : copy_of(node, *history);
 }
 
-Copy World::copy_of(const ShadowNode& node, const Key& key, const KeyHistory& history) const {
-  if (!node.up || !node.member || !map_->owns(node.node, history.partition)) return Copy::current;
-  if (!shows_stores_) return Copy::current;
-  const ShadowRecord* record = remembered(node, history.partition, key);
+Copy World::copy_of(NodeId node, const KeyHistory& history) const {
+  const Copy copy = copy_of_owner(node, history);
+  return copy != Copy::current && map_->owns(node, history.partition) ? copy : Copy::current;
+}
+
+REJOIN_INLINE inline Copy World::copy_of_owner(NodeId id, const KeyHistory& history) const {
+  const ShadowNode* const node = find_node(id);
+  if (node == nullptr || !node->up || !node->member || history.newest.empty()) return Copy::current;
+  const ShadowRecord* record = history.stored->remembered_by(*node);
   if (record != nullptr && record->erased) record = nullptr;
-  std::vector<RequestId> siblings;
-  std::span<const RequestId> held;
-  if (record != nullptr && record->others.empty()) {
-    held = std::span(&record->origin, 1);
-  } else if (record != nullptr) {
-    siblings = record->origins();
-    held = siblings;
-  }
-  if (missed(history, held, Cut{}) == nullptr) return Copy::current;
+  // The rule: nothing is newer than what was written last.
+  if (record != nullptr && record->origin == history.writes.back().id) return Copy::current;
+  return copy_of(record, history);
+}
+
+Copy World::copy_of(const ShadowRecord* record, const KeyHistory& history) const {
+  if (!shows_stores_) return Copy::current;
+  const std::vector<RequestId> held =
+      record == nullptr ? std::vector<RequestId>() : record->origins();
+  if (missed(history, held, history.newest) == nullptr) return Copy::current;
   return record != nullptr && !record->deleted ? Copy::stale : Copy::missing;
 }
 
-NodeSnapshot World::snapshot(NodeId id, MonotonicTime /*now*/) const {
-  const ShadowNode& node = this->node(id);
-  NodeSnapshot out;
-  out.node = id;
-  if (node.up) {
-    out.state = !node.member             ? NodeState::evicted
-                : node.repairing.empty() ? NodeState::alive
-                                         : NodeState::syncing;
-  } else {
-    out.state = node.member ? NodeState::dead : NodeState::offline;
-  }
+NodeSnapshot World::without_copies(const ShadowNode& of) const {
   // Two who lead in one term are two leaders.
-  out.leader = node.leader && node.leader_term == this->node(leader()).leader_term;
-  for (const auto& [partition, records] : node.records) {
-    for (const auto& [key, record] : records) out.keys += record.deleted ? 0 : 1;
-  }
-  for (const auto& [key, history] : keys_) {
-    const Copy copy = copy_of(node, key, history);
-    if (copy != Copy::current) ++(copy == Copy::stale ? out.stale_keys : out.missing_keys);
+  const bool leads = of.leader && of.leader_term == node(leader()).leader_term;
+  return {.node = of.node, .state = of.state(), .leader = leads, .keys = of.live_keys};
+}
+
+NodeSnapshot World::snapshot(NodeId id, MonotonicTime /*now*/) const {
+  NodeSnapshot out = without_copies(node(id));
+  for (const KeyHistory* history : histories_) count_copy(out, copy_of(id, *history));
+  return out;
+}
+
+std::vector<NodeSnapshot> World::snapshots() const {
+  std::vector<NodeSnapshot> out;
+  out.reserve(nodes_.size());
+  for (const auto& [id, node] : nodes_) out.push_back(without_copies(node));
+  for (const KeyHistory* history : histories_) {
+    for (const NodeId owner : map_->owners_of(history->partition)) {
+      const Copy copy = copy_of_owner(owner, *history);
+      if (copy != Copy::current) count_copy(*place_of(out, &NodeSnapshot::node, owner), copy);
+    }
   }
   return out;
 }

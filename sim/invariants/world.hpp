@@ -2,7 +2,8 @@
 // is a member, the maps, and the history of every key. Judges and tables read it.
 //
 // Invariants:
-// 1. O(log n) amortised a fact (O(records) for a wipe, a drop or a crash).
+// 1. O(1) amortised a fact; O(log keys) for a new key, O(records) for a wipe, a drop or a crash,
+//    O(members) for a list of them.
 // 2. The order of versions comes from the history: a is older than b if a's acknowledgement
 //    reached its client before b was invoked, or b's context contains a, or by a chain of these.
 //    Otherwise they are concurrent. A delete is a version. Acknowledged means that the client
@@ -12,13 +13,13 @@
 // 3. What a node holds after a restart is what it says that it read back (StoreRecovered), even
 //    when that is less than it had said was durable: its disk had lied.
 // 4. A twin (FactSource) is nobody's state: what it stores, leads or applies is not its node's.
-// Only
-//    the maps that it applies count, for they are the cluster's.
+//    Only the maps that it applies count, for they are the cluster's.
 // 5. Membership is that of the member list applied at the highest log index, on whichever node.
 //
 // Not here: Raft's logs (raft_shadow.hpp), and any verdict.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <limits>
@@ -32,6 +33,7 @@
 #include <vector>
 
 #include "model/facts.hpp"
+#include "model/flat_map.hpp"
 #include "model/history.hpp"
 #include "model/partition_map.hpp"
 #include "model/run_record.hpp"
@@ -53,15 +55,48 @@ struct ShadowRecord {
     out.insert(out.end(), others.begin(), others.end());
     return out;
   }
+  template <class Predicate>
+  [[nodiscard]] bool any_origin(Predicate is) const {
+    return is(origin) || std::any_of(others.begin(), others.end(), is);
+  }
+};
+
+struct KeyHistory;
+struct ShadowNode;
+
+// A key that was written or stored, and what each node that ever stored it holds of it now.
+struct ShadowKey {
+  struct Holder {
+    const ShadowNode* node = nullptr;
+    PartitionId partition;  // where that node has put it
+    std::optional<ShadowRecord> record;
+  };
+  Key key;
+  PartitionId partition;
+  KeyHistory* history = nullptr;  // null: no client has written it
+  std::vector<Holder> holders{};
+
+  // Null when the node knows nothing of it; may be `erased`.
+  [[nodiscard]] const ShadowRecord* remembered_by(const ShadowNode& node) const {
+    for (const Holder& holder : holders) {
+      if (holder.node == &node && holder.partition == partition && holder.record)
+        return &*holder.record;
+    }
+    return nullptr;
+  }
 };
 
 struct ShadowNode {
-  using Records = std::map<Key, ShadowRecord>;
+  // Of one of its records.
+  struct Place {
+    ShadowKey* of = nullptr;
+    std::size_t holder = 0;
+    [[nodiscard]] std::optional<ShadowRecord>& record() const { return of->holders[holder].record; }
+  };
   // One change of one record, both ways.
   struct Change {
     std::uint64_t seq = 0;
-    PartitionId partition;
-    Key key;
+    Place place;
     std::optional<ShadowRecord> before;
     std::optional<ShadowRecord> after;
   };
@@ -77,16 +112,23 @@ struct ShadowNode {
   MonotonicTime started{};   // of this process
   // When the members' list first had this incarnation of it, since it last had not.
   MonotonicTime member_since{};
-  LogIndex applied;                     // of the cluster group, in this life
-  std::uint32_t repairs_under_way = 0;  // partitions being repaired; not by passes of upkeep
-  std::set<PartitionId> repairing;
+  LogIndex applied;                 // of the cluster group, in this life
+  std::set<PartitionId> repairing;  // not by passes of upkeep
   std::uint64_t durable_seq = 0;
-  std::map<PartitionId, Records> records;  // volatile view; when down, what is surely on disk
-  std::deque<Change> volatile_changes;     // not yet durable, oldest first
-  std::deque<Change> durable_changes;      // said to be: a disk may have lied (recover)
+  // By partition, each that it ever had. The volatile view; when it is down, what is surely on
+  // disk.
+  FlatMap<std::vector<Place>> records;
+  std::uint64_t live_keys = 0;  // of them, those that hold a value
+  std::deque<Change> changes;   // oldest first
+  std::size_t volatile_changes =
+      0;  // the last of them; of the others a disk may have lied (recover)
   // Rolled back by the last crash. Of these a prefix may have reached the disk all the same; the
   // node says how far when it has read its disk (StoreRecovered).
-  std::deque<Change> torn;
+  std::vector<Change> torn;
+
+  [[nodiscard]] NodeState state() const;
+  // Those that it has of the partition, `erased` ones too, in order of their keys.
+  [[nodiscard]] std::vector<Place> records_of(PartitionId partition) const;
 };
 
 // `unbroken`, `restarted` or `renewed`, as Violation::role has it.
@@ -104,13 +146,16 @@ struct KeyHistory {
     std::uint64_t superseding = kNever;
   };
 
+  std::size_t number = 0;  // its place in World::histories
+  const ShadowKey* stored = nullptr;
   PartitionId partition;
   std::vector<Operation> writes;          // returned is set once acknowledged
   std::vector<Order> orders;              // of `writes`, by position
   std::vector<std::size_t> acknowledged;  // positions in `writes`, in order of acknowledgement
   std::vector<std::size_t> deletes;       // positions in `writes`, in order of invocation
   bool contexts = false;                  // some write has a context
-  std::set<Consistency> levels;           // of acknowledged writes
+  std::uint32_t replicas_max = 0;         // that an acknowledged write has asked for
+  std::vector<std::size_t> newest;        // acknowledged, and none of these is newer
 };
 
 // How far an answer lay behind: what had been acknowledged when its read was invoked and is newer
@@ -141,6 +186,8 @@ struct ClusterShape {
 class World {
  public:
   explicit World(const ClusterShape& shape);
+  World(const World&) = delete;
+  World& operator=(const World&) = delete;
 
   void absorb(MonotonicTime at, std::uint64_t event, const FactSource& source, const Fact& fact);
 
@@ -168,6 +215,9 @@ class World {
 
   // ---- History ----
   [[nodiscard]] const std::map<Key, KeyHistory>& keys() const { return keys_; }
+  // The same, in the order in which they were first written; and one of them, or null.
+  [[nodiscard]] const std::vector<const KeyHistory*>& histories() const { return histories_; }
+  [[nodiscard]] const KeyHistory* history_of(const Key& key) const;
   // Valid until the next absorb, like every pointer to an operation below.
   [[nodiscard]] const Operation* find_write(RequestId id) const;
   // ClusterShape::is_fixed
@@ -179,7 +229,7 @@ class World {
   // As it was told at its invocation; none when nobody saw it.
   [[nodiscard]] std::optional<MonotonicTime> invoked_at(RequestId id) const;
   // Invoked, and neither returned nor abandoned yet.
-  [[nodiscard]] std::uint64_t open_operations() const { return open_.size(); }
+  [[nodiscard]] std::uint64_t open_operations() const { return open_; }
   // When a node last stored or dropped data or started or ended a repair, the leader, a membership
   // or a map changed, or an operation was invoked or ended: for `quiet`.
   [[nodiscard]] MonotonicTime last_change() const { return last_change_; }
@@ -202,7 +252,7 @@ class World {
                                               MonotonicTime time) const;
   // The newest acknowledged so far, of a history that is at hand.
   [[nodiscard]] std::vector<const Operation*> newest_acknowledged(const KeyHistory& history) const {
-    return newest(history, Cut{});
+    return operations(history, history.newest);
   }
   // On how many nodes that are up this write of the history, or one that is newer, is stored.
   [[nodiscard]] std::uint64_t copies(const KeyHistory& history, const Operation& write) const;
@@ -229,7 +279,12 @@ class World {
   // What a node that is down, no member or no owner holds is current: it serves nothing that anyone
   // was promised.
   [[nodiscard]] Copy copy_of(NodeId node, const Key& key) const;
+  [[nodiscard]] Copy copy_of(NodeId node, const KeyHistory& history) const;
   [[nodiscard]] NodeSnapshot snapshot(NodeId node, MonotonicTime now) const;
+  [[nodiscard]] std::vector<NodeSnapshot> snapshots() const;  // of all nodes, in order
+  // Counts up when copy_of may have changed for copies that no fact names: by new members, a new
+  // map, or a delete that is under way.
+  [[nodiscard]] std::uint64_t view() const { return view_; }
 
  private:
   // Which acknowledgements count: those before both, by at least so many replicas.
@@ -239,11 +294,29 @@ class World {
     std::uint32_t replicas_min = 0;
   };
 
+  // An operation that was invoked.
+  struct Call {
+    KeyHistory* history = nullptr;             // of a write; null of a read or a setting
+    std::size_t position = 0;                  // in its `writes`
+    std::uint64_t order = KeyHistory::kNever;  // of its invocation; never of a setting
+    MonotonicTime invoked{};
+    bool open = false;
+  };
+
+  [[nodiscard]] ShadowNode* find_node(NodeId node) const {
+    return node.value < by_id_.size() ? by_id_[node.value] : nullptr;
+  }
   ShadowNode& shadow(NodeId node);
-  [[nodiscard]] Copy copy_of(const ShadowNode& node, const Key& key,
-                             const KeyHistory& history) const;
-  [[nodiscard]] static const ShadowRecord* remembered(const ShadowNode& node, PartitionId partition,
-                                                      const Key& key);
+  [[nodiscard]] ShadowKey* find_key(const Key& key) const;
+  ShadowKey& shadow(const Key& key);
+  // Of a write in that history; none of anything else.
+  [[nodiscard]] std::optional<std::size_t> position_of(RequestId id,
+                                                       const KeyHistory& history) const;
+  [[nodiscard]] Copy copy_of_owner(NodeId node, const KeyHistory& history) const;
+  [[nodiscard]] Copy copy_of(const ShadowRecord* record, const KeyHistory& history) const;
+  [[nodiscard]] NodeSnapshot without_copies(const ShadowNode& node) const;
+  void lead(ShadowNode& node, bool leads);
+  void close(RequestId id);
   void absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact);
   void absorb_client(MonotonicTime at, const Fact& fact);
   void absorb_record(ShadowNode& node, const fact::RecordWritten& written);
@@ -262,12 +335,13 @@ class World {
   [[nodiscard]] bool older(const KeyHistory& history, std::size_t a, std::size_t b) const;
   [[nodiscard]] bool seen_by(const KeyHistory& history, std::size_t a, std::size_t b) const;
   [[nodiscard]] std::optional<Cut> promised(const Operation& read) const;
-  [[nodiscard]] const KeyHistory* history_of(const Key& key) const;
-  [[nodiscard]] std::vector<const Operation*> newest(const KeyHistory& history,
-                                                     const Cut& cut) const;
+  [[nodiscard]] static std::vector<const Operation*> operations(
+      const KeyHistory& history, const std::vector<std::size_t>& positions);
+  [[nodiscard]] std::vector<std::size_t> newest(const KeyHistory& history, const Cut& cut) const;
   [[nodiscard]] std::vector<const Operation*> newest(const Key& key, const Cut& cut) const;
   [[nodiscard]] const Operation* missed(const KeyHistory& history,
-                                        std::span<const RequestId> observed, const Cut& cut) const;
+                                        std::span<const RequestId> observed,
+                                        const std::vector<std::size_t>& newest_writes) const;
   [[nodiscard]] const Operation* missed(const Key& key, const std::vector<RequestId>& observed,
                                         const Cut& cut) const;
   [[nodiscard]] Staleness newer_than(const KeyHistory& history, std::span<const RequestId> shown,
@@ -279,23 +353,23 @@ class World {
   bool is_fixed_;
   bool shows_stores_;
   std::map<NodeId, ShadowNode> nodes_;
+  std::vector<ShadowNode*> by_id_;
+  std::set<NodeId> leaders_;  // as far as they know themselves
   std::shared_ptr<const PartitionMap> map_;
   std::vector<fact::MemberInfo> members_;
   LogIndex members_index_;
   std::map<Key, KeyHistory> keys_;
-  std::map<RequestId, std::pair<KeyHistory*, std::size_t>> writes_;
-  struct Read {
-    std::uint64_t order = 0;  // of its invocation
-    MonotonicTime invoked{};
-  };
-  std::map<RequestId, Read> reads_;
+  std::vector<const KeyHistory*> histories_;
+  FlatMap<std::unique_ptr<ShadowKey>, std::string_view> stored_;
+  FlatMap<Call, RequestId> calls_;
   struct Return {
     MonotonicTime at{};
     std::uint64_t order = 0;
     ClientId client;
   };
   std::vector<Return> returns_;  // in order
-  std::set<RequestId> open_;
+  std::uint64_t open_ = 0;
+  std::uint64_t view_ = 0;
   std::uint64_t order_ = 0;  // of the fact being absorbed, from 1
   MonotonicTime last_change_{};
 };

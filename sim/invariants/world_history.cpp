@@ -24,28 +24,42 @@ std::uint64_t World::order_of_call(MonotonicTime at, const Operation& operation)
 }
 
 void World::invoke(MonotonicTime at, const Operation& operation) {
-  open_.insert(operation.id);
-  const std::uint64_t order = order_of_call(at, operation);
-  if (operation.kind == OperationKind::read) {
-    reads_.try_emplace(operation.id, Read{.order = order, .invoked = operation.invoked});
-  }
+  Call& call = calls_[operation.id];
+  if (!std::exchange(call.open, true)) ++open_;
+  if (call.order != KeyHistory::kNever || operation.kind == OperationKind::configure) return;
+  const std::uint64_t order = call.order = order_of_call(at, operation);
+  call.invoked = operation.invoked;
   if (!changes_key(operation.kind)) return;
-  auto [found, is_new] = keys_.try_emplace(operation.key);
-  KeyHistory& history = found->second;
-  if (is_new) history.partition = partition_of(operation.key, partitions_);
-  const std::size_t position = history.writes.size();
-  if (!writes_.try_emplace(operation.id, &history, position).second) return;
+  ShadowKey& key = shadow(operation.key);
+  if (key.history == nullptr) {
+    key.history = &keys_[key.key];
+    key.history->number = histories_.size();
+    key.history->stored = &key;
+    key.history->partition = key.partition;
+    histories_.push_back(key.history);
+  }
+  KeyHistory& history = *(call.history = key.history);
+  const std::size_t position = call.position = history.writes.size();
   history.writes.push_back(operation);
   history.writes.back().returned.reset();
   history.orders.push_back({.invoked = order});
-  if (operation.kind == OperationKind::remove) history.deletes.push_back(position);
+  if (operation.kind == OperationKind::remove) {
+    history.deletes.push_back(position);
+    ++view_;
+  }
   history.contexts = history.contexts || !operation.context.empty();
 }
 
+void World::close(RequestId id) {
+  Call* const call = calls_.find(id);
+  if (call != nullptr && std::exchange(call->open, false)) --open_;
+}
+
 void World::acknowledge(MonotonicTime at, const Operation& operation) {
-  const auto found = writes_.find(operation.id);
-  if (found == writes_.end()) return;
-  const auto [history, position] = found->second;
+  const Call* const call = calls_.find(operation.id);
+  if (call == nullptr || call->history == nullptr) return;
+  KeyHistory* const history = call->history;
+  const std::size_t position = call->position;
   KeyHistory::Order& order = history->orders[position];
   if (order.acknowledged != KeyHistory::kNever) return;
   order.acknowledged = order_;
@@ -58,8 +72,9 @@ void World::acknowledge(MonotonicTime at, const Operation& operation) {
     history->contexts = true;
   }
   history->acknowledged.push_back(position);
-  history->levels.insert(write.level);
+  history->replicas_max = std::max(history->replicas_max, replicas_needed(write.level, copies_));
   supersede(*history, position, order_);
+  history->newest = newest(*history, Cut{});
 }
 
 // Acknowledgements come in order, so the first to reach a write stays, and what has been reached
@@ -72,27 +87,32 @@ void World::supersede(KeyHistory& history, std::size_t position, std::uint64_t o
     if (history.orders[at].superseding != KeyHistory::kNever) continue;
     history.orders[at].superseding = order;
     for (const RequestId id : history.writes[at].context) {
-      const auto found = writes_.find(id);
-      if (found == writes_.end() || found->second.first != &history) continue;
-      if (found->second.second < at) pending.push_back(found->second.second);
+      const std::size_t seen = position_of(id, history).value_or(at);
+      if (seen < at) pending.push_back(seen);
     }
   }
 }
 
 const Operation* World::find_write(RequestId id) const {
-  const auto at = writes_.find(id);
-  return at == writes_.end() ? nullptr : &at->second.first->writes[at->second.second];
+  const Call* const call = calls_.find(id);
+  return call == nullptr || call->history == nullptr ? nullptr
+                                                     : &call->history->writes[call->position];
+}
+
+std::optional<std::size_t> World::position_of(RequestId id, const KeyHistory& history) const {
+  const Call* const call = calls_.find(id);
+  if (call == nullptr || call->history != &history) return std::nullopt;
+  return call->position;
 }
 
 // ---- Order of versions -----------------------------------------------------------------------
 
 bool World::older(RequestId a, RequestId b) const {
   if (a == b) return false;
-  const auto at_a = writes_.find(a);
-  const auto at_b = writes_.find(b);
-  if (at_a == writes_.end() || at_b == writes_.end()) return false;
-  if (at_a->second.first != at_b->second.first) return false;
-  return older(*at_a->second.first, at_a->second.second, at_b->second.second);
+  const Call* const call = calls_.find(b);
+  if (call == nullptr || call->history == nullptr) return false;
+  const auto position = position_of(a, *call->history);
+  return position && older(*call->history, *position, call->position);
 }
 
 // Positions are in order of invocation, and both relations point forward in it: an acknowledgement
@@ -106,11 +126,10 @@ bool World::older(const KeyHistory& history, std::size_t a, std::size_t b) const
 }
 
 bool World::seen_by(RequestId a, RequestId b) const {
-  const auto at_a = writes_.find(a);
-  const auto at_b = writes_.find(b);
-  if (at_a == writes_.end() || at_b == writes_.end()) return false;
-  if (at_a->second.first != at_b->second.first) return false;
-  return seen_by(*at_a->second.first, at_a->second.second, at_b->second.second);
+  const Call* const call = calls_.find(b);
+  if (call == nullptr || call->history == nullptr) return false;
+  const auto position = position_of(a, *call->history);
+  return position && seen_by(*call->history, *position, call->position);
 }
 
 bool World::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) const {
@@ -121,9 +140,7 @@ bool World::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) con
     const std::size_t at = pending.back();
     pending.pop_back();
     for (const RequestId id : history.writes[at].context) {
-      const auto found = writes_.find(id);
-      if (found == writes_.end() || found->second.first != &history) continue;
-      const std::size_t position = found->second.second;
+      const std::size_t position = position_of(id, history).value_or(at);
       if (position == a) return true;
       if (position > a && position < at && seen.insert(position).second) {
         pending.push_back(position);
@@ -136,15 +153,11 @@ bool World::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) con
 // Acknowledgements are walked from the last one back, keeping the latest invocation seen. A write
 // acknowledged before that invocation is older than it, and so is every write acknowledged
 // earlier still: the walk ends there, after as many steps as there are concurrent writes.
-std::vector<const Operation*> World::newest(const KeyHistory& history, const Cut& cut) const {
+std::vector<std::size_t> World::newest(const KeyHistory& history, const Cut& cut) const {
   const auto reaches = [&](std::size_t position) {
     return replicas_needed(history.writes[position].level, copies_) >= cut.replicas_min;
   };
-  if (std::none_of(history.levels.begin(), history.levels.end(), [&](Consistency level) {
-        return replicas_needed(level, copies_) >= cut.replicas_min;
-      })) {
-    return {};
-  }
+  if (history.replicas_max < cut.replicas_min) return {};
   const auto end = std::partition_point(
       history.acknowledged.begin(), history.acknowledged.end(), [&](std::size_t position) {
         return history.orders[position].acknowledged < cut.order &&
@@ -154,7 +167,7 @@ std::vector<const Operation*> World::newest(const KeyHistory& history, const Cut
   if (end - history.acknowledged.begin() == 1) {
     const std::size_t only = history.acknowledged.front();
     if (!reaches(only)) return {};
-    return {&history.writes[only]};
+    return {only};
   }
   std::vector<std::size_t> candidates;
   std::uint64_t latest = 0;
@@ -165,38 +178,41 @@ std::vector<const Operation*> World::newest(const KeyHistory& history, const Cut
     latest = std::max(latest, history.orders[*at].invoked);
     candidates.push_back(*at);
   }
-  std::vector<const Operation*> out;
+  std::vector<std::size_t> out;
   for (auto at = candidates.rbegin(); at != candidates.rend(); ++at) {
     const bool dominated =
         history.orders[*at].superseding < latest ||
         (history.contexts && std::any_of(candidates.begin(), candidates.end(),
                                          [&](std::size_t c) { return older(history, *at, c); }));
-    if (!dominated) out.push_back(&history.writes[*at]);
+    if (!dominated) out.push_back(*at);
   }
   return out;
 }
 
+std::vector<const Operation*> World::operations(const KeyHistory& history,
+                                                const std::vector<std::size_t>& positions) {
+  std::vector<const Operation*> out;
+  for (const std::size_t position : positions) out.push_back(&history.writes[position]);
+  return out;
+}
+
 const KeyHistory* World::history_of(const Key& key) const {
-  const auto found = keys_.find(key);
-  return found == keys_.end() ? nullptr : &found->second;
+  const ShadowKey* const known = find_key(key);
+  return known == nullptr ? nullptr : known->history;
 }
 
 std::vector<const Operation*> World::newest(const Key& key, const Cut& cut) const {
   const KeyHistory* history = history_of(key);
   if (history == nullptr) return {};
-  return newest(*history, cut);
+  return operations(*history, newest(*history, cut));
 }
 
 std::uint64_t World::copies(const KeyHistory& history, const Operation& write) const {
   std::uint64_t out = 0;
-  for (const auto& [id, node] : nodes_) {
-    if (!node.up) continue;
-    const ShadowRecord* held = remembered(node, history.partition, write.key);
-    if (held == nullptr || held->erased) continue;
-    const std::vector<RequestId> origins = held->origins();
-    out += std::any_of(origins.begin(), origins.end(), [&](RequestId origin) {
-      return origin == write.id || older(write.id, origin);
-    });
+  for (const auto& [node, partition, held] : history.stored->holders) {
+    if (!node->up || partition != history.partition || !held || held->erased) continue;
+    out += held->any_origin(
+        [&](RequestId origin) { return origin == write.id || older(write.id, origin); });
   }
   return out;
 }
@@ -206,10 +222,9 @@ bool World::delete_survives(const KeyHistory& history, const Operation& remove,
   bool hides = false;
   for (const NodeId id : among) {
     const ShadowNode& each = node(id);
-    const ShadowRecord* known = remembered(each, history.partition, remove.key);
+    const ShadowRecord* known = history.stored->remembered_by(each);
     if (known == nullptr) continue;
-    const std::vector<RequestId> origins = known->origins();
-    const bool current = std::any_of(origins.begin(), origins.end(), [&](RequestId origin) {
+    const bool current = known->any_origin([&](RequestId origin) {
       return find_write(origin) != nullptr && !older(origin, remove.id);
     });
     if (current && known->seq <= each.durable_seq) return true;
@@ -226,10 +241,9 @@ bool World::delete_excuses(const KeyHistory& history, std::size_t write) const {
 }
 
 const Operation* World::missed(const KeyHistory& history, std::span<const RequestId> observed,
-                               const Cut& cut) const {
-  const std::vector<const Operation*> newest_writes = newest(history, cut);
+                               const std::vector<std::size_t>& newest_writes) const {
   for (auto at = newest_writes.rbegin(); at != newest_writes.rend(); ++at) {
-    const Operation& candidate = **at;
+    const Operation& candidate = history.writes[*at];
     if (!observed.empty()) {
       const bool all_older = std::all_of(observed.begin(), observed.end(),
                                          [&](RequestId seen) { return older(seen, candidate.id); });
@@ -237,7 +251,7 @@ const Operation* World::missed(const KeyHistory& history, std::span<const Reques
       continue;
     }
     if (candidate.kind != OperationKind::write) continue;
-    if (!delete_excuses(history, writes_.at(candidate.id).second)) return &candidate;
+    if (!delete_excuses(history, *at)) return &candidate;
   }
   return nullptr;
 }
@@ -245,7 +259,7 @@ const Operation* World::missed(const KeyHistory& history, std::span<const Reques
 const Operation* World::missed(const Key& key, const std::vector<RequestId>& observed,
                                const Cut& cut) const {
   const KeyHistory* history = history_of(key);
-  return history == nullptr ? nullptr : missed(*history, observed, cut);
+  return history == nullptr ? nullptr : missed(*history, observed, newest(*history, cut));
 }
 
 std::vector<const Operation*> World::newest_acknowledged(const Key& key, MonotonicTime time) const {
@@ -259,19 +273,14 @@ const Operation* World::missed_write(const Key& key, const std::vector<RequestId
 
 // A read whose invocation nobody saw counts as invoked now.
 std::uint64_t World::invocation(const Operation& operation) const {
-  const auto read = reads_.find(operation.id);
-  if (read != reads_.end()) return read->second.order;
-  const auto write = writes_.find(operation.id);
-  if (write == writes_.end()) return KeyHistory::kNever;
-  return write->second.first->orders[write->second.second].invoked;
+  const Call* const call = calls_.find(operation.id);
+  return call == nullptr ? KeyHistory::kNever : call->order;
 }
 
 std::optional<MonotonicTime> World::invoked_at(RequestId id) const {
-  const auto read = reads_.find(id);
-  if (read != reads_.end()) return read->second.invoked;
-  const Operation* const write = find_write(id);
-  if (write == nullptr) return std::nullopt;
-  return write->invoked;
+  const Call* const call = calls_.find(id);
+  if (call == nullptr || call->order == KeyHistory::kNever) return std::nullopt;
+  return call->invoked;
 }
 
 std::vector<const Operation*> World::newest_acknowledged_before(const Operation& operation) const {
@@ -319,10 +328,9 @@ Staleness World::newer_than(const KeyHistory& history, std::span<const RequestId
   std::uint64_t first_invoked = shown.empty() ? 0 : KeyHistory::kNever;
   std::vector<std::size_t> positions;
   for (const RequestId id : shown) {
-    const auto found = writes_.find(id);
-    // What is shown and was never written cannot be placed.
-    if (found == writes_.end() || found->second.first != &history) return {};
-    positions.push_back(found->second.second);
+    const auto position = position_of(id, history);
+    if (!position) return {};  // what is shown and was never written cannot be placed
+    positions.push_back(*position);
     first_invoked = std::min(first_invoked, history.orders[positions.back()].invoked);
   }
   Staleness out;

@@ -4,6 +4,9 @@
 #include <bit>
 #include <cstring>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 namespace rejoin::sim {
 namespace {
 
@@ -25,7 +28,7 @@ std::uint8_t* put(std::uint8_t* out, Integer value) {
 
 }  // namespace
 
-void Chain::fold(const ChainItem& item, ByteView payload) {
+[[gnu::flatten, gnu::noinline]] void Chain::fold(const ChainItem& item, ByteView payload) {
   std::array<std::uint8_t, kHeaderBytes + kInlineMax> buffer;
   std::uint8_t* out = buffer.data();
   out = put(out, digest_.high);
@@ -37,16 +40,19 @@ void Chain::fold(const ChainItem& item, ByteView payload) {
   out = put(out, item.peer);
   out = put(out, item.id);
   out = put(out, std::uint64_t{payload.size()});
+  const auto link = [&](std::size_t payload_bytes) {
+    const XXH128_hash_t hash = XXH3_128bits(buffer.data(), kHeaderBytes + payload_bytes);
+    digest_ = {.high = hash.high64, .low = hash.low64};
+  };
+  if (payload.empty()) return link(0);
   // A long payload is hashed where it lies and folds as its hash; the length says which it was.
   if (payload.size() > kInlineMax) {
     const Hash128 hash = hash128(payload);
-    out = put(out, hash.high);
-    out = put(out, hash.low);
-  } else if (!payload.empty()) {
-    std::memcpy(out, payload.data(), payload.size());
-    out += payload.size();
+    put(put(out, hash.high), hash.low);
+    return link(sizeof(hash));
   }
-  digest_ = hash128({buffer.data(), static_cast<std::size_t>(out - buffer.data())});
+  std::memmove(out, payload.data(), payload.size());
+  link(payload.size());
 }
 
 }  // namespace rejoin::sim

@@ -36,7 +36,7 @@ class Clock {
   [[nodiscard]] bool is_true() const { return lines_.empty(); }
   [[nodiscard]] bool is_troubled() const { return !active_.empty(); }
   // A clock is read (or, of the monotonic one, a timer armed): of each effect that makes it wrong.
-  void count_monotonic(MonotonicTime now, EffectCounts& counts) const;
+  [[gnu::noinline]] void count_monotonic(MonotonicTime now, EffectCounts& counts) const;
   void count_wall(MonotonicTime now, EffectCounts& counts) const;
 
   void begin(MonotonicTime now, EffectId effect, const ClockTrouble& trouble);
@@ -64,8 +64,8 @@ class Clock {
     [[nodiscard]] bool has_drifted(MonotonicTime now, Rate rate) const;
   };
 
-  [[nodiscard]] MonotonicTime skewed(MonotonicTime now) const;
-  [[nodiscard]] MonotonicTime first_reached(MonotonicTime local) const;
+  [[nodiscard, gnu::noinline]] MonotonicTime skewed(MonotonicTime now) const;
+  [[nodiscard, gnu::noinline]] MonotonicTime first_reached(MonotonicTime local) const;
   void change(MonotonicTime now);
 
   std::vector<Line> lines_;  // of the monotonic clock, oldest first; empty: it is true

@@ -19,7 +19,8 @@ constexpr std::uint64_t kLostReplace = std::uint64_t{1} << 62U;
 }  // namespace
 
 std::uint32_t Disk::open(std::string_view name) {
-  if (const auto it = names_.find(name); it != names_.end()) return it->second;
+  if (last_opened_ < files_.size() && *files_[last_opened_].name == name) return last_opened_;
+  if (const auto it = names_.find(name); it != names_.end()) return last_opened_ = it->second;
   const auto index = static_cast<std::uint32_t>(files_.size());
   const auto named = names_.emplace(name, index).first;
   File& file = files_.emplace_back();
@@ -47,9 +48,9 @@ std::uint64_t Disk::draw_by(std::uint64_t key, const File& file, std::uint64_t a
                .attempt = attempt});
 }
 
-void Disk::provision(std::string_view name, ByteView data) {
+void Disk::provision(std::string_view name, const Shared<Bytes>& data) {
   File& file = files_[open(name)];
-  file.generations.assign(1, {.content = Bytes(data.begin(), data.end()),
+  file.generations.assign(1, {.content = data,
                               .born = data.size(),
                               .durable = data.size(),
                               .exists = true,
@@ -62,7 +63,8 @@ void Disk::append(std::string_view name, ByteView data) {
   File& file = files_[open(name)];
   Generation& last = file.generations.back();
   last.exists = true;
-  last.content.insert(last.content.end(), data.begin(), data.end());
+  Bytes& content = last.content.edit();
+  content.insert(content.end(), data.begin(), data.end());
   file.append_cost += uniform(draw_for(file, file.operations++), options_->append);
 }
 
@@ -74,7 +76,7 @@ Disk::Requested Disk::request(MonotonicTime now, std::uint32_t index, const Pend
   ++file.operations;
   Duration transfer = transfer_time(bytes, options_->bandwidth_bytes_per_s);
   Duration delay = uniform(draw_for(file, pending.ordinal), latency);
-  if (!troubles_.empty()) {
+  if (!troubles_.empty()) [[unlikely]] {
     const Slowness slow = slowness(file, pending, transfer + delay > 0ns);
     const auto factor = static_cast<std::int64_t>(slow.factor);
     transfer *= factor;
@@ -157,7 +159,7 @@ Disk::Requested Disk::remove(MonotonicTime now, std::string_view name, IoToken t
 Disk::Completed Disk::complete(std::uint32_t index) {
   File& file = files_[index];
   CHECK_THAT(!file.pending.empty());
-  const Pending pending = file.pending.front();
+  const Pending pending = std::move(file.pending.front());
   file.pending.erase(file.pending.begin());
   Completed completed;
   completed.done.token = pending.token;
@@ -165,7 +167,7 @@ Disk::Completed Disk::complete(std::uint32_t index) {
   if (pending.missing) completed.done.status = IoStatus::not_found;
   if (pending.op == DiskOp::read) {
     // Invariant 1: what was requested before has completed, so `current` is what it is about.
-    const Bytes& content = file.generations[file.current].content;
+    const Bytes& content = *file.generations[file.current].content;
     const auto length = static_cast<std::ptrdiff_t>(std::min(pending.length, content.size()));
     completed.done.data.assign(content.begin(), content.begin() + length);
     if (pending.fate != Fate::honest) finish_read(file, pending, completed);
@@ -191,7 +193,7 @@ void Disk::finish(File& file, const Pending& pending, Completed& completed) {
   // A replace that failed may have taken away what a later request was about.
   current.durable = std::clamp<std::uint64_t>(pending.length, write.offset, current.content.size());
   write.length = current.durable - write.offset;
-  write.bytes_hash = hash64(ByteView(current.content).subspan(write.offset, write.length));
+  write.bytes_hash = hash64(ByteView(*current.content).subspan(write.offset, write.length));
   bytes_written_ += write.length;
   completed.writes.push_back(write);
 }
@@ -222,7 +224,7 @@ DurableWrite Disk::settle(File& file) {
   if (!is_honest() && chosen + 1 == file.generations.size()) {
     Generation& last = file.generations[chosen];
     const std::uint64_t free = std::min<std::uint64_t>(room(file), last.content.size());
-    last.content.resize(std::min<std::uint64_t>(
+    last.content.edit().resize(std::min<std::uint64_t>(
         last.content.size(), std::max<std::uint64_t>(last.durable, file.flushing + free)));
   }
   Generation kept = std::move(file.generations[chosen]);
@@ -232,11 +234,11 @@ DurableWrite Disk::settle(File& file) {
   } else {
     const std::uint64_t tail = kept.content.size() - kept.durable;
     kept.durable += below(draw_for(file, kTornTail), tail + 1);
-    kept.content.resize(kept.durable);
+    kept.content.edit().resize(kept.durable);
   }
   for (const auto& [from, to] : std::exchange(kept.holes, {})) {
-    std::fill(kept.content.begin() + static_cast<std::ptrdiff_t>(from),
-              kept.content.begin() + static_cast<std::ptrdiff_t>(to), std::uint8_t{0});
+    std::fill(kept.content.edit().begin() + static_cast<std::ptrdiff_t>(from),
+              kept.content.edit().begin() + static_cast<std::ptrdiff_t>(to), std::uint8_t{0});
     offset = std::min(offset, from);
   }
   kept.exists_durably = kept.exists_durably || kept.durable != 0;
@@ -244,7 +246,7 @@ DurableWrite Disk::settle(File& file) {
   file.generations.clear();
   file.generations.push_back(std::move(kept));
   file.current = 0;
-  const ByteView survived = ByteView(file.generations.front().content).subspan(offset);
+  const ByteView survived = ByteView(*file.generations.front().content).subspan(offset);
   return {.op = DiskOp::torn,
           .file_hash = file.name_hash,
           .offset = offset,
@@ -267,7 +269,7 @@ std::optional<DurableWrite> Disk::settle_process(File& file) {
                       .file_hash = file.name_hash,
                       .offset = 0,
                       .length = now.durable,
-                      .bytes_hash = hash64(ByteView(now.content).first(now.durable))};
+                      .bytes_hash = hash64(ByteView(*now.content).first(now.durable))};
 }
 
 std::vector<DurableWrite> Disk::crash(CrashScope scope) {

@@ -63,6 +63,7 @@ struct DurableWrite {
   std::uint64_t offset = 0;
   std::uint64_t length = 0;
   std::uint64_t bytes_hash = 0;
+  REJOIN_FIELDS(file_hash, offset, length, bytes_hash)
 };
 
 // What is wrong with a disk, besides DiskOptions. Chances are of each operation, by keyed draws.
@@ -88,7 +89,7 @@ class Disk {
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
 
-  void provision(std::string_view file, ByteView data);
+  void provision(std::string_view file, const Shared<Bytes>& data);
   void append(std::string_view file, ByteView data);
 
   struct Requested {
@@ -144,7 +145,7 @@ class Disk {
   using Range = std::pair<std::size_t, std::size_t>;  // from, to
   // What a file holds from one replace or remove to the next.
   struct Generation {
-    Bytes content{};
+    Shared<Bytes> content{};  // the founders of a cluster have one snapshot
     std::size_t born = 0;     // bytes that came with its replace
     std::size_t durable = 0;  // bytes, from the start, once this generation is current
     bool exists = false;      // as the process sees it
@@ -262,6 +263,7 @@ class Disk {
   EffectCounts& counts_;
   std::map<std::string, std::uint32_t, std::less<>> names_;
   std::vector<File> files_;
+  std::uint32_t last_opened_ = 0;
   std::vector<Trouble> troubles_;
   std::uint64_t life_ = 0;
   std::uint64_t syncs_ = 0;

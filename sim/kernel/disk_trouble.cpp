@@ -224,7 +224,7 @@ void Disk::finish_read(File& file, const Pending& pending, Completed& completed)
       below(draw_by(pending.key, file, pending.ordinal, Draw::place), sectors(data.size()));
   const Generation& other = from->file->generations.front();
   (void)overlay(data, sector * kSectorBytes, data.size(),
-                ByteView(other.content).first(other.durable).subspan(from->offset));
+                ByteView(*other.content).first(other.durable).subspan(from->offset));
 }
 
 std::vector<Disk::File*> Disk::durable_matches(std::string_view file_contains) {
@@ -259,7 +259,7 @@ std::optional<DurableWrite> Disk::misdirect(const File& from, const Pending& pen
   const auto place = place_for(draw_by(pending.key, from, pending.ordinal, Draw::place), nullptr);
   if (!place) return std::nullopt;
   Generation& victim = place->file->generations.front();
-  const std::size_t length = overlay(victim.content, place->offset, victim.durable, bytes);
+  const std::size_t length = overlay(victim.content.edit(), place->offset, victim.durable, bytes);
   bytes_written_ += length;
   return DurableWrite{.op = DiskOp::damage,
                       .file_hash = place->file->name_hash,
@@ -272,7 +272,7 @@ std::optional<DurableWrite> Disk::misdirect(const File& from, const Pending& pen
 
 // Torn or not is all that there is to it: of two troubles the draws are the same.
 void Disk::tear_sectors(const File& file, Generation& kept) {
-  Bytes& content = kept.content;
+  Bytes& content = kept.content.edit();
   for (const Trouble& trouble : troubles_) {
     const bool tears = trouble.what.torn_sectors && trouble.concerns(file);
     if (tears && content.size() > kept.durable) counts_.add(trouble.id);
@@ -321,7 +321,7 @@ std::vector<DurableWrite> Disk::rot(std::string_view file_contains, std::uint32_
     Generation& durable = file->generations.front();
     for (; at != chosen.end() && *at < start + durable.durable * 8; ++at) {
       const std::size_t byte = (*at - start) / 8;
-      durable.content[byte] = static_cast<std::uint8_t>(durable.content[byte] ^ (1U << (*at % 8)));
+      durable.content.edit()[byte] ^= static_cast<std::uint8_t>(1U << (*at % 8));
       if (!writes.empty() && writes.back().file_hash == file->name_hash &&
           writes.back().offset == byte) {
         writes.pop_back();
@@ -330,7 +330,7 @@ std::vector<DurableWrite> Disk::rot(std::string_view file_contains, std::uint32_
                         .file_hash = file->name_hash,
                         .offset = byte,
                         .length = 1,
-                        .bytes_hash = hash64(ByteView(durable.content).subspan(byte, 1))});
+                        .bytes_hash = hash64(ByteView(*durable.content).subspan(byte, 1))});
     }
     start += durable.durable * 8;
   }
@@ -351,14 +351,14 @@ std::vector<DurableWrite> Disk::corrupt_tails(std::string_view file_contains, st
                                          .what = mix(draw_key, file->name_hash),
                                          .attempt = i - from});
       // By 1..255: every byte changes.
-      durable.content[i] = static_cast<std::uint8_t>(durable.content[i] ^ (1 + below(random, 255)));
+      durable.content.edit()[i] ^= static_cast<std::uint8_t>(1 + below(random, 255));
     }
     if (length == 0) continue;
     writes.push_back({.op = DiskOp::damage,
                       .file_hash = file->name_hash,
                       .offset = from,
                       .length = length,
-                      .bytes_hash = hash64(ByteView(durable.content).subspan(from, length))});
+                      .bytes_hash = hash64(ByteView(*durable.content).subspan(from, length))});
   }
   return writes;
 }

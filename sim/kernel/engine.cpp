@@ -12,6 +12,14 @@ namespace {
 // Below this many dead entries a sweep is not worth its fixed cost.
 constexpr std::uint64_t kDeadMin = 1024;
 
+// With room to spare: a heartbeat gets longer as its numbers do.
+void copy_frame(ByteView frame, Bytes& into) {
+  constexpr std::size_t kSpareBytes = 64;
+  into.clear();
+  if (frame.size() > into.capacity()) into.reserve(frame.size() + kSpareBytes);
+  into.assign(frame.begin(), frame.end());
+}
+
 }  // namespace
 
 // ---- Events --------------------------------------------------------------------------------
@@ -26,28 +34,15 @@ std::uint64_t Engine::order_of(EventKind kind, Address host, std::uint64_t what,
                .attempt = attempt});
 }
 
-void Engine::schedule(MonotonicTime at, std::uint64_t order, EventRecord&& record) {
-  const std::uint32_t slot = records.put(std::move(record));
+EventRecord& Engine::schedule(MonotonicTime at, std::uint64_t order, const EventHead& head) {
+  const std::uint32_t slot = records.acquire();
+  EventRecord& record = records[slot];
+  static_cast<EventHead&>(record) = head;
   queue.push({.at_ns = std::max(at, now).time_since_epoch().count(),
               .order = order,
               .sequence = ++sequence,
               .slot = slot});
-}
-
-void Engine::begin_event(const TraceEvent& event) {
-  ++events;
-  chain.fold({.at = event.at,
-              .kind = static_cast<std::uint8_t>(event.kind),
-              .detail = event.message.value,
-              .host = event.host.value,
-              .peer = event.from.value,
-              .id = event.id},
-             event.payload);
-  if (trace == nullptr) return;
-  TraceEvent shown = event;
-  shown.event = events;
-  shown.chain = chain.digest();
-  trace->on_event(shown);
+  return record;
 }
 
 void Engine::publish(const FactSource& source, const Fact& fact) {
@@ -62,13 +57,14 @@ void Engine::publish(const FactSource& source, const Fact& fact) {
               .id = events},
              scratch.view());
   if (trace != nullptr) trace->on_fact(now, events, source, fact);
+  told = true;
   ++listening;
   const Raised raised(options.dispatching);
   listener.on_fact(now, events, source, fact);
   --listening;
 }
 
-void Engine::send(Address from, Address to, Transport transport, Bytes frame, const Tag& tag) {
+void Engine::send(Address from, Address to, Transport transport, ByteView frame, const Tag& tag) {
   if (from != to) {
     const auto purpose = static_cast<std::size_t>(tag.purpose);
     CHECK_THAT(purpose < kPurposeCount);
@@ -78,22 +74,29 @@ void Engine::send(Address from, Address to, Transport transport, Bytes frame, co
     traffic.bytes_by_purpose[purpose] += frame.size();
   }
   if (trace != nullptr) trace->on_send(now, events, from, to, frame, tag);
+  traffic.kinds[tag.kind.value % traffic.kinds.size()] = true;
   const Sending sending = sending_of(from, to, transport, tag, frame.size());
   if (const auto direct = network.send_direct(now, sending)) {
     const std::uint64_t what = mix(sending.what, from.value);
-    return schedule(direct->arrival, order_of(EventKind::deliver, to, what, tag.attempt),
-                    {.kind = EventKind::deliver,
-                     .purpose = tag.purpose,
-                     .message = tag.kind,
-                     .host = to,
-                     .from = from,
-                     .aux = tag.attempt,
-                     .life = std::uint64_t{direct->stream} << 32U | direct->number,
-                     .id = tag.identity,
-                     .refusal = tag.refusal,
-                     .frame = std::move(frame)});
+    EventRecord& record =
+        schedule(direct->arrival, order_of(EventKind::deliver, to, what, tag.attempt),
+                 {.kind = EventKind::deliver,
+                  .purpose = tag.purpose,
+                  .message = tag.kind,
+                  .host = to,
+                  .from = from,
+                  .aux = tag.attempt,
+                  .life = std::uint64_t{direct->stream} << 32U | direct->number,
+                  .id = tag.identity,
+                  .refusal = tag.refusal});
+    return copy_frame(frame, record.frame);
   }
-  network.send(transport, {.from = from, .to = to, .tag = tag, .frame = std::move(frame)});
+  // The parcel borrows the buffer of the record that will carry it.
+  const std::uint32_t slot = records.acquire();
+  Parcel parcel{.from = from, .to = to, .tag = tag, .frame = std::move(records[slot].frame)};
+  records.release(slot);
+  copy_frame(frame, parcel.frame);
+  network.send(transport, std::move(parcel));
 }
 
 void Engine::drop(Address from, Address to, const Tag& tag, DropReason reason) {
@@ -137,8 +140,8 @@ void Engine::carry(MonotonicTime at, Parcel&& parcel) {
             .life = std::uint64_t{parcel.stream} << 32U | parcel.number,
             .id = tag.identity,
             .round = parcel.round,
-            .refusal = tag.refusal,
-            .frame = std::move(parcel.frame)});
+            .refusal = tag.refusal})
+      .frame = std::move(parcel.frame);
 }
 
 void Engine::wake(MonotonicTime at, std::uint64_t link, std::uint64_t ticket) {
@@ -168,14 +171,15 @@ void Engine::arm(TimerTable& table, Address host, TimerId timer, Deadline deadli
       order_of(EventKind::timer, host, timer.value, static_cast<std::uint64_t>(deadline_ns));
   const std::uint32_t* known = table.find(timer.value);
   if (known == nullptr) {
-    const std::uint32_t slot = timers.put({.id = timer,
-                                           .host = host,
-                                           .armed = true,
-                                           .table = &table,
-                                           .deadline_ns = deadline_ns,
-                                           .shown = deadline.shown,
-                                           .order = order,
-                                           .sequence = ++sequence});
+    const std::uint32_t slot = timers.acquire();
+    timers[slot] = {.id = timer,
+                    .host = host,
+                    .armed = true,
+                    .table = &table,
+                    .deadline_ns = deadline_ns,
+                    .shown = deadline.shown,
+                    .order = order,
+                    .sequence = ++sequence};
     table[timer.value] = slot;
     enqueue_timer(slot);
     return;
@@ -266,7 +270,7 @@ void Engine::forget_timer(std::uint32_t slot) {
   TimerRecord& record = timers[slot];
   record.table->erase(record.id.value);
   record.queued_sequence = 0;
-  (void)timers.take(slot);
+  timers.release(slot);
 }
 
 void Engine::drop_timers(TimerTable& table) {
@@ -275,14 +279,17 @@ void Engine::drop_timers(TimerTable& table) {
     if (record.armed && record.queued_sequence != 0) ++dead;
     record.armed = false;
     record.queued_sequence = 0;
-    (void)timers.take(slot);
+    timers.release(slot);
   });
   table.clear();
 }
 
 // Costs O(1) amortised: it runs when half of the queue is dead, and leaves none of that.
 void Engine::sweep_timers() {
-  if (dead < kDeadMin || 2 * dead < queue.size()) return;
+  if (dead >= kDeadMin && 2 * dead >= queue.size()) sweep_all_timers();
+}
+
+void Engine::sweep_all_timers() {
   for (const QueueEntry& entry : queue.take_all()) {
     if ((entry.slot & kTimerBit) == 0) {
       queue.push(entry);

@@ -18,10 +18,10 @@
 #include <utility>
 #include <vector>
 
+#include "model/flat_map.hpp"
 #include "sim/kernel/carrier.hpp"
 #include "sim/kernel/chain.hpp"
 #include "sim/kernel/event_queue.hpp"
-#include "sim/kernel/flat_map.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/kernel/network.hpp"
 #include "sim/kernel/slot_pool.hpp"
@@ -29,7 +29,7 @@
 namespace rejoin::sim {
 
 // An event that will be dispatched, apart from timers.
-struct EventRecord {
+struct EventHead {
   EventKind kind{};
   Purpose purpose{};        // deliver
   MessageKind message{};    // deliver
@@ -42,7 +42,9 @@ struct EventRecord {
   std::uint32_t round = 0;  // deliver: see Parcel
   Refusal refusal{};        // deliver
   bool turn = false;        // what waits longest at the host is to be handled; see Host
-  Bytes frame{};            // deliver
+};
+struct EventRecord : EventHead {
+  Bytes frame{};  // deliver; of other kinds, whatever was there before
 };
 
 // What its sender said of a message.
@@ -104,11 +106,37 @@ struct Engine final : Carrier {
   // ---- Events ----
   [[nodiscard]] std::uint64_t order_of(EventKind kind, Address host, std::uint64_t what,
                                        std::uint64_t attempt) const;
-  void schedule(MonotonicTime at, std::uint64_t order, EventRecord&& record);
+  // Returns its record, for the frame of a message.
+  EventRecord& schedule(MonotonicTime at, std::uint64_t order, const EventHead& head);
+  // Of an event that is over. Its frame stays for the next, unless that is much memory to keep.
+  void release(std::uint32_t slot) {
+    constexpr std::size_t kKeptBytesMax = 2048;
+    if (records[slot].frame.capacity() > kKeptBytesMax) records[slot].frame = Bytes();
+    records.release(slot);
+  }
   // Counts the event, folds it and shows it to the trace.
-  void begin_event(const TraceEvent& event);
+  REJOIN_INLINE void begin_event(const TraceEvent& event) {
+    ++events;
+    chain.fold({.at = event.at,
+                .kind = static_cast<std::uint8_t>(event.kind),
+                .detail = event.message.value,
+                .host = event.host.value,
+                .peer = event.from.value,
+                .id = event.id},
+               event.payload);
+    if (trace == nullptr) return;
+    trace->on_event({.at = event.at,
+                     .event = events,
+                     .kind = event.kind,
+                     .host = event.host,
+                     .from = event.from,
+                     .id = event.id,
+                     .message = event.message,
+                     .payload = event.payload,
+                     .chain = chain.digest()});
+  }
   void publish(const FactSource& source, const Fact& fact);
-  void send(Address from, Address to, Transport transport, Bytes frame, const Tag& tag);
+  void send(Address from, Address to, Transport transport, ByteView frame, const Tag& tag);
   void drop(Address from, Address to, const Tag& tag, DropReason reason);
   // Its machine is on, and no process listens there: whoever wants to know is told.
   void refuse(const EventRecord& record);
@@ -154,7 +182,8 @@ struct Engine final : Carrier {
   // Pushes the timer's entry as it was last armed.
   void enqueue_timer(std::uint32_t slot);
   void sweep_timers();
-  void forget_timer(std::uint32_t slot);
+  [[gnu::noinline]] void sweep_all_timers();
+  [[gnu::noinline]] void forget_timer(std::uint32_t slot);
 
   [[nodiscard]] bool busy() const { return dispatching || listening != 0; }
 
@@ -177,6 +206,7 @@ struct Engine final : Carrier {
   Traffic traffic;
   std::uint64_t last_effect = 0;  // of every kind
   std::uint32_t listening = 0;    // on_fact calls on the stack
+  bool told = false;              // the listener may have heard something; see Kernel::step_to_news
   bool dispatching = false;       // a process is on the stack
 };
 

@@ -56,9 +56,23 @@ class HeapQueue {
 // at one instant costs log n an entry.
 class LadderQueue {
  public:
-  void push(const QueueEntry& entry);
-  QueueEntry pop();                         // not empty
-  [[nodiscard]] const QueueEntry& front();  // not empty; until the next call
+  void push(const QueueEntry& entry) {
+    ++size_;
+    const bool is_for_run = depth_ == 0 && static_cast<std::uint64_t>(entry.at_ns) < top_start_ &&
+                            run_.size() < kRunMax && late_.empty();
+    is_for_run ? insert_into_run(entry) : push_anywhere(entry);
+  }
+  // Not empty; until the next call.
+  [[nodiscard]] const QueueEntry& front() { return is_next_late() ? late_.front() : run_.back(); }
+  // Not empty.
+  QueueEntry pop() {
+    const bool is_late = is_next_late();
+    --size_;
+    if (is_late) return late_.pop();
+    const QueueEntry least = run_.back();
+    run_.pop_back();
+    return least;
+  }
   [[nodiscard]] bool empty() const { return size_ == 0; }
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] std::vector<QueueEntry> take_all();
@@ -77,9 +91,21 @@ class LadderQueue {
   };
 
   [[nodiscard]] bool bottom_empty() const { return run_.empty() && late_.empty(); }
+  [[nodiscard]] bool is_next_late() {
+    if (!late_.empty()) return run_.empty() || late_.front() < run_.back();
+    if (run_.empty()) refill();
+    return false;
+  }
+  // From the end: most events are due before most that wait.
+  void insert_into_run(const QueueEntry& entry) {
+    QueueEntry* hole = &run_.emplace_back();
+    for (; hole != run_.data() && hole[-1] < entry; --hole) *hole = hole[-1];
+    *hole = entry;
+  }
+  [[gnu::noinline]] void push_anywhere(QueueEntry entry);
   void push_bottom(const QueueEntry& entry);
   void spread_bottom();
-  void refill();
+  [[gnu::noinline]] void refill();
   void take_bucket(Rung& rung);
   void make_rung(const std::vector<QueueEntry>& entries);
   void sort_into_run();

@@ -26,11 +26,16 @@ Host::Host(Engine& engine, HostSpec spec, std::vector<Stop>& stops, bool is_twin
 
 // ---- Env -----------------------------------------------------------------------------------
 
-void Host::send(Address to, Transport transport, Bytes frame, const Tag& tag) {
-  engine_.send(spec_.address, to, transport, std::move(frame), tag);
+MonotonicTime Host::skewed_now() const {
+  clock_.count_monotonic(engine_.now, engine_.effect_counts);
+  return clock_.monotonic(engine_.now);
 }
 
-void Host::arm(TimerId timer, MonotonicTime deadline) {
+[[gnu::flatten]] void Host::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
+  engine_.send(spec_.address, to, transport, frame, tag);
+}
+
+[[gnu::flatten]] void Host::arm(TimerId timer, MonotonicTime deadline) {
   if (clock_.is_troubled()) clock_.count_monotonic(engine_.now, engine_.effect_counts);
   engine_.arm(timers_, spec_.address, timer,
               {.due = clock_.reached_at(deadline), .shown = deadline});
@@ -87,6 +92,7 @@ void Host::schedule_io(const Disk::Requested& requested, IoToken token) {
 // ---- Observer ------------------------------------------------------------------------------
 
 void Host::on_fact(const FactSource& source, const Fact& fact) {
+  if (!twin_ && !source.twin && clock_.is_true()) return engine_.publish(source, fact);
   FactSource from = source;
   from.twin = twin_;
   if (clock_.is_true()) return engine_.publish(from, fact);
@@ -117,7 +123,7 @@ Fact Host::in_true_time(const Fact& fact) const {
 
 // ---- Lives ---------------------------------------------------------------------------------
 
-void Host::provision(std::string_view file, ByteView data) {
+void Host::provision(std::string_view file, const Shared<Bytes>& data) {
   CHECK_THAT(process_ == nullptr);
   disk_.provision(file, data);
 }
@@ -202,10 +208,7 @@ std::uint64_t Host::fold(const std::vector<DurableWrite>& writes) {
 void Host::fold(const DurableWrite& write) {
   Writer& writer = engine_.scratch;
   writer.clear();
-  writer.varint(write.file_hash);
-  writer.varint(write.offset);
-  writer.varint(write.length);
-  writer.varint(write.bytes_hash);
+  writer.put_fields(write);
   engine_.chain.fold({.at = engine_.now,
                       .kind = kChainWrite,
                       .detail = static_cast<std::uint16_t>(write.op),
@@ -317,14 +320,14 @@ void Host::on_event(EventRecord&& record) {
   handle(record);
 }
 
-void Host::on_timer(std::uint32_t slot) {
+[[gnu::flatten]] void Host::on_timer(std::uint32_t slot) {
   TimerRecord& record = engine_.timers[slot];
   if (!defers()) return handle_timer(slot);
   engine_.defer_timer(slot);
-  wait({.kind = EventKind::timer,
-        .host = spec_.address,
-        .life = record.sequence,
-        .id = record.id.value});
+  wait({{.kind = EventKind::timer,
+         .host = spec_.address,
+         .life = record.sequence,
+         .id = record.id.value}});
 }
 
 // The disk's part. The process hears of it at once, or when its turn comes.
@@ -390,18 +393,6 @@ void Host::handle_start(const EventRecord& record) {
   CHECK_THAT(process_ != nullptr);
   engine_.publish(source(), fact::ProcessStarted{});
   if (!doomed_) process_->start();
-}
-
-void Host::handle_deliver(const EventRecord& record) {
-  engine_.begin_event({.at = engine_.now,
-                       .kind = EventKind::deliver,
-                       .host = spec_.address,
-                       .from = record.from,
-                       .id = record.id,
-                       .message = record.message,
-                       .payload = record.frame});
-  if (record.refusal == Refusal::given) return process_->on_refused(record.from, record.message);
-  process_->on_message(record.from, record.frame);
 }
 
 void Host::handle_timer(std::uint32_t slot) {

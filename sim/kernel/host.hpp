@@ -39,15 +39,14 @@ class Host final : public Env, public Observer {
 
   // ---- Env ----
   [[nodiscard]] MonotonicTime now() const override {
-    if (clock_.is_troubled()) clock_.count_monotonic(engine_.now, engine_.effect_counts);
-    return clock_.monotonic(engine_.now);
+    return clock_.is_true() && !clock_.is_troubled() ? engine_.now : skewed_now();
   }
   [[nodiscard]] WallTime wall_now() const override {
     if (clock_.is_troubled()) clock_.count_wall(engine_.now, engine_.effect_counts);
     return clock_.wall(engine_.now);
   }
   [[nodiscard]] Address self() const override { return spec_.address; }
-  void send(Address to, Transport transport, Bytes frame, const Tag& tag) override;
+  void send(Address to, Transport transport, ByteView frame, const Tag& tag) override;
   void arm(TimerId timer, MonotonicTime deadline) override;
   void disarm(TimerId timer) override;
   void append(std::string_view file, ByteView data) override;
@@ -81,7 +80,7 @@ class Host final : public Env, public Observer {
   // An event that was scheduled for this host still counts.
   [[nodiscard]] bool expects(const EventRecord& record) const;
 
-  void provision(std::string_view file, ByteView data);
+  void provision(std::string_view file, const Shared<Bytes>& data);
   bool schedule_start(RestartOptions options);
   bool crash(CrashScope scope);
   void end_life(const Fact& fact, CrashScope scope);
@@ -97,7 +96,10 @@ class Host final : public Env, public Observer {
   bool end(EffectId id);  // false when it is none of its own
 
   // ---- Events ----
-  void on_event(EventRecord&& record);
+  REJOIN_INLINE void on_message(EventRecord&& record) {
+    defers() ? wait(std::move(record)) : handle_deliver(record);
+  }
+  void on_event(EventRecord&& record);  // of the other kinds
   void on_timer(std::uint32_t slot);
 
  private:
@@ -106,19 +108,30 @@ class Host final : public Env, public Observer {
   void requeue_timers();
   void complete_io(EventRecord&& record);
   void begin_io(const IoDone& done);
+  [[nodiscard, gnu::noinline]] MonotonicTime skewed_now() const;
   [[nodiscard]] Fact in_true_time(const Fact& fact) const;
 
   // ---- What waits ----
   [[nodiscard]] bool defers() const {
     return !loads_.empty() || !pauses_.empty() || !waiting_.empty();
   }
-  void wait(EventRecord&& record);
+  [[gnu::noinline]] void wait(EventRecord&& record);
   void serve_next();
   void on_turn();
   [[nodiscard]] Duration service_of(const EventRecord& record);
   void handle(const EventRecord& record);
   void handle_start(const EventRecord& record);
-  void handle_deliver(const EventRecord& record);
+  REJOIN_INLINE void handle_deliver(const EventRecord& record) {
+    engine_.begin_event({.at = engine_.now,
+                         .kind = EventKind::deliver,
+                         .host = spec_.address,
+                         .from = record.from,
+                         .id = record.id,
+                         .message = record.message,
+                         .payload = record.frame});
+    if (record.refusal == Refusal::given) return process_->on_refused(record.from, record.message);
+    process_->on_message(record.from, record.frame);
+  }
   void handle_timer(std::uint32_t slot);
   void handle_io(const IoDone& done);
   void schedule_io(const Disk::Requested& requested, IoToken token);

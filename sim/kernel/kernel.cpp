@@ -83,8 +83,10 @@ struct Kernel::Impl {
   FlatMap<std::uint32_t> by_node;
   FlatMap<bool> used;  // addresses, ever
   std::vector<Address> addresses;
+  std::vector<const Host*> twins;
+  Commons provisions;
 
-  [[nodiscard]] Host* find(Address address) const {
+  [[nodiscard]] REJOIN_INLINE Host* find(Address address) const {
     const std::uint32_t* index = by_address.find(address.value);
     return index == nullptr ? nullptr : hosts[*index].get();
   }
@@ -122,6 +124,9 @@ struct Kernel::Impl {
 
   // A fact of one stop may ask for the next: they run in order, not nested.
   void run_stops() {
+    if (!stops.empty()) run_each_stop();
+  }
+  [[gnu::noinline]] void run_each_stop() {
     ++engine.listening;
     for (std::size_t i = 0; i < stops.size(); ++i) {
       const Stop stop = std::move(stops[i]);
@@ -141,59 +146,71 @@ struct Kernel::Impl {
     return host == nullptr || !host->expects(record);
   }
 
-  // Disposes of entries at the front that will never be events. False when none is left.
-  [[nodiscard]] bool settle_front() {
+  // Disposes of entries at the front that will never be events. Null when none is left.
+  [[nodiscard]] REJOIN_INLINE const QueueEntry* settle_front() {
     while (!engine.queue.empty()) {
-      const QueueEntry front = engine.queue.front();
+      const QueueEntry& front = engine.queue.front();
       if ((front.slot & Engine::kTimerBit) != 0) {
-        if (engine.timer_is_due(front)) return true;
-      } else if (!is_stale(engine.records[front.slot])) {
-        return true;
-      } else {
-        (void)engine.queue.pop();
-        (void)engine.records.take(front.slot);
+        if (engine.timer_is_due(front)) return &front;
+        continue;
       }
+      const EventRecord& record = engine.records[front.slot];
+      if (is_message(record) || !is_stale(record)) return &front;
+      engine.release(engine.queue.pop().slot);
     }
-    return false;
+    return nullptr;
   }
 
-  void deliver(EventRecord&& record) {
+  [[nodiscard]] static bool is_message(const EventRecord& record) {
+    return record.kind == EventKind::deliver && !record.turn;
+  }
+
+  REJOIN_INLINE void deliver(EventRecord&& record) {
     Host* const host = find(record.host);
     if (engine.arrives(record, host != nullptr && host->is_up())) {
-      host->on_event(std::move(record));
+      host->on_message(std::move(record));
     } else if (host != nullptr && host->refuses()) {
       engine.refuse(record);
     }
   }
 
-  void control(std::uint64_t id) {
-    engine.begin_event({.at = engine.now, .kind = EventKind::control, .id = id});
-    engine.listener.on_control(id);
-  }
-
-  void dispatch(const QueueEntry& entry) {
-    engine.now = MonotonicTime(Duration(entry.at_ns));
-    const Raised raised(engine.options.dispatching);
-    if ((entry.slot & Engine::kTimerBit) != 0) {
-      const std::uint32_t slot = entry.slot & ~Engine::kTimerBit;
-      engine.dispatching = true;
-      find(engine.timers[slot].host)->on_timer(slot);
-      engine.dispatching = false;
-      return;
-    }
-    EventRecord record = engine.records.take(entry.slot);
-    if (record.kind == EventKind::control) return control(record.id);
-    if (record.kind == EventKind::network) {
-      engine.begin_event({.at = engine.now, .kind = EventKind::network, .id = record.id});
-      return engine.network.wake(record.id);
-    }
+  REJOIN_INLINE void dispatch(std::uint32_t slot) {
     engine.dispatching = true;
-    if (record.kind == EventKind::deliver && !record.turn) {
+    if ((slot & Engine::kTimerBit) != 0) {
+      slot &= ~Engine::kTimerBit;
+      return find(engine.timers[slot].host)->on_timer(slot);
+    }
+    EventRecord& record = engine.records[slot];
+    if (is_message(record)) {
       deliver(std::move(record));
+    } else if (record.kind == EventKind::control || record.kind == EventKind::network) {
+      engine.dispatching = false;
+      engine.told = true;
+      engine.begin_event({.at = engine.now, .kind = record.kind, .id = record.id});
+      record.kind == EventKind::control ? engine.listener.on_control(record.id)
+                                        : engine.network.wake(record.id);
     } else {
       find(record.host)->on_event(std::move(record));
     }
-    engine.dispatching = false;
+    engine.release(slot);
+  }
+
+  // Events up to `until` while there were fewer than `events_max`, and at most one if `once`.
+  bool advance(MonotonicTime until, std::uint64_t events_max, bool once) {
+    const Raised raised(engine.options.dispatching);
+    engine.told = once;
+    run_stops();
+    do {
+      const QueueEntry* const front = settle_front();
+      if (front == nullptr || engine.events >= events_max) return false;
+      const MonotonicTime at{Duration(front->at_ns)};
+      if (at > until) return false;
+      engine.now = at;
+      dispatch(engine.queue.pop().slot);
+      engine.dispatching = false;
+      run_stops();
+    } while (!engine.told);
+    return true;
   }
 };
 
@@ -214,7 +231,9 @@ void Kernel::add_host(HostSpec spec) {
 void Kernel::provision(Address host, std::string_view file, ByteView data) {
   Host* const found = impl_->find(host);
   CHECK_THAT(found != nullptr);
-  found->provision(file, data);
+  Shared<Bytes> content(Bytes(data.begin(), data.end()));
+  impl_->provisions.share(content);
+  found->provision(file, content);
 }
 
 // ---- Acting on hosts -----------------------------------------------------------------------
@@ -265,6 +284,7 @@ Address Kernel::twin(Address host, bool copy_disk, std::uint64_t key) {
   impl_->hosts.push_back(
       std::make_unique<Host>(impl_->engine, std::move(spec), impl_->stops, true));
   Host& second = *impl_->hosts.back();
+  impl_->twins.push_back(&second);
   for (const auto& [name, content] : files) second.provision(name, content);
   (void)second.schedule_start({.partitions = partitions});
   return address;
@@ -342,10 +362,10 @@ Address Kernel::address_of(NodeId node) const {
 
 std::vector<Address> Kernel::twins_of(NodeId node) const {
   std::vector<Address> out;
-  for (const Address address : impl_->addresses) {
-    const Host* const host = impl_->find(address);
-    if (host->is_twin() && host->spec().node == node) out.push_back(address);
+  for (const Host* const twin : impl_->twins) {
+    if (twin->spec().node == node) out.push_back(twin->spec().address);
   }
+  std::stable_sort(out.begin(), out.end());
   return out;
 }
 
@@ -376,11 +396,11 @@ void Kernel::control_at(MonotonicTime at, std::uint64_t id, std::uint64_t key) {
 }
 
 bool Kernel::step() {
-  impl_->run_stops();
-  if (!impl_->settle_front()) return false;
-  impl_->dispatch(impl_->engine.queue.pop());
-  impl_->run_stops();
-  return true;
+  return impl_->advance(kForever, ~std::uint64_t{0}, true);
+}
+
+bool Kernel::step_to_news(MonotonicTime until, std::uint64_t events_max) {
+  return impl_->advance(until, events_max, false);
 }
 
 MonotonicTime Kernel::now() const {
@@ -388,8 +408,8 @@ MonotonicTime Kernel::now() const {
 }
 
 MonotonicTime Kernel::next_event_at() const {
-  if (!impl_->settle_front()) return kForever;
-  return MonotonicTime(Duration(impl_->engine.queue.front().at_ns));
+  const QueueEntry* const front = impl_->settle_front();
+  return front == nullptr ? kForever : MonotonicTime(Duration(front->at_ns));
 }
 
 std::uint64_t Kernel::events() const {

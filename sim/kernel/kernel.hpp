@@ -166,6 +166,8 @@ struct Traffic {
   std::uint64_t retransmitted = 0;
   std::array<std::uint64_t, kPurposeCount> messages_by_purpose{};
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
+  std::array<bool, std::size_t{16} * 256>
+      kinds{};  // that were sent, by value: a channel is below 16
 };
 
 class Kernel {
@@ -238,6 +240,9 @@ class Kernel {
   void control_at(MonotonicTime at, std::uint64_t id, std::uint64_t key);
   // Dispatches the next event; false when there is none.
   bool step();
+  // Dispatches events up to one of which the listener may have been told anything. False when it
+  // stops before that: the next is later than `until`, there is none, or there were `events_max`.
+  bool step_to_news(MonotonicTime until, std::uint64_t events_max);
   [[nodiscard]] MonotonicTime now() const;
   [[nodiscard]] MonotonicTime next_event_at() const;  // kForever when there is none
   [[nodiscard]] std::uint64_t events() const;

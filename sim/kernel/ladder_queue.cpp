@@ -32,8 +32,7 @@ struct Range {
 
 }  // namespace
 
-void LadderQueue::push(const QueueEntry& entry) {
-  ++size_;
+void LadderQueue::push_anywhere(QueueEntry entry) {
   const std::uint64_t time = time_of(entry);
   if (time >= top_start_) {
     top_.push_back(entry);
@@ -50,22 +49,6 @@ void LadderQueue::push(const QueueEntry& entry) {
     }
   }
   push_bottom(entry);
-}
-
-const QueueEntry& LadderQueue::front() {
-  if (bottom_empty()) refill();
-  if (late_.empty()) return run_.back();
-  if (run_.empty()) return late_.front();
-  return late_.front() < run_.back() ? late_.front() : run_.back();
-}
-
-QueueEntry LadderQueue::pop() {
-  if (bottom_empty()) refill();
-  --size_;
-  if (!late_.empty() && (run_.empty() || late_.front() < run_.back())) return late_.pop();
-  const QueueEntry least = run_.back();
-  run_.pop_back();
-  return least;
 }
 
 std::vector<QueueEntry> LadderQueue::take_all() {
@@ -91,15 +74,15 @@ void LadderQueue::push_bottom(const QueueEntry& entry) {
   if (run_.size() >= kRunMax) {
     late_.push(entry);
   } else {
-    run_.insert(std::upper_bound(run_.begin(), run_.end(), entry, Later()), entry);
+    insert_into_run(entry);
   }
   if (run_.size() + late_.size() > spread_at_) spread_bottom();
 }
 
 // The bottom has doubled since it was filled, so moving all of it costs O(1) an entry.
 void LadderQueue::spread_bottom() {
-  scratch_ = late_.take_all();
-  scratch_.insert(scratch_.end(), run_.begin(), run_.end());
+  scratch_ = run_;
+  while (!late_.empty()) scratch_.push_back(late_.pop());
   run_.clear();
   drop_spent_rungs();
   const Range range = range_of(scratch_);
@@ -117,6 +100,7 @@ void LadderQueue::refill() {
     if (depth_ == 0) {
       scratch_.swap(top_);
       top_.clear();
+      top_.reserve(kRunMax);  // now, and not bit by bit as the run comes near its last timer
       top_start_ = range_of(scratch_).max + 1;
     } else {
       take_bucket(rungs_[depth_ - 1]);

@@ -40,7 +40,7 @@ class Network {
   void host_stopped(Address host);
 
   // ---- Messages ----
-  void send(Transport transport, Parcel&& parcel);
+  [[gnu::noinline]] void send(Transport transport, Parcel&& parcel);
   // The same at less cost where nothing is wrong; none: nothing was done, and `send` is to be
   // asked.
   [[nodiscard]] std::optional<Direct> send_direct(MonotonicTime now, const Sending& sending) {

@@ -1,4 +1,4 @@
-// A line that carries one thing after the other: a host's port, a link.
+// A line that carries one thing after the other: the port into a host, a link.
 //
 // Invariants:
 // 1. Bookings never overlap.

@@ -1,8 +1,9 @@
-// Records named by dense 32-bit slots, reused last in, first out.
+// Records named by dense 32-bit slots, reused last in, first out. A record stays where it is, and
+// as it was left: the buffers in it are reused with it.
 #pragma once
 
 #include <cstdint>
-#include <utility>
+#include <memory>
 #include <vector>
 
 #include "model/check.hpp"
@@ -12,30 +13,33 @@ namespace rejoin::sim {
 template <class Record>
 class SlotPool {
  public:
-  // Moves `record` in and returns its slot.
-  [[nodiscard]] std::uint32_t put(Record&& record) {
-    if (free_.empty()) {
-      CHECK_THAT(records_.size() < kSlotsMax);
-      records_.push_back(std::move(record));
-      return static_cast<std::uint32_t>(records_.size() - 1);
-    }
-    const std::uint32_t slot = free_.back();
-    free_.pop_back();
-    records_[slot] = std::move(record);
+  [[nodiscard]] std::uint32_t acquire() {
+    if (free_ == kNone) grow();
+    const std::uint32_t slot = free_;
+    free_ = slots_[slot]->next_free;
     return slot;
   }
-  // Moves the record out and frees its slot.
-  [[nodiscard]] Record take(std::uint32_t slot) {
-    free_.push_back(slot);
-    return std::move(records_[slot]);
+  void release(std::uint32_t slot) {
+    slots_[slot]->next_free = free_;
+    free_ = slot;
   }
-  // References last until the next put.
-  [[nodiscard]] Record& operator[](std::uint32_t slot) { return records_[slot]; }
+  [[nodiscard]] Record& operator[](std::uint32_t slot) { return slots_[slot]->record; }
 
  private:
-  static constexpr std::size_t kSlotsMax = std::size_t{1} << 31U;  // the top bit is the kernel's
-  std::vector<Record> records_;
-  std::vector<std::uint32_t> free_;
+  static constexpr std::uint32_t kNone = 1U << 31U;  // the top bit is the kernel's
+  struct Slot {
+    Record record{};
+    std::uint32_t next_free = kNone;
+  };
+
+  [[gnu::noinline]] void grow() {
+    CHECK_THAT(slots_.size() < kNone);
+    free_ = static_cast<std::uint32_t>(slots_.size());
+    slots_.push_back(std::make_unique<Slot>());
+  }
+
+  std::vector<std::unique_ptr<Slot>> slots_;
+  std::uint32_t free_ = kNone;
 };
 
 }  // namespace rejoin::sim

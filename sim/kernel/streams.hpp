@@ -21,9 +21,9 @@
 #include <optional>
 #include <vector>
 
+#include "model/flat_map.hpp"
 #include "model/options.hpp"
 #include "sim/kernel/carrier.hpp"
-#include "sim/kernel/flat_map.hpp"
 #include "sim/kernel/transit.hpp"
 
 namespace rejoin::sim {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "sim/kernel/flat_map.hpp"
+#include "model/flat_map.hpp"
 
 namespace rejoin::sim {
 namespace {

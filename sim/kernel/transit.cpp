@@ -356,25 +356,31 @@ Transit::Limits Transit::limits_of(Address from, Address to) const {
   return out;
 }
 
+// Waiting for longer than the rest of the queue takes to pass.
+bool Transit::is_full(Duration wait, std::uint64_t bytes, std::uint64_t bytes_per_s,
+                      std::uint64_t queue_bytes) {
+  if (queue_bytes == kUnbounded) return false;
+  return wait > transfer_time(queue_bytes - std::min(bytes, queue_bytes), bytes_per_s);
+}
+
 bool Transit::pass(Pipe& pipe, MonotonicTime now, MonotonicTime& at, std::uint64_t bytes,
                    std::uint64_t bytes_per_s, std::uint64_t queue_bytes) {
   const Duration length = transfer_time(bytes, bytes_per_s);
   const MonotonicTime begin = pipe.begin_of(now, at, length);
-  if (queue_bytes != kUnbounded && bytes <= queue_bytes) {
-    // Waiting for as long as the rest of the queue takes to pass: the queue is full.
-    if (begin - at > transfer_time(queue_bytes - bytes, bytes_per_s)) return false;
-  } else if (queue_bytes != kUnbounded && begin != at) {
-    return false;
-  }
+  if (is_full(begin - at, bytes, bytes_per_s, queue_bytes)) return false;
   pipe.book(begin, length);
   at = begin + length;
   return true;
 }
 
-bool Transit::leave_port(MonotonicTime now, MonotonicTime& at, const Sending& sending,
-                         std::uint64_t queue_bytes) {
-  return pass(ports_out_[sending.from.value], now, at, sending.bytes,
-              options_.bandwidth_bytes_per_s, queue_bytes);
+// What comes to a port comes now, so that there are no gaps to fill as in a Pipe.
+bool Transit::leave_port(MonotonicTime& at, const Sending& sending, std::uint64_t queue_bytes) {
+  const std::uint64_t rate = options_.bandwidth_bytes_per_s;
+  MonotonicTime& free_from = ports_out_[sending.from.value];
+  const MonotonicTime begin = std::max(at, free_from);
+  if (is_full(begin - at, sending.bytes, rate, queue_bytes)) return false;
+  at = free_from = begin + transfer_time(sending.bytes, rate);
+  return true;
 }
 
 bool Transit::pass_links(MonotonicTime now, Passage& passage, const Sending& sending,
@@ -420,7 +426,7 @@ std::optional<Passage> Transit::send(MonotonicTime now, const Sending& sending,
   Passage passage{.left = now, .arrival = now};
   // The port is busy with what is lost on the way, too: the sender does not know.
   if (options_.bandwidth_bytes_per_s != 0 &&
-      !leave_port(now, passage.left, sending, limits.queue_bytes)) {
+      !leave_port(passage.left, sending, limits.queue_bytes)) {
     count_full(sending);
     return std::nullopt;
   }

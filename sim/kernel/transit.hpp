@@ -22,9 +22,9 @@
 
 #include "model/distribution.hpp"
 #include "model/env.hpp"
+#include "model/flat_map.hpp"
 #include "model/options.hpp"
 #include "sim/kernel/carrier.hpp"
-#include "sim/kernel/flat_map.hpp"
 #include "sim/kernel/link_effects.hpp"
 #include "sim/kernel/pipe.hpp"
 #include "sim/kernel/topology.hpp"
@@ -57,9 +57,7 @@ class Transit {
     if (!plain_ || is_too_large(sending, options_.mtu_bytes)) [[unlikely]]
       return std::nullopt;
     MonotonicTime sent = now;
-    if (options_.bandwidth_bytes_per_s != 0) [[unlikely]] {
-      (void)leave_port(now, sent, sending, kUnbounded);
-    }
+    if (options_.bandwidth_bytes_per_s != 0) (void)leave_port(sent, sending, kUnbounded);
     return sent + usual_delay(sending);
   }
 
@@ -129,7 +127,9 @@ class Transit {
   [[nodiscard]] static bool pass(Pipe& pipe, MonotonicTime now, MonotonicTime& at,
                                  std::uint64_t bytes, std::uint64_t bytes_per_s,
                                  std::uint64_t queue_bytes);
-  [[nodiscard]] bool leave_port(MonotonicTime now, MonotonicTime& at, const Sending& sending,
+  [[nodiscard]] static bool is_full(Duration wait, std::uint64_t bytes, std::uint64_t bytes_per_s,
+                                    std::uint64_t queue_bytes);
+  [[nodiscard]] bool leave_port(MonotonicTime& at, const Sending& sending,
                                 std::uint64_t queue_bytes);
   // From the sender's port into the receiver's.
   [[nodiscard]] bool pass_links(MonotonicTime now, Passage& passage, const Sending& sending,
@@ -163,7 +163,7 @@ class Transit {
     }
     return *by_purpose_[static_cast<std::size_t>(sending.purpose)];
   }
-  [[nodiscard]] const Distribution* pattern_of(const Sending& sending) const;
+  [[nodiscard, gnu::noinline]] const Distribution* pattern_of(const Sending& sending) const;
   [[nodiscard]] DrawKey key_of(Domain domain, const Sending& sending, std::uint64_t salt) const;
   void index_patterns();
   // What an end of a link is to first_pattern_; of a host that is absent or has moved, too.
@@ -199,7 +199,7 @@ class Transit {
   LinkEffects effects_;
   Topology topology_;
   std::map<EffectId, SiteCut> site_cuts_;
-  FlatMap<Pipe> ports_out_;  // by host
+  FlatMap<MonotonicTime> ports_out_;  // by host: when it is free
   FlatMap<Pipe> ports_in_;
   FlatMap<Pipe> links_;  // by link
   FlatMap<Pipe> hops_;   // by link of the topology and direction

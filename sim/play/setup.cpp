@@ -57,6 +57,10 @@ tl::expected<Loaded, sim::Diagnostics> load(const Setup& setup) {
     wrong.push_back(scenario->at(each.where, each.what, each.allowed));
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
+  if (const auto lack =
+          sim::lack_of_memory(*schedule, {.bytes = 1U << 30U, .of = "the page has"})) {
+    return tl::unexpected(sim::Diagnostics{scenario->at(lack->where, lack->what, lack->allowed)});
+  }
   return Loaded{*std::move(scenario), *std::move(schedule)};
 }
 

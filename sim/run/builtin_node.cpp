@@ -29,9 +29,10 @@ class BuiltinNode final : public System {
     }
     // Any number will do, as long as no other cluster has it.
     const ClusterId cluster(mix(hash64(schedule_.name), schedule_.seed));
-    const Founding founding(cluster, founders, options_);
+    const auto commons = std::make_shared<Commons>();
+    const Founding founding(cluster, founders, options_, commons.get());
     for (std::uint32_t n = 1; n <= schedule_.cluster.nodes; ++n) {
-      kernel.add_host(host_of(NodeId(n)));
+      kernel.add_host(host_of(NodeId(n), commons));
       if (n > founders.size()) continue;
       for (const DiskFile& file : founding.files_of(NodeId(n))) {
         kernel.provision(node_address(NodeId(n)), file.name, file.content);
@@ -50,6 +51,21 @@ class BuiltinNode final : public System {
             .copies = options_.partitioning.replication};
   }
   [[nodiscard]] FactSet publishes() const override { return ~FactSet{0}; }
+
+  // Measured; tests/scale holds them to it.
+  [[nodiscard]] std::uint64_t memory_bytes() const override {
+    constexpr std::uint64_t kNodeBytes = 28'000;
+    constexpr std::uint64_t kPartitionBytes = 260;  // on each node, owner or not
+    // Each change of members is a list of all, of some 8 bytes each, in the log on every disk. A
+    // node that is removed and returns makes two, and files grow by doubling.
+    constexpr std::uint64_t kPairBytes = 32;
+    const std::uint64_t nodes = schedule_.cluster.nodes;
+    const bool may_change = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
+      return std::holds_alternative<action::Inject>(step.action);
+    });
+    return nodes * (kNodeBytes + kPartitionBytes * options_.partitioning.partitions +
+                    (may_change ? kPairBytes * nodes : 0));
+  }
 
   [[nodiscard]] std::vector<Promise> promises() const override { return promises_of(schedule_); }
   [[nodiscard]] std::vector<std::string> doubts() const override { return doubts_about(schedule_); }
@@ -112,8 +128,9 @@ class BuiltinNode final : public System {
     return seeds;
   }
 
-  [[nodiscard]] HostSpec host_of(NodeId node) const {
-    const NodeConfig config{.node = node, .seeds = seeds_of(node), .options = options_};
+  [[nodiscard]] HostSpec host_of(NodeId node, const std::shared_ptr<Commons>& commons) const {
+    const NodeConfig config{
+        .node = node, .seeds = seeds_of(node), .options = options_, .commons = commons};
     return {.address = node_address(node),
             .name = to_name(node),
             .node = node,

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/listing.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/contradictions.hpp"
@@ -218,7 +219,29 @@ class Checker {
   std::vector<Complaint> out_;
 };
 
+std::string gibibytes(std::uint64_t bytes) {
+  const std::uint64_t tenths = ((bytes >> 20U) * 10 + 512) >> 10U;
+  return grouped(tenths / 10) + (tenths < 1'000 ? "." + std::to_string(tenths % 10) : "") + " GiB";
+}
+
 }  // namespace
+
+std::string to_clause(const MemoryLimit& limit) {
+  return std::string(limit.of) + " " + gibibytes(limit.bytes);
+}
+
+std::optional<Complaint> lack_of_memory(const Schedule& schedule, const MemoryLimit& limit) {
+  const std::uint64_t bytes = system_of(schedule)->memory_bytes();
+  if (bytes <= limit.bytes) return std::nullopt;
+  return Complaint{.where = {},
+                   .what = grouped(std::uint64_t{schedule.cluster.nodes}) + " nodes with " +
+                           grouped(std::uint64_t{schedule.node.partitioning.partitions}) +
+                           " partitions need about " + gibibytes(bytes) + " of memory, and " +
+                           to_clause(limit),
+                   .allowed =
+                       "lower cluster.nodes or cluster.partitions; with faults, memory grows with "
+                       "the square of the nodes"};
+}
 
 std::vector<Complaint> complaints_about(const Schedule& schedule) {
   return Checker(schedule).check();

@@ -4,7 +4,10 @@
 // touch nothing, steps that never fire.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "model/schedule.hpp"
@@ -19,5 +22,15 @@ struct Complaint {
 
 // Empty when the schedule can be run. In order: of the cluster, then of the steps.
 [[nodiscard]] std::vector<Complaint> complaints_about(const Schedule& schedule);
+
+struct MemoryLimit {
+  std::uint64_t bytes = 0;
+  std::string_view of;  // what sets it, as a clause that the size completes: `this machine has`
+};
+// `this machine has 8.0 GiB`.
+[[nodiscard]] std::string to_clause(const MemoryLimit& limit);
+// With the estimate, when the nodes of a schedule without other complaints would take more.
+[[nodiscard]] std::optional<Complaint> lack_of_memory(const Schedule& schedule,
+                                                      const MemoryLimit& limit);
 
 }  // namespace rejoin::sim

@@ -227,14 +227,14 @@ bool Coverage::any_repairs() const {
                      [](const auto& each) { return !each.second.repairing.empty(); });
 }
 
-Reached Coverage::finish() const {
+Reached Coverage::finish(const Traffic& traffic) const {
   Reached out;
   for (std::size_t p = 0; p < kSpecs.size(); ++p) {
     if (counts_[p] == 0 && !kSpecs[p].applies(schedule_)) continue;
     out.phases.emplace(kSpecs[p].name, counts_[p]);
   }
   for (const MessageSpec& spec : message_specs()) {
-    const bool is_sent = sent_[spec.kind.value % kKinds];
+    const bool is_sent = traffic.kinds[spec.kind.value % traffic.kinds.size()];
     // Of those of other systems nobody can say which there could be.
     if (!is_sent && (!is_builtin(schedule_) || spec.kind == kOwnMessage)) continue;
     out.messages.emplace(spec.name, is_sent ? 1U : 0U);

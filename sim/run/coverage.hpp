@@ -8,7 +8,6 @@
 #pragma once
 
 #include <array>
-#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -34,7 +33,7 @@ struct Reached {
 // consensus and membership, and not their answers.
 [[nodiscard]] std::vector<Unreached> unreached(const Reached& reached);
 
-class Coverage final : public TraceSink {
+class Coverage {
  public:
   enum Phase : std::uint8_t {
     leader_replaced,
@@ -65,18 +64,7 @@ class Coverage final : public TraceSink {
   explicit Coverage(const Schedule& schedule) : schedule_(schedule) {}
   // After the world has absorbed the fact.
   void watch(MonotonicTime at, const FactSource& source, const Fact& fact, const World& world);
-  [[nodiscard]] Reached finish() const;
-
-  // Of the kernel: which kinds of messages there are.
-  void on_send(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/, Address /*to*/,
-               ByteView /*frame*/, const Tag& tag) override {
-    sent_[tag.kind.value % kKinds] = true;
-  }
-  void on_event(const TraceEvent& /*event*/) override {}
-  void on_fact(MonotonicTime /*at*/, std::uint64_t /*event*/, const FactSource& /*source*/,
-               const Fact& /*fact*/) override {}
-  void on_drop(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/, Address /*to*/,
-               const Tag& /*tag*/, DropReason /*reason*/) override {}
+  [[nodiscard]] Reached finish(const Traffic& traffic) const;
 
  private:
   struct Node {
@@ -98,10 +86,7 @@ class Coverage final : public TraceSink {
   void on_read(const Operation& read, const World& world);
   [[nodiscard]] bool any_repairs() const;
 
-  static constexpr std::size_t kKinds = 16 * 256;  // a channel is below 16
-
   const Schedule& schedule_;
-  std::bitset<kKinds> sent_{};
   std::array<std::uint64_t, kPhases> counts_{};
   std::map<NodeId, Node> nodes_;
   bool led_ = false;  // somebody has

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <variant>
 
-#include "protocols/client/messages.hpp"
+#include "protocols/coordinator/messages.hpp"
+
+#include "model/node_map.hpp"
 
 namespace rejoin::sim {
 
@@ -85,6 +87,8 @@ bool Journeys::has(NodeId node, RequestId write) const {
 // A former member is still where it was.
 NodeId Journeys::node_at(Address address) const {
   const auto& members = world_.members();
+  const auto unmoved = place_of(members, &fact::MemberInfo::node, NodeId(address.value));
+  if (unmoved != members.end() && unmoved->address == address) return unmoved->node;
   const auto member = std::find_if(members.begin(), members.end(),
                                    [address](const auto& each) { return each.address == address; });
   if (member != members.end()) return member->node;
@@ -230,6 +234,7 @@ void Journeys::follow_node(MonotonicTime at, NodeId node, const Fact& fact) {
 }
 
 void Journeys::follow_members(MonotonicTime at) {
+  if (std::exchange(view_, world_.view()) == world_.view()) return;
   for (const auto& [id, node] : world_.nodes()) {
     std::vector<Span>& removed = nodes_[id].removed;
     const bool out = !removed.empty() && !removed.back().until;

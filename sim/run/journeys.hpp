@@ -164,6 +164,7 @@ class Journeys final : public TraceSink {
   void look_at(MonotonicTime at, NodeId node, RequestId write, Holding::Cause cause, RequestId by);
 
   World world_;
+  std::uint64_t view_ = 0;  // World::view, when members were last followed
   Listener& listener_;
   std::map<RequestId, Journey> journeys_;
   std::map<Key, std::vector<RequestId>> of_key_;

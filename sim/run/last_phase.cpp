@@ -62,13 +62,18 @@ void LastPhase::begin() {
   (void)revive();
 }
 
-bool LastPhase::is_over(MonotonicTime next_event) {
-  const MonotonicTime quiet_since = std::max(quiet_from_, world_.last_change());
-  if (next_event <= quiet_since + schedule_.limits.settle_quiet) return false;
+MonotonicTime LastPhase::quiet_at() const {
+  return std::max(quiet_from_, world_.last_change()) + schedule_.limits.settle_quiet;
+}
+
+bool LastPhase::is_over() {
+  // Without a fact nothing has changed, and a large cluster is not looked at for each event.
+  if (looked_at_ == world_.order()) return false;
   if (revive()) {
     quiet_from_ = kernel_.now();
     return false;
   }
+  looked_at_ = world_.order();
   return !somebody_lags() &&
          std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
 }
@@ -115,7 +120,7 @@ bool LastPhase::revive() {
 }
 
 bool LastPhase::repairs(NodeId node) const {
-  if (world_.node(node).repairs_under_way != 0) return true;
+  if (!world_.node(node).repairing.empty()) return true;
   const std::set<PartitionId>& failed = past_.at(node).failed;
   return std::any_of(failed.begin(), failed.end(), [&](PartitionId partition) {
     return partition.value < world_.map().partition_count() && world_.map().owns(node, partition);
@@ -137,9 +142,7 @@ void LastPhase::finish(RunRecord& record) const {
   if (!started_.empty()) {
     row.what += "; " + joined(started_) + (started_.size() == 1 ? " starts" : " start");
   }
-  for (const auto& [node, shadow] : world_.nodes()) {
-    row.nodes.push_back(world_.snapshot(node, kernel_.now()));
-  }
+  row.nodes = world_.snapshots();
   if (!schedule_.limits.promises) return;
   for (const NodeId node : core_) {
     if (is_whole(node)) continue;

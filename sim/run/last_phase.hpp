@@ -36,8 +36,10 @@ class LastPhase {
   void on_fact(const FactSource& source, const Fact& fact);
 
   void begin();
-  // Whether the run is over, with the next event at that time. May start nodes of the core.
-  [[nodiscard]] bool is_over(MonotonicTime next_event);
+  // When it will have been quiet for long enough, unless something changes.
+  [[nodiscard]] MonotonicTime quiet_at() const;
+  // Whether the run is over, when the next event is later than that. May start nodes of the core.
+  [[nodiscard]] bool is_over();
   // Whether all faults are over and these two, which are up, can talk to each other, both ways.
   [[nodiscard]] bool can_talk(NodeId a, NodeId b) const;
   // What the core lacks, in sentences (unless no promises are asked for), and the row of the table.
@@ -69,6 +71,7 @@ class LastPhase {
   bool begun_ = false;
   MonotonicTime began_{};
   MonotonicTime quiet_from_{};
+  std::optional<std::uint64_t> looked_at_;  // World::order, when it was last found not to be over
 };
 
 }  // namespace rejoin::sim

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/check.hpp"
 #include "model/system.hpp"
 #include "sim/run/event_recorder.hpp"
 #include "sim/run/figures.hpp"
@@ -45,30 +46,36 @@ Recorder::Recorder(const Schedule& schedule, const World& world, RunRecord& reco
       record_(record),
       events_(wanted.events),
       unexplained_(wanted.unexplained),
+      verdict_only_(wanted.verdict_only),
+      keeps_history_(!verdict_only_),
       stale_time_(world) {
-  for (const MetricSpec& metric : metric_specs()) counts_[std::string(metric.name)] = 0;
+  std::size_t operations = 0;
   for (const Step& step : schedule.timeline) {
     const auto* operate = std::get_if<action::Operate>(&step.action);
+    if (operate != nullptr) operations += operate->keys.size() + operate->settings.size();
     if (operate != nullptr && operate->kind == OperationKind::read) read_steps_.insert(step.label);
+    if (operate != nullptr && operate->expect) keeps_history_ = true;
   }
+  if (keeps_history_) record.history.reserve(operations);
 }
 
 // ---- The table -----------------------------------------------------------------------------
 
 void Recorder::on_step_fired(std::size_t step, MonotonicTime at) {
-  take_late_rows(at);
+  take_late_rows();
   row_of_step_[step] = record_.transitions.size();
   record_.transitions.push_back({.at = at,
                                  .completed = at,
                                  .label = schedule_.timeline[step].label,
-                                 .what = words_of(schedule_.timeline[step]),
+                                 .what = verdict_only_ ? "" : words_of(schedule_.timeline[step]),
                                  .nodes = {}});
 }
 
 void Recorder::on_step_completed(std::size_t step, MonotonicTime at) {
   const std::size_t row = row_of_step_.at(step);
   record_.transitions[row].completed = at;
-  take_row(row, at);
+  if (verdict_only_) return;
+  take_row(row);
   std::set<NodeId> awaited = restarted_nodes(schedule_.timeline[step], world_);
   if (changes_data(schedule_.timeline[step]) || !awaited.empty()) {
     late_rows_[row] = {.awaited = std::move(awaited)};
@@ -122,26 +129,29 @@ void Recorder::add_answers() {
   }
 }
 
-void Recorder::take_row(std::size_t transition, MonotonicTime at) {
-  std::vector<NodeSnapshot> nodes;
-  for (const auto& [id, node] : world_.nodes()) nodes.push_back(world_.snapshot(id, at));
-  record_.transitions[transition].nodes = std::move(nodes);
+const std::vector<NodeSnapshot>& Recorder::row() {
+  if (std::exchange(is_row_current_, true)) return row_;
   count_copies();
+  return row_ = world_.snapshots();
 }
 
-void Recorder::take_late_rows(MonotonicTime at) {
+void Recorder::take_row(std::size_t transition) {
+  record_.transitions[transition].nodes = row();
+}
+
+void Recorder::take_late_rows() {
   for (auto& [row, late] : late_rows_) {
-    if (!late.taken && !late.over) take_row(row, at);
+    if (!late.taken && !late.over) take_row(row);
     late.over = true;
     std::erase_if(late.awaited, [this](NodeId node) { return world_.node(node).up; });
   }
   std::erase_if(late_rows_, [](const auto& each) { return each.second.awaited.empty(); });
 }
 
-void Recorder::take_rows_of(NodeId returned, MonotonicTime at) {
+void Recorder::take_rows_of(NodeId returned) {
   for (auto& [row, late] : late_rows_) {
     if (late.over || late.awaited.erase(returned) == 0) continue;
-    take_row(row, at);
+    take_row(row);
     late.taken = true;
   }
 }
@@ -178,7 +188,20 @@ void Recorder::warn(const std::string& warning) {
   if (std::find(all.begin(), all.end(), warning) == all.end()) all.push_back(warning);
 }
 
-void Recorder::on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+void Recorder::keep_history(const Fact& fact) {
+  if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    operations_[invoked->operation.id] = record_.history.size();
+    record_.history.push_back(invoked->operation);
+  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    const std::size_t* const position = operations_.find(returned->operation.id);
+    CHECK_THAT(position != nullptr);
+    record_.history[*position] = returned->operation;
+  }
+}
+
+void Recorder::follow(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  if (is_any<fact::GateOpened>(fact) && !source.twin) return take_rows_of(source.node);
+  is_row_current_ = false;
   count(source, fact);
   note(at, source, fact);
   // What a twin suffers is not its node's.
@@ -199,14 +222,9 @@ void Recorder::on_fact(MonotonicTime at, const FactSource& source, const Fact& f
     std::vector<Span>& absences = absences_[source.node];
     if (!absences.empty() && !absences.back().until) absences.back().until = at;
     take_cells_of(source.node, at);
-  } else if (std::holds_alternative<fact::RepairStarted>(fact) ||
-             std::holds_alternative<fact::GateOpened>(fact)) {
-    take_rows_of(source.node, at);
-  } else if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
-    operations_[invoked->operation.id] = record_.history.size();
-    record_.history.push_back(invoked->operation);
+  } else if (std::holds_alternative<fact::RepairStarted>(fact)) {
+    take_rows_of(source.node);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
-    record_.history[operations_.at(returned->operation.id)] = returned->operation;
     if (returned->operation.kind == OperationKind::read) on_read(returned->operation);
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
     given_up_[abandoned->operation.id] = at;
@@ -215,7 +233,7 @@ void Recorder::on_fact(MonotonicTime at, const FactSource& source, const Fact& f
 }
 
 void Recorder::count(const FactSource& source, const Fact& fact) {
-  const auto add = [this](const char* name) { ++counts_[name]; };
+  const auto add = [this](std::string_view name) { ++counts_[name]; };
   if (const auto* f = std::get_if<fact::HookFired>(&fact)) {
     if (f->copy_to != source.node) return;
     add("hooks_fired");
@@ -275,7 +293,8 @@ void Recorder::on_read(const Operation& read) {
     ++counts_[read.result == ResultKind::not_found ? "missing_reads" : "stale_reads"];
     const Staleness behind = world_.staleness(read);
     const auto raise = [this](const char* metric, std::uint64_t value) {
-      counts_[metric] = std::max(counts_[metric], value);
+      std::uint64_t& most = counts_[metric];
+      most = std::max(most, value);
     };
     raise("staleness_versions_max", behind.versions);
     raise("staleness_max_ns", static_cast<std::uint64_t>(behind.time.count()));
@@ -311,10 +330,10 @@ std::string Recorder::why_if_plain(const Operation& read, const Operation& misse
 // ---- Metrics -------------------------------------------------------------------------------
 
 void Recorder::count_copies() {
-  for (const auto& [key, history] : world_.keys()) {
-    for (const Operation* write : world_.newest_acknowledged(history)) {
-      if (write->kind == OperationKind::remove) continue;
-      const std::uint64_t copies = world_.copies(history, *write);
+  for (const KeyHistory* history : world_.histories()) {
+    for (const std::size_t newest : history->newest) {
+      if (history->writes[newest].kind == OperationKind::remove) continue;
+      const std::uint64_t copies = world_.copies(*history, history->writes[newest]);
       copies_min_ = std::min(copies_min_.value_or(copies), copies);
     }
   }
@@ -333,11 +352,11 @@ void Recorder::count_lost() {
     if (node.up) up.push_back(id);
   }
   for (const auto& [key, history] : world_.keys()) {
-    const std::vector<const Operation*> newest = world_.newest_acknowledged(history);
-    if (newest.empty()) continue;
+    if (history.newest.empty()) continue;
     std::uint64_t held = 0;
     const Operation* removed = nullptr;
-    for (const Operation* write : newest) {
+    for (const std::size_t newest : history.newest) {
+      const Operation* const write = &history.writes[newest];
       if (write->kind == OperationKind::remove) removed = write;
       held += world_.copies(history, *write) != 0 ? 1U : 0U;
     }
@@ -376,40 +395,44 @@ void Recorder::note_overruled(const fact::RecordWritten& written) {
 
 // What was acknowledged, and is nowhere: nobody who wrote in its place had seen it.
 void Recorder::count_conflicts() {
-  std::uint64_t& count = counts_["conflicts_lost"];
-  for (const auto& [key, history] : world_.keys()) {
-    std::set<RequestId> held;
-    for (const auto& [id, node] : world_.nodes()) {
-      const ShadowRecord* const record = world_.stored(id, key);
-      if (record == nullptr) continue;
-      const std::vector<RequestId> origins = record->origins();
-      held.insert(origins.begin(), origins.end());
-    }
-    for (const std::size_t position : history.acknowledged) {
-      const Operation& write = history.writes[position];
-      const bool gone = overruled_.contains(write.id) && !held.contains(write.id);
-      if (gone || hidden_.contains(write.id)) ++count;
-    }
+  std::set<RequestId> lost = hidden_;
+  for (const RequestId id : overruled_) {
+    const Operation* const write = world_.find_write(id);
+    if (write == nullptr) continue;
+    const ShadowKey& key = *world_.history_of(write->key)->stored;
+    const bool is_held = std::ranges::any_of(key.holders, [&](const ShadowKey::Holder& holder) {
+      return holder.partition == key.partition && holder.record && !holder.record->erased &&
+             holder.record->any_origin([id](RequestId origin) { return origin == id; });
+    });
+    if (!is_held) lost.insert(id);
+  }
+  for (const RequestId id : lost) {
+    const Operation* const write = world_.find_write(id);
+    if (write != nullptr && write->returned) ++counts_["conflicts_lost"];
   }
 }
 
-void Recorder::finish(const Kernel& kernel, bool converged) {
-  take_late_rows(kernel.now());
-  add_answers();
+void Recorder::finish(const Kernel& kernel) {
   const Traffic& traffic = kernel.traffic();
   record_.messages = traffic.messages;
   record_.bytes = traffic.bytes;
   record_.messages_by_purpose = traffic.messages_by_purpose;
   record_.bytes_by_purpose = traffic.bytes_by_purpose;
-  count_copies();
+  if (verdict_only_) return;
+  take_late_rows();
+  add_answers();
   count_lost();
   count_conflicts();
-  for (const auto& [id, node] : world_.nodes()) {
-    const NodeSnapshot snapshot = world_.snapshot(id, kernel.now());
+  for (const NodeSnapshot& snapshot : row()) {
     counts_["stale_keys"] += snapshot.stale_keys;
     counts_["missing_keys"] += snapshot.missing_keys;
   }
-  for (const auto& [name, value] : counts_) set_metric(name, value);
+  const bool converged = counts_["stale_keys"] == 0 && counts_["missing_keys"] == 0;
+  for (const MetricSpec& metric : metric_specs()) {
+    const std::uint64_t* const count = counts_.find(metric.name);
+    record_.metrics.emplace_hint(record_.metrics.end(), metric.name,
+                                 count == nullptr ? 0 : static_cast<std::int64_t>(*count));
+  }
   for (std::size_t p = 0; p < kPurposeCount; ++p) {
     const std::string purpose(to_name(static_cast<Purpose>(p)));
     set_metric(purpose + "_messages", traffic.messages_by_purpose[p]);

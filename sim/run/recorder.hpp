@@ -28,23 +28,33 @@ class Recorder {
   struct Wanted {
     EventRecorder* events = nullptr;
     std::vector<WrongRead>* unexplained = nullptr;  // as RunOptions has it
+    bool verdict_only = false;                      // likewise
   };
   Recorder(const Schedule& schedule, const World& world, RunRecord& record, const Wanted& wanted);
 
   // After the world has absorbed the fact.
-  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+    // The most frequent ones are nothing to it.
+    if (is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HealthChecked,
+               fact::EntryAppended, fact::Committed, fact::EntryApplied>(fact))
+      return;
+    if (keeps_history_ && is_any<fact::OperationInvoked, fact::OperationReturned>(fact))
+      keep_history(fact);
+    if (!verdict_only_) follow(at, source, fact);
+  }
   void on_step_fired(std::size_t step, MonotonicTime at);
   void on_step_completed(std::size_t step, MonotonicTime at);
   void on_step_injected(std::size_t step, const std::string& says, const Injection& injection);
   // Once, when the run has ended, for each of those.
   void on_step_did(std::size_t step, std::uint64_t did);
   // Once, when the run has ended: metrics and traffic.
-  void finish(const Kernel& kernel, bool converged);
+  void finish(const Kernel& kernel);
 
  private:
-  void take_row(std::size_t transition, MonotonicTime at);
-  void take_late_rows(MonotonicTime at);
-  void take_rows_of(NodeId returned, MonotonicTime at);
+  const std::vector<NodeSnapshot>& row();
+  void take_row(std::size_t transition);
+  void take_late_rows();
+  void take_rows_of(NodeId returned);
   void take_cells_of(NodeId started, MonotonicTime at);
   void on_read(const Operation& read);
   void note_unanswered(const Operation& operation);
@@ -52,6 +62,8 @@ class Recorder {
   [[nodiscard]] std::string why_if_plain(const Operation& read, const Operation& missed) const;
   void count(const FactSource& source, const Fact& fact);
   void note(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void keep_history(const Fact& fact);
+  void follow(MonotonicTime at, const FactSource& source, const Fact& fact);
   void count_copies();
   void warn(const std::string& warning);
   void count_lost();
@@ -65,6 +77,8 @@ class Recorder {
   RunRecord& record_;
   EventRecorder* events_;
   std::vector<WrongRead>* unexplained_;
+  bool verdict_only_;
+  bool keeps_history_;
   std::map<std::size_t, std::size_t> row_of_step_;
   std::map<std::size_t, std::size_t> fault_of_step_;  // index into record_.faults
   // Rows that are taken later than their step completes, but before the next step fires: a write
@@ -77,11 +91,13 @@ class Recorder {
     bool over = false;   // the next step has fired
   };
   std::map<std::size_t, LateRow> late_rows_;
-  std::map<RequestId, std::size_t> operations_;   // index into record_.history
-  std::map<RequestId, MonotonicTime> given_up_;   // operations that were abandoned
-  std::set<std::string> read_steps_;              // labels
-  std::map<NodeId, std::vector<Span>> absences_;  // when it was down
-  std::map<std::string, std::uint64_t> counts_;
+  FlatMap<std::size_t, RequestId> operations_;       // index into record_.history
+  std::map<RequestId, MonotonicTime> given_up_;      // operations that were abandoned
+  std::set<std::string> read_steps_;                 // labels
+  std::map<NodeId, std::vector<Span>> absences_;     // when it was down
+  FlatMap<std::uint64_t, std::string_view> counts_;  // by metric
+  std::vector<NodeSnapshot> row_;                    // the last that was taken
+  bool is_row_current_ = false;                      // no fact since then can have changed it
   MonotonicTime last_fault_{};
   MonotonicTime last_repair_write_{};
   std::optional<std::uint64_t> copies_min_;

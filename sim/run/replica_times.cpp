@@ -36,37 +36,12 @@ bool holds_value(const std::vector<RunEvents::Held>& held) {
   return holds_data(held) && !held.back().deleted;
 }
 
-bool changes_cluster(const Fact& fact) {
-  return std::holds_alternative<fact::MembersApplied>(fact) ||
-         std::holds_alternative<fact::MapApplied>(fact) ||
-         std::holds_alternative<fact::BecameLeader>(fact) ||
-         std::holds_alternative<fact::LostLeadership>(fact) ||
-         std::holds_alternative<fact::OperationReturned>(fact);
-}
-
-bool changes_process(const Fact& fact) {
-  return std::holds_alternative<fact::ProcessStarted>(fact) ||
-         std::holds_alternative<fact::ProcessCrashed>(fact) ||
-         std::holds_alternative<fact::ProcessHalted>(fact) ||
-         std::holds_alternative<fact::DiskWiped>(fact) ||
-         std::holds_alternative<fact::StoreRecovered>(fact) ||
-         std::holds_alternative<fact::PartitionDropped>(fact);
-}
-
-bool changes_repair(const Fact& fact) {
-  return std::holds_alternative<fact::RepairStarted>(fact) ||
-         std::holds_alternative<fact::RepairCompleted>(fact) ||
-         std::holds_alternative<fact::RepairFailed>(fact) ||
-         std::holds_alternative<fact::GateOpened>(fact) ||
-         std::holds_alternative<fact::GateClosed>(fact);
-}
-
 }  // namespace
 
 ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max)
-    : world_(world), spans_max_(spans_max) {
+    : world_(world), spans_max_(spans_max), behind_(world) {
   for (const auto& [id, node] : world.nodes()) {
-    counts_[id] = {};
+    keys_[id] = 0;
     spans_.emplace_back();
     join_at_.push_back(2 * spans_max_);
     take_span(MonotonicTime{}, id);
@@ -76,12 +51,15 @@ ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max)
 void ReplicaTimes::on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   if (source.twin) return;  // what a twin holds or suffers is not its node's
   absorb(at, source, fact);
-  const bool of_node = std::holds_alternative<fact::RecordWritten>(fact) || changes_process(fact) ||
-                       changes_repair(fact);
-  const bool crashed = std::holds_alternative<fact::ProcessCrashed>(fact) ||
-                       std::holds_alternative<fact::ProcessHalted>(fact);
-  if (changes_cluster(fact) || crashed) {
-    for (const auto& [id, counts] : counts_) take_span(at, id);
+  behind_.on_fact(source, fact);
+  const bool of_node = changes_process(fact) ||
+                       is_any<fact::RecordWritten, fact::RepairStarted, fact::RepairCompleted,
+                              fact::RepairFailed, fact::GateOpened, fact::GateClosed>(fact);
+  const bool is_new_view = is_any<fact::MembersApplied, fact::MapApplied>(fact) &&
+                           std::exchange(view_, world_.view()) != world_.view();
+  if (is_new_view || is_any<fact::BecameLeader, fact::LostLeadership, fact::OperationReturned,
+                            fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
+    for (const auto& [id, keys] : keys_) take_span(at, id);
   } else if (of_node && !source.node.is_none()) {
     take_span(at, source.node);
   }
@@ -91,14 +69,9 @@ void ReplicaTimes::absorb(MonotonicTime at, const FactSource& source, const Fact
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
     if (!written->stored) return;
     look_at_held(at, source.node, written->key, held_cause_of(written->cause));
-    look_at_copy(source.node, written->key);
     undurable_[source.node].push_back({written->seq, written->key});
   } else if (const auto* durable = std::get_if<fact::StoreDurable>(&fact)) {
     make_durable(at, source.node, durable->up_to);
-  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
-    const Operation& operation = returned->operation;
-    const bool counts = operation.result == ResultKind::ok && changes_key(operation.kind);
-    if (counts) look_at_copies(operation.key);
   } else if (changes_process(fact)) {
     if (source.node.is_none()) return;
     if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
@@ -109,9 +82,6 @@ void ReplicaTimes::absorb(MonotonicTime at, const FactSource& source, const Fact
       if (!std::holds_alternative<fact::ProcessStarted>(fact)) undurable_[source.node].clear();
       look_at_all_held(at, source.node, Cause::crash);
     }
-  } else if (std::holds_alternative<fact::MembersApplied>(fact) ||
-             std::holds_alternative<fact::MapApplied>(fact)) {
-    look_at_all_copies();
   }
   if (!source.node.is_none()) claim(source.node, fact);
 }
@@ -175,35 +145,11 @@ void ReplicaTimes::look_at_held(MonotonicTime at, NodeId node, const Key& key, C
   } else {
     held.push_back(next);
   }
-  Counts& counts = counts_[node];
-  counts.keys = counts.keys - before + (holds_value(held) ? 1 : 0);
+  keys_[node] += (holds_value(held) ? 1 : 0) - before;
 }
 
 void ReplicaTimes::look_at_all_held(MonotonicTime at, NodeId node, Cause cause) {
   for (const auto& [key, store] : stores_) look_at_held(at, node, key, cause);
-  for (const auto& [key, history] : world_.keys()) look_at_copy(node, key);
-}
-
-void ReplicaTimes::look_at_copy(NodeId node, const Key& key) {
-  const Copy copy = world_.copy_of(node, key);
-  Counts& counts = counts_[node];
-  const auto known = behind_.find({node, key});
-  if (known != behind_.end()) {
-    if (known->second == copy) return;
-    --(known->second == Copy::stale ? counts.stale : counts.missing);
-    behind_.erase(known);
-  }
-  if (copy == Copy::current) return;
-  ++(copy == Copy::stale ? counts.stale : counts.missing);
-  behind_.emplace(std::pair(node, key), copy);
-}
-
-void ReplicaTimes::look_at_copies(const Key& key) {
-  for (const auto& [id, node] : world_.nodes()) look_at_copy(id, key);
-}
-
-void ReplicaTimes::look_at_all_copies() {
-  for (const auto& [key, history] : world_.keys()) look_at_copies(key);
 }
 
 void ReplicaTimes::make_durable(MonotonicTime at, NodeId node, std::uint64_t up_to) {
@@ -225,16 +171,12 @@ void ReplicaTimes::make_durable(MonotonicTime at, NodeId node, std::uint64_t up_
 
 void ReplicaTimes::take_span(MonotonicTime at, NodeId id) {
   const ShadowNode& node = world_.node(id);
-  const Counts& counts = counts_[id];
+  const StaleCopies::Counts counts = behind_.of(id);
   RunEvents::NodeSpan next{.from = at, .to = at, .what = {}, .claims = claims(id)};
   next.what.node = id;
-  next.what.state = node.up       ? !node.member             ? NodeState::evicted
-                                    : node.repairing.empty() ? NodeState::alive
-                                                             : NodeState::syncing
-                    : node.member ? NodeState::dead
-                                  : NodeState::offline;
+  next.what.state = node.state();
   next.what.leader = node.leader && (world_.is_fixed() || world_.leader() == id);
-  next.what.keys = counts.keys;
+  next.what.keys = keys_[id];
   next.what.stale_keys = counts.stale;
   next.what.missing_keys = counts.missing;
   std::vector<RunEvents::NodeSpan>& spans = spans_[id.value - 1];

@@ -2,7 +2,7 @@
 //
 // Invariants:
 // 1. What is stale or missing is what a row of the table counts (World::copy_of).
-// 2. A fact costs what it changes, as in stale_time.hpp.
+// 2. A fact costs what it changes, as in stale_copies.hpp.
 // 3. Spans of a node are joined above twice `spans_max`, down to so many where states allow it.
 // 4. A write is durable from the moment on at which its node says so, until a crash shows what is
 //    left.
@@ -17,7 +17,7 @@
 
 #include "model/facts.hpp"
 #include "model/run_events.hpp"
-#include "sim/invariants/world.hpp"
+#include "sim/run/stale_copies.hpp"
 
 namespace rejoin::sim {
 
@@ -41,11 +41,6 @@ class ReplicaTimes {
 
  private:
   using Cause = RunEvents::HeldCause;
-  struct Counts {
-    std::uint64_t keys = 0;
-    std::uint64_t stale = 0;
-    std::uint64_t missing = 0;
-  };
   struct Undurable {
     std::uint64_t seq = 0;
     Key key;
@@ -54,10 +49,7 @@ class ReplicaTimes {
   void absorb(MonotonicTime at, const FactSource& source, const Fact& fact);
   void claim(NodeId node, const Fact& fact);
   void look_at_held(MonotonicTime at, NodeId node, const Key& key, Cause cause);
-  void look_at_copy(NodeId node, const Key& key);
-  void look_at_copies(const Key& key);
   void look_at_all_held(MonotonicTime at, NodeId node, Cause cause);
-  void look_at_all_copies();
   void make_durable(MonotonicTime at, NodeId node, std::uint64_t up_to);
   void take_span(MonotonicTime at, NodeId node);
   [[nodiscard]] bool claims(NodeId node) const;
@@ -68,8 +60,9 @@ class ReplicaTimes {
   std::vector<std::size_t> join_at_;  // by node: how many spans are too many
   std::uint64_t joined_ = 0;
   std::map<Key, RunEvents::Store> stores_;
-  std::map<NodeId, Counts> counts_;
-  std::map<std::pair<NodeId, Key>, Copy> behind_;  // none of them current
+  std::map<NodeId, std::uint64_t> keys_;  // that hold a value
+  StaleCopies behind_;
+  std::uint64_t view_ = 0;  // World::view, when all spans were last taken
   std::map<NodeId, std::deque<Undurable>> undurable_;
   std::map<NodeId, std::set<PartitionId>> claimed_;
 };

@@ -80,7 +80,10 @@ class Runner final : public KernelListener, public TimelineListener {
                 *this, trace()),
         judges_(system_->shape(), invariants_to_check(schedule), schedule.check_params),
         recorder_(schedule, judges_.world(), record_,
-                  {.events = events_.get(), .unexplained = options.unexplained}),
+                  {.events = events_.get(),
+                   .unexplained = options.unexplained,
+                   .verdict_only = options.verdict_only &&
+                                   (!options.expectations || schedule.expect.metrics.empty())}),
         timeline_(schedule, kernel_, judges_.world(), *this),
         last_phase_(schedule, kernel_, judges_.world(), timeline_) {
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
@@ -109,8 +112,7 @@ class Runner final : public KernelListener, public TimelineListener {
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& told) override {
     // The history that is kept is the one that is judged.
-    const std::optional<Fact> corrected = judges_.on_fact(at, event, source, told);
-    const Fact& fact = corrected ? *corrected : told;
+    const Fact& fact = judges_.on_fact(at, event, source, told);
     if (events_ != nullptr) events_->after_fact(at, source, fact);
     recorder_.on_fact(at, source, fact);
     if (coverage_) coverage_->watch(at, source, fact, judges_.world());
@@ -131,11 +133,10 @@ class Runner final : public KernelListener, public TimelineListener {
   }
 
  private:
-  // What is traced for people or pictures tells nobody which kinds of messages there were.
   [[nodiscard]] TraceSink* trace() {
-    if (events_ != nullptr && options_.messages) return events_.get();
-    return options_.trace == nullptr && coverage_ ? &*coverage_ : options_.trace;
+    return events_ != nullptr && options_.messages ? events_.get() : options_.trace;
   }
+
   [[nodiscard]] bool clients_are_up() const {
     for (std::uint32_t c = 1; c <= schedule_.cluster.clients; ++c) {
       if (!kernel_.is_up(client_address(ClientId(c)))) return false;
@@ -148,10 +149,27 @@ class Runner final : public KernelListener, public TimelineListener {
            kernel_.next_event_at().time_since_epoch() <= schedule_.limits.virtual_time;
   }
 
+  // Nothing but news, or the time passing `until`, gives a reason to look up from the events.
+  [[nodiscard]] bool step_to_news(MonotonicTime until) {
+    const Limits& limits = schedule_.limits;
+    return kernel_.step_to_news(std::min(until, MonotonicTime(limits.virtual_time)), limits.events);
+  }
+
+  [[nodiscard]] End bound() const {
+    return kernel_.events() < schedule_.limits.events ? End::out_of_time : End::out_of_events;
+  }
+
   // Until the timeline is done, or waits in vain.
   End play() {
-    while (!timeline_.done() && !timeline_.stuck(kernel_.now(), schedule_.limits.patience)) {
-      if (!within_bounds()) return End::bound_reached;
+    const Duration patience = schedule_.limits.patience;
+    MonotonicTime patient{};
+    while (!timeline_.done()) {
+      if (kernel_.now() >= patient) {
+        if (timeline_.stuck(kernel_.now(), patience)) break;
+        patient = timeline_.patient_until(kernel_.now(), patience);
+      }
+      if (step_to_news(patient)) continue;
+      if (!within_bounds()) return bound();
       if (!kernel_.step()) break;
     }
     return End::settled;
@@ -161,8 +179,11 @@ class Runner final : public KernelListener, public TimelineListener {
     timeline_.dismiss();
     last_phase_.begin();
     const MonotonicTime until = kernel_.now() + schedule_.limits.settle;
-    while (kernel_.next_event_at() <= until && !last_phase_.is_over(kernel_.next_event_at())) {
-      if (!within_bounds()) return End::bound_reached;
+    while (true) {
+      if (step_to_news(std::min(until, last_phase_.quiet_at()))) continue;
+      const MonotonicTime next = kernel_.next_event_at();
+      if (next > until || (next > last_phase_.quiet_at() && last_phase_.is_over())) break;
+      if (!within_bounds()) return bound();
       if (!kernel_.step()) break;
     }
     return End::settled;
@@ -177,11 +198,14 @@ class Runner final : public KernelListener, public TimelineListener {
     for (std::size_t step = 0; step < schedule_.timeline.size(); ++step) {
       recorder_.on_step_did(step, timeline_.done_by(step));
     }
-    recorder_.finish(kernel_, replicas_agree());
+    recorder_.finish(kernel_);
     // What reads before it writes was told of later than it began.
-    std::stable_sort(record_.history.begin(), record_.history.end(),
-                     [](const Operation& a, const Operation& b) { return a.invoked < b.invoked; });
-    if (coverage_) *options_.reached = coverage_->finish();
+    const auto is_earlier = [](const Operation& a, const Operation& b) {
+      return a.invoked < b.invoked;
+    };
+    if (!std::ranges::is_sorted(record_.history, is_earlier))
+      std::ranges::stable_sort(record_.history, is_earlier);
+    if (coverage_) *options_.reached = coverage_->finish(kernel_.traffic());
     if (events_ != nullptr) events_->finish(kernel_.now());
     record_.violations = judges_.violations();
     // That a program failed explains what came after it.
@@ -221,15 +245,6 @@ class Runner final : public KernelListener, public TimelineListener {
     if (std::holds_alternative<trigger::When>(trigger)) return "what it waits for did not happen";
     if (std::holds_alternative<trigger::Quiet>(trigger)) return "it was never quiet for that long";
     return "what comes before it did not end";
-  }
-
-  // No up member misses or holds an old version of anything that it owns.
-  [[nodiscard]] bool replicas_agree() const {
-    const World& world = judges_.world();
-    return std::all_of(world.nodes().begin(), world.nodes().end(), [&](const auto& item) {
-      const NodeSnapshot snapshot = world.snapshot(item.first, kernel_.now());
-      return snapshot.stale_keys == 0 && snapshot.missing_keys == 0;
-    });
   }
 
   const Schedule& schedule_;

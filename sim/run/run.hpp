@@ -45,6 +45,9 @@ struct RunOptions {
   std::map<std::string, std::map<std::string, std::uint64_t>>* phases = nullptr;
   // Where it is told what the run came through (sim/run/coverage.hpp). May be null.
   Reached* reached = nullptr;
+  // True: the record may lack what no verdict depends on: the nodes and words of its table, reads,
+  // history, log and metrics. A search asks so, and replays what fails.
+  bool verdict_only = false;
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

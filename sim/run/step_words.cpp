@@ -11,9 +11,13 @@ namespace rejoin::sim {
 
 namespace {
 
-// Each once, in their order.
+// Each once.
 std::vector<Key> distinct(std::vector<Key> keys) {
-  std::stable_sort(keys.begin(), keys.end());
+  // As numbered keys come: key-9 before key-10.
+  const auto is_before = [](const Key& a, const Key& b) {
+    return a.size() != b.size() ? a.size() < b.size() : a < b;
+  };
+  if (!std::ranges::is_sorted(keys, is_before)) std::ranges::stable_sort(keys, is_before);
   keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
   return keys;
 }

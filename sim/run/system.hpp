@@ -33,6 +33,9 @@ class System {
   [[nodiscard]] virtual ClusterShape shape() const = 0;
   // Which facts its nodes can publish: a judge that watches others would see nothing.
   [[nodiscard]] virtual FactSet publishes() const = 0;
+  // About how much memory its nodes take before any data, in bytes; 0: nobody can tell.
+  [[nodiscard]] virtual std::uint64_t memory_bytes() const { return 0; }
+
   // Invariants that its parts promise, beside those that a file asks for.
   [[nodiscard]] virtual std::vector<Promise> promises() const { return {}; }
   // Invariants that are judged whatever a file asks for.

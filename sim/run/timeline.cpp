@@ -54,6 +54,7 @@ void Timeline::reach(std::size_t step) {
     check_quiet(step, quiet->length);
   } else if (const auto* when = std::get_if<trigger::When>(&trigger)) {
     begin_to_wait(step, *when);
+    watching_.insert(std::ranges::upper_bound(watching_, step), step);
     spare_ += is_spare(step) ? 1U : 0U;
     if (holds(step, *when)) schedule(step, kernel_.now());
   }
@@ -402,12 +403,13 @@ void Timeline::absorb(const FactSource& source, const Fact& fact) {
   }
 }
 
-void Timeline::on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fact) {
   absorb(source, fact);
-  for (std::size_t s = 0; s < steps_.size(); ++s) {
-    if (steps_[s].phase != Phase::waiting) continue;
-    const auto* when = std::get_if<trigger::When>(&schedule_.timeline[s].trigger);
-    if (when != nullptr && matches(s, *when, source, fact)) schedule(s, at);
+  for (auto step = watching_.begin(); step != watching_.end();) {
+    const auto& when = std::get<trigger::When>(schedule_.timeline[*step].trigger);
+    const bool waits = steps_[*step].phase == Phase::waiting;
+    if (waits && matches(*step, when, source, fact)) schedule(*step, at);
+    step = waits ? step + 1 : watching_.erase(step);
   }
   if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
     count_down(returned->operation);
@@ -431,6 +433,15 @@ bool Timeline::stuck(MonotonicTime now, Duration patience) const {
     if (waits && now - steps_[s].reached > patience) late = true;
   }
   return late;
+}
+
+MonotonicTime Timeline::patient_until(MonotonicTime now, Duration patience) const {
+  MonotonicTime since = now;
+  for (const State& state : steps_) {
+    if (state.phase == Phase::waiting || state.phase == Phase::scheduled)
+      since = std::min(since, state.reached);
+  }
+  return since + std::min(patience, kForever - since);
 }
 
 std::vector<std::size_t> Timeline::unfired() const {

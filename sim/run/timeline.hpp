@@ -50,7 +50,11 @@ class Timeline final : public Agenda {
            TimelineListener& listener);
 
   void begin();  // reaches the first step
-  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+    const bool is_followed = is_any<fact::Committed, fact::ProcessStarted, fact::OperationReturned,
+                                    fact::OperationAbandoned>(fact);
+    if (is_followed || !watching_.empty()) watch(at, source, fact);
+  }
   void on_control(std::uint64_t id);
   // Agenda: in a control event, that much later.
   void after(Duration delay, std::function<void()> act) override;
@@ -69,6 +73,8 @@ class Timeline final : public Agenda {
   [[nodiscard]] std::vector<std::size_t> unfired() const;
   // The chain has waited for a fact for longer than `patience`, and nothing else is to come.
   [[nodiscard]] bool stuck(MonotonicTime now, Duration patience) const;
+  // Up to then it is not stuck, whatever happens.
+  [[nodiscard]] MonotonicTime patient_until(MonotonicTime now, Duration patience) const;
 
  private:
   enum class Phase : std::uint8_t { unreached, waiting, scheduled, fired, completed, dismissed };
@@ -119,6 +125,7 @@ class Timeline final : public Agenda {
   [[nodiscard]] bool holds(std::size_t step, const trigger::When& when) const;
   [[nodiscard]] bool matches(std::size_t step, const trigger::When& when, const FactSource& source,
                              const Fact& fact) const;
+  void watch(MonotonicTime at, const FactSource& source, const Fact& fact);
   // Of what the steps wait for, as facts have it.
   void absorb(const FactSource& source, const Fact& fact);
 
@@ -128,6 +135,7 @@ class Timeline final : public Agenda {
   TimelineListener& listener_;
   Workload workload_;
   std::vector<State> steps_;
+  std::vector<std::size_t> watching_;  // steps that wait for a fact, or did at the last; ascending
   std::map<std::string, std::size_t> by_label_;
   std::size_t acting_ = 0;  // whose fault strikes or acts now
   // Ends of durations and acts of faults that do not end, to come: the timeline waits for them.

@@ -181,11 +181,13 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
     if (!violation.expected) broken.insert(violation.invariant);
   }
   const std::vector<std::string> empty = vacuous(schedule, record);
-  if (end == End::bound_reached) {
+  if (end != End::settled) {
     record.verdict = Verdict::unbounded;
-    record.verdict_says = "the run did not end within its bound of " +
-                          to_text(schedule.limits.virtual_time) + " or " +
-                          std::to_string(schedule.limits.events) + " events";
+    record.verdict_says =
+        "the run did not end within its bound of " +
+        (end == End::out_of_time
+             ? to_text(schedule.limits.virtual_time) + " (limits.virtual-time)"
+             : std::to_string(schedule.limits.events) + " events (limits.events)");
   } else if (!broken.empty()) {
     record.verdict = Verdict::fail;
     record.verdict_says = "broke " + join({broken.begin(), broken.end()});

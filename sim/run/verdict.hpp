@@ -15,7 +15,7 @@ namespace rejoin::sim {
 // others go by what it judges.
 [[nodiscard]] std::vector<std::string> invariants_to_check(const Schedule& schedule);
 
-enum class End : std::uint8_t { settled, bound_reached };
+enum class End : std::uint8_t { settled, out_of_time, out_of_events };
 
 // Marks expected violations, lists what was missed, warns of settings that nothing uses and of what
 // was broken because a condition of its promise is not met, and decides. `expectations` false:

@@ -6,21 +6,6 @@ namespace rejoin::sim {
 
 namespace {
 
-struct Item {
-  Key key;
-  Value value;  // empty: named after the request
-};
-
-std::vector<Item> items_of(const action::Operate& operate) {
-  std::vector<Item> items;
-  if (operate.kind == OperationKind::configure) {
-    for (const auto& [name, value] : operate.settings) items.push_back({name, value});
-  } else {
-    for (const Key& key : operate.keys) items.push_back({key, operate.value});
-  }
-  return items;
-}
-
 Consistency level_of(const action::Operate& operate, const ClientOptions& options) {
   if (operate.level) return *operate.level;
   return operate.kind == OperationKind::read ? options.read : options.write;
@@ -31,25 +16,32 @@ Consistency level_of(const action::Operate& operate, const ClientOptions& option
 std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& step,
                                                                   const action::Operate& operate) {
   std::map<ClientId, std::vector<OperationRequest>> out;
-  const std::vector<Item> items = items_of(operate);
-  for (std::size_t i = 0; i < items.size(); ++i) {
-    const ClientId turn(static_cast<std::uint32_t>(i % operate.clients) + 1);
+  std::size_t i = 0;
+  const auto add = [&](const Key& key, const Value& value) {
+    const ClientId turn(static_cast<std::uint32_t>(i++ % operate.clients) + 1);
     const ClientId client = operate.client.is_none() ? turn : operate.client;
     const RequestId id = next_id(client, operate.kind);
     // Every value written is unique, so that a value that is read names its write.
     const bool named = operate.kind == OperationKind::write || operate.kind == OperationKind::add;
-    const Value otherwise = named                                      ? to_name(id)
-                            : operate.kind == OperationKind::increment ? "1"
-                                                                       : Value{};
-    out[client].push_back({.id = id,
-                           .kind = operate.kind,
-                           .key = items[i].key,
-                           .value = items[i].value.empty() ? otherwise : items[i].value,
-                           .level = level_of(operate, options_),
-                           .direct = operate.direct,
-                           .via = operate.via,
-                           .pause = operate.every,
-                           .label = step.label});
+    Value otherwise = named                                      ? to_name(id)
+                      : operate.kind == OperationKind::increment ? "1"
+                                                                 : Value{};
+    std::vector<OperationRequest>& its = out[client];
+    its.reserve(operate.keys.size() / operate.clients + 1);
+    its.push_back({.id = id,
+                   .kind = operate.kind,
+                   .key = key,
+                   .value = value.empty() ? std::move(otherwise) : Value(value),
+                   .level = level_of(operate, options_),
+                   .direct = operate.direct,
+                   .via = operate.via,
+                   .pause = operate.every,
+                   .label = step.label});
+  };
+  if (operate.kind == OperationKind::configure) {
+    for (const auto& [name, value] : operate.settings) add(name, value);
+  } else {
+    for (const Key& key : operate.keys) add(key, operate.value);
   }
   return out;
 }

@@ -133,11 +133,11 @@ class ClusterRig {
     ClusterState state;
     state.cluster = ClusterId(1);
     for (const NodeId member : members) {
-      state.members[member] = {
+      state.members.edit()[member] = {
           .node = member, .incarnation = Incarnation(1), .address = Address(member.value)};
-      state.incarnations[member] = Incarnation(1);
+      state.incarnations.edit()[member] = Incarnation(1);
     }
-    for (const NodeId owner : owners) state.incarnations[owner] = Incarnation(1);
+    for (const NodeId owner : owners) state.incarnations.edit()[owner] = Incarnation(1);
     state.map =
         std::make_shared<const PartitionMap>(PartitionMap{.epoch = epoch, .owners = {owners}});
     REQUIRE(node(at.value).cluster.restore(encode_state(state)));

@@ -22,7 +22,7 @@ mapfile -t files < <({
 [ ${#files[@]} -gt 0 ] || { echo 'no file is new: the first release is not what it was'; exit 1; }
 clang-format-16 --dry-run -Werror "${files[@]}"
 
-cmake -S . -B "$BUILD" -G Ninja -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON >/dev/null
+cmake -S . -B "$BUILD" -G Ninja -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DREJOIN_UNITY=OFF >/dev/null
 mkdir -p "$KNOWN"
 tidy() { # FILE
   local command key

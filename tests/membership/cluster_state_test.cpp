@@ -184,7 +184,7 @@ TEST_CASE("bytes that are no snapshot are refused and change nothing") {
   CHECK_FALSE(replica.machine.restore(cut));
   // A member whose incarnation was never given out.
   ClusterState lying = replica.state();
-  lying.incarnations.clear();
+  lying.incarnations.edit().clear();
   CHECK_FALSE(replica.machine.restore(encode_state(lying)));
   CHECK(replica.machine.snapshot() == before);
 }

@@ -45,9 +45,9 @@ class HandCluster {
     state.map = std::make_shared<const PartitionMap>();
     for (std::uint32_t n = 1; n <= founders; ++n) {
       const Member member{NodeId(n), Incarnation(1), Address(n)};
-      state.members[member.node] = member;
-      state.incarnations[member.node] = member.incarnation;
-      servers_.servers.push_back({member.node, member.incarnation, member.address, true});
+      state.members.edit()[member.node] = member;
+      state.incarnations.edit()[member.node] = member.incarnation;
+      servers_.servers.edit().push_back({member.node, member.incarnation, member.address, true});
       disks_[member.node][kFile] =
           identity_files(member.node, Incarnation(1), state.cluster)[0].content;
     }

@@ -20,9 +20,10 @@ struct Leader {
     state.map = std::make_shared<const PartitionMap>();
     for (std::uint32_t n = 1; n <= members; ++n) {
       const Member member{NodeId(n), Incarnation(1), Address(n)};
-      state.members[member.node] = member;
-      state.incarnations[member.node] = member.incarnation;
-      consensus.servers.servers.push_back({member.node, member.incarnation, member.address, true});
+      state.members.edit()[member.node] = member;
+      state.incarnations.edit()[member.node] = member.incarnation;
+      consensus.servers.servers.edit().push_back(
+          {member.node, member.incarnation, member.address, true});
     }
     env.files["membership.identity"] =
         identity_files(NodeId(1), Incarnation(1), ClusterId(7))[0].content;

@@ -36,9 +36,10 @@ struct Node {
     ClusterState state{.cluster = ClusterId(7)};
     for (std::uint32_t n = 1; n <= 3; ++n) {
       const Member member{NodeId(n), Incarnation(1), Address(n)};
-      state.members[member.node] = member;
-      state.incarnations[member.node] = member.incarnation;
-      consensus.servers.servers.push_back({member.node, member.incarnation, member.address, true});
+      state.members.edit()[member.node] = member;
+      state.incarnations.edit()[member.node] = member.incarnation;
+      consensus.servers.servers.edit().push_back(
+          {member.node, member.incarnation, member.address, true});
     }
     state.map =
         std::make_shared<const PartitionMap>(*make_map(Epoch(1), options, state.member_ids()));
@@ -221,7 +222,7 @@ TEST_CASE("a node that returns is told to copy what it owns again, as a rejoin")
 TEST_CASE("a snapshot runs the hooks of what changed since the map that this process had") {
   Node node(small(), 3);
   ClusterState later = node.machine.state();
-  later.members.erase(NodeId(2));
+  later.members.edit().erase(NodeId(2));
   later.map =
       std::make_shared<const PartitionMap>(*make_map(Epoch(4), small(), {NodeId(1), NodeId(3)}));
   REQUIRE(node.machine.restore(encode_state(later)));

@@ -76,7 +76,7 @@ struct Cluster {
   explicit Cluster(const RaftOptions& chosen, std::uint32_t groups = 1) : options(chosen) {
     Configuration founders;
     for (const std::uint32_t n : {1U, 2U, 3U}) {
-      founders.servers.push_back({NodeId(n), Incarnation(1), Address(n), true});
+      founders.servers.edit().push_back({NodeId(n), Incarnation(1), Address(n), true});
     }
     for (auto& machine : machines) {
       for (std::uint32_t n = 0; n < groups; ++n) {

@@ -261,7 +261,7 @@ struct Boot {
 
 std::map<std::string, Bytes> founded() {
   Configuration founders;
-  founders.servers.push_back({NodeId(1), Incarnation(1), Address(1), true});
+  founders.servers.edit().push_back({NodeId(1), Incarnation(1), Address(1), true});
   std::map<std::string, Bytes> files;
   for (DiskFile& file : bootstrap_files(kClusterGroup, founders, {})) {
     files[file.name] = std::move(file.content);

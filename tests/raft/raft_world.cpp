@@ -71,7 +71,7 @@ std::string to_text(const Message& message) {
 void RaftWorld::found(const std::vector<std::uint32_t>& nodes) {
   Snapshot founding{.index = LogIndex(1), .term = Term(1), .configuration = {}, .state = {}};
   for (const std::uint32_t n : nodes) {
-    founding.configuration.servers.push_back({NodeId(n), Incarnation(1), Address(n), true});
+    founding.configuration.servers.edit().push_back({NodeId(n), Incarnation(1), Address(n), true});
   }
   founding.state = encode(std::vector<std::string>{});
   committed_[LogIndex(1)] = {Term(1), 0, Term(1)};

@@ -27,7 +27,8 @@ WallTime FakeEnv::wall_now() const {
   return WallTime(time.time_since_epoch());
 }
 
-void FakeEnv::send(Address to, Transport transport, Bytes frame, const Tag& tag) {
+void FakeEnv::send(Address to, Transport transport, ByteView bytes, const Tag& tag) {
+  Bytes frame(bytes.begin(), bytes.end());
   sent.push_back({to, transport, std::move(frame), tag});
 }
 
@@ -99,7 +100,7 @@ raft::Proposed FakeConsensus::propose_member(GroupId, const raft::MemberChange& 
 }
 
 void FakeConsensus::change_servers(const raft::MemberChange& change) {
-  auto& all = servers.servers;
+  auto& all = servers.servers.edit();
   const NodeId node = change.set ? change.set->node : change.remove;
   const auto place = std::lower_bound(
       all.begin(), all.end(), node,

@@ -69,7 +69,7 @@ class FakeEnv final : public Env {
   [[nodiscard]] MonotonicTime now() const override { return time; }
   [[nodiscard]] WallTime wall_now() const override;
   [[nodiscard]] Address self() const override { return address; }
-  void send(Address to, Transport transport, Bytes frame, const Tag& tag) override;
+  void send(Address to, Transport transport, ByteView frame, const Tag& tag) override;
   void arm(TimerId timer, MonotonicTime deadline) override;
   void disarm(TimerId timer) override;
   void append(std::string_view file, ByteView data) override;

@@ -9,7 +9,8 @@ namespace rejoin {
 
 HandEnv::HandEnv(HandDisk& disk, Address self) : disk_(disk), self_(self) {}
 
-void HandEnv::send(Address to, Transport transport, Bytes frame, const Tag& tag) {
+void HandEnv::send(Address to, Transport transport, ByteView bytes, const Tag& tag) {
+  Bytes frame(bytes.begin(), bytes.end());
   sent.push_back({.to = to, .transport = transport, .frame = std::move(frame), .tag = tag});
 }
 

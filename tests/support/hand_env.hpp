@@ -50,7 +50,7 @@ class HandEnv final : public Env {
   [[nodiscard]] MonotonicTime now() const override { return now_; }
   [[nodiscard]] WallTime wall_now() const override { return wall_; }
   [[nodiscard]] Address self() const override { return self_; }
-  void send(Address to, Transport transport, Bytes frame, const Tag& tag) override;
+  void send(Address to, Transport transport, ByteView frame, const Tag& tag) override;
   void arm(TimerId timer, MonotonicTime deadline) override;
   void disarm(TimerId timer) override;
 

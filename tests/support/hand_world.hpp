@@ -85,7 +85,8 @@ class HandWorld {
     }
     [[nodiscard]] Address self() const override { return address; }
 
-    void send(Address to, Transport, Bytes frame, const Tag&) override {
+    void send(Address to, Transport, ByteView bytes, const Tag&) override {
+      Bytes frame(bytes.begin(), bytes.end());
       world.at(world.now_ + 1ms, [this, to, frame = std::move(frame)] {
         const auto host = world.hosts_.find(to);
         if (host == world.hosts_.end() || !host->second->process) return;

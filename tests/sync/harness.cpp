@@ -133,7 +133,8 @@ Address TestNode::self() const {
   return Address(id_.value);
 }
 
-void TestNode::send(Address to, Transport /*transport*/, Bytes frame, const Tag& tag) {
+void TestNode::send(Address to, Transport /*transport*/, ByteView bytes, const Tag& tag) {
+  Bytes frame(bytes.begin(), bytes.end());
   const Sent sent{id_, NodeId(to.value), tag.kind, tag, std::move(frame)};
   const bool dropped = world_.drops(sent);
   world_.sent.push_back(sent);
@@ -244,8 +245,8 @@ Cluster::Cluster(Setup setup) : setup_(std::move(setup)) {
   for (std::uint32_t n = 1; n <= setup_.nodes; ++n) {
     const NodeId id(n);
     all.push_back(id);
-    state_.members[id] = {id, Incarnation{1}, Address(n)};
-    state_.incarnations[id] = Incarnation{1};
+    state_.members.edit()[id] = {id, Incarnation{1}, Address(n)};
+    state_.incarnations.edit()[id] = Incarnation{1};
     nodes_.push_back(std::make_unique<TestNode>(world_, setup_, id));
   }
   map->owners.assign(setup_.partitions, all);
@@ -310,15 +311,15 @@ void Cluster::move_to(std::vector<std::vector<NodeId>> owners) {
 }
 
 void Cluster::remove(std::uint32_t n) {
-  const Member gone = state_.members.at(NodeId(n));
-  state_.members.erase(gone.node);
+  const Member gone = state_.members->at(NodeId(n));
+  state_.members.edit().erase(gone.node);
   apply(command::RemoveMember{gone.node, gone.incarnation});
 }
 
 void Cluster::admit(std::uint32_t n, Incarnation incarnation) {
   const Member member{NodeId(n), incarnation, Address(n)};
-  state_.members[member.node] = member;
-  state_.incarnations[member.node] = incarnation;
+  state_.members.edit()[member.node] = member;
+  state_.incarnations.edit()[member.node] = incarnation;
   apply(command::SetMember{member});
 }
 

@@ -112,7 +112,7 @@ class TestNode final : public Env, public NodeBus {
   [[nodiscard]] MonotonicTime now() const override;
   [[nodiscard]] WallTime wall_now() const override;
   [[nodiscard]] Address self() const override;
-  void send(Address to, Transport /*transport*/, Bytes frame, const Tag& tag) override;
+  void send(Address to, Transport /*transport*/, ByteView frame, const Tag& tag) override;
   void arm(TimerId timer, MonotonicTime deadline) override;
   void disarm(TimerId timer) override;
   void append(std::string_view name, ByteView data) override;

@@ -1,3 +1,0 @@
-#pragma once
-
-#include "protocols/coordinator/coordinator.hpp"

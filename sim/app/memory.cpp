@@ -1,0 +1,26 @@
+#include "sim/app/memory.hpp"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <fstream>
+
+namespace rejoin::app {
+
+sim::MemoryLimit memory_limit() {
+  const auto of_machine =
+      static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE));
+  sim::MemoryLimit least{.bytes = of_machine, .of = "this machine has"};
+  const auto lower = [&least](std::uint64_t bytes, std::string_view of) {
+    if (bytes < least.bytes) least = {.bytes = bytes, .of = of};
+  };
+  std::uint64_t of_group = 0;
+  if (std::ifstream("/sys/fs/cgroup/memory.max") >> of_group) lower(of_group, "this container has");
+  ::rlimit limit{};
+  if (::getrlimit(RLIMIT_AS, &limit) == 0) lower(limit.rlim_cur, "`ulimit -v` allows");
+  // The workers of a search have this one.
+  if (::getrlimit(RLIMIT_DATA, &limit) == 0) lower(limit.rlim_cur, "one run may take");
+  return least;
+}
+
+}  // namespace rejoin::app
