@@ -161,9 +161,9 @@ rejoin_test(app ${REJOIN_COMMANDS} ${REJOIN_CORE} nlohmann_json::nlohmann_json)
 if(TARGET app_test)
   add_dependencies(app_test rejoin rejoin-hunt rejoin_digest_table)
 endif()
-add_test(NAME "quick: a build with the files of a folder compiled together runs the same"
+add_test(NAME "quick: what ./dev run builds runs the same"
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/quick/judge.sh ${PROJECT_BINARY_DIR}/quick $<TARGET_FILE:rejoin>)
-set_tests_properties("quick: a build with the files of a folder compiled together runs the same"
+set_tests_properties("quick: what ./dev run builds runs the same"
   PROPERTIES LABELS quick PROCESSORS 2)
 add_test(NAME "lint: clang-tidy finds no mistake in new files, and they are formatted"
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint/judge.sh ${PROJECT_BINARY_DIR}/lint)

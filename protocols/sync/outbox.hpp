@@ -34,7 +34,7 @@ class Outbox {
 
   void on_durable() {
     waiting_.release(context_.store.durable_sequence(), [this](Answer& answer) {
-      context_.env.send(answer.to, Transport::stream, std::move(answer.frame), answer.tag);
+      context_.env.send(answer.to, Transport::stream, answer.frame, answer.tag);
     });
   }
 

@@ -155,7 +155,7 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
         wrong.add(jobs.error(), command.vary, record.name_of(cell));
         continue;
       }
-      const std::string problems = problems_of(jobs->front().scenario, record.first_seed);
+      const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
       if (!problems.empty()) {
         const std::string what =
             (record.flag.empty() ? "The file" : record.flag + " " + record.strategies[s]) +

@@ -84,14 +84,15 @@ std::vector<sim::Override> overrides_of(const Selection& selection) {
   return out;
 }
 
-std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed) {
+std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool in_worker) {
   const auto schedule = scenario.materialise(seed);
   if (!schedule) return text_of(schedule.error());
   std::string out;
   for (const sim::Complaint& each : sim::complaints_about(*schedule)) {
     out += sim::to_text(scenario.at(each.where, each.what, each.allowed));
   }
-  const auto lack = out.empty() ? sim::lack_of_memory(*schedule, memory_limit()) : std::nullopt;
+  const auto lack =
+      out.empty() ? sim::lack_of_memory(*schedule, memory_limit(in_worker)) : std::nullopt;
   if (lack) return sim::to_text(scenario.at(lack->where, lack->what, lack->allowed));
   return out;
 }

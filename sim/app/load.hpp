@@ -36,6 +36,8 @@ struct Job {
 // The same without a look at seeds: a job's schedule(seed) is there if problems_of says nothing.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection);
 // What is wrong with the run of one seed, as text for standard error; empty when nothing is.
-[[nodiscard]] std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed);
+// `in_worker`: the run will have the memory of a worker, whatever this process has.
+[[nodiscard]] std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed,
+                                      bool in_worker = false);
 
 }  // namespace rejoin::app

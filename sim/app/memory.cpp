@@ -5,9 +5,11 @@
 
 #include <fstream>
 
+#include "sim/explore/workers.hpp"
+
 namespace rejoin::app {
 
-sim::MemoryLimit memory_limit() {
+sim::MemoryLimit memory_limit(bool of_worker) {
   const auto of_machine =
       static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE));
   sim::MemoryLimit least{.bytes = of_machine, .of = "this machine has"};
@@ -20,6 +22,7 @@ sim::MemoryLimit memory_limit() {
   if (::getrlimit(RLIMIT_AS, &limit) == 0) lower(limit.rlim_cur, "`ulimit -v` allows");
   // The workers of a search have this one.
   if (::getrlimit(RLIMIT_DATA, &limit) == 0) lower(limit.rlim_cur, "one run may take");
+  if (of_worker) lower(sim::WorkerOptions().memory_max_bytes, "one run may take");
   return least;
 }
 

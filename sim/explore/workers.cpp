@@ -13,6 +13,8 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <ctime>
 #include <utility>
@@ -162,7 +164,13 @@ void Workers::serve(int line, int words) const noexcept {
     // Of each task its own words.
     (void)::ftruncate(STDERR_FILENO, 0);
     ::lseek(STDERR_FILENO, 0, SEEK_SET);
-    if (!write_frame(line, work_(task))) break;
+    try {
+      if (!write_frame(line, work_(task))) break;
+    } catch (const std::bad_alloc&) {
+      std::fprintf(stderr, "out of memory (std::bad_alloc): one run may take %llu MiB\n",
+                   static_cast<unsigned long long>(options_.memory_max_bytes >> 20U));
+      std::abort();
+    }
   }
   ::_exit(0);
 }

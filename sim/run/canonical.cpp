@@ -125,7 +125,7 @@ concept List = wire_detail::IsVector<T>::value;
 template <class T>
 concept Optional = wire_detail::IsOptional<T>::value;
 template <class T>
-concept Map = requires { typename T::mapped_type; };
+concept Map = wire_detail::IsMap<T>::value;
 template <class T>
 concept Variant = wire_detail::IsVariant<T>::value;
 template <class T>

@@ -219,7 +219,8 @@ class Checker {
   std::vector<Complaint> out_;
 };
 
-std::string gibibytes(std::uint64_t bytes) {
+std::string memory_text(std::uint64_t bytes) {
+  if (bytes >> 30U == 0) return grouped(bytes >> 20U) + " MiB";
   const std::uint64_t tenths = ((bytes >> 20U) * 10 + 512) >> 10U;
   return grouped(tenths / 10) + (tenths < 1'000 ? "." + std::to_string(tenths % 10) : "") + " GiB";
 }
@@ -227,7 +228,7 @@ std::string gibibytes(std::uint64_t bytes) {
 }  // namespace
 
 std::string to_clause(const MemoryLimit& limit) {
-  return std::string(limit.of) + " " + gibibytes(limit.bytes);
+  return std::string(limit.of) + " " + memory_text(limit.bytes);
 }
 
 std::optional<Complaint> lack_of_memory(const Schedule& schedule, const MemoryLimit& limit) {
@@ -236,7 +237,7 @@ std::optional<Complaint> lack_of_memory(const Schedule& schedule, const MemoryLi
   return Complaint{.where = {},
                    .what = grouped(std::uint64_t{schedule.cluster.nodes}) + " nodes with " +
                            grouped(std::uint64_t{schedule.node.partitioning.partitions}) +
-                           " partitions need about " + gibibytes(bytes) + " of memory, and " +
+                           " partitions need about " + memory_text(bytes) + " of memory, and " +
                            to_clause(limit),
                    .allowed =
                        "lower cluster.nodes or cluster.partitions; with faults, memory grows with "

@@ -135,7 +135,7 @@ TEST_CASE("workers: who takes all the memory there is ends alone") {
   REQUIRE(answers.size() == 2);
   CHECK(text_of(answers.at(1).reply) == "done 1");
   const auto& death = answers.at(0).death;
-  if (death) CHECK(death->last_words.find("bad_alloc") != std::string::npos);
+  if (death) CHECK(death->last_words.find("bad_alloc): one run may take") != std::string::npos);
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
   CHECK(death.has_value());
 #endif

@@ -18,6 +18,8 @@ std::string hex(const std::array<std::uint8_t, 16>& digest) {
 }  // namespace
 
 TEST_CASE("md5 gives the digests of RFC 1321, appendix A.5") {
+  CHECK(md5_head("") == 0xd41d8cd9U);
+  CHECK(md5_head("message digest") == 0xf96b697dU);
   CHECK(hex(md5("")) == "d41d8cd98f00b204e9800998ecf8427e");
   CHECK(hex(md5("a")) == "0cc175b9c0f1b6a831c399e269772661");
   CHECK(hex(md5("abc")) == "900150983cd24fb0d6963f7d28e17f72");
