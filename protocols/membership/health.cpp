@@ -69,8 +69,8 @@ void Membership::check_next() {
     if (node == self_ || member == nullptr) continue;
     checking_ = node;
     ++position_;
-    env_.send(member->address, Transport::datagram,
-              env_.frame_of(HealthCheck{.number = check_number_}),
+    const ByteView check = env_.frame_of(HealthCheck{.number = check_number_});
+    env_.send(member->address, transport_for(check.size()), check,
               {.kind = HealthCheck::kind,
                .purpose = Purpose::membership,
                .identity = check_number_,

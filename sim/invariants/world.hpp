@@ -186,8 +186,9 @@ struct ClusterShape {
 class World {
  public:
   explicit World(const ClusterShape& shape);
-  World(const World&) = delete;
-  World& operator=(const World&) = delete;
+  // Its parts point at each other: it moves, and is not copied.
+  World(World&&) = default;
+  World& operator=(World&&) = default;
 
   void absorb(MonotonicTime at, std::uint64_t event, const FactSource& source, const Fact& fact);
 

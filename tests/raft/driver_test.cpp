@@ -211,7 +211,7 @@ TEST_CASE("a failed sync halts the node, and nothing that waited for it is sent"
 TEST_CASE("a snapshot that the state machine has no place for halts a server at its start") {
   Machine machine(1);
   const auto boot_with = [&](const Bytes& state) {
-    const Configuration alone{{{NodeId(1), Incarnation(1), Address(1), true}}};
+    const Configuration alone{std::vector<Server>{{NodeId(1), Incarnation(1), Address(1), true}}};
     for (const DiskFile& file : bootstrap_files(kClusterGroup, alone, state)) {
       machine.env.files[file.name] = file.content;
     }
