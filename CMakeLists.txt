@@ -200,17 +200,22 @@ if(NOT REJOIN_CORE_ONLY)
   rejoin_find(nlohmann_json nlohmann-json3-dev)
   rejoin_find(CLI11 libcli11-dev)
   rejoin_find(Eigen3 libeigen3-dev)
+  rejoin_find(sqlite libsqlite3-dev sqlite3.h)
+  find_package(SQLite3 REQUIRED)
+  set(sqlite SQLite::SQLite3)
   set(yaml yaml-cpp)
   set(fmt fmt::fmt)
   if(REJOIN_STATIC)
     find_library(YAML_ARCHIVE libyaml-cpp.a REQUIRED)
     set(yaml ${YAML_ARCHIVE})
+    find_library(SQLITE_ARCHIVE libsqlite3.a REQUIRED)
+    set(sqlite ${SQLITE_ARCHIVE})
     set(fmt fmt::fmt-header-only)  # Debian has no archive of it
   endif()
   rejoin_library(rejoin_scenario STATIC sim/scenario ${yaml} ${fmt} nlohmann_json::nlohmann_json
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp> <algorithm> <functional> <map> <set>
     model/schedule.hpp model/run_record.hpp)
-  rejoin_library(rejoin_explore STATIC sim/explore ${fmt} nlohmann_json::nlohmann_json
+  rejoin_library(rejoin_explore STATIC sim/explore ${fmt} ${sqlite} nlohmann_json::nlohmann_json
     HEADERS_OF rejoin_scenario)
   rejoin_library(rejoin_play STATIC sim/play ${fmt} nlohmann_json::nlohmann_json
     HEADERS_OF rejoin_scenario)  # for tests: programs have it as WebAssembly

@@ -4,6 +4,33 @@
 
 namespace rejoin {
 
+std::string to_name(FailureTurn::Kind kind) {
+  switch (kind) {
+    case FailureTurn::Kind::found:
+      return "found";
+    case FailureTurn::Kind::fixed:
+      return "fixed";
+    case FailureTurn::Kind::returned:
+      return "returned";
+  }
+  return {};
+}
+
+std::string FailureHistory::text() const {
+  std::string out;
+  for (const FailureTurn& turn : turns) {
+    out += (out.empty() ? "" : ", ") + to_name(turn.kind);
+    out += turn.commit.empty() ? " in campaign " + std::to_string(turn.campaign)
+                               : " at " + turn.commit;
+  }
+  return out;
+}
+
+FailureHistory history_in(const CampaignRecord& record, const std::string& slug) {
+  const auto known = record.history.find(slug);
+  return known == record.history.end() ? FailureHistory{} : known->second;
+}
+
 std::vector<std::string> never_judged(const CampaignRecord& record) {
   std::vector<std::string> out;
   if (!record.stopped.empty()) return out;

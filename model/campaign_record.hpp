@@ -38,6 +38,25 @@ struct ReplayedFailure {
   std::string reproduce;  // the command that shows it; empty: it no longer fails
 };
 
+// A campaign in which a failure came or went.
+struct FailureTurn {
+  enum class Kind : std::uint8_t { found, fixed, returned };
+  Kind kind{};
+  std::uint64_t campaign = 0;  // its number in the history of the folder
+  std::string commit;          // of the project; may be empty
+};
+[[nodiscard]] std::string to_name(FailureTurn::Kind kind);
+
+struct FailureHistory {
+  std::vector<FailureTurn> turns;  // oldest first
+  [[nodiscard]] bool is(FailureTurn::Kind kind) const {
+    return !turns.empty() && turns.back().kind == kind;
+  }
+  [[nodiscard]] bool has_returned() const { return is(FailureTurn::Kind::returned); }
+  // `found at 1f3a90c2b7d4, fixed at 77e0c1a9d2f3, returned in campaign 5`; empty without turns.
+  [[nodiscard]] std::string text() const;
+};
+
 // What a hunt for a planted bug came to: seeds until it was found, over stretches of seeds.
 struct PlantedBug {
   std::string bug;
@@ -74,6 +93,10 @@ struct CampaignRecord {
   std::string stopped;               // why before the last seed; empty: it was not
   std::vector<FailureGroup> groups;  // in order of their first seeds
   std::vector<ReplayedFailure> replayed;
+  std::uint64_t skipped = 0;   // seeds between those that were run: their chunks never came
+  std::string project_commit;  // of what is searched; may be empty
+  // By slug, for the failures that earlier campaigns knew.
+  std::map<std::string, FailureHistory> history;
   std::map<std::string, std::uint64_t> judged;    // by invariant, over all seeds
   std::map<std::string, std::string> unjudged;    // what the first seed that gave it nothing lacked
   std::map<std::string, std::uint64_t> injected;  // by fault, over all seeds
@@ -88,6 +111,8 @@ struct CampaignRecord {
   std::vector<PlantedBug> planted;     // of a hunt
 };
 
+// Without turns if the failure is new.
+[[nodiscard]] FailureHistory history_in(const CampaignRecord& record, const std::string& slug);
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was
 // stopped: more seeds might have.
 [[nodiscard]] std::vector<std::string> never_judged(const CampaignRecord& record);

@@ -8,6 +8,7 @@
 
 #include "reports/markup.hpp"
 #include "reports/page.hpp"
+#include "reports/project_history.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -38,6 +39,31 @@ std::string_view outcome_text(ReplayedFailure::Outcome outcome) {
       return "no longer fits";
   }
   return "";
+}
+
+// "Still fails" would be wrong for one that was fixed in between.
+std::string_view outcome_text(const CampaignRecord& record, const ReplayedFailure& failure) {
+  return history_in(record, failure.slug).has_returned() &&
+                 failure.outcome == ReplayedFailure::Outcome::fails
+             ? "fails again"
+             : outcome_text(failure.outcome);
+}
+
+std::string history_lines(const CampaignRecord& record, const std::string& slug) {
+  std::string out;
+  if (!record.project_commit.empty()) out += fmt::format("project    {}\n", record.project_commit);
+  const FailureHistory history = history_in(record, slug);
+  if (history.turns.empty()) return out;
+  return out + fmt::format("{:<11}{}\n", history.has_returned() ? "regression" : "history",
+                           history.text());
+}
+
+std::vector<std::string> regression_sentences(const CampaignRecord& record) {
+  std::vector<std::string> out;
+  for (const auto& [slug, history] : record.history) {
+    if (history.has_returned()) out.push_back("Regression: " + slug + ", " + history.text() + ".");
+  }
+  return out;
 }
 
 // Of a workflow command: its value, and the values of its properties.
@@ -91,6 +117,13 @@ Json record_json(const CampaignRecord& record) {
                         {"shrunk_to", each.shrunk_to},
                         {"reproduce", each.reproduce}});
   }
+  for (Json* list : {&groups, &replayed}) {
+    for (Json& each : *list) {
+      const FailureHistory history = history_in(record, each["signature"].get<std::string>());
+      each["returned"] = history.has_returned();
+      each["history"] = Json::parse(turns_json(history));
+    }
+  }
   Json unreached = Json::array();
   for (const Unreached& each : record.unreached) {
     unreached.push_back({{"what", each.what}, {"how", each.how}});
@@ -99,6 +132,7 @@ Json record_json(const CampaignRecord& record) {
           {"file", record.file},
           {record.system.empty() ? "sync" : "system", what_ran(record)},
           {"commit", record.commit},
+          {"project_commit", record.project_commit},
           {"first_seed", record.first_seed},
           {"last_seed", record.last_seed},
           {"ran", record.ran},
@@ -122,12 +156,12 @@ Json record_json(const CampaignRecord& record) {
 
 }  // namespace
 
-std::string replayed_block(const ReplayedFailure& failure) {
-  std::string out = fmt::format("{}: {}\n", outcome_text(failure.outcome), failure.says);
+std::string replayed_block(const CampaignRecord& record, const ReplayedFailure& failure) {
+  std::string out = fmt::format("{}: {}\n", outcome_text(record, failure), failure.says);
   if (!failure.shrunk_to.empty()) out += fmt::format("shrunk to  {}\n", failure.shrunk_to);
   out += fmt::format("saved      {}\n", failure.file);
   if (!failure.reproduce.empty()) out += fmt::format("reproduce  {}\n", failure.reproduce);
-  return out;
+  return out + history_lines(record, failure.slug);
 }
 
 std::string never_judged_text(const CampaignRecord& record, const std::string& invariant) {
@@ -146,7 +180,7 @@ std::string failure_block(const CampaignRecord& record, const FailureGroup& grou
   if (group.count > 1) out += fmt::format(", the first of {}", group.count);
   out += '\n';
   if (!record.commit.empty()) out += fmt::format("commit     {}\n", record.commit);
-  return out;
+  return out + history_lines(record, group.slug);
 }
 
 namespace {
@@ -168,7 +202,7 @@ void add_replayed(Page& page, const CampaignRecord& record) {
   for (const ReplayedFailure& each : record.replayed) {
     const bool mended = each.outcome == ReplayedFailure::Outcome::mended;
     table.rows.push_back(
-        {{std::string(outcome_text(each.outcome)), mended ? Paint::good : Paint::bad},
+        {{std::string(outcome_text(record, each)), mended ? Paint::good : Paint::bad},
          {each.file}});
   }
   page.table(table);
@@ -176,7 +210,7 @@ void add_replayed(Page& page, const CampaignRecord& record) {
     if (each.outcome == ReplayedFailure::Outcome::no_longer_fits) {
       page.paragraph(each.file + ": " + each.says, 2);
     } else if (each.outcome != ReplayedFailure::Outcome::mended) {
-      add_block(page, "saved: " + each.slug, replayed_block(each));
+      add_block(page, "saved: " + each.slug, replayed_block(record, each));
     }
   }
 }
@@ -255,6 +289,9 @@ void add_verdict(Page& page, const CampaignRecord& record) {
   page.paragraph(line, 0, 0, fails ? Paint::bad : Paint::good);
   for (const std::string& name : never_judged(record)) {
     page.paragraph("Failed: " + never_judged_text(record, name) + ".", 0, 0, Paint::bad);
+  }
+  for (const std::string& each : regression_sentences(record)) {
+    page.paragraph(each, 0, 0, Paint::bad);
   }
   if (!record.stopped.empty()) page.paragraph("Stopped early: " + record.stopped + ".");
 }
@@ -360,7 +397,8 @@ Suite suite_of(const CampaignRecord& record, std::string name) {
     if (each.outcome == ReplayedFailure::Outcome::mended) {
       out.passes(saved, each.file);
     } else {
-      out.fails(saved, each.file, outcome_text(each.outcome), each.says, replayed_block(each));
+      out.fails(saved, each.file, outcome_text(each.outcome), each.says,
+                replayed_block(record, each));
     }
   }
   for (const std::string& each : never_judged(record)) {
@@ -416,8 +454,8 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
     for (const ReplayedFailure& each : record.replayed) {
       if (each.outcome == ReplayedFailure::Outcome::mended) continue;
       lines.push_back(fmt::format("::error file={},title={}::{}\n", command_text(each.file, true),
-                                  command_text(std::string(outcome_text(each.outcome)), true),
-                                  command_text(replayed_block(each), false)));
+                                  command_text(std::string(outcome_text(record, each)), true),
+                                  command_text(replayed_block(record, each), false)));
     }
     for (const std::string& name : never_judged(record)) {
       lines.push_back(fmt::format("::error file={},title={}::{}\n", command_text(record.file, true),
@@ -444,6 +482,9 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
         fmt::format("### {} {} with {}\n\n{}: {}.{}\n\n", failed(record) ? "❌" : "✅",
                     markdown_cell(record.scenario), markdown_cell(what_ran(record)),
                     seeds_text(record), counts_text(record), rate.empty() ? "" : " " + rate + ".");
+    for (const std::string& each : regression_sentences(record)) {
+      out += fmt::format("**{}**\n\n", markdown_cell(each));
+    }
     for (const std::string& name : never_judged(record)) {
       out += fmt::format("- {}\n", markdown_cell(never_judged_text(record, name)));
     }
@@ -461,7 +502,7 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
       out += '\n';
     }
     for (const ReplayedFailure& each : record.replayed) {
-      out += fmt::format("- saved before, {}: {}\n", outcome_text(each.outcome),
+      out += fmt::format("- saved before, {}: {}\n", outcome_text(record, each),
                          markdown_cell(each.file));
     }
     if (!record.replayed.empty()) out += '\n';

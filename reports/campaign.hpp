@@ -34,7 +34,8 @@ struct CampaignTextOptions {
 
 // Lines that can be copied into a report of a bug, and what belongs to it, as text.
 [[nodiscard]] std::string failure_block(const CampaignRecord& record, const FailureGroup& group);
-[[nodiscard]] std::string replayed_block(const ReplayedFailure& failure);
+[[nodiscard]] std::string replayed_block(const CampaignRecord& record,
+                                         const ReplayedFailure& failure);
 // Of an invariant that judged nothing in any seed: that, and why where it is known.
 [[nodiscard]] std::string never_judged_text(const CampaignRecord& record,
                                             const std::string& invariant);

@@ -26,14 +26,23 @@ Json failures_json(const CampaignRecord& record) {
   return out;
 }
 
+Json regressions_json(const CampaignRecord& record) {
+  Json out = Json::array();
+  for (const auto& [slug, history] : record.history) {
+    if (history.has_returned()) out.push_back({{"signature", slug}, {"story", history.text()}});
+  }
+  return out;
+}
+
 // Seeds that were run, in bins of one width; the last may be shorter.
 Json rate_json(const CampaignRecord& record) {
   Json out = Json::array();
   if (record.ran == 0) return out;
-  const std::uint64_t width = (record.ran + kBins - 1) / kBins;
+  const std::uint64_t span = record.ran + record.skipped;
+  const std::uint64_t width = (span + kBins - 1) / kBins;
   auto seed = record.failing.begin();
-  for (std::uint64_t done = 0; done < record.ran; done += width) {
-    const std::uint64_t length = std::min(width, record.ran - done);
+  for (std::uint64_t done = 0; done < span; done += width) {
+    const std::uint64_t length = std::min(width, span - done);
     const std::uint64_t last = record.first_seed + done + (length - 1);
     std::uint64_t failed = 0;
     for (; seed != record.failing.end() && *seed <= last; ++seed) ++failed;
@@ -88,6 +97,7 @@ std::string campaign_page_json(const CampaignRecord& record, std::string_view ve
       {"failed", record.failed},
       {"vacuous", record.vacuous},
       {"per_second", record.seconds > 0 ? static_cast<double>(record.ran) / record.seconds : 0.0}};
+  out["regressions"] = regressions_json(record);
   out["failures"] = failures_json(record);
   out["rate"] = rate_json(record);
   out["coverage"] = coverage_json(record);

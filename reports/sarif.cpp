@@ -226,6 +226,8 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
     for (std::size_t i = first; i < all.size(); ++i) {
       all[i].scenario = record.scenario;
       all[i].file = record.file;
+      const FailureHistory history = history_in(record, all[i].signature);
+      if (history.has_returned()) all[i].says += "\nregression: " + history.text();
     }
   }
   return sarif(all, tool);

@@ -73,7 +73,14 @@ rejoin_test(scenario rejoin_hosting rejoin_scenario ${REJOIN_CORE} nlohmann_json
 rejoin_test(run rejoin_hosting rejoin_scenario ${REJOIN_CORE}
   PRECOMPILE <algorithm> sim/run/run.hpp sim/scenario/scenario.hpp tests/support/seed_schedule.hpp)
 rejoin_test(scale ${REJOIN_CORE})
-rejoin_test(explore rejoin_explore rejoin_scenario ${REJOIN_CORE})
+rejoin_test(explore rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE})
+rejoin_test(campaign rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE})
+foreach(subject control_plane history parallel pods slurm)
+  add_test(NAME "campaign: ${subject}"
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/campaign/${subject}.py)
+  set_tests_properties("campaign: ${subject}" PROPERTIES LABELS campaign SKIP_RETURN_CODE 77
+    ENVIRONMENT "REJOIN=${PROJECT_BINARY_DIR}/rejoin")
+endforeach()
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)
 # Never built here: clang-tidy takes its flags.

@@ -111,6 +111,18 @@ const std::vector<CommandHelp>& command_help() {
                  {ExitStatus::interrupted, "interrupted; the results so far are saved"}},
        .paths = {{"results/fuzz/SCENARIO/",
                   "failures: `shrunk.yaml`, `schedule.yaml`, `trace.txt`"}}},
+      {.name = "campaign",
+       .takes = "status|report [FOLDER]",
+       .about = "show how far searches are, and what they found at which commits",
+       .details = "Every `rejoin fuzz` is entered in the history of the folder where it saves "
+                  "failures. `status` shows the latest campaign and those that are unfinished. "
+                  "`report` shows all of them, and each failure with its smallest file and the "
+                  "commits at which it was found, was fixed and returned.",
+       .examples = {{"campaign status", "how far is `fuzz --on slurm`?"},
+                    {"campaign report --open", "the history as a page in the browser"}},
+       .exits = {{ExitStatus::as_expected, "the history was shown, whatever is in it"},
+                 {ExitStatus::bad_input, "there is no history, or it cannot be read"}},
+       .paths = {{"results/fuzz/SCENARIO/history.sqlite", "campaigns, chunks and failures"}}},
       {.name = "shrink",
        .takes = "FILE",
        .about = "find the smallest scenario that still fails in the same way",

@@ -7,6 +7,7 @@
 
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "sim/app/campaign_words.hpp"
 #include "sim/app/check_words.hpp"
 #include "sim/app/command_help.hpp"
 #include "sim/app/compare_words.hpp"
@@ -69,6 +70,7 @@ struct Parser {
   CLI::Option* trace = nullptr;
   Words words;
   ExploreWords explore;
+  CampaignWords campaign;
   CompareWords comparison;
   CheckWords checking;
 };
@@ -153,6 +155,8 @@ void declare(Parser& parser) {
   declare_fuzz(*parser.fuzz, parser.explore);
   add_outs(*parser.fuzz, words, one_of(campaign_out_kinds()), "where failures are saved");
   add_open(*parser.fuzz, words);
+  declare_spread(*parser.fuzz);
+  declare_campaign(*add_command(parser, "campaign"), parser.campaign);
   parser.shrink = add_command(parser, "shrink");
   add_selection(*parser.shrink, words);
   declare_shrink(*parser.shrink, parser.explore);
@@ -424,6 +428,7 @@ tl::expected<Command, std::string> command_of(Parser& parser) {
     return init_of(parser.words);
   }
   if (chosen == parser.completion) return completion_of(parser.words.shell);
+  if (chosen->get_name() == "campaign") return campaign_of(parser.campaign);
   if (chosen == parser.manual) return manual_of(parser);
   if (chosen == parser.hunt) return hunt_of(parser.explore);
   if (chosen->get_name() == "check") return check_of(parser.checking);
@@ -442,8 +447,9 @@ tl::expected<Command, std::string> command_of(Parser& parser) {
     auto selection = selection_of(parser.words, *chosen);
     if (!selection) return tl::unexpected(selection.error());
     if (chosen == parser.shrink) return shrink_of(*std::move(selection), parser.explore);
-    return with_open<FuzzCommand>(fuzz_of(*std::move(selection), parser.explore, parser.words.outs),
-                                  parser.words.open, CampaignOutKind::html);
+    auto fuzz = fuzz_of(*std::move(selection), parser.explore, parser.words.outs);
+    return with_open<FuzzCommand>(with_spread(std::move(fuzz), *chosen), parser.words.open,
+                                  CampaignOutKind::html);
   }
   if (chosen == parser.replay) return ReplayCommand{.expectations = !parser.words.no_expect};
   if (parser.words.files.empty()) {

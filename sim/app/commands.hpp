@@ -15,6 +15,7 @@
 
 #include "model/release.hpp"
 #include "sim/explore/campaign.hpp"
+#include "sim/explore/engines.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
@@ -107,6 +108,19 @@ struct CampaignOut {
   CampaignOutKind kind{};
   std::optional<std::string> file = {};  // `-` is standard output; none: in the save folder
 };
+// Of `fuzz --on`.
+struct Spread {
+  sim::EngineOptions engine{};
+  std::uint64_t chunk_size = 1'000;  // seeds
+  std::uint64_t attempts = 3;        // at one chunk
+  bool restart = false;
+};
+struct CampaignCommand {
+  bool report = false;  // else the status
+  std::string folder{};
+  std::vector<CampaignOut> outputs{};  // text, json, html
+  bool open = false;
+};
 struct FuzzCommand {
   Selection selection;
   sim::SeedRange seeds{.first = 1, .last = 1'000};
@@ -117,6 +131,8 @@ struct FuzzCommand {
   bool shrinks = true;
   std::vector<CampaignOut> outputs{};
   bool open = false;  // the page, when it is written
+  std::optional<Spread> spread{};  // none: the seeds run here
+  std::string chunk{};             // the file for their tally; empty: this is a whole campaign
 };
 struct ShrinkCommand {
   Selection selection;
@@ -181,7 +197,7 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             CheckCommand, PlayCommand, PrintCommand>;
+                             CheckCommand, PlayCommand, CampaignCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -189,6 +205,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const ListCommand& command);
 [[nodiscard]] ExitStatus execute(const SchemaCommand& command);
 [[nodiscard]] ExitStatus execute(const FuzzCommand& command);
+[[nodiscard]] ExitStatus execute(const CampaignCommand& command);
 [[nodiscard]] ExitStatus execute(const ShrinkCommand& command);
 [[nodiscard]] ExitStatus execute(const HuntCommand& command);
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);

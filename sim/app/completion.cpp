@@ -6,6 +6,7 @@
 #include <set>
 
 #include "model/check.hpp"
+#include "sim/app/campaign_words.hpp"
 #include "sim/app/compare_outputs.hpp"
 #include "sim/app/compare_words.hpp"
 #include "sim/app/explore_words.hpp"
@@ -102,6 +103,7 @@ void offer_settings(Line& line) {
 void offer_reports(Line& line) {
   line.paths = "files";
   if (line.word.find('=') != std::string::npos) return;
+  if (line.command->name == "campaign") return line.add(history_out_kinds());
   line.add(line.command->name == "run"       ? out_kinds()
            : line.command->name == "compare" ? compare_out_kinds()
                                              : campaign_out_kinds());
@@ -183,6 +185,9 @@ const std::map<std::string_view, Offer>& offers() {
          }
        }},
       {"VALUE", nullptr},
+      {"ENGINE", [](Line& line) { line.add(sim::engine_names()); }},
+      {"IMAGE", nullptr},
+      {"CLAIM[:DIR]", nullptr},
       {"N", nullptr},
       {"N|A..B", nullptr},
       {"A..B", nullptr},
@@ -219,6 +224,8 @@ void offer_argument(Line& line) {
     line.add(listed_names(line.arguments.front()));
   } else if (names[place] == "FOLDER") {
     offer_folders(line);
+  } else if (names[place] == "WHAT") {
+    line.add(campaign_actions());
   } else if (names[place] == "SHELL") {
     offer_shells(line);
   } else {

@@ -10,12 +10,14 @@
 #include "reports/page.hpp"
 #include "sim/app/browser.hpp"
 #include "sim/app/campaign_outputs.hpp"
+#include "sim/app/chronicle.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"
 #include "sim/app/portrait.hpp"
 #include "sim/app/shell.hpp"
 #include "sim/app/sound.hpp"
+#include "sim/app/spread.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/fuzz.hpp"
 #include "sim/run/system.hpp"
@@ -110,11 +112,15 @@ struct Search {
   sim::FuzzPlace place;
 };
 
-tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& command) {
+tl::expected<std::vector<Job>, std::string> jobs_to_fuzz(const FuzzCommand& command) {
   Selection selection = command.selection;
   selection.expectations = false;
   selection.seed = command.seeds.first;
-  auto jobs = load_open(selection);
+  return load_open(selection);
+}
+
+tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& command) {
+  auto jobs = jobs_to_fuzz(command);
   if (!jobs) return tl::unexpected(jobs.error());
   std::string wrong;
   std::vector<FirstLook> looks;
@@ -140,14 +146,12 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   return out;
 }
 
-sim::FuzzOptions options_of(const FuzzCommand& command, const Search& search) {
-  sim::FuzzOptions out{.seeds = command.seeds, .file = search.job.file};
+sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job) {
+  sim::FuzzOptions out{.seeds = command.seeds, .file = job.file};
   out.jobs = jobs_of(command.jobs);
   out.failures_max = command.failures_max;
   out.time_max = command.time_max;
   out.shrinks = command.shrinks;
-  out.system = search.system;
-  out.sync = search.sync;
   out.flags = flags_of(command.selection);
   out.version = kVersion;
   out.commit = build_commit();
@@ -159,7 +163,7 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Search& search) {
     return program_words() + " run " + shell_word(file);
   };
   const std::string flags = out.flags.empty() ? "" : " " + out.flags;
-  out.reproduce_seed = [file = search.job.file, flags](std::uint64_t seed) {
+  out.reproduce_seed = [file = job.file, flags](std::uint64_t seed) {
     return program_words() + " run " + shell_word(file) + " --seed " + std::to_string(seed) +
            flags + " --no-expect";
   };
@@ -178,6 +182,67 @@ ExitStatus status_of(const sim::FuzzResult& result) {
   return failed(result.record) ? ExitStatus::not_as_expected : ExitStatus::as_expected;
 }
 
+// `--chunk`. A seed that cannot be drawn is a finding here, even if it is the first.
+ExitStatus fuzz_chunk(const FuzzCommand& command) {
+  const auto jobs = jobs_to_fuzz(command);
+  if (jobs) return write_chunk(command, jobs->front(), options_of(command, jobs->front()));
+  print_error(jobs.error());
+  return ExitStatus::bad_input;
+}
+
+struct Searched {
+  sim::FuzzResult result;
+  std::optional<sim::MasterFailure> of_master;
+};
+
+// The error is text for standard error: nothing was run.
+tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Search& search,
+                                               CampaignOutputs& outputs) {
+  ProgressLine progress;
+  sim::FuzzOptions options = options_of(command, search.job);
+  options.system = search.system;
+  options.sync = search.sync;
+  Chronicle chronicle(command, search.job, search.folder);
+  std::optional<Remote> remote;
+  if (command.spread) {
+    auto opened = open_remote(command, search.job, search.folder, chronicle.project());
+    if (!opened) return tl::unexpected(opened.error());
+    remote = *std::move(opened);
+  }
+  if (auto problem = chronicle.begin(remote ? &*remote : nullptr)) return tl::unexpected(*problem);
+  Searched out;
+  if (remote) {
+    remote->plan.note = [&progress](const std::string& note) {
+      progress.clear();
+      print_error("note: " + note + "\n");
+    };
+    options.elsewhere = [&](sim::ChunkListener& listener) {
+      out.of_master = sim::run_master(remote->plan, *remote->engine, chronicle.ledger(), listener);
+      return !out.of_master;
+    };
+  }
+  options.on_chunk = [&](const sim::SeedChunk& chunk) { outputs.line(chunk.lines); };
+  options.on_trial = [&](const sim::Trial& trial) {
+    if (outputs.takes_lines()) outputs.line(json_line(search.job.scenario.name(), trial));
+  };
+  options.on_progress = [&](const sim::FuzzProgress& now) {
+    progress.show(progress_text(now));
+    chronicle.on_progress(now);
+  };
+  options.trouble = [&] { return outputs.failure(); };
+  out.result = sim::fuzz(search.job.scenario, vocabulary(), search.place, options);
+  progress.clear();
+  chronicle.finish(out.result.record);
+  return out;
+}
+
+ExitStatus status_of(const sim::MasterFailure& failure) {
+  print_error(error_text(
+      failure.why,
+      "finished chunks are kept: remove the cause, and the same command goes on from there"));
+  return failure.refused ? ExitStatus::bad_input : ExitStatus::own_failure;
+}
+
 }  // namespace
 
 std::uint32_t all_cores() {
@@ -186,6 +251,7 @@ std::uint32_t all_cores() {
 }
 
 ExitStatus execute(const FuzzCommand& command) {
+  if (!command.chunk.empty()) return fuzz_chunk(command);
   auto searches = prepare(command);
   if (!searches) {
     print_error(searches.error());
@@ -198,18 +264,17 @@ ExitStatus execute(const FuzzCommand& command) {
   }
 
   const Interruptible interruptible;
-  ProgressLine progress;
   ExitStatus status = ExitStatus::as_expected;
   std::vector<CampaignRecord> records;
   for (Search& search : *searches) {
-    sim::FuzzOptions options = options_of(command, search);
-    options.on_trial = [&](const sim::Trial& trial) {
-      if (outputs.takes_lines()) outputs.line(json_line(search.job.scenario.name(), trial));
-    };
-    options.on_progress = [&](const sim::FuzzProgress& now) { progress.show(progress_text(now)); };
-    options.trouble = [&] { return outputs.failure(); };
-    sim::FuzzResult result = sim::fuzz(search.job.scenario, vocabulary(), search.place, options);
-    progress.clear();
+    auto searched = run_search(command, search, outputs);
+    if (!searched) {
+      print_error(searched.error());
+      if (records.empty()) return ExitStatus::bad_input;
+      status = std::max(status, ExitStatus::bad_input);
+      break;
+    }
+    sim::FuzzResult& result = searched->result;
     if (outputs.takes_standard_output()) {
       // A report for machines may be empty when nothing failed: a person wants to hear that, too.
       print_error(reports::campaign_verdict(result.record, {}));
@@ -218,6 +283,7 @@ ExitStatus execute(const FuzzCommand& command) {
       print(reports::campaign_text(result.record, {.colour = wants_colour()}));
     }
     status = std::max(status, status_of(result));
+    if (searched->of_master) status = std::max(status, status_of(*searched->of_master));
     records.push_back(std::move(result.record));
     if (result.interrupted) status = ExitStatus::interrupted;
     if (result.interrupted || outputs.failure()) break;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <chrono>
@@ -61,9 +62,20 @@ std::string in_quotes(std::string_view text) {
   return out + "\"";
 }
 
-// Of this process alone, beside what it is to become.
+// Of this process alone, beside what it is to become. Machines that share a folder may have
+// processes of one id, as containers do.
 std::string part_of(const std::string& path) {
-  return path + "." + std::to_string(::getpid()) + ".part";
+  std::array<char, 256> host{};
+  ::gethostname(host.data(), host.size() - 1);
+  return path + "." + host.data() + "." + std::to_string(::getpid()) + ".part";
+}
+
+// Makes a rename survive a power failure, where the file system can.
+void sync_folder_of(const std::string& path) {
+  const int folder = ::open((fs::path(path).parent_path() / ".").c_str(), O_RDONLY | O_CLOEXEC);
+  if (folder < 0) return;
+  ::fsync(folder);
+  ::close(folder);
 }
 
 // A device or a pipe: what is written goes into it, and nothing may take its place.
@@ -189,6 +201,7 @@ std::optional<std::string> write_file(const std::string& path, const std::string
   if (replaces && error == 0 && ::fsync(file) != 0) error = errno;
   if (::close(file) != 0 && error == 0) error = errno;
   if (replaces && error == 0 && ::rename(beside.c_str(), path.c_str()) != 0) error = errno;
+  if (replaces && error == 0) sync_folder_of(path);
   if (error == 0) return std::nullopt;
   if (replaces) ::unlink(beside.c_str());
   return "`" + path + "` cannot be written: " + why(error);
@@ -227,16 +240,20 @@ std::string Findings::folder_of(const Signature& signature) const {
   return folder_ + "/" + to_slug(signature);
 }
 
+std::string smallest_saved(const std::string& folder) {
+  std::error_code error;
+  for (const char* name : {"/shrunk.yaml", "/schedule.yaml"}) {
+    if (fs::exists(folder + name, error)) return folder + name;
+  }
+  return {};
+}
+
 std::vector<Findings::Saved> Findings::saved() const {
   std::vector<Saved> out;
   std::error_code error;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder_, error)) {
-    for (const char* name : {"shrunk.yaml", "schedule.yaml"}) {
-      const fs::path file = entry.path() / name;
-      if (!fs::exists(file, error)) continue;
-      out.push_back({.slug = entry.path().filename().string(), .file = file.string()});
-      break;
-    }
+    const std::string file = smallest_saved(entry.path().string());
+    if (!file.empty()) out.push_back({.slug = entry.path().filename().string(), .file = file});
   }
   std::sort(out.begin(), out.end(), [](const Saved& a, const Saved& b) { return a.slug < b.slug; });
   return out;

@@ -61,6 +61,8 @@ struct Provenance {
 [[nodiscard]] std::optional<std::uint64_t> found_seed(const std::string& yaml);
 // The whole file; empty when it cannot be read.
 [[nodiscard]] std::string content_of(const std::string& path);
+// The smallest schedule in the folder of a signature; empty when there is none.
+[[nodiscard]] std::string smallest_saved(const std::string& folder);
 
 class Findings {
  public:

@@ -15,15 +15,8 @@ double seconds_since(Clock::time_point time) {
   return std::chrono::duration<double>(Clock::now() - time).count();
 }
 
-// Adds one for each name that a seed has counted. Both maps have nearly the same names in the same
-// order, so the hint saves the search.
-void count_seed(const std::map<std::string, std::uint64_t>& counts,
-                std::map<std::string, std::uint64_t>& seeds) {
-  auto at = seeds.begin();
-  for (const auto& [name, count] : counts) {
-    if (at == seeds.end() || at->first != name) at = seeds.try_emplace(at, name);
-    (at++)->second += count == 0 ? 0U : 1U;
-  }
+Work work_of_fuzz(const Scenario& scenario, const FuzzOptions& options) {
+  return options.work ? options.work : trial_work(scenario, options.run, options.portray);
 }
 
 // A saved file, if it still is a schedule; else why not.
@@ -38,7 +31,7 @@ tl::expected<Schedule, std::string> load_saved(const std::string& file,
   return *std::move(schedule);
 }
 
-class Fuzz final : public CampaignListener {
+class Fuzz final : public CampaignListener, public ChunkListener {
  public:
   Fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
        const FuzzOptions& options)
@@ -46,7 +39,7 @@ class Fuzz final : public CampaignListener {
         findings_(place.findings),
         journal_(place.journal),
         options_(options),
-        work_(options.work ? options.work : trial_work(scenario, options.run, options.portray)),
+        work_(work_of_fuzz(scenario, options)),
         workers_({.count = options.jobs, .patience = options.patience}, work_),
         aside_({.count = 1, .patience = options.patience}, work_) {
     if (options.sound) {
@@ -67,6 +60,7 @@ class Fuzz final : public CampaignListener {
     started_ = Clock::now();
     run_seeds();
     result_.record.seconds = seconds_since(started_);
+    tally_.fill(result_.record);
     if (options_.shrinks) shrink_all();
     if (no_process()) fail("cannot start a process for the runs");
     if (journal_.failure()) fail(*journal_.failure());
@@ -85,19 +79,33 @@ class Fuzz final : public CampaignListener {
 
   bool on_trial(const Trial& trial) override {
     take(trial);
-    if (options_.failures_max == 0 || result_.record.failed < options_.failures_max) return true;
+    if (options_.failures_max == 0 || tally_.failing.size() < options_.failures_max) return true;
     result_.record.stopped = std::to_string(options_.failures_max) +
                              (options_.failures_max == 1 ? " failure" : " failures") + " is enough";
     return false;
   }
 
-  bool on_tick() override {
+  bool on_chunk(const SeedChunk& chunk) override {
+    result_.record.skipped = chunk.first - options_.seeds.first - tally_.ran;
+    const std::uint64_t failed = tally_.failing.size() + chunk.tally.failing.size();
+    if (options_.failures_max != 0 && failed >= options_.failures_max) {
+      last_chunk_ = chunk;
+      return false;
+    }
+    take(chunk);
+    return true;
+  }
+
+  bool on_tick() override { return on_wait(tally_.ran); }
+
+  bool on_wait(std::uint64_t done) override {
     if (options_.on_progress) {
       FuzzProgress progress{.doing = "seeds",
-                            .done = result_.record.ran,
+                            .done = done,
                             .all = options_.seeds.count(),
                             .seconds = seconds_since(started_),
-                            .seconds_max = seconds_max()};
+                            .seconds_max = seconds_max(),
+                            .failed = tally_.failing.size()};
       for (const Group& group : groups_) progress.failures[group.report.what] += group.report.count;
       options_.on_progress(progress);
     }
@@ -216,7 +224,27 @@ class Fuzz final : public CampaignListener {
       Left left(*this);
       (void)run_campaign({.first = seed, .last = seed}, workers_, left);
     }
-    if (!no_process()) (void)run_campaign(options_.seeds, workers_, *this);
+    if (no_process()) return;
+    if (options_.elsewhere) {
+      run_elsewhere();
+    } else {
+      run_here(options_.seeds);
+    }
+  }
+
+  void run_here(const SeedRange& seeds) { (void)run_campaign(seeds, workers_, *this); }
+
+  void run_elsewhere() {
+    std::string& stopped = result_.record.stopped;
+    if (!options_.elsewhere(*this) && stopped.empty())
+      stopped = "the chunks could not all be merged";
+    if (!last_chunk_) return;
+    if (stopped.empty()) {
+      // A tally cannot be cut, and the campaign is to end at the seed where one process would.
+      run_here({.first = last_chunk_->first, .last = last_chunk_->last});
+    } else {
+      take(*last_chunk_);
+    }
   }
 
   // A seed that is not in the range: its failure counts, the seed does not.
@@ -229,7 +257,8 @@ class Fuzz final : public CampaignListener {
       ++record.left_ran;
       if (trial.failed()) ++record.left_failed;
       if (fuzz_.options_.on_trial) fuzz_.options_.on_trial(trial);
-      fuzz_.take_failures(trial);
+      fuzz_.tally_.add_failures(trial);
+      fuzz_.take_failures();
       return true;
     }
 
@@ -239,43 +268,32 @@ class Fuzz final : public CampaignListener {
 
   void take(const Trial& trial) {
     journal_.end(options_.file, trial);
-    CampaignRecord& record = result_.record;
-    ++record.ran;
-    record.events += trial.events;
-    for (const auto& [name, count] : trial.judged) record.judged[name] += count;
-    for (const auto& [name, why] : trial.unjudged) record.unjudged.try_emplace(name, why);
-    for (const auto& [name, count] : trial.injected) record.injected[name] += count;
-    for (const auto& [fault, phases] : trial.injected_in) {
-      for (const auto& [phase, count] : phases) record.injected_in[fault][phase] += count;
-    }
-    // Of a phase, and of a kind of message, the seeds that came so far.
-    count_seed(trial.reached, record.reached);
-    count_seed(trial.messages_sent, record.messages_sent);
-    if (trial.failed()) record.failing.push_back(trial.seed);
+    tally_.add(trial);
     if (options_.on_trial) options_.on_trial(trial);
-    ++(trial.failed() ? record.failed : record.passed);
-    if (trial.verdict == Verdict::vacuous) ++record.vacuous;
-    take_failures(trial);
+    if (trial.failed()) take_failures();
   }
 
-  // Each way in which it failed counts: one that is frequent hides none that is rare.
-  void take_failures(const Trial& trial) {
-    for (std::size_t i = 0; i < trial.signatures.size(); ++i) {
-      const Signature& signature = trial.signatures[i];
-      const auto known = std::find_if(groups_.begin(), groups_.end(), [&](const Group& group) {
-        return group.signature == signature;
-      });
-      if (known != groups_.end()) {
-        ++known->report.count;
+  void take(const SeedChunk& chunk) {
+    tally_.add(chunk.tally);
+    if (options_.on_chunk) options_.on_chunk(chunk);
+    take_failures();
+  }
+
+  // Groups follow the failures of the tally, place by place. A new one is saved at once.
+  void take_failures() {
+    for (std::size_t i = 0; i < tally_.failures.size(); ++i) {
+      const auto& [signature, count, trial] = tally_.failures[i];
+      if (i < groups_.size()) {
+        groups_[i].report.count = count;
         continue;
       }
       Group group{.signature = signature,
                   .report = {.slug = to_slug(signature),
                              .what = signature.what,
                              .role = signature.role,
-                             .says = trial.broke[i],
+                             .says = trial.says_of(signature),
                              .first_seed = trial.seed,
-                             .count = 1,
+                             .count = count,
                              .saved = {},
                              .shrunk_to = {},
                              .reproduce = {}},
@@ -460,7 +478,22 @@ class Fuzz final : public CampaignListener {
   std::size_t behind_ = 0;  // to be shrunk, with what is being shrunk
   std::vector<Saved> saved_;
   std::vector<Group> groups_;
+  SeedTally tally_;
+  std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
   FuzzResult result_;
+};
+
+struct SeedTallier final : CampaignListener {
+  explicit SeedTallier(const FuzzOptions& given) : options(given) {}
+  bool on_trial(const Trial& trial) override {
+    tally.add(trial);
+    if (options.on_trial) options.on_trial(trial);
+    return true;
+  }
+  bool on_tick() override { return !options.interrupted(); }
+
+  const FuzzOptions& options;
+  SeedTally tally;
 };
 
 }  // namespace
@@ -477,6 +510,16 @@ tl::expected<FuzzPlace, std::string> FuzzPlace::open(const std::string& folder) 
 FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
                 const FuzzOptions& options) {
   return Fuzz(scenario, vocabulary, place, options).run();
+}
+
+std::optional<SeedTally> tally_seeds(const Scenario& scenario, const FuzzOptions& options) {
+  Workers workers({.count = options.jobs, .patience = options.patience},
+                  work_of_fuzz(scenario, options));
+  SeedTallier tallier(options);
+  const CampaignEnd end = run_campaign(options.seeds, workers, tallier);
+  // An engine signals hosted programs, too. Their deaths are no failures of the seeds.
+  if (end != CampaignEnd::all_seeds || options.interrupted()) return std::nullopt;
+  return std::move(tallier.tally);
 }
 
 }  // namespace rejoin::sim

@@ -19,6 +19,7 @@
 
 #include "model/campaign_record.hpp"
 #include "sim/explore/campaign.hpp"
+#include "sim/explore/chunk.hpp"
 #include "sim/explore/findings.hpp"
 #include "sim/explore/shrink.hpp"
 
@@ -32,6 +33,7 @@ struct FuzzProgress {
   double seconds_max = 0;                              // then it ends; 0: no bound
   std::uint64_t behind = 0;                            // ways of failing that wait for their turn
   std::map<std::string, std::uint64_t> failures = {};  // by what broke
+  std::uint64_t failed = 0;                            // seeds
 };
 
 struct FuzzOptions {
@@ -63,6 +65,9 @@ struct FuzzOptions {
   std::function<std::string(const std::string& saved)> reproduce = {};  // the command
   // The same where there is no file that could be run.
   std::function<std::string(std::uint64_t seed)> reproduce_seed = {};
+  // Runs the range on other machines; false: it failed, and says why itself. Empty: it runs here.
+  std::function<bool(ChunkListener&)> elsewhere = {};
+  std::function<void(const SeedChunk&)> on_chunk = {};  // instead of on_trial for its seeds
 };
 
 // What a campaign needs on disk, found out before the first seed.
@@ -82,5 +87,10 @@ struct FuzzResult {
 };
 [[nodiscard]] FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary,
                               FuzzPlace& place, const FuzzOptions& options);
+
+// Runs the range and nothing else: nothing is replayed, saved or shrunk. None: it was interrupted,
+// or no process can be made.
+[[nodiscard]] std::optional<SeedTally> tally_seeds(const Scenario& scenario,
+                                                   const FuzzOptions& options);
 
 }  // namespace rejoin::sim

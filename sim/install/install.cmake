@@ -10,7 +10,7 @@ endforeach()
 add_library(rejoin_archive STATIC ${objects})
 set_target_properties(rejoin_archive PROPERTIES OUTPUT_NAME rejoin EXPORT_NAME archive
   LINKER_LANGUAGE CXX)
-target_link_libraries(rejoin_archive PRIVATE ${yaml} ${fmt})
+target_link_libraries(rejoin_archive PRIVATE ${yaml} ${fmt} ${sqlite})
 
 # Apart from it, so that a program with a main of its own keeps that.
 add_library(rejoin_main STATIC $<TARGET_OBJECTS:rejoin>)
@@ -69,7 +69,7 @@ rejoin_install_printed(share/bash-completion/completions rejoin completion bash)
 rejoin_install_printed(share/zsh/vendor-completions _rejoin completion zsh)
 rejoin_install_printed(share/fish/vendor_completions.d rejoin.fish completion fish)
 rejoin_install_printed(share/man/man1 rejoin.1 man)
-foreach(command run validate list schema fuzz shrink compare hunt init check play completion man)
+foreach(command run validate list schema fuzz campaign shrink compare hunt init check play completion man)
   rejoin_install_printed(share/man/man1 rejoin-${command}.1 man ${command})
 endforeach()
 

@@ -4,7 +4,9 @@
 // An index counts from 0 into the list that its comment names; -1 stands for none.
 // Columns of one record are of equal length. Keys may be added; none is renamed.
 
-export type PageData = RunData | ComparisonData | CampaignData;
+import type { HistoryData } from './views/history';
+
+export type PageData = RunData | ComparisonData | CampaignData | HistoryData;
 
 export type Verdict = 'pass' | 'fail' | 'vacuous' | 'unbounded';
 
@@ -368,6 +370,8 @@ export interface CampaignData {
   vacuous: number;
   /** Runs in a real second. */
   per_second: number;
+  /** Failures that were fixed and have returned. */
+  regressions?: { signature: string; story: string }[];
   failures: {
     signature: string;
     invariant: string;

@@ -5,6 +5,7 @@ import type { Tab } from './view';
 import { Report, run_tabs } from './report';
 import { campaign } from './views/campaign';
 import { comparison } from './views/comparison';
+import { project_history } from './views/history';
 
 function tabs_of(data: PageData): Tab[] {
   switch (data.kind) {
@@ -12,6 +13,8 @@ function tabs_of(data: PageData): Tab[] {
       return run_tabs(data);
     case 'comparison':
       return [{ id: 'map', title: 'Comparison', make: (store) => comparison(data, store) }];
+    case 'history':
+      return [{ id: 'history', title: 'History', make: (store) => project_history(data, store) }];
     case 'campaign':
       return [{ id: 'campaign', title: 'Campaign', make: (store) => campaign(data, store) }];
   }

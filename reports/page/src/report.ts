@@ -9,6 +9,7 @@ import { help_sheet, listen } from './keyboard';
 import { search } from './search';
 import { Store, initial, type State } from './state';
 import { on_theme, toggle_theme } from './theme';
+import { history_headline } from './views/history';
 import { key_life } from './views/key';
 import { numbers } from './views/numbers';
 import { spacetime } from './views/spacetime';
@@ -70,6 +71,7 @@ function headline(data: PageData): HTMLElement {
       h('h1', {}, data.scenario),
       h('p', {}, data.says),
     );
+  if (data.kind === 'history') return history_headline(data);
   if (data.kind === 'comparison') {
     const last = data.first_seed + data.seeds - 1;
     const seeds =
@@ -166,7 +168,7 @@ export class Report {
     const tools = h(
       'div',
       { class: 'tools' },
-      data.kind === 'campaign' ? null : finder.element,
+      data.kind === 'campaign' || data.kind === 'history' ? null : finder.element,
       icon('◐', 'light or dark theme (d)', toggle_theme),
       icon('?', 'keyboard shortcuts (?)', () => help.showModal()),
     );

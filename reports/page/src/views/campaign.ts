@@ -7,6 +7,7 @@ import type { Make } from '../view';
 import { command, h, s } from '../dom';
 import { count, plural } from '../format';
 import { framed } from '../table';
+import { regressions } from './history';
 
 /** What stands between two backticks as code. */
 const with_code = (text: string): (string | HTMLElement)[] =>
@@ -190,6 +191,7 @@ export const campaign: Make<CampaignData> = (data) => {
         fact(count(data.vacuous), 'checked nothing'),
         fact(count(data.per_second), 'runs a second'),
       ),
+      ...regressions(data.regressions),
       h('h2', {}, data.failures.length ? 'Failures' : 'No failures'),
       ...failures,
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,

@@ -1,0 +1,168 @@
+#include "sim/app/spread.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iomanip>
+#include <sstream>
+
+#include "model/check.hpp"
+#include "model/hash.hpp"
+#include "model/wire.hpp"
+#include "sim/app/campaign_outputs.hpp"
+#include "sim/app/shell.hpp"
+#include "sim/app/terminal.hpp"
+
+namespace rejoin::app {
+
+namespace spreading {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kSelf = "/proc/self/exe";
+
+std::string short_hash(std::string_view bytes) {
+  return fmt::format("{:012x}", hash64(bytes) >> 16U);
+}
+
+// ` --bug NAME` of rejoin-hunt, or nothing.
+std::string planted_words() {
+  constexpr std::string_view kHunt = "rejoin-hunt";
+  return program_words().starts_with("rejoin-hunt --bug ") ? program_words().substr(kHunt.size())
+                                                           : "";
+}
+
+bool wants_lines(const FuzzCommand& command) {
+  return std::ranges::count(command.outputs, CampaignOutKind::jsonl, &CampaignOut::kind) != 0;
+}
+
+// What a node must be told besides the file and its seeds.
+std::string chunk_flags(const FuzzCommand& command) {
+  std::string out = flags_of(command.selection);
+  if (wants_lines(command)) out += " --out jsonl";
+  return out;
+}
+
+// Adds the files beside the scenario that a hosted system or judge names: `python3 node.py`.
+void add_named_files(const Params& params, std::string& out) {
+  const auto folder = params.all().find("folder");
+  if (folder == params.all().end() || !std::holds_alternative<std::string>(folder->second)) return;
+  for (const auto& [name, value] : params.all()) {
+    const auto* const text = std::get_if<std::string>(&value);
+    // What follows a `>` is written by runs, not read.
+    std::istringstream words(text == nullptr ? "" : text->substr(0, text->find('>')));
+    for (std::string word; words >> std::quoted(word);) {
+      if (word.starts_with("/app/")) word.replace(0, 4, ".");  // as real programs see the folder
+      const fs::path file = fs::path(std::get<std::string>(folder->second)) / word;
+      std::error_code error;
+      if (!fs::is_regular_file(file, error)) continue;
+      out +=
+          fmt::format("{}{} {}", out.empty() ? "" : ", ", word, short_hash(sim::content_of(file)));
+    }
+  }
+}
+
+// In a worker, as drawing a schedule runs code of plugins.
+std::string code_of(const sim::Scenario& scenario) {
+  sim::Workers worker({.count = 1}, [&scenario](ByteView) {
+    std::string out;
+    if (const auto schedule = scenario.materialise(scenario.seed())) {
+      add_named_files(schedule->cluster.system.params, out);
+      for (const auto& [name, params] : schedule->check_params) add_named_files(params, out);
+    }
+    return encode(out);
+  });
+  const auto answer = sim::ask(worker, Bytes(1));
+  return answer ? decode<std::string>(answer->reply).value_or("") : "";
+}
+
+// Builds of one commit differ by their plugins and by uncommitted changes, hence the hash.
+sim::ChunkOrigin origin_of(const FuzzCommand& command, const Job& job) {
+  return {.version = version_words() + ", build " + short_hash(sim::content_of(kSelf)),
+          .scenario = job.scenario.name() + " " + short_hash(job.scenario.merged()),
+          .flags = chunk_flags(command),
+          .code = code_of(job.scenario)};
+}
+
+std::string node_command(const FuzzCommand& command, const Job& job, std::uint64_t cores) {
+  const fs::path self = fs::read_symlink(kSelf);
+  return fmt::format(
+      "cd {}\nprogram={}\n[ -x \"$program\" ] || program={}\nexec \"$program\"{} fuzz {} {} -j {}",
+      shell_word(fs::current_path()), shell_word(self), shell_word(self.filename()),
+      planted_words(), shell_word(job.file.starts_with('-') ? "./" + job.file : job.file),
+      chunk_flags(command), cores);
+}
+
+}  // namespace
+}  // namespace spreading
+
+std::string version_words() {
+  const std::string commit = build_commit();
+  return std::string(kVersion) + (commit.empty() ? "" : " " + commit) + spreading::planted_words();
+}
+
+tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const Job& job,
+                                              const std::string& folder,
+                                              const sim::Project& project) {
+  CHECK_THAT(command.spread.has_value());
+  const Spread& spread = *command.spread;
+  const std::string saved = std::filesystem::canonical(folder);
+  const std::string& mount = spread.engine.mount;
+  for (const std::string& needed : {saved, std::filesystem::current_path().string()}) {
+    if ((needed + "/").starts_with(mount + "/")) continue;
+    return tl::unexpected(error_text(
+        fmt::format("--volume: pods would not see `{}`, which is outside `{}`", needed, mount),
+        "the current folder and --save-dir must be on the volume"));
+  }
+  auto engine = sim::open_engine(spread.engine);
+  if (!engine)
+    return tl::unexpected(error_text("--on " + spread.engine.name + ": " + engine.error()));
+  const sim::ChunkOrigin origin = spreading::origin_of(command, job);
+  const std::string key =
+      spreading::short_hash(fmt::format("{} {} {} {}", hash64(encode(origin)), project.commit,
+                                        sim::seeds_word(command.seeds), spread.chunk_size));
+  return Remote{.key = key,
+                .plan = {.origin = origin,
+                         .seeds = command.seeds,
+                         .size = spread.chunk_size,
+                         .attempts = spread.attempts,
+                         .restart = spread.restart,
+                         .folder = saved + "/chunks/" + key,
+                         .command = spreading::node_command(command, job, spread.engine.cores)},
+                .engine = *std::move(engine)};
+}
+
+ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOptions options) {
+  sim::SeedChunk chunk{.origin = spreading::origin_of(command, job),
+                       .first = command.seeds.first,
+                       .last = command.seeds.last};
+  std::error_code error;
+  if (std::filesystem::is_regular_file(command.chunk, error) &&
+      sim::read_chunk(sim::content_of(command.chunk), chunk.origin, command.seeds)) {
+    return ExitStatus::as_expected;
+  }
+  if (const auto problem = sim::try_to_write(command.chunk)) {
+    print_error(error_text("--chunk: " + *problem));
+    return ExitStatus::bad_input;
+  }
+  if (spreading::wants_lines(command)) {
+    options.on_trial = [&](const sim::Trial& trial) {
+      chunk.lines += json_line(job.scenario.name(), trial);
+    };
+  }
+  const Interruptible interruptible;
+  auto tally = sim::tally_seeds(job.scenario, options);
+  if (!tally) {
+    print_error(error_text(is_interrupted() ? "interrupted before the chunk was finished"
+                                            : "cannot start a process for the runs"));
+    return is_interrupted() ? ExitStatus::interrupted : ExitStatus::own_failure;
+  }
+  chunk.tally = *std::move(tally);
+  const auto problem = sim::write_file(command.chunk, sim::chunk_file(chunk));
+  if (problem) print_error(error_text(*problem));
+  return problem ? ExitStatus::own_failure : ExitStatus::as_expected;
+}
+
+}  // namespace rejoin::app

@@ -1,0 +1,53 @@
+// What a stretch of seeds came to: all that a campaign needs to save, shrink and report.
+//
+// Invariant: tallies are a monoid. Adding up those of neighbouring stretches, from left to right,
+// gives the tally of the whole, wherever it was cut.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "model/campaign_record.hpp"
+#include "sim/explore/trial.hpp"
+
+namespace rejoin::sim {
+
+// Members mean what those of CampaignRecord do.
+struct SeedTally {
+  using Counts = std::map<std::string, std::uint64_t>;
+  struct Failure {
+    Signature signature;
+    std::uint64_t count = 0;  // seeds
+    Trial first;
+    friend bool operator==(const Failure&, const Failure&) = default;
+    REJOIN_FIELDS(signature, count, first)
+  };
+
+  std::uint64_t ran = 0;
+  std::uint64_t vacuous = 0;
+  std::uint64_t events = 0;
+  std::vector<std::uint64_t> failing;
+  std::vector<Failure> failures;  // in the order in which they first showed
+  Counts judged;
+  std::map<std::string, std::string> unjudged;
+  Counts injected;
+  std::map<std::string, Counts> injected_in;
+  Counts reached;
+  Counts messages_sent;
+
+  // Each takes what comes after all that was added so far.
+  void add(const Trial& trial);
+  void add(const SeedTally& later);
+  // Counts the ways in which it failed, but not its seed.
+  void add_failures(const Trial& trial);
+  // Sets the figures of the record. Its groups are left to whoever saves them.
+  void fill(CampaignRecord& record) const;
+
+  friend bool operator==(const SeedTally&, const SeedTally&) = default;
+  REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
+                reached, messages_sent)
+};
+
+}  // namespace rejoin::sim
