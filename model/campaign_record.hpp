@@ -20,6 +20,7 @@ struct FailureGroup {
   std::string saved;      // file of the smallest schedule; empty when none could be saved
   std::string shrunk_to;  // `3 nodes, 1 key, 2 faults, 4 steps (from ...)`; empty: not shrunk
   std::string reproduce;  // the command that shows it again
+  bool mutant = false;    // the first seed ran a mutant, which `run --seed` does not repeat
 };
 
 // A failure that an earlier campaign saved, run again before the first seed.
@@ -46,6 +47,9 @@ struct PlantedBug {
   std::uint64_t p90 = 0;
   std::uint64_t found = 0;  // stretches
   std::uint64_t of = 0;
+  double seconds = 0;  // of processor time, the median
+  bool guided = false;
+  bool swarms = true;
 };
 
 // What no seed came through: the campaign has not tried it, however many seeds passed.
@@ -79,6 +83,11 @@ struct CampaignRecord {
   std::map<std::string, std::uint64_t> injected;  // by fault, over all seeds
   // By fault and by the phase of the cluster in which it struck (`steady`, `electing`, ...).
   std::map<std::string, std::map<std::string, std::uint64_t>> injected_in;
+  // Strikes by fault and by the phase that a victim was in (`consensus: just voted`), never 0;
+  // seeds in which a node entered a phase; seeds that ran a mutant, by mutation.
+  std::map<std::string, std::map<std::string, std::uint64_t>> struck_in{};
+  std::map<std::string, std::uint64_t> phases_entered{};
+  std::map<std::string, std::uint64_t> mutations{};
   // Seeds that came through a phase of a protocol (`read during a repair`), and in which a message
   // of a kind was sent.
   std::map<std::string, std::uint64_t> reached;
@@ -86,6 +95,7 @@ struct CampaignRecord {
   std::vector<Unreached> unreached;    // empty, too, when it was stopped: more seeds might have
   std::vector<std::uint64_t> failing;  // seeds of the range that failed, in order
   std::vector<PlantedBug> planted;     // of a hunt
+  std::vector<PlantedBug> searches{};  // of a hunt: each bug by each way of searching
 };
 
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was

@@ -8,6 +8,7 @@
 
 #include "reports/markup.hpp"
 #include "reports/page.hpp"
+#include "reports/strike_table.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -73,6 +74,7 @@ Json group_json(const FailureGroup& group) {
           {"role", group.role},
           {"says", group.says},
           {"first_seed", group.first_seed},
+          {"mutant", group.mutant},
           {"count", group.count},
           {"saved", group.saved},
           {"shrunk_to", group.shrunk_to},
@@ -95,6 +97,10 @@ Json record_json(const CampaignRecord& record) {
   for (const Unreached& each : record.unreached) {
     unreached.push_back({{"what", each.what}, {"how", each.how}});
   }
+  Json never_hit = Json::object();
+  for (const StrikeRow& row : strike_rows(record)) {
+    if (!row.never.empty()) never_hit[row.phase] = row.never;
+  }
   return {{"scenario", record.scenario},
           {"file", record.file},
           {record.system.empty() ? "sync" : "system", what_ran(record)},
@@ -115,6 +121,10 @@ Json record_json(const CampaignRecord& record) {
           {"replayed", replayed},
           {"judged", record.judged},
           {"injected", record.injected},
+          {"struck_in", record.struck_in},
+          {"phases_entered", record.phases_entered},
+          {"never_hit", never_hit},
+          {"mutations", record.mutations},
           {"reached", record.reached},
           {"messages_sent", record.messages_sent},
           {"unreached", unreached}};
@@ -143,6 +153,7 @@ std::string failure_block(const CampaignRecord& record, const FailureGroup& grou
   if (!group.saved.empty()) out += fmt::format("saved      {}\n", group.saved);
   if (!group.reproduce.empty()) out += fmt::format("reproduce  {}\n", group.reproduce);
   out += fmt::format("seed       {}", group.first_seed);
+  if (group.mutant) out += " (a mutant: only the saved file repeats it)";
   if (group.count > 1) out += fmt::format(", the first of {}", group.count);
   out += '\n';
   if (!record.commit.empty()) out += fmt::format("commit     {}\n", record.commit);
@@ -266,6 +277,7 @@ std::string campaign_text(const CampaignRecord& record, const CampaignTextOption
   add_replayed(page, record);
   add_failures(page, record);
   add_covered(page, record);
+  add_strike_table(page, record);
   add_unreached(page, record);
   page.blank();
   add_verdict(page, record);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "reports/strike_table.hpp"
+
 namespace rejoin::reports {
 
 namespace {
@@ -19,6 +21,7 @@ Json failures_json(const CampaignRecord& record) {
                    {"says", group.says},
                    {"seeds", group.count},
                    {"first", group.first_seed},
+                   {"mutant", group.mutant},
                    {"file", group.saved},
                    {"command", group.reproduce},
                    {"shrunk", group.shrunk_to.empty() ? Json() : Json(group.shrunk_to)}});
@@ -60,15 +63,18 @@ Json unreached_json(const CampaignRecord& record) {
   return out;
 }
 
-Json planted_json(const CampaignRecord& record) {
+Json planted_json(const std::vector<PlantedBug>& bugs) {
   Json out = Json::array();
-  for (const PlantedBug& bug : record.planted) {
+  for (const PlantedBug& bug : bugs) {
     out.push_back({{"bug", bug.bug},
                    {"invariant", bug.invariant},
                    {"median", bug.median},
                    {"p90", bug.p90},
                    {"found", bug.found},
-                   {"of", bug.of}});
+                   {"of", bug.of},
+                   {"seconds", bug.seconds},
+                   {"guided", bug.guided},
+                   {"swarms", bug.swarms}});
   }
   return out;
 }
@@ -92,7 +98,12 @@ std::string campaign_page_json(const CampaignRecord& record, std::string_view ve
   out["rate"] = rate_json(record);
   out["coverage"] = coverage_json(record);
   out["unreached"] = unreached_json(record);
-  out["planted"] = planted_json(record);
+  out["planted"] = planted_json(record.planted);
+  out["searches"] = planted_json(record.searches);
+  out["strikes"] = {{"faults", faults_injected(record)},
+                    {"entered", record.phases_entered},
+                    {"struck", record.struck_in}};
+  out["guidance"] = guidance_text(record);
   return out.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

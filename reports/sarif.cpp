@@ -215,7 +215,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
       failure.rule = group.what;
       failure.signature = group.slug;
       failure.says = group.says;
-      failure.seed = group.first_seed;
+      if (!group.mutant) failure.seed = group.first_seed;
       failure.count = group.count;
       failure.saved = group.saved;
       failure.shrunk_to = group.shrunk_to;

@@ -115,6 +115,7 @@ add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sarif/judge.sh
   ${PROJECT_BINARY_DIR}/rejoin ${PROJECT_BINARY_DIR}/sarif)
 set_tests_properties(${name} PROPERTIES LABELS sarif SKIP_RETURN_CODE 77)
 # Planted bugs, in the whole simulator.
+rejoin_test(guide rejoin_explore rejoin_hosting rejoin_reports rejoin_scenario ${REJOIN_CORE})
 rejoin_test(hunt rejoin_scenario ${REJOIN_SIMULATOR} ${REJOIN_PROTOCOLS_hunt})
 rejoin_test(reports rejoin_reports rejoin_model nlohmann_json::nlohmann_json)
 # What repairs cost by the size of the data, fitted as reports fit it.

@@ -49,6 +49,7 @@ std::string json_line(const std::string& scenario, const sim::Trial& trial) {
            {"digest", trial.digest},
            {"events", trial.events},
            {"virtual_ns", trial.virtual_end.time_since_epoch().count()}};
+  if (!trial.mutation.empty()) out["mutation"] = trial.mutation;
   if (trial.failed()) {
     const sim::Signature& first = trial.signatures.front();
     out["signature"] = sim::to_slug(first);

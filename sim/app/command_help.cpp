@@ -100,7 +100,8 @@ const std::vector<CommandHelp>& command_help() {
            "Each seed draws what the file leaves open: its picks and the faults of its "
            "`nemesis`. Every violation is a failure, whatever the file expects. Failures of "
            "one kind are saved once, as the smallest scenario that still shows them; the next "
-           "search runs these first.",
+           "search runs these first. Under --guide coverage most seeds run a mutant of an earlier "
+           "run, which its saved file repeats and `run --seed` does not.",
        .examples = {{"fuzz partition-rejoin --sync none",
                      "seeds 1 to 1000, with no repair to keep the data right"},
                     {"fuzz partition-rejoin --runs 1000000 --max-time 10m -x",
@@ -126,7 +127,8 @@ const std::vector<CommandHelp>& command_help() {
        .takes = "",
        .about = "count how many seeds it takes to find each planted bug",
        .details = "It plants known bugs in the protocols, one at a time, and searches until the "
-                  "invariant that should catch the bug breaks. `rejoin list mutants` names them.",
+                  "invariant that should catch the bug breaks. `rejoin list mutants` names them. "
+                  "Random and guided search are shown side by side.",
        .examples = {{"hunt --bug raft-no-pre-vote", "one bug"},
                     {"hunt --runs 1000 --out hunt.html", "all of them, as a page"}},
        .exits = {{ExitStatus::as_expected, "every bug was found"},

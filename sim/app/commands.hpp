@@ -115,6 +115,7 @@ struct FuzzCommand {
   std::optional<std::chrono::milliseconds> time_max{};  // real
   std::string save_dir{};  // empty: results/fuzz/SCENARIO, see folder_of
   bool shrinks = true;
+  std::optional<sim::Guide> guide{};  // none: sim::default_guide
   std::vector<CampaignOut> outputs{};
   bool open = false;  // the page, when it is written
 };
@@ -127,6 +128,8 @@ struct HuntCommand {
   std::vector<std::string> bugs{};  // empty: all
   std::uint64_t runs = 200;         // at most, of a stretch of seeds
   std::uint32_t stretches = 5;
+  std::uint64_t first_seed = 1;
+  std::vector<bool> swarms{true, false};  // a table for each
   std::uint32_t jobs = 0;
   std::string page{};  // a file of HTML to write; `-`: standard output; empty: none
 };

@@ -172,6 +172,14 @@ const std::map<std::string_view, Offer>& offers() {
       {"[FILTER]", offer_filters},
       {"A,B,...", offer_metrics},
       {"LANGUAGE", [](Line& line) { line.add(language_names()); }},
+      {"GUIDE",
+       [](Line& line) {
+         line.add(std::vector<std::string>{"random", "coverage"});
+       }},
+      {"SWARMS",
+       [](Line& line) {
+         line.add(std::vector<std::string>{"with", "without", "both"});
+       }},
       {"BUG", [](Line& line) { line.add(listed_names("mutants")); }},
       {"WORKLOAD", [](Line& line) { line.add(maelstrom_workloads()); }},
       {"NAME", offer_baselines},

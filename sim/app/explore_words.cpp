@@ -5,6 +5,7 @@
 #include <charconv>
 #include <limits>
 
+#include "model/listing.hpp"
 #include "model/params.hpp"
 #include "sim/app/meant.hpp"
 #include "sim/app/out_words.hpp"
@@ -34,6 +35,13 @@ std::optional<sim::SeedRange> seeds_in(std::string_view text) {
   const auto last = number_in(text.substr(dots + 2));
   if (!first || !last || *first > *last) return std::nullopt;
   return sim::SeedRange{.first = *first, .last = *last};
+}
+
+// Text for standard error if the flag was given another word than these.
+std::optional<std::string> not_one_of(const std::string& flag, const std::string& word,
+                                      const std::vector<std::string>& known) {
+  if (word.empty() || std::ranges::count(known, word) != 0) return std::nullopt;
+  return error_text(flag + ": `" + word + "` is not valid", hint_of(word, known, "choices"));
 }
 
 }  // namespace
@@ -118,6 +126,11 @@ void declare_fuzz(CLI::App& command, ExploreWords& words) {
   command.add_option("--seeds", words.seeds, "run these seeds, both ends included")
       ->type_name("A..B");
   declare_jobs(command, words.jobs);
+  command
+      .add_option("--guide", words.guide,
+                  "random runs each seed as it is drawn, coverage mutates the runs that showed "
+                  "something rare; unless said, coverage where it is known to win")
+      ->type_name("GUIDE");
   command.add_flag("-x,--exitfirst", words.stop_first, "stop at the first failure");
   command.add_option("--max-failures", words.max_failures, "stop after N failures")->type_name("N");
   command
@@ -151,6 +164,12 @@ void declare_hunt(CLI::App& command, ExploreWords& words) {
       .add_option("--stretches", words.stretches,
                   "search N times for each bug, with other seeds; 5 unless said")
       ->type_name("N");
+  command.add_option("--seed", words.first_seed, "begin with this seed; 1 unless said")
+      ->type_name("N");
+  command
+      .add_option("--swarms", words.swarms,
+                  "with (each seed leaves some faults out), without, or both; both unless said")
+      ->type_name("SWARMS");
   declare_jobs(command, words.jobs);
   command.add_option("--out", words.pages, "also write a page; html=- is standard output")
       ->type_name("html[=FILE]")
@@ -211,6 +230,11 @@ tl::expected<Command, std::string> fuzz_of(Selection selection, const ExploreWor
         "--out: a page is of one campaign, and these are " + std::to_string(selection.files.size()),
         "one file at a time"));
   }
+  if (const auto wrong = not_one_of("--guide", words.guide, {"random", "coverage"})) {
+    return tl::unexpected(*wrong);
+  }
+  if (words.guide == "random") out.guide = sim::Guide::random;
+  if (words.guide == "coverage") out.guide = sim::Guide::coverage;
   out.save_dir = words.save_dir;
   out.shrinks = !words.no_shrink;
   out.selection = std::move(selection);
@@ -237,6 +261,14 @@ tl::expected<Command, std::string> hunt_of(const ExploreWords& words) {
   const auto stretches = count_of("--stretches", words.stretches, out.stretches, 1'000);
   if (!stretches) return tl::unexpected(stretches.error());
   out.stretches = static_cast<std::uint32_t>(*stretches);
+  const auto seed = count_of("--seed", words.first_seed, 1,
+                             std::numeric_limits<std::uint64_t>::max() - *runs * *stretches + 1);
+  if (!seed) return tl::unexpected(seed.error());
+  out.first_seed = *seed;
+  if (const auto wrong = not_one_of("--swarms", words.swarms, {"with", "without", "both"})) {
+    return tl::unexpected(*wrong);
+  }
+  if (words.swarms == "with" || words.swarms == "without") out.swarms = {words.swarms == "with"};
   const auto requests = outs_of<CampaignOut>(words.pages, kCampaignKinds, "campaigns");
   if (!requests) return tl::unexpected(requests.error());
   for (const CampaignOut& request : *requests) {

@@ -44,6 +44,9 @@ struct ExploreWords {
   bool no_shrink = false;
   std::vector<std::string> bugs;
   std::string stretches;
+  std::string guide;
+  std::string swarms;
+  std::string first_seed;
   std::vector<std::string> pages;
 };
 

@@ -143,6 +143,7 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
 sim::FuzzOptions options_of(const FuzzCommand& command, const Search& search) {
   sim::FuzzOptions out{.seeds = command.seeds, .file = search.job.file};
   out.jobs = jobs_of(command.jobs);
+  out.guide = command.guide.value_or(sim::default_guide(search.job.scenario, search.system));
   out.failures_max = command.failures_max;
   out.time_max = command.time_max;
   out.shrinks = command.shrinks;

@@ -41,6 +41,10 @@ ExitStatus run_sibling(const HuntCommand& command) {
   }
   words.push_back("--runs=" + std::to_string(command.runs));
   words.push_back("--stretches=" + std::to_string(command.stretches));
+  words.push_back("--seed=" + std::to_string(command.first_seed));
+  if (command.swarms.size() == 1) {
+    words.emplace_back(command.swarms.front() ? "--swarms=with" : "--swarms=without");
+  }
   if (command.jobs != 0) words.push_back("--jobs=" + std::to_string(command.jobs));
   if (!command.page.empty()) words.push_back("--out=html=" + command.page);
   std::vector<char*> pointers;
@@ -58,24 +62,27 @@ std::string seeds_text(const std::optional<std::uint64_t>& seeds, std::uint64_t 
 
 // Cells of one way of searching.
 void add_search(std::vector<reports::Cell>& row, const sim::Hunted& hunted, std::uint64_t runs) {
-  row.push_back({fmt::format("{} of {}", hunted.found(), hunted.seeds.size()),
+  row.push_back({fmt::format("{}/{}", hunted.found(), hunted.seeds.size()),
                  hunted.found() == 0 ? reports::Paint::bad : reports::Paint::plain});
   row.push_back({seeds_text(hunted.percentile(50), runs)});
   row.push_back({seeds_text(hunted.percentile(90), runs)});
+  row.push_back(
+      {fmt::format("{}{:.2f}", hunted.percentile(50) ? "" : "> ", hunted.median_seconds())});
 }
 
 std::optional<std::uint64_t> clean_seeds(const sim::Hunted& hunted) {
   return sim::clean_seeds_needed(hunted.found(), hunted.ran);
 }
 
-// With swarms, as the search is run. A stretch that did not find it counts as all of its seeds.
+// A stretch that did not find it counts as all of its seeds.
 PlantedBug planted_of(const MutantSpec& bug, const sim::Hunted& hunted, std::uint64_t runs) {
   return {.bug = std::string(bug.name),
           .invariant = std::string(bug.invariant),
           .median = hunted.percentile(50).value_or(runs),
           .p90 = hunted.percentile(90).value_or(runs),
           .found = hunted.found(),
-          .of = hunted.seeds.size()};
+          .of = hunted.seeds.size(),
+          .seconds = hunted.median_seconds()};
 }
 
 // Text for standard error, or none.
@@ -92,12 +99,6 @@ std::optional<std::string> write_page(const std::string& path, const CampaignRec
   out.close();
   if (out) return std::nullopt;
   return cannot_text("write", path, errno);
-}
-
-std::optional<std::uint64_t> better(const std::optional<std::uint64_t>& one,
-                                    const std::optional<std::uint64_t>& other) {
-  if (!one || !other) return one ? one : other;
-  return std::min(*one, *other);
 }
 
 // Swarms draw by seed which classes of faults there are; the baseline has all of them, always. A
@@ -148,6 +149,131 @@ tl::expected<std::vector<const MutantSpec*>, std::string> chosen_bugs(const Hunt
   return bugs;
 }
 
+// Both searches for one bug: a row of a table.
+struct HuntRow {
+  const MutantSpec* bug = nullptr;
+  bool swarms = true;
+  sim::Hunted random{};
+  sim::Hunted guided{};
+};
+
+// A row that was interrupted is left out: it has nothing to compare.
+std::vector<HuntRow> hunt_rows(const HuntCommand& command,
+                               const std::vector<const MutantSpec*>& bugs,
+                               const std::vector<BugSearch>& searches) {
+  sim::HuntOptions options{.first_seed = command.first_seed,
+                           .runs_max = command.runs,
+                           .stretches = command.stretches,
+                           .jobs = command.jobs != 0 ? command.jobs : all_cores(),
+                           .run = {.expectations = false, .dispatch = guarded_dispatch()}};
+  options.interrupted = is_interrupted;
+  ProgressLine progress;
+  std::vector<HuntRow> rows;
+  for (std::size_t i = 0; i < bugs.size(); ++i) {
+    for (const bool swarms : command.swarms) {
+      const std::optional<Job>& plain = searches[i].plain;
+      if (!plain && swarms != command.swarms.front()) continue;
+      const auto search = [&](sim::Guide guide, std::string_view how) {
+        options.guide = guide;
+        options.on_progress = [&](std::uint32_t stretch, std::uint64_t ran) {
+          progress.show(fmt::format("{} ({} of {}), {} {} swarms: stretch {} of {}, {}",
+                                    bugs[i]->name, i + 1, bugs.size(), how,
+                                    swarms ? "with" : "without", stretch, command.stretches,
+                                    reports::counted(static_cast<std::size_t>(ran), "seed")));
+        };
+        return sim::hunt((plain && !swarms ? *plain : searches[i].swarm).scenario, *bugs[i],
+                         options);
+      };
+      planter(bugs[i]->name);
+      HuntRow row{.bug = bugs[i], .swarms = swarms, .random = search(sim::Guide::random, "random")};
+      if (!is_interrupted()) row.guided = search(sim::Guide::coverage, "guided");
+      planter("");
+      progress.clear();
+      if (is_interrupted()) return rows;
+      rows.push_back(std::move(row));
+    }
+  }
+  return rows;
+}
+
+void add_hunt_table(reports::Page& page, const std::vector<HuntRow>& rows, bool swarms,
+                    std::uint64_t runs) {
+  reports::Table table{{{"bug"}}, {}};
+  for (const char* const title :
+       {"random", "median", "90%", "time", "guided", "median", "90%", "time", "clean"}) {
+    table.columns.push_back({title, reports::Align::right});
+  }
+  std::size_t wins = 0;
+  std::size_t losses = 0;
+  struct Total {
+    std::uint64_t ran = 0;
+    double seconds = 0;
+  };
+  Total random;
+  Total guided;
+  for (const HuntRow& row : rows) {
+    if (row.swarms != swarms) continue;
+    std::vector<reports::Cell> cells{{std::string(row.bug->name)}};
+    add_search(cells, row.random, runs);
+    add_search(cells, row.guided, runs);
+    // Guided runs depend on each other, so the bound holds for random ones only.
+    const std::optional<std::uint64_t> needed = clean_seeds(row.random);
+    cells.push_back({needed ? grouped(*needed) : "unknown"});
+    table.rows.push_back(std::move(cells));
+    const std::uint64_t before = row.random.percentile(50).value_or(runs + 1);
+    const std::uint64_t after = row.guided.percentile(50).value_or(runs + 1);
+    wins += after < before ? 1U : 0U;
+    losses += after > before ? 1U : 0U;
+    random.ran += row.random.ran;
+    guided.ran += row.guided.ran;
+    for (const double seconds : row.random.seconds) random.seconds += seconds;
+    for (const double seconds : row.guided.seconds) guided.seconds += seconds;
+  }
+  if (table.rows.empty()) return;
+  page.section(
+      fmt::format("Seeds needed to find each planted bug, {} swarms", swarms ? "with" : "without"));
+  page.table(table);
+  page.paragraph(
+      fmt::format("The median of guided search is lower for {} and higher for {}. In all, random "
+                  "search took {} and {:.1f} s, guided search {} and {:.1f} s.",
+                  reports::counted(wins, "bug"), losses, reports::counted(random.ran, "seed"),
+                  random.seconds, reports::counted(guided.ran, "seed"), guided.seconds),
+      2);
+}
+
+std::string hunt_text(const HuntCommand& command, const std::vector<HuntRow>& rows) {
+  constexpr std::size_t kWidth = 100;
+  reports::Page page(kWidth, wants_colour());
+  for (const bool swarms : command.swarms) add_hunt_table(page, rows, swarms, command.runs);
+  page.blank();
+  page.paragraph(
+      fmt::format("random and guided: in how many stretches of {} seeds that search found the bug. "
+                  "median and 90%: how many seeds it took. time: the median, in seconds of "
+                  "processor time. With swarms, each seed leaves some faults out. clean: how many "
+                  "random seeds must pass after a fix for 99% confidence, if the bug is as rare as "
+                  "these stretches allow (the lower 99% bound of Clopper and Pearson).",
+                  command.runs),
+      2);
+  return page.take();
+}
+
+CampaignRecord hunt_record(const HuntCommand& command, const std::vector<HuntRow>& rows) {
+  CampaignRecord record;
+  record.scenario = "hunt";
+  record.sync = "the planted bugs' own scenarios";
+  for (const HuntRow& row : rows) {
+    record.ran += row.random.ran + row.guided.ran;
+    for (const bool guided : {false, true}) {
+      PlantedBug search = planted_of(*row.bug, guided ? row.guided : row.random, command.runs);
+      search.guided = guided;
+      search.swarms = row.swarms;
+      if (!guided && row.swarms == command.swarms.front()) record.planted.push_back(search);
+      record.searches.push_back(std::move(search));
+    }
+  }
+  return record;
+}
+
 }  // namespace
 
 void set_planter(Planter plant) {
@@ -189,73 +315,16 @@ ExitStatus execute(const HuntCommand& command) {
     print_error(cannot_text("write", command.page, errno));
     return ExitStatus::bad_input;
   }
-  sim::HuntOptions options{.runs_max = command.runs,
-                           .stretches = command.stretches,
-                           .jobs = command.jobs != 0 ? command.jobs : all_cores(),
-                           .run = {.expectations = false, .dispatch = guarded_dispatch()}};
-  reports::Table table{{{"bug"},
-                        {"found", reports::Align::right},
-                        {"median", reports::Align::right},
-                        {"90%", reports::Align::right},
-                        {"without: found", reports::Align::right},
-                        {"median", reports::Align::right},
-                        {"90%", reports::Align::right},
-                        {"clean seeds", reports::Align::right}},
-                       {}};
-  bool missed = false;
-  CampaignRecord record;
-  record.scenario = "hunt";
-  record.sync = "the planted bugs' own scenarios";
   const auto start = std::chrono::steady_clock::now();
   const Interruptible interruptible;
-  ProgressLine progress;
-  options.interrupted = is_interrupted;
-  for (std::size_t i = 0; i < bugs.size() && !is_interrupted(); ++i) {
-    const auto search = [&](const Job& job, std::string_view how) {
-      options.on_progress = [&](std::uint32_t stretch, std::uint64_t ran) {
-        progress.show(fmt::format("{} ({} of {}), {}: stretch {} of {}, {}", bugs[i]->name, i + 1,
-                                  bugs.size(), how, stretch, command.stretches,
-                                  reports::counted(static_cast<std::size_t>(ran), "seed")));
-      };
-      return sim::hunt(job.scenario, *bugs[i], options);
-    };
-    planter(bugs[i]->name);
-    const sim::Hunted swarm = search(searches[i].swarm, "with swarms");
-    std::optional<sim::Hunted> plain;
-    if (searches[i].plain) plain = search(*searches[i].plain, "without");
-    planter("");
-    progress.clear();
-    // Of one that was cut off there is nothing to compare.
-    if (swarm.interrupted || (plain && plain->interrupted)) break;
-    missed = missed || (swarm.found() == 0 && (!plain || plain->found() == 0));
-    record.ran += swarm.ran + (plain ? plain->ran : 0);
-    record.planted.push_back(planted_of(*bugs[i], swarm, command.runs));
-    std::vector<reports::Cell> row{{std::string(bugs[i]->name)}};
-    add_search(row, swarm, command.runs);
-    std::optional<std::uint64_t> needed = clean_seeds(swarm);
-    if (plain) {
-      add_search(row, *plain, command.runs);
-      needed = better(needed, clean_seeds(*plain));
-    } else {
-      row.insert(row.end(), 3, {"-"});
-    }
-    row.push_back({needed ? grouped(*needed) : "unknown"});
-    table.rows.push_back(std::move(row));
-  }
-  constexpr std::size_t kWidth = 100;
-  reports::Page page(kWidth, wants_colour());
-  page.section("Seeds needed to find each planted bug");
-  page.table(table);
-  page.paragraph(
-      fmt::format("found: in how many stretches of {} seeds the bug showed. median and 90%: how "
-                  "many seeds that took. The first columns are of seeds that each leave some "
-                  "faults out (swarm testing), the next ones of seeds with all of them (-: the "
-                  "scenario draws no faults). clean seeds: how many must pass after a fix for 99% "
-                  "confidence, in the search that needs fewer, if the bug is as rare as these "
-                  "stretches allow (the lower 99% bound of Clopper and Pearson).",
-                  command.runs),
-      2);
-  if (command.page != "-") print(page.take());
+  const std::vector<HuntRow> rows = hunt_rows(command, bugs, searches);
+  if (command.page != "-") print(hunt_text(command, rows));
+  CampaignRecord record = hunt_record(command, rows);
+  const bool missed = std::ranges::any_of(bugs, [&rows](const MutantSpec* bug) {
+    return std::ranges::none_of(rows, [bug](const HuntRow& row) {
+      return row.bug == bug && row.random.found() + row.guided.found() != 0;
+    });
+  });
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - start;
   record.seconds = took.count();
   if (const auto problem = write_page(command.page, record)) {

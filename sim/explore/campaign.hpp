@@ -3,6 +3,7 @@
 // Invariants:
 // 1. What is told of a seed, and in which order, does not depend on the number of workers. So the
 //    campaigns of two halves of a range tell, one after the other, what that of the whole does.
+//    Guided, that holds where the first half is a multiple of kGuideBlock.
 // 2. A seed that kills or hangs its worker is told of like any other, and the campaign goes on.
 // 3. Memory is bounded, whatever the number of seeds: a worker may be ahead of the slowest by so
 //    many seeds and no more.
@@ -27,6 +28,19 @@ struct SeedRange {
   [[nodiscard]] std::uint64_t count() const { return last - first + 1; }
 };
 
+// Guided search begins anew after so many runs, counted from the first of the range.
+inline constexpr std::uint64_t kGuideBlock = 1'000;
+
+enum class Guide : std::uint8_t {
+  random,    // each seed runs its own schedule
+  coverage,  // most seeds run mutants of earlier runs (guide.hpp)
+  // Coverage in whole blocks, random in a shorter rest: whoever names a few seeds means those.
+  whole_blocks,
+};
+
+// Without --guide: coverage where it was measured to win (guide.md). `system`: as RunRecord has it.
+[[nodiscard]] Guide default_guide(const Scenario& scenario, const std::string& system);
+
 class CampaignListener {
  public:
   virtual ~CampaignListener() = default;
@@ -46,6 +60,6 @@ enum class CampaignEnd : std::uint8_t {
 
 // The workers take seeds (trial_work of a scenario), and have nothing open.
 [[nodiscard]] CampaignEnd run_campaign(const SeedRange& seeds, Workers& workers,
-                                       CampaignListener& listener);
+                                       CampaignListener& listener, Guide guide = Guide::random);
 
 }  // namespace rejoin::sim

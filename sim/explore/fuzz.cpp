@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/explore/guide.hpp"
 #include "sim/run/coverage.hpp"
 
 namespace rejoin::sim {
@@ -216,7 +217,7 @@ class Fuzz final : public CampaignListener {
       Left left(*this);
       (void)run_campaign({.first = seed, .last = seed}, workers_, left);
     }
-    if (!no_process()) (void)run_campaign(options_.seeds, workers_, *this);
+    if (!no_process()) (void)run_campaign(options_.seeds, workers_, *this, options_.guide);
   }
 
   // A seed that is not in the range: its failure counts, the seed does not.
@@ -251,6 +252,7 @@ class Fuzz final : public CampaignListener {
     // Of a phase, and of a kind of message, the seeds that came so far.
     count_seed(trial.reached, record.reached);
     count_seed(trial.messages_sent, record.messages_sent);
+    tally_guidance(trial, record);
     if (trial.failed()) record.failing.push_back(trial.seed);
     if (options_.on_trial) options_.on_trial(trial);
     ++(trial.failed() ? record.failed : record.passed);
@@ -280,7 +282,7 @@ class Fuzz final : public CampaignListener {
                              .shrunk_to = {},
                              .reproduce = {}},
                   .schedule = {}};
-      save_as_found(group);
+      save_as_found(group, trial.variation);
       groups_.push_back(std::move(group));
     }
   }
@@ -297,12 +299,13 @@ class Fuzz final : public CampaignListener {
 
   // Of what an earlier campaign saved and what was found now, the smaller one stays; but only what
   // still shows it is saved at all.
-  void save_as_found(Group& group) {
-    if (options_.reproduce_seed) {
+  void save_as_found(Group& group, const Bytes& variation) {
+    group.report.mutant = !variation.empty();
+    if (options_.reproduce_seed && variation.empty()) {
       group.report.reproduce = options_.reproduce_seed(group.report.first_seed);
     }
     if (group.signature.what == "no-schedule") return;
-    auto schedule = drawn(aside_, group.report.first_seed);
+    auto schedule = drawn(aside_, group.report.first_seed, variation);
     if (!schedule) return;  // drawing it is what fails
     schedule->expect = {};
     if (const Saved* before = still_shown(group.signature)) {

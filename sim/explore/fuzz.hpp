@@ -37,6 +37,7 @@ struct FuzzProgress {
 struct FuzzOptions {
   SeedRange seeds;
   std::uint32_t jobs = 1;
+  Guide guide = Guide::random;
   std::uint64_t failures_max = 0;  // 0: no bound
   // Real, for the seeds; and as much again for shrinking what they showed.
   std::optional<std::chrono::milliseconds> time_max{};

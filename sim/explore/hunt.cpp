@@ -1,5 +1,7 @@
 #include "sim/explore/hunt.hpp"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <cmath>
 
@@ -9,6 +11,18 @@
 namespace rejoin::sim {
 
 namespace {
+
+// Of this process and of the workers that have ended: busy neighbours do not count.
+double hunt_processor_seconds() {
+  double sum = 0;
+  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+    ::rusage used{};
+    ::getrusage(who, &used);
+    sum += static_cast<double>(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
+           static_cast<double>(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
+  }
+  return sum;
+}
 
 class FirstCatch final : public CampaignListener {
  public:
@@ -57,19 +71,29 @@ std::optional<std::uint64_t> Hunted::percentile(unsigned percent) const {
   return sorted[rank - 1];
 }
 
+double Hunted::median_seconds() const {
+  std::vector<double> sorted = seconds;
+  std::sort(sorted.begin(), sorted.end());
+  return sorted.empty() ? 0 : sorted[(sorted.size() - 1) / 2];
+}
+
 Hunted hunt(const Scenario& scenario, const MutantSpec& bug, const HuntOptions& options) {
-  Workers workers({.count = options.jobs}, trial_work(scenario, options.run));
   Hunted out;
   for (std::uint32_t stretch = 0; stretch < options.stretches; ++stretch) {
     const std::uint64_t first = options.first_seed + stretch * options.runs_max;
     FirstCatch listener(bug.invariant, stretch + 1, options);
-    const CampaignEnd end =
-        run_campaign({.first = first, .last = first + options.runs_max - 1}, workers, listener);
+    const double began = hunt_processor_seconds();
+    const CampaignEnd end = [&] {
+      Workers workers({.count = options.jobs}, trial_work(scenario, options.run));
+      return run_campaign({.first = first, .last = first + options.runs_max - 1}, workers, listener,
+                          options.guide);
+    }();
     if (end == CampaignEnd::no_more_workers) break;
     out.interrupted = options.interrupted();
     // What was cut off says nothing of how long it takes.
     if (end == CampaignEnd::enough && !listener.found()) break;
     out.seeds.push_back(listener.found());
+    out.seconds.push_back(hunt_processor_seconds() - began);
     out.ran += listener.ran();
     if (out.interrupted) break;
   }

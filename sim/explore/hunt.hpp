@@ -1,6 +1,5 @@
-// `rejoin hunt`: how many seeds the search needs to find each planted bug, with swarms (each seed
-// leaves out some classes of faults) and without, over several stretches of seeds. A search is as
-// good as the bugs that it finds.
+// `rejoin hunt`: how many seeds and how much time a search needs to find a planted bug, over
+// several stretches of seeds. A search is as good as the bugs that it finds.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +9,7 @@
 #include <vector>
 
 #include "model/mutant.hpp"
-#include "sim/explore/trial.hpp"
+#include "sim/explore/campaign.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
@@ -19,13 +18,17 @@ namespace rejoin::sim {
 // that broke the invariant which must catch it; none when no seed did.
 struct Hunted {
   std::vector<std::optional<std::uint64_t>> seeds;
-  std::uint64_t ran = 0;     // seeds of all of these stretches
-  bool interrupted = false;  // then the stretch that was under way is not among them
+  std::uint64_t ran = 0;          // seeds of all of these stretches
+  bool interrupted = false;       // then the stretch that was under way is not among them
+  std::vector<double> seconds{};  // of each stretch: processor time of all processes
 
   [[nodiscard]] std::size_t found() const;
   // Of the seeds needed, in percent from 0 to 100, by nearest rank; a stretch in which it was not
   // found counts as more than any. None: it is such a one.
   [[nodiscard]] std::optional<std::uint64_t> percentile(unsigned percent) const;
+  // By nearest rank; 0 without stretches. One that did not find the bug counts with the time that
+  // it took, so this is a lower bound where there is no median of seeds.
+  [[nodiscard]] double median_seconds() const;
 };
 
 struct HuntOptions {
@@ -33,6 +36,7 @@ struct HuntOptions {
   std::uint64_t runs_max = 200;  // of a stretch
   std::uint32_t stretches = 5;
   std::uint32_t jobs = 1;
+  Guide guide = Guide::random;
   RunOptions run{.expectations = false};
   std::function<bool()> interrupted = [] { return false; };
   // Several times a second: which stretch, from 1 on, and how many seeds of it have been run.

@@ -14,14 +14,15 @@ namespace rejoin::sim {
 
 namespace {
 
-enum class Question : std::uint8_t { run_seed, run_schedule, draw, portrait };
+enum class Question : std::uint8_t { run_seed, run_schedule, draw, portrait, run_guided };
 
 struct TrialTask {
   Question question{};
   std::uint64_t seed = 0;
   Bytes schedule;
   Signature signature;
-  REJOIN_FIELDS(question, seed, schedule, signature)
+  Bytes variation{};
+  REJOIN_FIELDS(question, seed, schedule, signature, variation)
 };
 
 struct Drawn {
@@ -41,16 +42,86 @@ Trial without_schedule(std::uint64_t seed, const std::string& why) {
 }
 
 // What the seed draws, if it can be run; else why not.
-tl::expected<Schedule, std::string> draw(const Scenario& scenario, std::uint64_t seed) {
-  auto schedule = scenario.materialise(seed);
+tl::expected<Schedule, std::string> draw(const Scenario& scenario, const Variation& variation,
+                                         std::vector<StrikeWindow>* windows = nullptr) {
+  auto schedule = scenario.vary(variation, windows);
   if (!schedule) return tl::unexpected(schedule.error().front().message);
   const std::vector<std::string> complaints = check_schedule(*schedule);
   if (!complaints.empty()) return tl::unexpected(complaints.front());
   return *std::move(schedule);
 }
 
-Bytes drawn_of(const Scenario& scenario, std::uint64_t seed) {
-  const auto schedule = draw(scenario, seed);
+// Clears the task's variation if the seed's own schedule has to take its place.
+tl::expected<Schedule, std::string> draw_varied(const Scenario& scenario, TrialTask& task,
+                                                std::vector<StrikeWindow>& windows) {
+  if (!task.variation.empty()) {
+    const std::optional<Variation> variation = decode<Variation>(task.variation);
+    if (!variation) return tl::unexpected(std::string("the run has a damaged variation"));
+    if (auto schedule = draw(scenario, *variation, &windows)) return schedule;
+    task.variation.clear();
+    windows.clear();
+  }
+  return draw(scenario, Variation::of_seed(task.seed), &windows);
+}
+
+// Each kind of reliance is tried equally often, or the many writes would hide the few votes.
+std::vector<StrikeAim> sample_aims(const Sightings& seen, const std::vector<StrikeWindow>& windows,
+                                   std::uint64_t seed) {
+  constexpr std::size_t kAimsMax = 8;
+  constexpr std::size_t kTriesMax = 48;
+  DrawKey key{.seed = seed, .domain = Domain::nemesis};
+  const auto roll = [&key](std::size_t bound) {
+    ++key.attempt;
+    return static_cast<std::size_t>(below(rejoin::draw(key), bound));
+  };
+  std::vector<StrikeAim> out;
+  for (std::size_t i = 0; i < kTriesMax && out.size() < kAimsMax && !windows.empty(); ++i) {
+    const StrikeWindow& window = windows[roll(windows.size())];
+    const std::vector<Reliance>& all = seen.reliances[roll(Reliance::kKinds)];
+    const auto first_from = [&all](MonotonicTime at) {
+      const auto is_before = [at](const Reliance& each) { return each.at < at; };
+      return static_cast<std::size_t>(std::partition_point(all.begin(), all.end(), is_before) -
+                                      all.begin());
+    };
+    const std::size_t first = first_from(window.from);
+    const std::size_t end = first_from(window.until - 1us);
+    if (first >= end) continue;
+    const Reliance& chosen = all[first + roll(end - first)];
+    const StrikeAim aim{.strike = window.strike,
+                        .at = std::chrono::floor<std::chrono::microseconds>(chosen.at) + 1us,
+                        .node = chosen.node};
+    const bool may = window.victims.empty() || std::ranges::count(window.victims, aim.node) != 0;
+    if (may && std::ranges::count(out, aim) == 0) out.push_back(aim);
+  }
+  return out;
+}
+
+Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options) {
+  std::vector<StrikeWindow> windows;
+  const auto schedule = draw_varied(scenario, task, windows);
+  if (!schedule) return without_schedule(task.seed, schedule.error());
+  Sightings seen;
+  options.sightings = &seen;
+  options.guides = true;
+  Trial out = run_trial(*schedule, options);
+  out.seed = task.seed;
+  out.variation = std::move(task.variation);
+  out.leads.aims = sample_aims(seen, windows, task.seed);
+  out.leads.features = std::move(seen.features);
+  MonotonicTime last_strike{};
+  for (const auto& [label, at] : out.began) {
+    if (label.starts_with("nemesis-")) last_strike = std::max(last_strike, at);
+  }
+  for (const MonotonicTime at : seen.first_seen) {
+    if (at >= last_strike) break;
+    out.leads.first_seen_ms.push_back(at.time_since_epoch() / 1ms);
+  }
+  return out;
+}
+
+Bytes drawn_of(const Scenario& scenario, TrialTask task) {
+  std::vector<StrikeWindow> windows;
+  const auto schedule = draw_varied(scenario, task, windows);
   Drawn out;
   if (schedule) {
     out.schedule = encode_schedule(*schedule);
@@ -73,7 +144,7 @@ Bytes answer_to(ByteView bytes, const Trade& trade) {
   switch (task->question) {
     case Question::run_seed: {
       CHECK_THAT(trade.scenario != nullptr);
-      const auto schedule = draw(*trade.scenario, task->seed);
+      const auto schedule = draw(*trade.scenario, Variation::of_seed(task->seed));
       return encode(schedule ? run_trial(*schedule, trade.options)
                              : without_schedule(task->seed, schedule.error()));
     }
@@ -84,7 +155,10 @@ Bytes answer_to(ByteView bytes, const Trade& trade) {
     }
     case Question::draw:
       CHECK_THAT(trade.scenario != nullptr);
-      return drawn_of(*trade.scenario, task->seed);
+      return drawn_of(*trade.scenario, *task);
+    case Question::run_guided:
+      CHECK_THAT(trade.scenario != nullptr);
+      return encode(guided_trial(*trade.scenario, *task, trade.options));
     case Question::portrait:
       break;
   }
@@ -111,6 +185,8 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
   counting.verdict_only = true;
   counting.phases = &phases;
   counting.reached = &reached;
+  Sightings seen;
+  if (counting.sightings == nullptr) counting.sightings = &seen;
   RunRecord record = run(schedule, counting);
   Trial out{.seed = schedule.seed,
             .verdict = record.verdict,
@@ -127,7 +203,8 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
             .injected_in = std::move(phases),
             .began = {},
             .reached = std::move(reached.phases),
-            .messages_sent = std::move(reached.messages)};
+            .messages_sent = std::move(reached.messages),
+            .strikes = std::move(counting.sightings->strikes)};
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::erase_if(out.judged, [&schedule](const auto& each) {
     const auto& asked = schedule.check;
@@ -182,9 +259,19 @@ Bytes task_of_schedule(const Schedule& schedule) {
                           .schedule = encode_schedule(schedule),
                           .signature = {}});
 }
-Bytes task_of_draw(std::uint64_t seed) {
-  return encode(
-      TrialTask{.question = Question::draw, .seed = seed, .schedule = {}, .signature = {}});
+Bytes task_of_draw(std::uint64_t seed, const Bytes& variation) {
+  return encode(TrialTask{.question = Question::draw,
+                          .seed = seed,
+                          .schedule = {},
+                          .signature = {},
+                          .variation = variation});
+}
+Bytes task_of_guided(std::uint64_t seed, const Bytes& variation) {
+  return encode(TrialTask{.question = Question::run_guided,
+                          .seed = seed,
+                          .schedule = {},
+                          .signature = {},
+                          .variation = variation});
 }
 Bytes task_of_portrait(const Schedule& schedule, const Signature& signature) {
   return encode(TrialTask{.question = Question::portrait,
@@ -220,8 +307,9 @@ std::optional<Workers::Answer> ask(Workers& workers, Bytes task) {
   return std::nullopt;
 }
 
-tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed) {
-  const std::optional<Workers::Answer> answer = ask(workers, task_of_draw(seed));
+tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed,
+                                         const Bytes& variation) {
+  const std::optional<Workers::Answer> answer = ask(workers, task_of_draw(seed, variation));
   if (!answer) return tl::unexpected(NoSchedule{.why = "no process can be made"});
   if (answer->death) {
     return tl::unexpected(

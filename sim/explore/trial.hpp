@@ -20,9 +20,20 @@
 #include "sim/explore/signature.hpp"
 #include "sim/explore/workers.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/sightings.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
+
+// What guided search can go on from (guide.hpp).
+struct Leads {
+  std::vector<std::uint32_t> features{};  // in order of time
+  // Of the first of them: those after which the nemesis still strikes.
+  std::vector<std::int64_t> first_seen_ms{};
+  std::vector<StrikeAim> aims{};  // a sample of those that the nemesis allows
+  friend bool operator==(const Leads&, const Leads&) = default;
+  REJOIN_FIELDS(features, first_seen_ms, aims)
+};
 
 // What a run came to, in little: kept for each seed of a campaign while it is reported.
 struct Trial {
@@ -45,6 +56,12 @@ struct Trial {
   // Phases of protocols, and kinds of messages: how often; 0 of what could have been.
   std::map<std::string, std::uint64_t> reached;
   std::map<std::string, std::uint64_t> messages_sent;
+  PhaseStrikes strikes{};
+  // An encoded Variation: `seed` then only numbers the run, and `drawn` gives its schedule. Empty:
+  // the seed's own schedule was run.
+  Bytes variation{};
+  std::string mutation{};  // that made the variation: `aimed`, `branched`, `remixed`
+  Leads leads{};           // from a worker to the guide; empty for everyone else
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   [[nodiscard]] bool shows(const Signature& signature) const;
@@ -52,7 +69,8 @@ struct Trial {
   [[nodiscard]] std::string says_of(const Signature& signature) const;
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
-                judged, unjudged, injected, injected_in, began, reached, messages_sent)
+                judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
+                variation, mutation, leads)
 };
 
 // Runs it here. `options.expectations` false: every violation is a failure.
@@ -79,8 +97,11 @@ using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 // Tasks of a worker: a run of what a seed draws; of a schedule; what a seed draws; a portrait.
 [[nodiscard]] Bytes task_of_seed(std::uint64_t seed);
 [[nodiscard]] Bytes task_of_schedule(const Schedule& schedule);
-[[nodiscard]] Bytes task_of_draw(std::uint64_t seed);
+[[nodiscard]] Bytes task_of_draw(std::uint64_t seed, const Bytes& variation = {});
 [[nodiscard]] Bytes task_of_portrait(const Schedule& schedule, const Signature& signature);
+// A run with leads. A variation that gives no schedule (it may draw too many steps) is no finding:
+// the seed's own schedule takes its place, here and in a draw.
+[[nodiscard]] Bytes task_of_guided(std::uint64_t seed, const Bytes& variation);
 // Does any of them. A seed that gives no schedule fails with `no-schedule`. `options.dispatch` is
 // of the worker's thread. Without `portray`, portraits are empty.
 [[nodiscard]] Work trial_work(const Scenario& scenario, const RunOptions& options,
@@ -98,7 +119,8 @@ struct NoSchedule {
   std::string why;
   bool died = false;
 };
-[[nodiscard]] tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed);
+[[nodiscard]] tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed,
+                                                       const Bytes& variation = {});
 // Empty when looking takes the worker along.
 [[nodiscard]] Portrait portrait(Workers& workers, const Schedule& schedule,
                                 const Signature& signature);

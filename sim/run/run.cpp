@@ -10,6 +10,7 @@
 #include "sim/run/coverage.hpp"
 #include "sim/run/event_recorder.hpp"
 #include "sim/run/last_phase.hpp"
+#include "sim/run/phase_watch.hpp"
 #include "sim/run/recorder.hpp"
 #include "sim/run/timeline.hpp"
 #include "sim/run/verdict.hpp"
@@ -70,6 +71,9 @@ class Runner final : public KernelListener, public TimelineListener {
                     : std::make_unique<EventRecorder>(*options.events, options.trace)),
         coverage_(options.reached == nullptr ? std::nullopt
                                              : std::optional<Coverage>(std::in_place, schedule)),
+        watch_(options.sightings == nullptr
+                   ? nullptr
+                   : std::make_unique<PhaseWatch>(schedule, options.guides, *options.sightings)),
         kernel_({.seed = schedule.seed,
                  .fifo = schedule.fifo,
                  .network = schedule.network,
@@ -116,24 +120,32 @@ class Runner final : public KernelListener, public TimelineListener {
     if (events_ != nullptr) events_->after_fact(at, source, fact);
     recorder_.on_fact(at, source, fact);
     if (coverage_) coverage_->watch(at, source, fact, judges_.world());
+    if (watch_) watch_->watch(at, source, fact, judges_.world());
     last_phase_.on_fact(source, fact);
     timeline_.on_fact(at, source, fact);
   }
   void on_control(std::uint64_t id) override { timeline_.on_control(id); }
   void on_fired(std::size_t step) override {
     if (options_.phases != nullptr) phase_ = phase_of(judges_.world());
+    const Step& fired = schedule_.timeline[step];
+    if (const auto* inject = watch_ ? std::get_if<action::Inject>(&fired.action) : nullptr) {
+      watch_->before_strike(*inject, {schedule_, kernel_, judges_.world(), fired.label});
+    }
     recorder_.on_step_fired(step, kernel_.now());
   }
   void on_completed(std::size_t step) override { recorder_.on_step_completed(step, kernel_.now()); }
   void on_injected(std::size_t step, const std::string& says, const Injection& injection) override {
     recorder_.on_step_injected(step, says, injection);
-    if (options_.phases == nullptr || injection.touched == 0) return;
+    if (injection.touched == 0) return;
     const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
-    ++(*options_.phases)[inject.fault][std::string(phase_)];
+    if (watch_) watch_->after_strike(inject, kernel_.now());
+    if (options_.phases != nullptr) ++(*options_.phases)[inject.fault][std::string(phase_)];
   }
 
  private:
   [[nodiscard]] TraceSink* trace() {
+    const bool is_traced = events_ != nullptr || options_.trace != nullptr;
+    if (watch_ && watch_->wants_messages() && !is_traced) return watch_.get();
     return events_ != nullptr && options_.messages ? events_.get() : options_.trace;
   }
 
@@ -206,6 +218,7 @@ class Runner final : public KernelListener, public TimelineListener {
     if (!std::ranges::is_sorted(record_.history, is_earlier))
       std::ranges::stable_sort(record_.history, is_earlier);
     if (coverage_) *options_.reached = coverage_->finish(kernel_.traffic());
+    if (watch_) watch_->finish(kernel_);
     if (events_ != nullptr) events_->finish(kernel_.now());
     record_.violations = judges_.violations();
     // That a program failed explains what came after it.
@@ -253,6 +266,7 @@ class Runner final : public KernelListener, public TimelineListener {
   RunRecord record_;
   std::unique_ptr<EventRecorder> events_;  // null: nobody wants them
   std::optional<Coverage> coverage_;       // none: nobody asks
+  std::unique_ptr<PhaseWatch> watch_;      // null: likewise
   Kernel kernel_;
   Judges judges_;
   Recorder recorder_;

@@ -20,6 +20,7 @@ namespace rejoin::sim {
 struct WrongRead;  // sim/run/journeys.hpp
 
 struct Reached;
+struct Sightings;
 
 // What a run is doing, for whoever forbids it the real world meanwhile (sim/app/guard.hpp).
 struct Dispatch {
@@ -45,6 +46,10 @@ struct RunOptions {
   std::map<std::string, std::map<std::string, std::uint64_t>>* phases = nullptr;
   // Where it is told what the run came through (sim/run/coverage.hpp). May be null.
   Reached* reached = nullptr;
+  // Where it is told in which phases faults met their victims (sim/run/sightings.hpp); with
+  // `guides`, also what guided search needs. May be null.
+  Sightings* sightings = nullptr;
+  bool guides = false;
   // True: the record may lack what no verdict depends on: the nodes and words of its table, reads,
   // history, log and metrics. A search asks so, and replays what fails.
   bool verdict_only = false;

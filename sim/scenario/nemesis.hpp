@@ -29,6 +29,7 @@
 #include "sim/scenario/form.hpp"
 #include "sim/scenario/pick.hpp"
 #include "sim/scenario/tree.hpp"
+#include "sim/scenario/variation.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace rejoin::sim {
@@ -77,10 +78,12 @@ inline constexpr Duration kShortestStrike = 200ms;
                                                   const Schedule& schedule, Problems& problems);
 
 // The steps of a seed, in order of time, and then of label; none when they are more than kDrawnMax.
+// `windows`, unless it is null, is told where strikes may be aimed.
 [[nodiscard]] std::optional<std::vector<Tree>> draw_steps(const Nemesis& nemesis,
                                                           const Vocabulary& vocabulary,
                                                           const Schedule& schedule,
-                                                          std::uint64_t seed);
+                                                          const Variation& variation,
+                                                          std::vector<StrikeWindow>* windows);
 // One step for each alternative of each list and both ends of each range, so that checking them
 // finds what is wrong with the section, whatever the seed.
 [[nodiscard]] std::vector<Tree> steps_to_check(const Nemesis& nemesis);

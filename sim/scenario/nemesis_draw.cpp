@@ -6,6 +6,7 @@
 
 #include "model/hash.hpp"
 #include "sim/scenario/nemesis.hpp"
+#include "sim/scenario/nemesis_dice.hpp"
 #include "sim/scenario/nemesis_hosts.hpp"
 
 namespace rejoin::sim {
@@ -40,11 +41,6 @@ struct Held {
   std::set<NodeId> nodes{};
   std::uint32_t roving = 0;
 };
-
-// Durations as people write them.
-Duration rounded(Duration value) {
-  return value < 10ms ? value : std::chrono::duration_cast<std::chrono::milliseconds>(value);
-}
 
 Tree step_of(const std::string& label, const Mark& mark, MonotonicTime at, const std::string& fault,
              Tree params, std::optional<Duration> lasts) {
@@ -142,13 +138,17 @@ std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& v
 class Drawer {
  public:
   Drawer(const Nemesis& nemesis, const Vocabulary& vocabulary, const Schedule& schedule,
-         std::uint64_t seed)
-      : nemesis_(nemesis), vocabulary_(vocabulary), schedule_(schedule), seed_(seed) {
+         const Variation& variation, std::vector<StrikeWindow>* windows)
+      : nemesis_(nemesis),
+        vocabulary_(vocabulary),
+        schedule_(schedule),
+        dice_(variation),
+        windows_(windows) {
     for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes_.emplace_back(n);
   }
 
   std::optional<std::vector<Tree>> run() {
-    choose_faults();
+    faults_ = dice_.swarm(nemesis_);
     if (nemesis_.mode == Nemesis::Mode::bounded) make_epochs();
     for (const NemesisFault* fault : faults_) strike_again_and_again(*fault);
     for (const Epoch& epoch : epochs_) strike_alone(epoch);
@@ -173,30 +173,12 @@ class Drawer {
     std::uint64_t instance = 0;
     MonotonicTime at{};
     Duration lasts{};
+    NodeId aimed_at{};  // none: at nobody
   };
   using Values = DrawnValues;
 
-  [[nodiscard]] DrawKey key(const std::string& path, std::uint64_t instance) const {
-    return {.seed = seed_,
-            .domain = Domain::nemesis,
-            .who = hash64("nemesis." + path),
-            .what = instance};
-  }
   [[nodiscard]] std::uint64_t random(const std::string& path, std::uint64_t instance = 0) const {
-    return draw(key(path, instance));
-  }
-
-  // Swarm testing (Groce et al., ISSTA 2012): leaving features out at random finds more than
-  // having all of them always, because faults mask one another.
-  void choose_faults() {
-    const NemesisFault* fallback = nullptr;
-    for (const NemesisFault& fault : nemesis_.faults) {
-      const std::uint64_t own = random(fault.name + ".swarm");
-      const bool in = (own & 1U) != 0 && (random(fault.plugin->fault_class + ".class") & 1U) != 0;
-      if (in || !nemesis_.swarm) faults_.push_back(&fault);
-      if (fallback == nullptr || own > random(fallback->name + ".swarm")) fallback = &fault;
-    }
-    if (faults_.empty() && fallback != nullptr) faults_.push_back(fallback);
+    return draw(dice_.key(path, instance));
   }
 
   // ---- Epochs ----
@@ -206,8 +188,9 @@ class Drawer {
     const std::optional<NodeId> loser = who_loses_a_disk();
     MonotonicTime from = nemesis_.from;
     for (std::uint64_t number = 1; from < nemesis_.until && !is_full(number); ++number) {
+      dice_.turn_to(from, nullptr);
       Epoch epoch{.number = number, .from = from};
-      epoch.until = std::min(from + rounded(uniform(random("epoch", number), nemesis_.epoch)),
+      epoch.until = std::min(from + rounded_draw(uniform(random("epoch", number), nemesis_.epoch)),
                              nemesis_.until);
       const std::uint64_t kind = below(random("epoch.kind", number), 8);
       const Epoch::Kind wanted = kind < 2   ? Epoch::Kind::roving
@@ -216,8 +199,8 @@ class Drawer {
       settle_victims(epoch, wanted, held, loser);
       // Whether or not a disk is lost: which faults are in moves no epoch.
       const bool lost = wanted == Epoch::Kind::loss;
-      from = epoch.until +
-             (lost ? nemesis_.repair : rounded(uniform(random("rest", number), nemesis_.rest)));
+      from = epoch.until + (lost ? nemesis_.repair
+                                 : rounded_draw(uniform(random("rest", number), nemesis_.rest)));
       epochs_.push_back(std::move(epoch));
     }
   }
@@ -241,7 +224,7 @@ class Drawer {
     }
     if (losers.size() > 1) return std::nullopt;
     if (!losers.empty()) return *losers.begin();
-    return draw_nodes(founders(), 1, key("loser", 0)).front();
+    return draw_nodes(founders(), 1, dice_.key("loser", 0)).front();
   }
 
   [[nodiscard]] std::vector<NodeId> founders() const {
@@ -278,7 +261,42 @@ class Drawer {
     } else {
       const std::size_t count =
           1 + below(random("epoch.count", epoch.number), std::uint64_t{most - away});
-      epoch.victims = draw_nodes(left, count, key("epoch.victims", epoch.number));
+      epoch.victims = draw_nodes(left, count, dice_.key("epoch.victims", epoch.number));
+    }
+  }
+
+  // ---- Aims ----
+
+  // Moves the strike if it is aimed, and returns where it could still be moved. Only to an earlier
+  // time: taking it out of the past would change the run before the moment that it is aimed at.
+  StrikeWindow aim(Strike& strike, MonotonicTime soonest) const {
+    StrikeWindow window{.strike = mix(hash64(strike.fault.name), strike.instance),
+                        .from = soonest,
+                        .until = strike.at};
+    if (const StrikeAim* const found = dice_.aim_in(window)) {
+      window.until = strike.at = found->at;
+      strike.aimed_at = found->node;
+    }
+    return window;
+  }
+
+  // The parts of the window in which a step would come of the strike. Only advice for the search:
+  // an aimed strike passes the same checks as any other.
+  void offer(const StrikeWindow& window, const NemesisFault& fault, const Values& values) {
+    const NemesisSpec& spec = fault.plugin->nemesis;
+    const auto whom = std::find_if(values.begin(), values.end(), [&](const auto& value) {
+      return value.first == (spec.out.empty() ? "target" : spec.out);
+    });
+    if (fault.when || whom == values.end()) return;
+    if (nemesis_.mode != Nemesis::Mode::unbounded && destroys(fault, values)) return;
+    const bool harmless = spec.out.empty() && spec.after == NemesisSpec::After::nothing;
+    if (nemesis_.mode != Nemesis::Mode::bounded || harmless) return windows_->push_back(window);
+    if (spec.alone || !draws_hosts(whom->second)) return;
+    for (const Epoch& epoch : epochs_) {
+      const MonotonicTime from = std::max(window.from, epoch.from);
+      const MonotonicTime until = std::min(window.until, epoch.until - kShortestStrike);
+      if (epoch.kind != Epoch::Kind::victims || epoch.victims.empty() || from >= until) continue;
+      windows_->push_back({window.strike, from, until, epoch.victims});
     }
   }
 
@@ -323,6 +341,7 @@ class Drawer {
     if (is_full(0) || epoch.kind == Epoch::Kind::victims ||
         epoch.until - epoch.from < kShortestEpoch)
       return;
+    dice_.turn_to(epoch.from, nullptr);
     const NemesisFault* winner = nullptr;
     std::uint64_t highest = 0;
     for (const NemesisFault* fault : faults_) {
@@ -339,8 +358,11 @@ class Drawer {
                   .instance = mix(epoch.number, hash64("epoch")),
                   .at = {},
                   .lasts = lasts_of(*winner, mix(epoch.number, hash64("epoch")))};
-    strike.at = epoch.from + rounded(uniform(random(winner->name + ".at", strike.instance),
-                                             {0ns, (epoch.until - epoch.from) / 3}));
+    strike.at = epoch.from + rounded_draw(uniform(random(winner->name + ".at", strike.instance),
+                                                  {0ns, (epoch.until - epoch.from) / 3}));
+    StrikeWindow window = aim(strike, epoch.from);
+    window.victims = epoch.victims;
+    if (windows_ != nullptr && !winner->when) windows_->push_back(std::move(window));
     Values values = values_of(*winner, strike.instance);
     if (epoch.kind == Epoch::Kind::roving && !winner->plugin->nemesis.alone) {
       const std::vector<Tree> whom = roving(*winner);
@@ -357,22 +379,23 @@ class Drawer {
 
   [[nodiscard]] Duration lasts_of(const NemesisFault& fault, std::uint64_t instance) const {
     if (!fault.lasts) return {};
-    return rounded(uniform(random(fault.name + ".for", instance), *fault.lasts));
+    return rounded_draw(uniform(dice_.biased(fault.name + ".for", instance), *fault.lasts));
   }
 
   void strike_again_and_again(const NemesisFault& fault) {
     MonotonicTime at = nemesis_.from;
     for (std::uint64_t n = 1; !is_full(n); ++n) {
-      at +=
-          std::max<Duration>(rounded(uniform(random(fault.name + ".every", n), fault.every)), 1ms);
-      if (at >= nemesis_.until) return;
-      const Strike strike{.fault = fault,
-                          .number = std::to_string(n),
-                          .instance = n,
-                          .at = at,
-                          .lasts = lasts_of(fault, n)};
-      at += strike.lasts;
+      Strike strike{.fault = fault,
+                    .number = std::to_string(n),
+                    .instance = n,
+                    .at = std::min(dice_.next_strike(fault, n, at), nemesis_.until)};
+      const StrikeWindow window = aim(strike, at + std::max<Duration>(fault.every.min, 1ms));
+      if (strike.at >= nemesis_.until) return;
+      dice_.turn_to(strike.at, &fault);
+      strike.lasts = lasts_of(fault, n);
+      at = strike.at + strike.lasts;
       const Values values = values_of(fault, n);
+      if (windows_ != nullptr) offer(window, fault, values);
       if (nemesis_.mode == Nemesis::Mode::unbounded) {
         emit(strike, values, nodes_, kForever, true);
         continue;
@@ -401,7 +424,7 @@ class Drawer {
     Values out;
     for (const NemesisFault::Value& value : fault.values) {
       const std::uint64_t which =
-          below(random(fault.name + "." + value.param, instance), value.draw.count);
+          below(dice_.biased(fault.name + "." + value.param, instance), value.draw.count);
       out.emplace_back(value.param, value.draw.at(which));
     }
     return out;
@@ -430,8 +453,8 @@ class Drawer {
                                                  declared->type == ParamType::host_sets);
       const bool out = name == spec.out || (spec.out.empty() && followed);
       if (hosts) {
-        concrete = name_hosts(value, out ? pool : nodes_, schedule_,
-                              key(fault.name + "." + name + ".who", strike.instance));
+        concrete = name_hosts_with(strike.aimed_at, value, out ? pool : nodes_, schedule_,
+                                   dice_.key(fault.name + "." + name + ".who", strike.instance));
       }
       if (hosts && out && victims.kind == Tree::Kind::null) victims = concrete;
       params.entries.push_back({name, fault.mark, std::move(concrete)});
@@ -467,7 +490,7 @@ class Drawer {
     }
     if (hit.roving != 0) return;
     if (spec.restarts && lasts) {
-      restart(label + "-halfway", fault.mark, strike.at + rounded(*lasts / 2), victims, false);
+      restart(label + "-halfway", fault.mark, strike.at + rounded_draw(*lasts / 2), victims, false);
     }
     if (followed) follow(label, strike, values, victims, lasts.value_or(0ns));
   }
@@ -517,7 +540,8 @@ class Drawer {
   const Nemesis& nemesis_;
   const Vocabulary& vocabulary_;
   const Schedule& schedule_;
-  std::uint64_t seed_;
+  NemesisDice dice_;
+  std::vector<StrikeWindow>* windows_;  // null: nobody asks
   std::vector<NodeId> nodes_;
   std::vector<const NemesisFault*> faults_;
   std::vector<Epoch> epochs_;
@@ -528,8 +552,9 @@ class Drawer {
 }  // namespace
 
 std::optional<std::vector<Tree>> draw_steps(const Nemesis& nemesis, const Vocabulary& vocabulary,
-                                            const Schedule& schedule, std::uint64_t seed) {
-  return Drawer(nemesis, vocabulary, schedule, seed).run();
+                                            const Schedule& schedule, const Variation& variation,
+                                            std::vector<StrikeWindow>* windows) {
+  return Drawer(nemesis, vocabulary, schedule, variation, windows).run();
 }
 
 std::vector<Tree> steps_to_check(const Nemesis& nemesis) {

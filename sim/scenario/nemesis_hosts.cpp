@@ -196,6 +196,28 @@ Tree name_hosts(const Tree& value, const std::vector<NodeId>& pool, const Schedu
   return out;
 }
 
+Tree name_hosts_with(NodeId wanted, const Tree& value, const std::vector<NodeId>& pool,
+                     const Schedule& schedule, const DrawKey& key) {
+  constexpr std::size_t kTriesMax = 256;
+  const bool can = !wanted.is_none() && draws_hosts(value) &&
+                   std::find(pool.begin(), pool.end(), wanted) != pool.end();
+  DrawKey other = key;
+  for (std::size_t i = 0; can && i < kTriesMax; ++i) {
+    Tree named = name_hosts(value, pool, schedule, other);
+    if (nodes_hit(named, schedule).nodes.contains(wanted)) return named;
+    other.seed = draw(other);
+  }
+  return name_hosts(value, pool, schedule, key);
+}
+
+bool draws_hosts(const Tree& value) {
+  if (value.is_list()) return std::any_of(value.items.begin(), value.items.end(), draws_hosts);
+  using Kind = Selector::Kind;
+  const auto selector = parse_selector(value.text);
+  return selector && (selector->kind == Kind::random || selector->kind == Kind::minority ||
+                      selector->kind == Kind::majority);
+}
+
 std::vector<NodeId> draw_nodes(std::vector<NodeId> from, std::size_t count, DrawKey key) {
   std::vector<NodeId> out;
   while (out.size() < count && !from.empty()) {

@@ -28,6 +28,14 @@ struct NodesHit {
 [[nodiscard]] Tree name_hosts(const Tree& value, const std::vector<NodeId>& pool,
                               const Schedule& schedule, const DrawKey& key);
 
+// The same, drawn again a bounded number of times until `wanted` is hit. The first draw stands if
+// none hits it, or if `wanted` is none.
+[[nodiscard]] Tree name_hosts_with(NodeId wanted, const Tree& value,
+                                   const std::vector<NodeId>& pool, const Schedule& schedule,
+                                   const DrawKey& key);
+// Whether name_hosts has anything to draw in it.
+[[nodiscard]] bool draws_hosts(const Tree& value);
+
 // So many of them, in order of id.
 [[nodiscard]] std::vector<NodeId> draw_nodes(std::vector<NodeId> from, std::size_t count,
                                              DrawKey key);

@@ -38,10 +38,11 @@ struct Undrawn {
 
 class ScheduleReader {
  public:
-  // `seed`: of what a nemesis draws; none checks each alternative of what it could draw instead.
+  // `variation`: what a nemesis draws; null checks each alternative of what it could draw instead.
+  // `windows`: as of draw_steps.
   ScheduleReader(const Vocabulary& vocabulary, Problems& problems,
-                 std::optional<std::uint64_t> seed = std::nullopt)
-      : vocabulary_(vocabulary), problems_(problems), seed_(seed) {}
+                 const Variation* variation = nullptr, std::vector<StrikeWindow>* windows = nullptr)
+      : vocabulary_(vocabulary), problems_(problems), variation_(variation), windows_(windows) {}
 
   // Once. Meaningless when a problem was found.
   [[nodiscard]] Schedule read(const Tree& file);
@@ -271,7 +272,8 @@ class ScheduleReader {
 
   const Vocabulary& vocabulary_;
   Problems& problems_;
-  std::optional<std::uint64_t> seed_;
+  const Variation* variation_;
+  std::vector<StrikeWindow>* windows_;
   Schedule schedule_;
   std::optional<Nemesis> nemesis_;
   Mark home_;                  // of the file

@@ -26,7 +26,7 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
                   "an unbounded nemesis does more than any mechanism promises to survive",
                   "leave `promises` out, or say `mode: bounded` or `mode: outages`");
   }
-  if (seed_) return read_drawn(*nemesis_, *section);
+  if (variation_ != nullptr) return read_drawn(*nemesis_, *section);
   // Whatever the seed: each alternative is read once, and thrown away.
   for (const Tree& step : steps_to_check(*nemesis_)) (void)read_step(step);
 }
@@ -42,11 +42,11 @@ Schedule ScheduleReader::complete(const Undrawn& undrawn, const Tree& file) {
 }
 
 void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
-  const auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *seed_);
+  const auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
   if (!drawn) {
     const Tree* const until = section.find("until");
     problems_.add(until != nullptr ? until->mark : section.mark,
-                  "seed " + std::to_string(*seed_) + " draws more than " +
+                  "seed " + std::to_string(variation_->strikes) + " draws more than " +
                       std::to_string(kDrawnMax) + " steps",
                   "let `every` be longer, name fewer faults, or let `until` be earlier");
     return;

@@ -149,11 +149,12 @@ class Loader {
   std::vector<Tree> files_;
 };
 
-Schedule read_schedule(const Scenario::Impl& impl, std::uint64_t seed, Problems& problems) {
-  ScheduleReader reader(impl.vocabulary, problems, seed);
+Schedule read_schedule(const Scenario::Impl& impl, const Variation& variation,
+                       std::vector<StrikeWindow>* windows, Problems& problems) {
+  ScheduleReader reader(impl.vocabulary, problems, &variation, windows);
   if (impl.undrawn) return reader.complete(*impl.undrawn, impl.tree);
   Tree tree = impl.tree;
-  resolve_picks(tree, seed, problems);
+  resolve_picks(tree, variation.picks, problems);
   return reader.read(tree);
 }
 
@@ -221,11 +222,16 @@ std::string Scenario::merged() const {
 }
 
 tl::expected<Schedule, Diagnostics> Scenario::materialise(std::uint64_t seed) const {
+  return vary(Variation::of_seed(seed));
+}
+
+tl::expected<Schedule, Diagnostics> Scenario::vary(const Variation& variation,
+                                                   std::vector<StrikeWindow>* windows) const {
   Problems problems;
-  Schedule schedule = read_schedule(*impl_, seed, problems);
+  Schedule schedule = read_schedule(*impl_, variation, windows, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
   schedule.file = impl_->file;
-  schedule.seed = seed;
+  schedule.seed = variation.weather;
   if (!impl_->about.empty()) schedule.about = impl_->about;
   return schedule;
 }

@@ -15,6 +15,7 @@
 
 #include "model/comparison_record.hpp"
 #include "model/schedule.hpp"
+#include "sim/scenario/variation.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace rejoin::sim {
@@ -71,6 +72,9 @@ class Scenario {
 
   // Resolves the picks by (seed, path) and checks every value.
   [[nodiscard]] tl::expected<Schedule, Diagnostics> materialise(std::uint64_t seed) const;
+  // The same with other draws. `windows`, unless it is null, is told where strikes may be aimed.
+  [[nodiscard]] tl::expected<Schedule, Diagnostics> vary(
+      const Variation& variation, std::vector<StrikeWindow>* windows = nullptr) const;
   // A complaint about what was written at `where` (as steps of a schedule have it), with its line.
   [[nodiscard]] Diagnostic at(const std::string& where, std::string message,
                               std::string hint = {}) const;

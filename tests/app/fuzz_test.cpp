@@ -109,6 +109,8 @@ TEST_CASE("fuzz command: what it cannot do is said before the first seed, with e
       {{"shrink", kFuzz, kFuzz}, "`rejoin shrink` takes one file at a time"},
       {{"shrink", kFuzz}, "does not fail, so there is nothing to shrink"},
       {{"hunt", "--bug", "raft-no-prevote"}, "did you mean `raft-no-pre-vote`?"},
+      {{"fuzz", kFuzz, "--guide", "coverge"}, "did you mean `coverage`?"},
+      {{"hunt", "--swarms", "maybe"}, "--swarms: `maybe` is not valid"},
       {{"hunt", "--stretches", "none"}, "--stretches: `none` is not valid"},
   };
   for (const Mistake& mistake : mistakes) {

@@ -375,6 +375,8 @@ export interface CampaignData {
     seeds: number;
     /** The first seed that showed it. */
     first: number;
+    /** That seed ran a mutant, which only the saved file repeats. */
+    mutant?: boolean;
     /** The file that was saved. */
     file: string;
     command: string;
@@ -385,6 +387,20 @@ export interface CampaignData {
   rate: { seed: number; failed: number }[];
   /** How often each fault was injected in each phase of the cluster. */
   coverage: { fault: string; phase: string; n: number }[];
+  /** Seeds in which a node entered each phase, and strikes by fault and phase of the victim. */
+  strikes?: {
+    faults: string[];
+    entered: Record<string, number>;
+    struck: Record<string, Record<string, number>>;
+  };
+  /** A sentence on the mutants among the runs; empty: there were none. */
+  guidance?: string;
+  /** Of a hunt: each bug by random and then by guided search. `seconds` is the median. */
+  searches?: (CampaignData['planted'][number] & {
+    seconds: number;
+    guided: boolean;
+    swarms: boolean;
+  })[];
   /** What no seed came through, and what makes seeds do so. */
   unreached?: { what: string; how: string }[];
   /** Seeds until a planted bug was found, over stretches of seeds. */

@@ -7,6 +7,7 @@ import type { Make } from '../view';
 import { command, h, s } from '../dom';
 import { count, plural } from '../format';
 import { framed } from '../table';
+import { searches, strikes } from './guidance';
 
 /** What stands between two backticks as code. */
 const with_code = (text: string): (string | HTMLElement)[] =>
@@ -161,7 +162,7 @@ export const campaign: Make<CampaignData> = (data) => {
           h(
             'p',
             { class: 'sub' },
-            `first seen with seed ${count(f.first)}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
+            `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutant)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
           ),
           command(f.command),
         ),
@@ -196,6 +197,8 @@ export const campaign: Make<CampaignData> = (data) => {
       data.rate.length ? rate : null,
       data.coverage.length ? h('h2', {}, 'Faults by phase') : null,
       data.coverage.length ? coverage.element : null,
+      ...strikes(data),
+      ...searches(data),
       unreached.length ? h('h2', {}, 'Never reached by any seed') : null,
       unreached.length
         ? h(
@@ -210,7 +213,7 @@ export const campaign: Make<CampaignData> = (data) => {
         ? h(
             'p',
             { class: 'note' },
-            'Large dots are medians, small dots 90th percentiles. On the right: how many of the searches found the bug.',
+            'Random search. Large dots are medians, small dots 90th percentiles. On the right: how many of the searches found the bug.',
           )
         : null,
     ),

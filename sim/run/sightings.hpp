@@ -1,0 +1,69 @@
+// What a search learns from one run: which fault struck in which phase of which protocol, which
+// states the run came through, and which nodes each acknowledgement depended on.
+//
+// Not here: how it is observed (phase_watch.hpp), and what is made of it (sim/explore/guide.hpp).
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/fields.hpp"
+#include "model/ids.hpp"
+#include "model/time.hpp"
+
+namespace rejoin::sim {
+
+// `protocol: phase`. A node can be in several at once.
+inline constexpr std::array<std::string_view, 18> kNodePhaseNames = {
+    "process: down",
+    "process: just restarted",
+    "disk: sync under way",
+    "client: operation open",
+    "client: just acknowledged",
+    "consensus: leading",
+    "consensus: no leader",
+    "consensus: just elected",
+    "consensus: just voted",
+    "consensus: uncommitted entries",
+    "consensus: just committed",
+    "consensus: new snapshot",
+    "membership: suspected",
+    "membership: removed",
+    "partitioning: new map",
+    "repair: receiving",
+    "repair: just asked for data",
+    "hints: just stored"};
+// A bit for each of them.
+using NodePhases = std::uint32_t;
+
+struct PhaseStrikes {
+  NodePhases entered = 0;  // by any node at any time
+  // By fault, for each strike that touched something: the phases that its victims were in.
+  std::map<std::string, std::vector<NodePhases>> by_fault{};
+  friend bool operator==(const PhaseStrikes&, const PhaseStrikes&) = default;
+  REJOIN_FIELDS(entered, by_fault)
+};
+
+// Features are hashes below this. A collision costs the search a little, and no report shows them.
+inline constexpr std::uint32_t kFeatureCount = 1U << 16U;
+
+// At that time something was acknowledged that depended on that node.
+struct Reliance {
+  enum Kind : std::uint8_t { write, vote, commit, sync, kKinds };
+  MonotonicTime at{};
+  NodeId node{};
+};
+
+struct Sightings {
+  PhaseStrikes strikes{};
+  // The rest is filled only under RunOptions::guides.
+  std::vector<std::uint32_t> features{};    // each once
+  std::vector<MonotonicTime> first_seen{};  // of each feature
+  std::array<std::vector<Reliance>, Reliance::kKinds> reliances{};
+};
+
+}  // namespace rejoin::sim
