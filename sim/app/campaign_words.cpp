@@ -142,7 +142,7 @@ void declare_spread(CLI::App& fuzz) {
   add("--image", "IMAGE", "the container image for Kubernetes");
   add("--volume", "CLAIM[:DIR]",
       "the volume that pods share with this machine, and its folder; the current one unless said");
-  fuzz.add_flag("--restart", "run all chunks again, instead of resuming");
+  fuzz.add_flag("--restart")->description("run all chunks again, instead of resuming");
   add("--chunk", "FILE", "only write the tally of the seeds to this file, as the tasks of --on do");
 }
 

@@ -146,9 +146,11 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   return out;
 }
 
-sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job) {
+sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const std::string& system) {
   sim::FuzzOptions out{.seeds = command.seeds, .file = job.file};
   out.jobs = jobs_of(command.jobs);
+  out.guide = command.guide.value_or(sim::default_guide(job.scenario, system));
+  out.system = system;
   out.failures_max = command.failures_max;
   out.time_max = command.time_max;
   out.shrinks = command.shrinks;
@@ -185,9 +187,21 @@ ExitStatus status_of(const sim::FuzzResult& result) {
 // `--chunk`. A seed that cannot be drawn is a finding here, even if it is the first.
 ExitStatus fuzz_chunk(const FuzzCommand& command) {
   const auto jobs = jobs_to_fuzz(command);
-  if (jobs) return write_chunk(command, jobs->front(), options_of(command, jobs->front()));
-  print_error(jobs.error());
-  return ExitStatus::bad_input;
+  if (!jobs) {
+    print_error(jobs.error());
+    return ExitStatus::bad_input;
+  }
+  const Job& job = jobs->front();
+  return write_chunk(command, job, options_of(command, job, first_look(job, command.seeds).system));
+}
+
+// Whether chunks of that size would cut a block of guided search in two.
+bool cuts_guided_block(const sim::FuzzOptions& options, std::uint64_t size) {
+  const std::uint64_t count = options.seeds.count();
+  const bool guided = options.guide == sim::Guide::whole_blocks
+                          ? count >= sim::kGuideBlock
+                          : options.guide == sim::Guide::coverage;
+  return guided && count > size && size % sim::kGuideBlock != 0;
 }
 
 struct Searched {
@@ -199,12 +213,16 @@ struct Searched {
 tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Search& search,
                                                CampaignOutputs& outputs) {
   ProgressLine progress;
-  sim::FuzzOptions options = options_of(command, search.job);
-  options.system = search.system;
+  sim::FuzzOptions options = options_of(command, search.job, search.system);
   options.sync = search.sync;
   Chronicle chronicle(command, search.job, search.folder);
   std::optional<Remote> remote;
   if (command.spread) {
+    if (cuts_guided_block(options, command.spread->chunk_size)) {
+      return tl::unexpected(error_text(
+          "--chunk-size: guided search runs in blocks of " + grouped(sim::kGuideBlock) + " seeds",
+          "a multiple of that, or --guide random"));
+    }
     auto opened = open_remote(command, search.job, search.folder, chronicle.project());
     if (!opened) return tl::unexpected(opened.error());
     remote = *std::move(opened);

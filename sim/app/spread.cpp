@@ -41,6 +41,8 @@ bool wants_lines(const FuzzCommand& command) {
 // What a node must be told besides the file and its seeds.
 std::string chunk_flags(const FuzzCommand& command) {
   std::string out = flags_of(command.selection);
+  if (command.guide == sim::Guide::random) out += " --guide random";
+  if (command.guide == sim::Guide::coverage) out += " --guide coverage";
   if (wants_lines(command)) out += " --out jsonl";
   return out;
 }

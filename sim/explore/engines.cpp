@@ -48,7 +48,8 @@ class Slurm final : public BatchEngine {
     const std::uint64_t share = std::max<std::uint64_t>(1, setting("MaxJobCount") / (2 * kArrays));
     const std::uint64_t tasks =
         std::min({kTasksMax, share, setting("MaxArraySize"), setting("max_array_tasks")});
-    if (tasks == 0) return tl::unexpected("this cluster has no job arrays: its MaxArraySize is 0");
+    if (tasks == 0)
+      return tl::unexpected(std::string("this cluster has no job arrays: its MaxArraySize is 0"));
     return std::make_unique<Slurm>(options, tasks);
   }
 
@@ -236,7 +237,7 @@ engines::Opened open_engine(const EngineOptions& options) {
     if (is_in_path(each.tool)) return each.open(options);
     return tl::unexpected(fmt::format("it needs `{}`, which is not in PATH", each.tool));
   }
-  return tl::unexpected("there is no such engine");
+  return tl::unexpected(std::string("there is no such engine"));
 }
 
 }  // namespace rejoin::sim

@@ -232,7 +232,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
   }
 
-  void run_here(const SeedRange& seeds) { (void)run_campaign(seeds, workers_, *this); }
+  void run_here(const SeedRange& seeds) {
+    (void)run_campaign(seeds, workers_, *this, options_.guide);
+  }
 
   void run_elsewhere() {
     std::string& stopped = result_.record.stopped;
@@ -298,7 +300,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
                              .shrunk_to = {},
                              .reproduce = {}},
                   .schedule = {}};
-      save_as_found(group);
+      save_as_found(group, trial.variation);
       groups_.push_back(std::move(group));
     }
   }
@@ -315,12 +317,13 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   // Of what an earlier campaign saved and what was found now, the smaller one stays; but only what
   // still shows it is saved at all.
-  void save_as_found(Group& group) {
-    if (options_.reproduce_seed) {
+  void save_as_found(Group& group, const Bytes& variation) {
+    group.report.mutant = !variation.empty();
+    if (options_.reproduce_seed && variation.empty()) {
       group.report.reproduce = options_.reproduce_seed(group.report.first_seed);
     }
     if (group.signature.what == "no-schedule") return;
-    auto schedule = drawn(aside_, group.report.first_seed);
+    auto schedule = drawn(aside_, group.report.first_seed, variation);
     if (!schedule) return;  // drawing it is what fails
     schedule->expect = {};
     if (const Saved* before = still_shown(group.signature)) {
@@ -516,7 +519,7 @@ std::optional<SeedTally> tally_seeds(const Scenario& scenario, const FuzzOptions
   Workers workers({.count = options.jobs, .patience = options.patience},
                   work_of_fuzz(scenario, options));
   SeedTallier tallier(options);
-  const CampaignEnd end = run_campaign(options.seeds, workers, tallier);
+  const CampaignEnd end = run_campaign(options.seeds, workers, tallier, options.guide);
   // An engine signals hosted programs, too. Their deaths are no failures of the seeds.
   if (end != CampaignEnd::all_seeds || options.interrupted()) return std::nullopt;
   return std::move(tallier.tally);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/explore/guide.hpp"
+
 namespace rejoin::sim {
 
 namespace {
@@ -49,6 +51,7 @@ void SeedTally::add(const Trial& trial) {
   sum_into_tally(trial, *this);
   count_seed(trial.reached, reached);
   count_seed(trial.messages_sent, messages_sent);
+  tally_guidance(trial, *this);
   add_failures(trial);
 }
 
@@ -59,6 +62,9 @@ void SeedTally::add(const SeedTally& later) {
   sum_into_tally(later, *this);
   sum_by_name(later.reached, reached);
   sum_by_name(later.messages_sent, messages_sent);
+  for (const auto& [fault, phases] : later.struck_in) sum_by_name(phases, struck_in[fault]);
+  sum_by_name(later.phases_entered, phases_entered);
+  sum_by_name(later.mutations, mutations);
   for (const Failure& each : later.failures) {
     tallied_failure(*this, each.signature, each.first).count += each.count;
   }
@@ -82,6 +88,9 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.injected_in = injected_in;
   record.reached = reached;
   record.messages_sent = messages_sent;
+  record.struck_in = struck_in;
+  record.phases_entered = phases_entered;
+  record.mutations = mutations;
 }
 
 }  // namespace rejoin::sim

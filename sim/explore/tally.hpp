@@ -36,6 +36,9 @@ struct SeedTally {
   std::map<std::string, Counts> injected_in;
   Counts reached;
   Counts messages_sent;
+  std::map<std::string, Counts> struck_in;
+  Counts phases_entered;
+  Counts mutations;
 
   // Each takes what comes after all that was added so far.
   void add(const Trial& trial);
@@ -47,7 +50,7 @@ struct SeedTally {
 
   friend bool operator==(const SeedTally&, const SeedTally&) = default;
   REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
-                reached, messages_sent)
+                reached, messages_sent, struck_in, phases_entered, mutations)
 };
 
 }  // namespace rejoin::sim

@@ -24,6 +24,8 @@ SeedChunk made_up(const SeedRange& seeds, const ChunkOrigin& origin = kOrigin) {
     trial.verdict = seed % 4 == 0 ? Verdict::vacuous : Verdict::pass;
     trial.judged = trial.injected = trial.reached = trial.messages_sent = {{name, seed % 3}};
     trial.injected_in[name] = trial.injected;
+    trial.mutation = name;
+    trial.strikes = {.entered = 1, .by_fault = {{name, {1}}}};
     trial.unjudged[name] = std::to_string(seed);
     if (seed % 3 == 0) {
       trial.signatures = {{name, "", ""}, {"common", "", ""}};
@@ -47,7 +49,7 @@ struct Rig : BatchEngine, ChunkListener {
   [[nodiscard]] std::string index_variable() const override { return "1"; }
   std::optional<std::string> remove(const std::string&) override { return {}; }
   tl::expected<bool, std::string> is_active(const std::string&) override {
-    if (silences-- > 0) return tl::unexpected("no answer");
+    if (silences-- > 0) return tl::unexpected(std::string("no answer"));
     return false;
   }
   std::optional<std::string> submit(const EngineJob& job) override {

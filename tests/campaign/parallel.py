@@ -6,6 +6,16 @@ import unittest
 
 from rig import HERE, REPORTS, SEARCH, Case, need, wait_for
 
+TINY = """
+format: 1
+name: tiny
+cluster: { nodes: 3, system: primary-backup }
+timeline:
+  - { label: load, workload: { keys: key-1, for: 3s, think: 300ms..600ms } }
+nemesis: { from: 100ms, until: 2s, faults: { crash: { every: 500ms..1s, for: 200ms..1s } } }
+check: [linearizable]
+"""
+
 
 class Parallel(Case):
     def compare(self, words, size, status=1):
@@ -15,6 +25,14 @@ class Parallel(Case):
 
     def test_max_failures_ends_at_the_seed_where_one_process_does(self):
         self.compare([*SEARCH, "--runs=40", "--max-failures=3", "--set=name=a b"], 7)
+
+    def test_guided_search(self):
+        (self.folder / "tiny.yaml").write_text(TINY)
+        words = ["fuzz", "tiny.yaml", "--seeds=7..1106", "--guide=coverage", "--save-dir=found",
+                 "--no-shrink", *REPORTS]
+        self.rejoin(1, *words, "--on=parallel")
+        self.assertIn('"mutation"', (self.found / "seeds.jsonl").read_text())
+        self.assert_as_one_process(words)
 
     def test_a_system_of_others(self):
         self.rejoin(0, "init", "store")
@@ -26,7 +44,8 @@ class Parallel(Case):
         self.compare(["fuzz", scenario, "--runs=2", "--save-dir=found"], 1, status=0)
 
     def test_an_interrupt_reports_what_there_is(self):
-        master = self.start(*SEARCH, "--runs=10000000", "--on=parallel", "--chunk-size=10")
+        master = self.start(*SEARCH, "--runs=10000000", "--on=parallel", "--chunk-size=10",
+                            "--guide=random")
         wait_for("a failure", lambda: list(self.found.glob("*/schedule.yaml")))
         master.send_signal(signal.SIGINT)
         said = self.finish(master, 130)
@@ -44,6 +63,7 @@ class Parallel(Case):
         for flags, says in {
             "--on slrum": "did you mean `slurm`?",
             "--on slurm": "needs `sbatch`",
+            "--on parallel --guide coverage --chunk-size 10": "blocks of 1,000 seeds",
             "--restart": "--restart needs --on",
             "--on parallel --chunk-size 0": "a whole number from 1",
             "--on parallel --seeds 0..18446744073709551615": "more than 1,000,000 chunks",
