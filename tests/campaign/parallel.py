@@ -4,17 +4,7 @@ import platform
 import signal
 import unittest
 
-from rig import HERE, REPORTS, SEARCH, Case, need, wait_for
-
-TINY = """
-format: 1
-name: tiny
-cluster: { nodes: 3, system: primary-backup }
-timeline:
-  - { label: load, workload: { keys: key-1, for: 3s, think: 300ms..600ms } }
-nemesis: { from: 100ms, until: 2s, faults: { crash: { every: 500ms..1s, for: 200ms..1s } } }
-check: [linearizable]
-"""
+from rig import HERE, REPORTS, SEARCH, TINY, Case, need, wait_for
 
 
 class Parallel(Case):

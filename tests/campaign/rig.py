@@ -19,6 +19,17 @@ KINDS = ["text", "json", "jsonl", "junit", "github", "sarif", "html"]
 REPORTS = [f"--out={kind}" for kind in KINDS]
 TIMES = r'[\d.]+\sseeds\sa\ssecond|"(wall_seconds|per_second)": ?[\d.e+-]+|time="[\d.]+"'
 
+# Some of its seeds fail, and it is quick to run and to shrink.
+TINY = """
+format: 1
+name: tiny
+cluster: { nodes: 3, system: primary-backup }
+timeline:
+  - { label: load, workload: { keys: key-1, for: 3s, think: 300ms..600ms } }
+nemesis: { from: 100ms, until: 2s, faults: { crash: { every: 500ms..1s, for: 200ms..1s } } }
+check: [linearizable]
+"""
+
 ENGINES = HERE.parents[1] / "build/engines/usr"  # where ./dev unpacks them
 os.environ["PATH"] = f"{ENGINES}/bin:{ENGINES}/sbin:{os.environ['PATH']}:/usr/sbin:/sbin"
 

@@ -12,7 +12,7 @@ import signal
 import subprocess
 from pathlib import Path
 
-from rig import REPORTS, SEARCH, Case, main_on_loopback, need, wait_for
+from rig import REPORTS, TINY, Case, main_on_loopback, need, wait_for
 
 PR_SET_CHILD_SUBREAPER = 36
 CONFIG = """
@@ -99,6 +99,8 @@ class Slurm(Case):
         """A task of n2 that has a worker, and its slurmstepd; none if there is no such task now."""
         parents = descendants()
         for task in parents.values():
+            if not read_process(parents.get(task), "comm").startswith("slurmstepd"):
+                continue
             if "--chunk\0" in read_process(task, "cmdline") and (
                     "SLURMD_NODENAME=n2\0" in read_process(task, "environ")):
                 send(task, signal.SIGSTOP)
@@ -111,8 +113,9 @@ class Slurm(Case):
         listening = sorted(line.split()[4] for line in self.ask("ss", "-Hltun").splitlines())
         self.assertEqual(listening, [f"127.0.0.1:{port}" for port in (17000, 17001, 17002)])
 
-        words = [*SEARCH, "--runs=200", *REPORTS]
-        spread = [*words, "--on=slurm", "--chunk-size=30"]
+        (self.folder / "tiny.yaml").write_text(TINY)
+        words = ["fuzz", "tiny.yaml", "--runs=2000", "--save-dir=found", "-j1", *REPORTS]
+        spread = [*words, "--on=slurm", "--chunk-size=300"]
         self.assertIn("invalid partition", self.rejoin(2, *spread, "--engine-arg=-pnone"))
 
         # The first master dies with its jobs in the queue, and the second takes them over.
@@ -129,7 +132,7 @@ class Slurm(Case):
         said = self.finish(master, 1)
         self.assertEqual(said.count("submitted"), 1, said)
         self.assertIn("down", self.ask("sinfo", "-hn", "n2", "-o%T"))
-        self.assertEqual(self.latest("state", "merged", "lost", "ran"), ["done", 7, 1, 200])
+        self.assertEqual(self.latest("state", "merged", "lost", "ran"), ["done", 7, 1, 2000])
         self.assertTrue(list(self.found.glob("*/shrunk.yaml")))
         self.assert_as_one_process(words)
 
