@@ -20,6 +20,7 @@ struct FailureGroup {
   std::string saved;      // file of the smallest schedule; empty when none could be saved
   std::string shrunk_to;  // `3 nodes, 1 key, 2 faults, 4 steps (from ...)`; empty: not shrunk
   std::string reproduce;  // the command that shows it again
+  bool mutant = false;    // the first seed ran a mutant, which `run --seed` does not repeat
 };
 
 // A failure that an earlier campaign saved, run again before the first seed.
@@ -38,6 +39,25 @@ struct ReplayedFailure {
   std::string reproduce;  // the command that shows it; empty: it no longer fails
 };
 
+// A campaign in which a failure came or went.
+struct FailureTurn {
+  enum class Kind : std::uint8_t { found, fixed, returned };
+  Kind kind{};
+  std::uint64_t campaign = 0;  // its number in the history of the folder
+  std::string commit;          // of the project; may be empty
+};
+[[nodiscard]] std::string to_name(FailureTurn::Kind kind);
+
+struct FailureHistory {
+  std::vector<FailureTurn> turns;  // oldest first
+  [[nodiscard]] bool is(FailureTurn::Kind kind) const {
+    return !turns.empty() && turns.back().kind == kind;
+  }
+  [[nodiscard]] bool has_returned() const { return is(FailureTurn::Kind::returned); }
+  // `found at 1f3a90c2b7d4, fixed at 77e0c1a9d2f3, returned in campaign 5`; empty without turns.
+  [[nodiscard]] std::string text() const;
+};
+
 // What a hunt for a planted bug came to: seeds until it was found, over stretches of seeds.
 struct PlantedBug {
   std::string bug;
@@ -46,6 +66,9 @@ struct PlantedBug {
   std::uint64_t p90 = 0;
   std::uint64_t found = 0;  // stretches
   std::uint64_t of = 0;
+  double seconds = 0;  // of processor time, the median
+  bool guided = false;
+  bool swarms = true;
 };
 
 // What no seed came through: the campaign has not tried it, however many seeds passed.
@@ -74,11 +97,20 @@ struct CampaignRecord {
   std::string stopped;               // why before the last seed; empty: it was not
   std::vector<FailureGroup> groups;  // in order of their first seeds
   std::vector<ReplayedFailure> replayed;
+  std::uint64_t skipped = 0;   // seeds between those that were run: their chunks never came
+  std::string project_commit;  // of what is searched; may be empty
+  // By slug, for the failures that earlier campaigns knew.
+  std::map<std::string, FailureHistory> history;
   std::map<std::string, std::uint64_t> judged;    // by invariant, over all seeds
   std::map<std::string, std::string> unjudged;    // what the first seed that gave it nothing lacked
   std::map<std::string, std::uint64_t> injected;  // by fault, over all seeds
   // By fault and by the phase of the cluster in which it struck (`steady`, `electing`, ...).
   std::map<std::string, std::map<std::string, std::uint64_t>> injected_in;
+  // Strikes by fault and by the phase that a victim was in (`consensus: just voted`), never 0;
+  // seeds in which a node entered a phase; seeds that ran a mutant, by mutation.
+  std::map<std::string, std::map<std::string, std::uint64_t>> struck_in{};
+  std::map<std::string, std::uint64_t> phases_entered{};
+  std::map<std::string, std::uint64_t> mutations{};
   // Seeds that came through a phase of a protocol (`read during a repair`), and in which a message
   // of a kind was sent.
   std::map<std::string, std::uint64_t> reached;
@@ -86,8 +118,11 @@ struct CampaignRecord {
   std::vector<Unreached> unreached;    // empty, too, when it was stopped: more seeds might have
   std::vector<std::uint64_t> failing;  // seeds of the range that failed, in order
   std::vector<PlantedBug> planted;     // of a hunt
+  std::vector<PlantedBug> searches{};  // of a hunt: each bug by each way of searching
 };
 
+// Without turns if the failure is new.
+[[nodiscard]] FailureHistory history_in(const CampaignRecord& record, const std::string& slug);
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was
 // stopped: more seeds might have.
 [[nodiscard]] std::vector<std::string> never_judged(const CampaignRecord& record);

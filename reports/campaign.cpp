@@ -8,6 +8,8 @@
 
 #include "reports/markup.hpp"
 #include "reports/page.hpp"
+#include "reports/project_history.hpp"
+#include "reports/strike_table.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
@@ -38,6 +40,31 @@ std::string_view outcome_text(ReplayedFailure::Outcome outcome) {
       return "no longer fits";
   }
   return "";
+}
+
+// "Still fails" would be wrong for one that was fixed in between.
+std::string_view outcome_text(const CampaignRecord& record, const ReplayedFailure& failure) {
+  return history_in(record, failure.slug).has_returned() &&
+                 failure.outcome == ReplayedFailure::Outcome::fails
+             ? "fails again"
+             : outcome_text(failure.outcome);
+}
+
+std::string history_lines(const CampaignRecord& record, const std::string& slug) {
+  std::string out;
+  if (!record.project_commit.empty()) out += fmt::format("project    {}\n", record.project_commit);
+  const FailureHistory history = history_in(record, slug);
+  if (history.turns.empty()) return out;
+  return out + fmt::format("{:<11}{}\n", history.has_returned() ? "regression" : "history",
+                           history.text());
+}
+
+std::vector<std::string> regression_sentences(const CampaignRecord& record) {
+  std::vector<std::string> out;
+  for (const auto& [slug, history] : record.history) {
+    if (history.has_returned()) out.push_back("Regression: " + slug + ", " + history.text() + ".");
+  }
+  return out;
 }
 
 // Of a workflow command: its value, and the values of its properties.
@@ -73,6 +100,7 @@ Json group_json(const FailureGroup& group) {
           {"role", group.role},
           {"says", group.says},
           {"first_seed", group.first_seed},
+          {"mutant", group.mutant},
           {"count", group.count},
           {"saved", group.saved},
           {"shrunk_to", group.shrunk_to},
@@ -91,14 +119,26 @@ Json record_json(const CampaignRecord& record) {
                         {"shrunk_to", each.shrunk_to},
                         {"reproduce", each.reproduce}});
   }
+  for (Json* list : {&groups, &replayed}) {
+    for (Json& each : *list) {
+      const FailureHistory history = history_in(record, each["signature"].get<std::string>());
+      each["returned"] = history.has_returned();
+      each["history"] = Json::parse(turns_json(history));
+    }
+  }
   Json unreached = Json::array();
   for (const Unreached& each : record.unreached) {
     unreached.push_back({{"what", each.what}, {"how", each.how}});
+  }
+  Json never_hit = Json::object();
+  for (const StrikeRow& row : strike_rows(record)) {
+    if (!row.never.empty()) never_hit[row.phase] = row.never;
   }
   return {{"scenario", record.scenario},
           {"file", record.file},
           {record.system.empty() ? "sync" : "system", what_ran(record)},
           {"commit", record.commit},
+          {"project_commit", record.project_commit},
           {"first_seed", record.first_seed},
           {"last_seed", record.last_seed},
           {"ran", record.ran},
@@ -115,6 +155,10 @@ Json record_json(const CampaignRecord& record) {
           {"replayed", replayed},
           {"judged", record.judged},
           {"injected", record.injected},
+          {"struck_in", record.struck_in},
+          {"phases_entered", record.phases_entered},
+          {"never_hit", never_hit},
+          {"mutations", record.mutations},
           {"reached", record.reached},
           {"messages_sent", record.messages_sent},
           {"unreached", unreached}};
@@ -122,12 +166,12 @@ Json record_json(const CampaignRecord& record) {
 
 }  // namespace
 
-std::string replayed_block(const ReplayedFailure& failure) {
-  std::string out = fmt::format("{}: {}\n", outcome_text(failure.outcome), failure.says);
+std::string replayed_block(const CampaignRecord& record, const ReplayedFailure& failure) {
+  std::string out = fmt::format("{}: {}\n", outcome_text(record, failure), failure.says);
   if (!failure.shrunk_to.empty()) out += fmt::format("shrunk to  {}\n", failure.shrunk_to);
   out += fmt::format("saved      {}\n", failure.file);
   if (!failure.reproduce.empty()) out += fmt::format("reproduce  {}\n", failure.reproduce);
-  return out;
+  return out + history_lines(record, failure.slug);
 }
 
 std::string never_judged_text(const CampaignRecord& record, const std::string& invariant) {
@@ -143,10 +187,11 @@ std::string failure_block(const CampaignRecord& record, const FailureGroup& grou
   if (!group.saved.empty()) out += fmt::format("saved      {}\n", group.saved);
   if (!group.reproduce.empty()) out += fmt::format("reproduce  {}\n", group.reproduce);
   out += fmt::format("seed       {}", group.first_seed);
+  if (group.mutant) out += " (a mutant: only the saved file repeats it)";
   if (group.count > 1) out += fmt::format(", the first of {}", group.count);
   out += '\n';
   if (!record.commit.empty()) out += fmt::format("commit     {}\n", record.commit);
-  return out;
+  return out + history_lines(record, group.slug);
 }
 
 namespace {
@@ -168,7 +213,7 @@ void add_replayed(Page& page, const CampaignRecord& record) {
   for (const ReplayedFailure& each : record.replayed) {
     const bool mended = each.outcome == ReplayedFailure::Outcome::mended;
     table.rows.push_back(
-        {{std::string(outcome_text(each.outcome)), mended ? Paint::good : Paint::bad},
+        {{std::string(outcome_text(record, each)), mended ? Paint::good : Paint::bad},
          {each.file}});
   }
   page.table(table);
@@ -176,7 +221,7 @@ void add_replayed(Page& page, const CampaignRecord& record) {
     if (each.outcome == ReplayedFailure::Outcome::no_longer_fits) {
       page.paragraph(each.file + ": " + each.says, 2);
     } else if (each.outcome != ReplayedFailure::Outcome::mended) {
-      add_block(page, "saved: " + each.slug, replayed_block(each));
+      add_block(page, "saved: " + each.slug, replayed_block(record, each));
     }
   }
 }
@@ -256,6 +301,9 @@ void add_verdict(Page& page, const CampaignRecord& record) {
   for (const std::string& name : never_judged(record)) {
     page.paragraph("Failed: " + never_judged_text(record, name) + ".", 0, 0, Paint::bad);
   }
+  for (const std::string& each : regression_sentences(record)) {
+    page.paragraph(each, 0, 0, Paint::bad);
+  }
   if (!record.stopped.empty()) page.paragraph("Stopped early: " + record.stopped + ".");
 }
 
@@ -266,6 +314,7 @@ std::string campaign_text(const CampaignRecord& record, const CampaignTextOption
   add_replayed(page, record);
   add_failures(page, record);
   add_covered(page, record);
+  add_strike_table(page, record);
   add_unreached(page, record);
   page.blank();
   add_verdict(page, record);
@@ -360,7 +409,8 @@ Suite suite_of(const CampaignRecord& record, std::string name) {
     if (each.outcome == ReplayedFailure::Outcome::mended) {
       out.passes(saved, each.file);
     } else {
-      out.fails(saved, each.file, outcome_text(each.outcome), each.says, replayed_block(each));
+      out.fails(saved, each.file, outcome_text(each.outcome), each.says,
+                replayed_block(record, each));
     }
   }
   for (const std::string& each : never_judged(record)) {
@@ -416,8 +466,8 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
     for (const ReplayedFailure& each : record.replayed) {
       if (each.outcome == ReplayedFailure::Outcome::mended) continue;
       lines.push_back(fmt::format("::error file={},title={}::{}\n", command_text(each.file, true),
-                                  command_text(std::string(outcome_text(each.outcome)), true),
-                                  command_text(replayed_block(each), false)));
+                                  command_text(std::string(outcome_text(record, each)), true),
+                                  command_text(replayed_block(record, each), false)));
     }
     for (const std::string& name : never_judged(record)) {
       lines.push_back(fmt::format("::error file={},title={}::{}\n", command_text(record.file, true),
@@ -444,6 +494,9 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
         fmt::format("### {} {} with {}\n\n{}: {}.{}\n\n", failed(record) ? "❌" : "✅",
                     markdown_cell(record.scenario), markdown_cell(what_ran(record)),
                     seeds_text(record), counts_text(record), rate.empty() ? "" : " " + rate + ".");
+    for (const std::string& each : regression_sentences(record)) {
+      out += fmt::format("**{}**\n\n", markdown_cell(each));
+    }
     for (const std::string& name : never_judged(record)) {
       out += fmt::format("- {}\n", markdown_cell(never_judged_text(record, name)));
     }
@@ -461,7 +514,7 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
       out += '\n';
     }
     for (const ReplayedFailure& each : record.replayed) {
-      out += fmt::format("- saved before, {}: {}\n", outcome_text(each.outcome),
+      out += fmt::format("- saved before, {}: {}\n", outcome_text(record, each),
                          markdown_cell(each.file));
     }
     if (!record.replayed.empty()) out += '\n';

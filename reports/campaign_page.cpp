@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "reports/strike_table.hpp"
+
 namespace rejoin::reports {
 
 namespace {
@@ -19,9 +21,18 @@ Json failures_json(const CampaignRecord& record) {
                    {"says", group.says},
                    {"seeds", group.count},
                    {"first", group.first_seed},
+                   {"mutant", group.mutant},
                    {"file", group.saved},
                    {"command", group.reproduce},
                    {"shrunk", group.shrunk_to.empty() ? Json() : Json(group.shrunk_to)}});
+  }
+  return out;
+}
+
+Json regressions_json(const CampaignRecord& record) {
+  Json out = Json::array();
+  for (const auto& [slug, history] : record.history) {
+    if (history.has_returned()) out.push_back({{"signature", slug}, {"story", history.text()}});
   }
   return out;
 }
@@ -30,10 +41,11 @@ Json failures_json(const CampaignRecord& record) {
 Json rate_json(const CampaignRecord& record) {
   Json out = Json::array();
   if (record.ran == 0) return out;
-  const std::uint64_t width = (record.ran + kBins - 1) / kBins;
+  const std::uint64_t span = record.ran + record.skipped;
+  const std::uint64_t width = (span + kBins - 1) / kBins;
   auto seed = record.failing.begin();
-  for (std::uint64_t done = 0; done < record.ran; done += width) {
-    const std::uint64_t length = std::min(width, record.ran - done);
+  for (std::uint64_t done = 0; done < span; done += width) {
+    const std::uint64_t length = std::min(width, span - done);
     const std::uint64_t last = record.first_seed + done + (length - 1);
     std::uint64_t failed = 0;
     for (; seed != record.failing.end() && *seed <= last; ++seed) ++failed;
@@ -60,15 +72,18 @@ Json unreached_json(const CampaignRecord& record) {
   return out;
 }
 
-Json planted_json(const CampaignRecord& record) {
+Json planted_json(const std::vector<PlantedBug>& bugs) {
   Json out = Json::array();
-  for (const PlantedBug& bug : record.planted) {
+  for (const PlantedBug& bug : bugs) {
     out.push_back({{"bug", bug.bug},
                    {"invariant", bug.invariant},
                    {"median", bug.median},
                    {"p90", bug.p90},
                    {"found", bug.found},
-                   {"of", bug.of}});
+                   {"of", bug.of},
+                   {"seconds", bug.seconds},
+                   {"guided", bug.guided},
+                   {"swarms", bug.swarms}});
   }
   return out;
 }
@@ -88,11 +103,17 @@ std::string campaign_page_json(const CampaignRecord& record, std::string_view ve
       {"failed", record.failed},
       {"vacuous", record.vacuous},
       {"per_second", record.seconds > 0 ? static_cast<double>(record.ran) / record.seconds : 0.0}};
+  out["regressions"] = regressions_json(record);
   out["failures"] = failures_json(record);
   out["rate"] = rate_json(record);
   out["coverage"] = coverage_json(record);
   out["unreached"] = unreached_json(record);
-  out["planted"] = planted_json(record);
+  out["planted"] = planted_json(record.planted);
+  out["searches"] = planted_json(record.searches);
+  out["strikes"] = {{"faults", faults_injected(record)},
+                    {"entered", record.phases_entered},
+                    {"struck", record.struck_in}};
+  out["guidance"] = guidance_text(record);
   return out.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

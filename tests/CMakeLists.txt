@@ -73,7 +73,14 @@ rejoin_test(scenario rejoin_hosting rejoin_scenario ${REJOIN_CORE} nlohmann_json
 rejoin_test(run rejoin_hosting rejoin_scenario ${REJOIN_CORE}
   PRECOMPILE <algorithm> sim/run/run.hpp sim/scenario/scenario.hpp tests/support/seed_schedule.hpp)
 rejoin_test(scale ${REJOIN_CORE})
-rejoin_test(explore rejoin_explore rejoin_scenario ${REJOIN_CORE})
+rejoin_test(explore rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE})
+rejoin_test(campaign rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE})
+foreach(subject control_plane history parallel pods slurm)
+  add_test(NAME "campaign: ${subject}"
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/campaign/${subject}.py)
+  set_tests_properties("campaign: ${subject}" PROPERTIES LABELS campaign SKIP_RETURN_CODE 77
+    ENVIRONMENT "REJOIN=${PROJECT_BINARY_DIR}/rejoin")
+endforeach()
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)
 # Never built here: clang-tidy takes its flags.
@@ -115,6 +122,7 @@ add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sarif/judge.sh
   ${PROJECT_BINARY_DIR}/rejoin ${PROJECT_BINARY_DIR}/sarif)
 set_tests_properties(${name} PROPERTIES LABELS sarif SKIP_RETURN_CODE 77)
 # Planted bugs, in the whole simulator.
+rejoin_test(guide rejoin_explore rejoin_hosting rejoin_reports rejoin_scenario ${REJOIN_CORE})
 rejoin_test(hunt rejoin_scenario ${REJOIN_SIMULATOR} ${REJOIN_PROTOCOLS_hunt})
 rejoin_test(reports rejoin_reports rejoin_model nlohmann_json::nlohmann_json)
 # What repairs cost by the size of the data, fitted as reports fit it.

@@ -15,6 +15,7 @@
 
 #include "model/release.hpp"
 #include "sim/explore/campaign.hpp"
+#include "sim/explore/engines.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
@@ -107,6 +108,19 @@ struct CampaignOut {
   CampaignOutKind kind{};
   std::optional<std::string> file = {};  // `-` is standard output; none: in the save folder
 };
+// Of `fuzz --on`.
+struct Spread {
+  sim::EngineOptions engine{};
+  std::uint64_t chunk_size = 1'000;  // seeds
+  std::uint64_t attempts = 3;        // at one chunk
+  bool restart = false;
+};
+struct CampaignCommand {
+  bool report = false;  // else the status
+  std::string folder{};
+  std::vector<CampaignOut> outputs{};  // text, json, html
+  bool open = false;
+};
 struct FuzzCommand {
   Selection selection;
   sim::SeedRange seeds{.first = 1, .last = 1'000};
@@ -115,8 +129,11 @@ struct FuzzCommand {
   std::optional<std::chrono::milliseconds> time_max{};  // real
   std::string save_dir{};  // empty: results/fuzz/SCENARIO, see folder_of
   bool shrinks = true;
+  std::optional<sim::Guide> guide{};  // none: sim::default_guide
   std::vector<CampaignOut> outputs{};
   bool open = false;  // the page, when it is written
+  std::optional<Spread> spread{};  // none: the seeds run here
+  std::string chunk{};             // the file for their tally; empty: this is a whole campaign
 };
 struct ShrinkCommand {
   Selection selection;
@@ -127,6 +144,8 @@ struct HuntCommand {
   std::vector<std::string> bugs{};  // empty: all
   std::uint64_t runs = 200;         // at most, of a stretch of seeds
   std::uint32_t stretches = 5;
+  std::uint64_t first_seed = 1;
+  std::vector<bool> swarms{true, false};  // a table for each
   std::uint32_t jobs = 0;
   std::string page{};  // a file of HTML to write; `-`: standard output; empty: none
 };
@@ -181,7 +200,7 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             CheckCommand, PlayCommand, PrintCommand>;
+                             CheckCommand, PlayCommand, CampaignCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -189,6 +208,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const ListCommand& command);
 [[nodiscard]] ExitStatus execute(const SchemaCommand& command);
 [[nodiscard]] ExitStatus execute(const FuzzCommand& command);
+[[nodiscard]] ExitStatus execute(const CampaignCommand& command);
 [[nodiscard]] ExitStatus execute(const ShrinkCommand& command);
 [[nodiscard]] ExitStatus execute(const HuntCommand& command);
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);

@@ -7,6 +7,8 @@ import type { Make } from '../view';
 import { command, h, s } from '../dom';
 import { count, plural } from '../format';
 import { framed } from '../table';
+import { regressions } from './history';
+import { searches, strikes } from './guidance';
 
 /** What stands between two backticks as code. */
 const with_code = (text: string): (string | HTMLElement)[] =>
@@ -161,7 +163,7 @@ export const campaign: Make<CampaignData> = (data) => {
           h(
             'p',
             { class: 'sub' },
-            `first seen with seed ${count(f.first)}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
+            `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutant)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
           ),
           command(f.command),
         ),
@@ -190,12 +192,15 @@ export const campaign: Make<CampaignData> = (data) => {
         fact(count(data.vacuous), 'checked nothing'),
         fact(count(data.per_second), 'runs a second'),
       ),
+      ...regressions(data.regressions),
       h('h2', {}, data.failures.length ? 'Failures' : 'No failures'),
       ...failures,
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,
       data.rate.length ? rate : null,
       data.coverage.length ? h('h2', {}, 'Faults by phase') : null,
       data.coverage.length ? coverage.element : null,
+      ...strikes(data),
+      ...searches(data),
       unreached.length ? h('h2', {}, 'Never reached by any seed') : null,
       unreached.length
         ? h(
@@ -210,7 +215,7 @@ export const campaign: Make<CampaignData> = (data) => {
         ? h(
             'p',
             { class: 'note' },
-            'Large dots are medians, small dots 90th percentiles. On the right: how many of the searches found the bug.',
+            'Random search. Large dots are medians, small dots 90th percentiles. On the right: how many of the searches found the bug.',
           )
         : null,
     ),
