@@ -63,7 +63,7 @@ void CoverageGuide::learn(Run run) {
 }
 
 std::uint64_t CoverageGuide::roll() {
-  return draw({.seed = first_seed_, .domain = Domain::nemesis, .what = ++rolls_});
+  return rejoin::draw({.seed = first_seed_, .domain = Domain::nemesis, .what = ++rolls_});
 }
 
 // Each feature is shared out among the runs that had it, so a parent loses worth as its mutants
