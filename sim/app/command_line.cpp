@@ -11,6 +11,7 @@
 #include "sim/app/command_help.hpp"
 #include "sim/app/compare_words.hpp"
 #include "sim/app/completion.hpp"
+#include "sim/app/enumerate_words.hpp"
 #include "sim/app/explore_words.hpp"
 #include "sim/app/init.hpp"
 #include "sim/app/list.hpp"
@@ -70,6 +71,7 @@ struct Parser {
   Words words;
   ExploreWords explore;
   CompareWords comparison;
+  EnumerateWords enumeration;
   CheckWords checking;
 };
 
@@ -163,6 +165,7 @@ void declare(Parser& parser) {
   add_sets(*parser.compare, words);
   declare_compare(*parser.compare, parser.comparison);
   add_open(*parser.compare, words);
+  declare_enumerate(*add_command(parser, "enumerate"), words, parser.enumeration);
   parser.init = add_command(parser, "init");
   parser.init->add_option("FOLDER", words.folder,
                           "a new one, or one that is empty; with --program any, or this one");
@@ -444,6 +447,9 @@ tl::expected<Command, std::string> command_of(Parser& parser) {
     if (chosen == parser.shrink) return shrink_of(*std::move(selection), parser.explore);
     return with_open<FuzzCommand>(fuzz_of(*std::move(selection), parser.explore, parser.words.outs),
                                   parser.words.open, CampaignOutKind::html);
+  }
+  if (chosen->get_name() == "enumerate") {
+    return enumerate_of(*chosen, parser.words, parser.enumeration);
   }
   if (chosen == parser.replay) return ReplayCommand{.expectations = !parser.words.no_expect};
   if (parser.words.files.empty()) {

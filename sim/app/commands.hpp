@@ -15,6 +15,7 @@
 
 #include "model/release.hpp"
 #include "sim/explore/campaign.hpp"
+#include "sim/explore/space_bounds.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
@@ -162,6 +163,14 @@ struct CompareCommand {
   std::vector<CompareOut> outputs{};
   bool open = false;
 };
+struct EnumerateCommand {
+  FuzzCommand search;  // one file; no seeds, no outputs
+  sim::SpaceBounds bounds{};
+  std::uint64_t schedules_max = 1'000'000;
+  bool only_counts = false;
+  bool resumes = false;
+  Format format = Format::text;
+};
 struct InitCommand {
   std::string language{};  // empty: the default
   std::string program{};   // a command: a scenario for it, and no store
@@ -181,7 +190,7 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             CheckCommand, PlayCommand, PrintCommand>;
+                             EnumerateCommand, CheckCommand, PlayCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -192,6 +201,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const ShrinkCommand& command);
 [[nodiscard]] ExitStatus execute(const HuntCommand& command);
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);
+[[nodiscard]] ExitStatus execute(const EnumerateCommand& command);
 [[nodiscard]] ExitStatus execute(const InitCommand& command);
 [[nodiscard]] ExitStatus execute(const CheckCommand& command);
 [[nodiscard]] ExitStatus execute(const PlayCommand& command);

@@ -182,6 +182,17 @@ const std::map<std::string_view, Offer>& offers() {
            line.fits.emplace_back(before + name, "");
          }
        }},
+      {"BOUNDARY,...",
+       [](Line& line) {
+         const std::string before = line.word.substr(0, line.word.find_last_of(',') + 1);
+         for (const auto name : sim::kBoundaryNames) {
+           line.fits.emplace_back(before + std::string(name), "");
+         }
+       }},
+      {"NODE,...", nullptr},
+      {"MESSAGE,...", nullptr},
+      {"TIME,...", nullptr},
+      {"TIME|STEP", nullptr},
       {"VALUE", nullptr},
       {"N", nullptr},
       {"N|A..B", nullptr},

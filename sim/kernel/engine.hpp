@@ -36,8 +36,8 @@ struct EventHead {
   Address host{};           // to whom; none for control
   Address from{};           // deliver
   std::uint32_t aux = 0;    // deliver: attempt; io: file
-  std::uint64_t life = 0;   // io, start: of the host, for which it counts; turn: which;
-                            // deliver: stream << 32 | number; network: ticket
+  std::uint64_t life = 0;   // io, start: of the host, for which it counts; turn: which, or 0 for
+                            // held messages; deliver: stream << 32 | number; network: ticket
   std::uint64_t id = 0;     // deliver: identity; io: token; control: id; network: link
   std::uint32_t round = 0;  // deliver: see Parcel
   Refusal refusal{};        // deliver

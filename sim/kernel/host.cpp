@@ -32,6 +32,7 @@ MonotonicTime Host::skewed_now() const {
 }
 
 [[gnu::flatten]] void Host::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
+  if (wires_ != nullptr) return send_past_wires(to, transport, frame, tag);
   engine_.send(spec_.address, to, transport, frame, tag);
 }
 
@@ -46,11 +47,14 @@ void Host::disarm(TimerId timer) {
 }
 
 void Host::append(std::string_view file, ByteView data) {
+  if (wires_ != nullptr && !reaches_disk()) return;
   disk_.append(file, data);
 }
 
 void Host::sync(std::string_view file, IoToken token) {
+  if (wires_ != nullptr && !begins_sync()) return;
   schedule_io(disk_.sync(engine_.now, file, token), token);
+  if (wires_ != nullptr) crash_if_tripped({.boundary = Boundary::during_sync});
 }
 
 void Host::read(std::string_view file, IoToken token) {
@@ -58,10 +62,13 @@ void Host::read(std::string_view file, IoToken token) {
 }
 
 void Host::replace(std::string_view file, ByteView data, IoToken token) {
+  if (wires_ != nullptr && !begins_sync()) return;
   schedule_io(disk_.replace(engine_.now, file, data, token), token);
+  if (wires_ != nullptr) crash_if_tripped({.boundary = Boundary::during_sync});
 }
 
 void Host::remove(std::string_view file, IoToken token) {
+  if (wires_ != nullptr && !reaches_disk()) return;
   schedule_io(disk_.remove(engine_.now, file, token), token);
 }
 
@@ -128,17 +135,18 @@ void Host::provision(std::string_view file, const Shared<Bytes>& data) {
   disk_.provision(file, data);
 }
 
-bool Host::schedule_start(RestartOptions options) {
+bool Host::schedule_start(RestartOptions options, Duration delay) {
   if (is_up() || start_pending_ != 0) return false;
   start_pending_ = ++starts_;
   wipe_at_start_ = options.wipe;
   wipe_key_ = options.key;
   installed_.version = options.version.value_or(installed_.version);
   if (options.partitions) installed_.partitions = options.partitions;
+  const MonotonicTime at = engine_.now + std::min(delay, kForever - engine_.now);
   // By the instant, not by how many starts there were before.
-  const auto at_ns = static_cast<std::uint64_t>(engine_.now.time_since_epoch().count());
+  const auto at_ns = static_cast<std::uint64_t>(at.time_since_epoch().count());
   engine_.schedule(
-      engine_.now, engine_.order_of(EventKind::start, spec_.address, at_ns, 0),
+      at, engine_.order_of(EventKind::start, spec_.address, at_ns, 0),
       {.kind = EventKind::start, .host = spec_.address, .life = start_pending_, .id = starts_});
   return true;
 }
@@ -164,6 +172,7 @@ void Host::request_stop(const Fact& fact, CrashScope scope) {
 
 void Host::end_life(const Fact& fact, CrashScope scope) {
   const Raised raised(engine_.options.dispatching);
+  if (wires_ != nullptr) end_wired_life();
   if (process_ != nullptr && scope == CrashScope::process) process_->on_killed();
   process_.reset();
   is_on_ = scope == CrashScope::process;
@@ -234,6 +243,7 @@ void Host::trouble_clock(EffectId id, const ClockTrouble& trouble) {
 }
 
 bool Host::end(EffectId id) {
+  if (wires_ != nullptr && end_tripwire(id)) return true;
   if (clock_.end(engine_.now, id)) {
     requeue_timers();
     return true;
@@ -298,7 +308,7 @@ Duration Host::service_of(const EventRecord& record) {
 // ---- Events --------------------------------------------------------------------------------
 
 bool Host::expects(const EventRecord& record) const {
-  if (record.turn) return turn_ == record.life;
+  if (record.turn) return record.life == 0 ? !wires_->held.empty() : turn_ == record.life;
   switch (record.kind) {
     case EventKind::start:
       return start_pending_ == record.life;
@@ -314,7 +324,7 @@ bool Host::expects(const EventRecord& record) const {
 }
 
 void Host::on_event(EventRecord&& record) {
-  if (record.turn) return on_turn();
+  if (record.turn) return record.life == 0 ? let_one_go() : on_turn();
   if (record.kind == EventKind::io) return complete_io(std::move(record));
   if (defers()) return wait(std::move(record));
   handle(record);
@@ -337,6 +347,10 @@ void Host::complete_io(EventRecord&& record) {
   if (!later) begin_io(completed.done);
   (void)fold(completed.writes);
   if (completed.sync != 0) engine_.publish(source(), fact::SyncCompleted{completed.sync});
+  if (wires_ != nullptr && completed.sync != 0) {
+    ++wires_->outputs;
+    crash_if_tripped({.boundary = Boundary::after_sync});
+  }
   // A listener may have crashed the machine at this very fact: durable, but nobody was told.
   if (doomed_) return;
   if (!later) return process_->on_io(completed.done);

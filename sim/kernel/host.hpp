@@ -15,6 +15,7 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -81,7 +82,7 @@ class Host final : public Env, public Observer {
   [[nodiscard]] bool expects(const EventRecord& record) const;
 
   void provision(std::string_view file, const Shared<Bytes>& data);
-  bool schedule_start(RestartOptions options);
+  bool schedule_start(RestartOptions options, Duration delay = {});
   bool crash(CrashScope scope);
   void end_life(const Fact& fact, CrashScope scope);
   void move_to(Address address) { spec_.address = address; }
@@ -92,11 +93,13 @@ class Host final : public Env, public Observer {
   void pause(EffectId id);
   void slow(EffectId id, const HostOptions& options);
   void trouble_clock(EffectId id, const ClockTrouble& trouble);
+  void set_tripwire(EffectId id, const Tripwire& tripwire);
   void step_wall_clock(Duration by) { clock_.step_wall(by); }
   bool end(EffectId id);  // false when it is none of its own
 
   // ---- Events ----
   REJOIN_INLINE void on_message(EventRecord&& record) {
+    if (wires_ != nullptr) return arrive_past_wires(std::move(record));
     defers() ? wait(std::move(record)) : handle_deliver(record);
   }
   void on_event(EventRecord&& record);  // of the other kinds
@@ -130,6 +133,7 @@ class Host final : public Env, public Observer {
                          .message = record.message,
                          .payload = record.frame});
     if (record.refusal == Refusal::given) return process_->on_refused(record.from, record.message);
+    if (wires_ != nullptr) return receive_past_wires(record);
     process_->on_message(record.from, record.frame);
   }
   void handle_timer(std::uint32_t slot);
@@ -137,7 +141,41 @@ class Host final : public Env, public Observer {
   void schedule_io(const Disk::Requested& requested, IoToken token);
   void fold(const DurableWrite& write);
 
+  // ---- Tripwires (host_tripwires.cpp); each only where there are `wires_` ----
+  struct Wire {
+    EffectId id;
+    Tripwire tripwire;  // `nth` counts down
+    MonotonicTime since;
+  };
+  struct Held {
+    EventRecord record;
+    EffectId by{};  // none: it only waits for its turn
+    std::uint64_t overtakers_left = 0;
+    MonotonicTime until{};
+  };
+  struct Wires {
+    std::vector<Wire> armed;
+    std::deque<Held> held;            // in order of arrival
+    std::optional<CrashScope> dying;  // it has crashed in the event that is being handled
+    std::uint64_t outputs = 0;
+    EffectId crashed_by;
+    std::uint64_t restart = 0;  // the start that this has asked for
+  };
+  [[nodiscard]] std::optional<Wire> cross(Crossing crossing);  // the wire that strikes
+  [[gnu::noinline]] void crash_if_tripped(const Crossing& crossing);
+  [[gnu::noinline]] void send_past_wires(Address to, Transport transport, ByteView frame,
+                                         const Tag& tag);
+  [[gnu::noinline]] void arrive_past_wires(EventRecord&& record);
+  [[gnu::noinline]] void receive_past_wires(const EventRecord& record);
+  [[nodiscard]] bool reaches_disk();
+  [[nodiscard]] bool begins_sync();
+  void look_at_held(MonotonicTime at);
+  void let_one_go();
+  bool end_tripwire(EffectId id);
+  void end_wired_life();
+
   Engine& engine_;
+  std::unique_ptr<Wires> wires_;  // null: no tripwire was ever set
   HostSpec spec_;
   const bool twin_;
   // Whose draws these are. A node keeps them when it moves; a twin and a client have the first

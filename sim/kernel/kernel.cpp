@@ -318,6 +318,10 @@ EffectId Kernel::trouble_disk(Address host, const DiskTrouble& trouble, std::uin
                              [&](Host& on, EffectId id) { on.disk().trouble(id, trouble, key); });
 }
 
+EffectId Kernel::set_tripwire(Address host, const Tripwire& tripwire) {
+  return impl_->begin_effect(host, [&](Host& on, EffectId id) { on.set_tripwire(id, tripwire); });
+}
+
 bool Kernel::step_wall_clock(Address host, Duration by) {
   Host* const found = impl_->find(host);
   if (found != nullptr) found->step_wall_clock(by);

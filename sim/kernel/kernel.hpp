@@ -28,6 +28,7 @@
 #include "model/message.hpp"
 #include "model/options.hpp"
 #include "model/time.hpp"
+#include "sim/kernel/boundary.hpp"
 
 namespace rejoin::sim {
 
@@ -155,6 +156,9 @@ class TraceSink {
                        const Tag& tag, DropReason reason) = 0;
   virtual void on_mishap(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/,
                          Address /*to*/, const Tag& /*tag*/, Mishap /*mishap*/) {}
+  // Only of hosts on which a tripwire waits.
+  virtual void on_crossing(MonotonicTime /*at*/, std::uint64_t /*event*/,
+                           const Crossing& /*crossing*/) {}
 };
 
 struct Traffic {
@@ -215,6 +219,8 @@ class Kernel {
   EffectId trouble_clock(Address host, const ClockTrouble& trouble);
   // `key`: whose draws these are, without the seed.
   EffectId trouble_disk(Address host, const DiskTrouble& trouble, std::uint64_t key);
+  // Ending it restarts the host that it crashed, and lets go of the message that it holds.
+  EffectId set_tripwire(Address host, const Tripwire& tripwire);
   // Steps the wall clock, for good.
   bool step_wall_clock(Address host, Duration by);
   // Damages what is on disk, once; how many bytes were changed. See disk.hpp. `draw_key` is without

@@ -40,6 +40,11 @@ tried=0
 if command -v go > /dev/null; then
   (cd "$work/early-ack" && CGO_ENABLED=0 go build -o store .) || exit 1
   found early-ack 1..10
+  space=(enumerate two-writes.yaml --from writes --until writes --no-shrink)
+  "$rejoin" "${space[@]}" > all.txt 2>&1
+  grep -q '^  linearizable: ' all.txt || fail 'early-ack: no crash lost a write' all.txt
+  "$rejoin" "${space[@]}" --set 'cluster.system.program=./store -file {data}/log -late=false' > all.txt 2>&1
+  grep -q '^PASS' all.txt || fail 'early-ack: it does not pass without its mistake' all.txt
   tried=1
 fi
 if command -v javac > /dev/null; then

@@ -317,6 +317,7 @@ const std::vector<Case>& cases() {
   static const std::vector<Case> all = {
       // Hosts.
       {"crash", "for: 4s, crash: node-4", kOfNode4},
+      {"crash-at", "for: 5s, crash-at: node-4", kOfNode4},
       {"crash-loop", "for: 5s, crash-loop: { target: node-4, down: 300ms, up: 700ms }", kOfNode4},
       {"move", "move: node-4", kOfNode4},
       {"pause", "for: 3s, pause: node-4", kOfNode4},
@@ -336,6 +337,7 @@ const std::vector<Case>& cases() {
       {"duplicate", "for: 5s, duplicate: { from: node-4, share: 30% }", kOfNode4sLinks},
       {"flap", "for: 5s, flap: { from: node-4, period: 400ms }", kOfNode4sLinks},
       {"heal", "heal: {}", kOfLink, true},
+      {"hold", "for: 5s, hold: node-4", kOfNode4},
       {"isolate", "for: 5s, isolate: node-4", kOfNode4sLinks},
       {"link-down",
        "for: 5s, link-down: near--far",

@@ -1,0 +1,62 @@
+// Crashes a host at its n-th boundary of a kind from now on, even between two sends of one handler,
+// and starts it again after `down`, or when the fault is taken back.
+#include "sim/faults/tripwire_fault.hpp"
+
+namespace rejoin::sim::faults::crash_at {
+namespace {
+
+Boundary boundary_of(const Params& params) {
+  const auto& name = params.get<std::string>("boundary");
+  return static_cast<Boundary>(std::find(kBoundaryNames.begin(), kBoundaryNames.end(), name) -
+                               kBoundaryNames.begin());
+}
+
+Injection inject(FaultSite& site) {
+  return set_tripwires(site, {.boundary = boundary_of(site.params),
+                              .lasts = site.params.get<Duration>("down"),
+                              .process_only = site.params.get<std::string>("of") == "process"});
+}
+
+std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
+  if (is_of_disk(boundary_of(params)) && params.get<std::string>("message") != kAnyMessage) {
+    return ValueProblem("a sync has no `message`: leave it out, or choose another `boundary`",
+                        "message");
+  }
+  return tripwire_problem(params, schedule);
+}
+
+std::string says(const Params& params) {
+  constexpr std::array<const char*, kBoundaryNames.size()> kWhen = {
+      " before handling ", " after handling ", " before sending ", " after sending ",
+      " before ",          " during ",         " after "};
+  const Boundary boundary = boundary_of(params);
+  return (params.get<std::string>("of") == "process" ? "the process on " : "") +
+         says_hosts(params, "target") + " will crash for " + to_text(params.get<Duration>("down")) +
+         kWhen[static_cast<std::size_t>(boundary)] +
+         says_nth(params, is_of_disk(boundary) ? "sync" : "message");
+}
+
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "crash-at",
+     .help = "crash a node at its n-th message or sync from now on, and restart it",
+     .kind = FaultClass::host,
+     .params = {tripwire_param("target", ParamType::hosts, "", "who"),
+                tripwire_param("boundary", ParamType::choice, "after-send", "where it crashes",
+                               {kBoundaryNames.begin(), kBoundaryNames.end()}),
+                tripwire_param("message", ParamType::text, kAnyMessage,
+                               "count only messages of this name"),
+                tripwire_param("nth", ParamType::integer, "1", "which of them, counted from 1"),
+                tripwire_param("down", ParamType::duration, "1s", "from the crash to the restart"),
+                tripwire_param("of", ParamType::choice, "machine",
+                               "what dies: a process leaves its page cache behind",
+                               {"machine", "process"})},
+     .ends = true,
+     .of_nodes = true,
+     .does = "crash",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = kPlacedByEnumerate}});
+
+}  // namespace
+}  // namespace rejoin::sim::faults::crash_at

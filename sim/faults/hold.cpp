@@ -1,0 +1,52 @@
+// Holds the n-th message that reaches a host from now on, until so many later ones have overtaken
+// it. A stream keeps its order: what follows on it waits, too.
+#include "sim/faults/tripwire_fault.hpp"
+
+namespace rejoin::sim::faults::hold {
+namespace {
+
+Injection inject(FaultSite& site) {
+  return set_tripwires(
+      site, {.boundary = Boundary::arrival,
+             .lasts = site.params.get<Duration>("at_most"),
+             .overtaken = static_cast<std::uint64_t>(site.params.get<std::int64_t>("behind"))});
+}
+
+std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
+  if (params.get<std::int64_t>("behind") < 1) {
+    return ValueProblem("`behind: 0` holds nothing: it is at least 1", "behind");
+  }
+  if (params.get<Duration>("at_most") <= 0ns) {
+    return ValueProblem("`at-most: 0s` holds nothing: give a time such as 100ms", "at_most");
+  }
+  return tripwire_problem(params, schedule);
+}
+
+std::string says(const Params& params) {
+  const std::int64_t behind = params.get<std::int64_t>("behind");
+  return says_nth(params, "message") + " to " + says_hosts(params, "target") + " will wait up to " +
+         to_text(params.get<Duration>("at_most")) + " for " + std::to_string(behind) +
+         (behind == 1 ? " later message" : " later messages");
+}
+
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "hold",
+     .help = "hold the n-th message to a host until later ones have overtaken it",
+     .kind = FaultClass::network,
+     .params = {tripwire_param("target", ParamType::hosts, "", "the receiver"),
+                tripwire_param("message", ParamType::text, kAnyMessage,
+                               "count only messages of this name"),
+                tripwire_param("nth", ParamType::integer, "1", "which of them, counted from 1"),
+                tripwire_param("behind", ParamType::integer, "1",
+                               "how many later messages, of any name, go first"),
+                tripwire_param("at_most", ParamType::duration, "100ms",
+                               "how long it waits for them")},
+     .ends = true,
+     .does = "message held",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = kPlacedByEnumerate}});
+
+}  // namespace
+}  // namespace rejoin::sim::faults::hold
