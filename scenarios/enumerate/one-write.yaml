@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 # One write that a single replica acknowledges: does it survive, wherever a node crashes?
-# rejoin enumerate one-write --faults 2
+# rejoin enumerate one-write --from write --faults 2
 format: 1
 name: one-write
-cluster: { nodes: 3, partitions: 1, replication: 3 }
+cluster: { nodes: 2, partitions: 1, replication: 2 }
 raft: { heartbeat: 100ms, election: 300ms..600ms }
 disk: { sync: 10ms..20ms }
 versions: dvv

@@ -9,7 +9,7 @@ versions: timestamp
 sync: { read-repair: { mode: blocking } }
 client: { write: one, read: quorum }
 timeline:
-  - { label: apart, at: 1s, partition: [[node-1], [others]], for: 20ms }
+  - { label: apart, partition: [[node-1], [others]], for: 20ms }
   - { label: write, write: { keys: key-1, via: node-1 }, client: client-2 }
   - { label: first, after: 30ms, read: { key: key-1, via: node-1 } }
   - { label: second, after: 5ms, read: { key: key-1, via: node-3 } }

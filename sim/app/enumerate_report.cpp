@@ -181,7 +181,7 @@ std::string space_text(const sim::Space& space) {
   page.blank();
   table = {.columns = {{"", reports::Align::right}, {""}}, .rows = {}};
   row(grouped(sizes.unreduced), "schedules without any reduction");
-  if (bounds.symmetry != sim::Symmetry::none) {
+  if (bounds.symmetry != sim::Symmetry::none && bounds.crashes != 0) {
     row(grouped(sizes.with_all_nodes), "after merging crash points that give the same run (exact)");
   }
   if (enumerating::assumes_symmetry(space)) {

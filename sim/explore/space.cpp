@@ -93,11 +93,13 @@ std::uint32_t variants_of(const AddedFault& fault, const SpaceBounds& bounds) {
 double estimate(const SpaceOrigin& origin, Workers& workers, const std::function<bool()>& go_on) {
   constexpr std::uint64_t kWalks = 24;
   constexpr std::uint64_t kGrains = 1'000'000;
+  const auto root = ask(workers, encode(SurveyTask{}));
   double sum = 0;
   for (std::uint64_t walk = 0; walk < kWalks; ++walk) {
     SurveyTask task;
     for (double width = 1; origin.allows_more_after(task.faults);) {
-      const auto answer = go_on() ? ask(workers, encode(task)) : std::nullopt;
+      if (!go_on()) return 0;
+      const auto answer = task.faults.empty() ? root : ask(workers, encode(task));
       if (!answer) return 0;
       std::vector<Survey::Choice> choices = survey_in(*answer).choices;
       std::erase_if(choices, [](const Survey::Choice& choice) { return choice.nodes == 0; });

@@ -115,7 +115,7 @@ TEST_CASE("nodes that only look alike are told apart by --exact, or by a file th
 
 TEST_CASE("merged crash points fail exactly as often as the unreduced space does") {
   const Desk desk;
-  const std::string flags = "one-write --from write --faults 2 --messages foreground --down 5ms";
+  const std::string flags = "one-write --from write --faults 2 --down 5ms";
   const Json whole = desk.report(flags + " --no-symmetry", "versions-dot-not-synced");
   const Json merged = desk.report(flags + " --exact", "versions-dot-not-synced");
   CHECK(whole["exhausted"] == true);
@@ -128,7 +128,7 @@ TEST_CASE("merged crash points fail exactly as often as the unreduced space does
 TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound node exhausts") {
   const std::map<std::string, std::string> spaces = {
       {"versions-dot-not-synced", "one-write --from write --faults 2"},
-      {"raft-vote-not-synced", "one-election --crashes 1 --reorders 1 --down 1ms"},
+      {"sync-hint-not-durable", "one-hint --from write --crashes 1"},
       {"sync-repair-not-awaited", "two-reads --from first --reorders 2 --depth 2"}};
   for (const auto& space : spaces) {
     CAPTURE(space.first);
@@ -147,6 +147,13 @@ TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound
         1);
     CHECK(rejoin({"run", file}).status == 0);
   }
+}
+
+TEST_CASE("a system that does not run the same way twice exhausts nothing") {
+  const Desk desk;
+  const Finished done = desk.types(desk.votes("tiring") + " --reorders 1 -j 1");
+  CHECK(done.status == 3);
+  CHECK(done.out.find("not exhausted: 5 of 5") != std::string::npos);
 }
 
 TEST_CASE("what a file expects to break is no failure, unless --no-expect says so") {

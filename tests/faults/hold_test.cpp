@@ -33,7 +33,7 @@ TEST_CASE("a held datagram is handled right after those that overtake it") {
 TEST_CASE("a stream waits behind its held message until the time is over") {
   FaultRig rig({.nodes = 2, .transport = Transport::stream});
   rig.inject(at_time(5ms), "hold", kHoldSecond);
-  CHECK(pings_handled(rig) == "1@11 2@46 3@46 4@46 5@51 ");
+  CHECK(pings_handled(rig) == "1@13 2@46 3@46 4@46 5@51 ");  // the first had to connect
 }
 
 TEST_CASE("taking back a hold lets its message in") {
