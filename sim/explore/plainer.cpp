@@ -280,6 +280,8 @@ class Plainer {
       }
     }
     replace(i, inject);
+    const FaultSpec* const spec = Faults::find(inject.fault);
+    const Params defaults = spec == nullptr ? Params{} : default_params(spec->params);
     for (const auto& [name, value] : inject.params.all()) {
       const auto* const share = std::get_if<Share>(&value);
       if (share != nullptr && *share != kAll) {
@@ -288,6 +290,8 @@ class Plainer {
       }
       const auto* duration = std::get_if<Duration>(&value);
       if (duration == nullptr) continue;
+      // A default is as plain as can be: a removal would bring it back, without end.
+      if (defaults.has(name) && defaults.get<Duration>(name) == *duration) continue;
       for (const Duration each : shorter(*duration)) {
         if (each == 0ns) continue;
         offer_inject(

@@ -46,11 +46,14 @@ class Desk {
   // A scenario of votes.py, which tells the `order` of the votes or their `number`.
   [[nodiscard]] std::string votes(const std::string& tells) const {
     std::filesystem::copy(REJOIN_SOURCE_DIR "/tests/enumerate/votes.py", scratch.path("votes.py"));
+    // A version manager's shim takes longer to start than all the rest.
+    const std::string python =
+        std::filesystem::exists("/usr/bin/python3") ? "/usr/bin/python3" : "python3";
     return scratch.write("votes.yaml",
                          "format: 1\nnetwork: { latency: 1ms }\n"
                          "timeline: [{ label: over, at: 500ms, wait: true }]\n"
-                         "cluster: { nodes: 5, system: { handler: python3 -S votes.py " +
-                             tells + " } }\n");
+                         "cluster: { nodes: 5, system: { handler: " +
+                             python + " -S votes.py " + tells + " } }\n");
   }
   void refuses(const std::string& flags, const std::string& says) const {
     const Finished done = types(flags);
@@ -141,6 +144,7 @@ TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound
     const Json failure = Json::parse(found.out)["failures"][0];
     CHECK_FALSE(failure["added"].empty());
     const std::string file = failure["saved"];
+    CHECK(failure["shrunk_to"].get<std::string>().ends_with(" runs"));  // and is minimal
     CHECK(file.ends_with("shrunk.yaml"));
     CHECK(
         run_program(REJOIN_BINARY_DIR "/rejoin-hunt", {"--bug", space.first, "run", file}).status ==
