@@ -1,6 +1,6 @@
 """A system whose spaces have closed formulas: in its first life, each node but the first sends it one
 vote, the highest node first. Node 1 then fails with a word that says which votes came, in order.
-With `tiring` it does not fail, and nobody votes after the second run."""
+With `tiring` it does not fail, and nobody votes once counting is over and `saved` is there."""
 
 import json
 import os
@@ -17,12 +17,10 @@ for line in sys.stdin:
     elif event["type"] == "message":
         votes += "wxyz"[event["from"] - 2]
     elif me != 1:
-        if not os.path.exists("second-run"):
+        if sys.argv[1] != "tiring" or not os.path.exists("saved"):
             actions.append(["send", 1, "vote", None])
-    elif sys.argv[1] == "tiring":
-        os.makedirs("second-run" if os.path.exists("first-run") else "first-run", exist_ok=True)
     elif sys.argv[1] == "order":
         actions.append(["fail", f"got <{votes}>"])
-    else:
+    elif sys.argv[1] == "number":
         actions.append(["fail", f"got <{'v' * len(votes)}>"])
     print(json.dumps(actions), flush=True)
