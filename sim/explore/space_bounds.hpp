@@ -22,8 +22,8 @@ struct SpaceBounds {
   std::uint32_t crashes = 1;
   std::uint32_t reorders = 1;
   std::uint32_t faults = 1;
-  std::uint32_t depth = 1;  // a held message is overtaken by 1 to so many others
-  Duration hold = 100ms;    // and waits for them this long at most
+  std::uint32_t depth = 1;                    // a held message is overtaken by 1 to so many others
+  Duration hold = 100ms;                      // and waits for them this long at most
   std::vector<Duration> downs{Duration(1s)};  // each crash is tried with each of these downtimes
   bool process_only = false;                  // crashes leave the machine on
   // The window, both ends included: a virtual time or the label of a step. Empty: no bound.
