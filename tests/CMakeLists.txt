@@ -81,6 +81,8 @@ foreach(subject control_plane history parallel pods slurm)
   set_tests_properties("campaign: ${subject}" PROPERTIES LABELS campaign SKIP_RETURN_CODE 77
     ENVIRONMENT "REJOIN=${PROJECT_BINARY_DIR}/rejoin")
 endforeach()
+rejoin_test(enumerate rejoin_model nlohmann_json::nlohmann_json)
+add_dependencies(enumerate_test rejoin rejoin-hunt)
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)
 # Never built here: clang-tidy takes its flags.

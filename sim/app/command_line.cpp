@@ -12,6 +12,7 @@
 #include "sim/app/command_help.hpp"
 #include "sim/app/compare_words.hpp"
 #include "sim/app/completion.hpp"
+#include "sim/app/enumerate_words.hpp"
 #include "sim/app/explore_words.hpp"
 #include "sim/app/init.hpp"
 #include "sim/app/list.hpp"
@@ -72,6 +73,7 @@ struct Parser {
   ExploreWords explore;
   CampaignWords campaign;
   CompareWords comparison;
+  EnumerateWords enumeration;
   CheckWords checking;
 };
 
@@ -167,6 +169,7 @@ void declare(Parser& parser) {
   add_sets(*parser.compare, words);
   declare_compare(*parser.compare, parser.comparison);
   add_open(*parser.compare, words);
+  declare_enumerate(*add_command(parser, "enumerate"), words, parser.enumeration);
   parser.init = add_command(parser, "init");
   parser.init->add_option("FOLDER", words.folder,
                           "a new one, or one that is empty; with --program any, or this one");
@@ -450,6 +453,9 @@ tl::expected<Command, std::string> command_of(Parser& parser) {
     auto fuzz = fuzz_of(*std::move(selection), parser.explore, parser.words.outs);
     return with_open<FuzzCommand>(with_spread(std::move(fuzz), *chosen), parser.words.open,
                                   CampaignOutKind::html);
+  }
+  if (chosen->get_name() == "enumerate") {
+    return enumerate_of(*chosen, parser.words, parser.enumeration);
   }
   if (chosen == parser.replay) return ReplayCommand{.expectations = !parser.words.no_expect};
   if (parser.words.files.empty()) {

@@ -16,6 +16,7 @@
 #include "model/release.hpp"
 #include "sim/explore/campaign.hpp"
 #include "sim/explore/engines.hpp"
+#include "sim/explore/space_bounds.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {
@@ -181,6 +182,14 @@ struct CompareCommand {
   std::vector<CompareOut> outputs{};
   bool open = false;
 };
+struct EnumerateCommand {
+  FuzzCommand search;  // one file; no seeds, no outputs
+  sim::SpaceBounds bounds{};
+  std::uint64_t schedules_max = 1'000'000;
+  bool only_counts = false;
+  bool resumes = false;
+  Format format = Format::text;
+};
 struct InitCommand {
   std::string language{};  // empty: the default
   std::string program{};   // a command: a scenario for it, and no store
@@ -200,7 +209,7 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             CheckCommand, PlayCommand, CampaignCommand, PrintCommand>;
+                             EnumerateCommand, CheckCommand, PlayCommand, CampaignCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -212,6 +221,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const ShrinkCommand& command);
 [[nodiscard]] ExitStatus execute(const HuntCommand& command);
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);
+[[nodiscard]] ExitStatus execute(const EnumerateCommand& command);
 [[nodiscard]] ExitStatus execute(const InitCommand& command);
 [[nodiscard]] ExitStatus execute(const CheckCommand& command);
 [[nodiscard]] ExitStatus execute(const PlayCommand& command);
