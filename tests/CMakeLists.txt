@@ -74,6 +74,7 @@ rejoin_test(run rejoin_hosting rejoin_scenario ${REJOIN_CORE}
   PRECOMPILE <algorithm> sim/run/run.hpp sim/scenario/scenario.hpp tests/support/seed_schedule.hpp)
 rejoin_test(scale ${REJOIN_CORE})
 rejoin_test(explore rejoin_explore rejoin_scenario ${REJOIN_CORE})
+rejoin_test(explain rejoin_explore rejoin_scenario ${REJOIN_CORE} nlohmann_json::nlohmann_json)
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)
 # Never built here: clang-tidy takes its flags.

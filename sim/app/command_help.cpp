@@ -122,6 +122,21 @@ const std::vector<CommandHelp>& command_help() {
                  {ExitStatus::bad_input, "bad input, or the scenario does not fail"},
                  {ExitStatus::interrupted,
                   "interrupted; the smallest so far was printed or saved"}}},
+      {.name = "explain",
+       .takes = "FILE | NAME",
+       .about = "say why a run fails, or what an invariant, mechanism or fault is",
+       .details = "It reruns the scenario with one thing changed at a time. It reports which "
+                  "faults are necessary, the last moment at which other luck would have saved the "
+                  "run, the messages and writes that led to the violation, and a twin run without "
+                  "the fault. That takes up to 40 runs for each of --weathers.",
+       .examples = {{"explain t0-t5", "why node-3 answers NOT FOUND"},
+                    {"explain t0-t5 --failure replicas-converge --weathers 10",
+                     "another failure, with fewer runs"},
+                    {"explain no-stale-read", "what this invariant means"}},
+       .exits = {{ExitStatus::as_expected, "it was explained, or the run does not fail"},
+                 {ExitStatus::bad_input, "bad input"},
+                 {ExitStatus::replays_differ, "two runs of the scenario differ"},
+                 {ExitStatus::interrupted, "interrupted; the finished parts were reported"}}},
       {.name = "hunt",
        .takes = "",
        .about = "count how many seeds it takes to find each planted bug",

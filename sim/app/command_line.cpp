@@ -11,6 +11,7 @@
 #include "sim/app/command_help.hpp"
 #include "sim/app/compare_words.hpp"
 #include "sim/app/completion.hpp"
+#include "sim/app/explain_words.hpp"
 #include "sim/app/explore_words.hpp"
 #include "sim/app/init.hpp"
 #include "sim/app/list.hpp"
@@ -68,6 +69,7 @@ struct Parser {
   CLI::App* manual = nullptr;
   CLI::Option* trace = nullptr;
   Words words;
+  ExplainWords explaining;
   ExploreWords explore;
   CompareWords comparison;
   CheckWords checking;
@@ -156,6 +158,7 @@ void declare(Parser& parser) {
   parser.shrink = add_command(parser, "shrink");
   add_selection(*parser.shrink, words);
   declare_shrink(*parser.shrink, parser.explore);
+  declare_explain(*add_command(parser, "explain"), parser.explaining);
   parser.hunt = add_command(parser, "hunt");
   declare_hunt(*parser.hunt, parser.explore);
   parser.compare = add_command(parser, "compare");
@@ -428,6 +431,10 @@ tl::expected<Command, std::string> command_of(Parser& parser) {
   if (chosen == parser.hunt) return hunt_of(parser.explore);
   if (chosen->get_name() == "check") return check_of(parser.checking);
   if (chosen->get_name() == "play") return play_of(parser.words, *chosen);
+  if (chosen->get_name() == "explain") {
+    return with_open<ExplainCommand>(explain_of(parser.explaining, *chosen), parser.explaining.open,
+                                     OutKind::html);
+  }
   if (chosen == parser.compare) {
     std::vector<std::string>& files = parser.words.files;
     for (std::string& word : take_strategies(files, files.size() > 1)) {  // `--sync none merkle`

@@ -123,6 +123,15 @@ struct ShrinkCommand {
   std::uint32_t jobs = 0;
   std::string save{};  // empty: standard output
 };
+struct ExplainCommand {
+  Selection selection;
+  std::string failure{};               // which of several; empty: the first that is not expected
+  std::vector<std::string> without{};  // labels of the faults that the twin lacks; empty: chosen
+  std::uint32_t weathers = 100;        // tried from each point; 0: none
+  std::uint32_t jobs = 0;
+  std::vector<OutRequest> outputs{};  // text, json or html; one of them to standard output
+  bool open = false;
+};
 struct HuntCommand {
   std::vector<std::string> bugs{};  // empty: all
   std::uint64_t runs = 200;         // at most, of a stretch of seeds
@@ -181,7 +190,7 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             CheckCommand, PlayCommand, PrintCommand>;
+                             CheckCommand, PlayCommand, ExplainCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -190,6 +199,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const SchemaCommand& command);
 [[nodiscard]] ExitStatus execute(const FuzzCommand& command);
 [[nodiscard]] ExitStatus execute(const ShrinkCommand& command);
+[[nodiscard]] ExitStatus execute(const ExplainCommand& command);
 [[nodiscard]] ExitStatus execute(const HuntCommand& command);
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);
 [[nodiscard]] ExitStatus execute(const InitCommand& command);

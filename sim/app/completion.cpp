@@ -8,6 +8,7 @@
 #include "model/check.hpp"
 #include "sim/app/compare_outputs.hpp"
 #include "sim/app/compare_words.hpp"
+#include "sim/app/explain_words.hpp"
 #include "sim/app/explore_words.hpp"
 #include "sim/app/history_judges.hpp"
 #include "sim/app/init.hpp"
@@ -103,6 +104,7 @@ void offer_reports(Line& line) {
   line.paths = "files";
   if (line.word.find('=') != std::string::npos) return;
   line.add(line.command->name == "run"       ? out_kinds()
+           : line.command->name == "explain" ? explain_out_kinds()
            : line.command->name == "compare" ? compare_out_kinds()
                                              : campaign_out_kinds());
 }
@@ -174,6 +176,8 @@ const std::map<std::string_view, Offer>& offers() {
       {"LANGUAGE", [](Line& line) { line.add(language_names()); }},
       {"BUG", [](Line& line) { line.add(listed_names("mutants")); }},
       {"WORKLOAD", [](Line& line) { line.add(maelstrom_workloads()); }},
+      {"INVARIANT", [](Line& line) { line.add(listed_names("invariants")); }},
+      {"LABEL", nullptr},
       {"NAME", offer_baselines},
       {"INVARIANT[,INVARIANT]",
        [](Line& line) {
@@ -209,6 +213,8 @@ void offer_argument(Line& line) {
     const CommandHelp* const help = find_help(line.command->name);
     if (place < line.arguments.size() && !help->takes.ends_with("...")) return;
     offer_scenarios(line);
+    if (line.command->name != "explain") return;
+    for (const char* kind : {"invariants", "mechanisms", "faults"}) line.add(listed_names(kind));
   } else if (names[place] == "HISTORY") {
     offer_files(line);
   } else if (place < line.arguments.size()) {

@@ -429,6 +429,22 @@ Names listed_names(std::string_view name) {
   return out;
 }
 
+std::string meanings_of(std::string_view name) {
+  constexpr std::size_t kWidth = 100;
+  reports::Page page(kWidth, wants_colour());
+  for (const Kind& kind : kinds()) {
+    if (kind.entries == nullptr) continue;
+    for (const Entry& entry : kind.entries()) {
+      if (normal_name(entry.name) != normal_name(name)) continue;
+      page.section("One of the " + kind.name);
+      page.paragraph(kind.about, 2, 2, Paint::dim);
+      page.blank();
+      put_entry(page, entry);
+    }
+  }
+  return page.take();
+}
+
 ExitStatus execute(const ListCommand& command) {
   constexpr std::size_t kWidth = 100;
   reports::Page page(kWidth, wants_colour());

@@ -20,6 +20,8 @@ using Names = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] Names listed_kinds();
 // Of that kind, `fault` or `faults`; none where there is no such kind.
 [[nodiscard]] Names listed_names(std::string_view kind);
+// What the name means in each kind that has it, for `rejoin explain`; empty: none has.
+[[nodiscard]] std::string meanings_of(std::string_view name);
 
 // ---- list_scenarios.cpp ----
 // A row a folder of built-in scenarios.

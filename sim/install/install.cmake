@@ -69,7 +69,7 @@ rejoin_install_printed(share/bash-completion/completions rejoin completion bash)
 rejoin_install_printed(share/zsh/vendor-completions _rejoin completion zsh)
 rejoin_install_printed(share/fish/vendor_completions.d rejoin.fish completion fish)
 rejoin_install_printed(share/man/man1 rejoin.1 man)
-foreach(command run validate list schema fuzz shrink compare hunt init check play completion man)
+foreach(command run validate list schema fuzz shrink explain compare hunt init check play completion man)
   rejoin_install_printed(share/man/man1 rejoin-${command}.1 man ${command})
 endforeach()
 

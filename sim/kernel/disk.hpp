@@ -86,6 +86,7 @@ class Disk {
   // The counts outlive it.
   Disk(const DiskOptions& options, std::uint64_t seed, Address host, EffectCounts& counts)
       : options_(&options), seed_(seed), host_(host), counts_(counts) {}
+  void reseed(std::uint64_t seed) { seed_ = seed; }
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
 

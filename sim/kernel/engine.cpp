@@ -27,7 +27,7 @@ void copy_frame(ByteView frame, Bytes& into) {
 std::uint64_t Engine::order_of(EventKind kind, Address host, std::uint64_t what,
                                std::uint64_t attempt) const {
   if (options.fifo) return 0;
-  return draw({.seed = options.seed,
+  return draw({.seed = weather_seed,
                .domain = Domain::event_order,
                .who = host.value,
                .what = mix(static_cast<std::uint64_t>(kind), what),

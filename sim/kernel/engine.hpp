@@ -190,6 +190,7 @@ struct Engine final : Carrier {
   static constexpr std::uint32_t kTimerBit = 1U << 31U;
 
   const KernelOptions options;
+  std::uint64_t weather_seed = options.seed;  // see FreshWeather
   KernelListener& listener;
   TraceSink* const trace;
   MonotonicTime now{};

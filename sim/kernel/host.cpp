@@ -17,7 +17,7 @@ Host::Host(Engine& engine, HostSpec spec, std::vector<Stop>& stops, bool is_twin
       twin_(is_twin),
       entropy_(spec_.node.is_none() || is_twin ? spec_.address.value : spec_.node.value),
       stops_(stops),
-      disk_(engine.options.disk, engine.options.seed, spec_.address, engine.effect_counts) {
+      disk_(engine.options.disk, engine.weather_seed, spec_.address, engine.effect_counts) {
   // Clients are fast: what they measure is the cluster.
   if (!spec_.node.is_none() && engine.options.host != HostOptions{}) {
     loads_.emplace_back(EffectId{}, engine.options.host);
@@ -66,7 +66,7 @@ void Host::remove(std::string_view file, IoToken token) {
 }
 
 std::uint64_t Host::random(std::string_view label, std::uint64_t what, std::uint64_t attempt) {
-  return draw({.seed = engine_.options.seed,
+  return draw({.seed = engine_.weather_seed,
                .domain = Domain::process,
                .who = mix(entropy_, hash64(label)),
                .what = what,
@@ -187,7 +187,7 @@ void Host::wipe() {
   if (wipe == Wipe::none) return;
   disk_.wipe([&](std::string_view file) {
     return is_lost(wipe, spec_, file,
-                   {.seed = engine_.options.seed,
+                   {.seed = engine_.weather_seed,
                     .domain = Domain::disk,
                     .who = entropy_,
                     .what = hash64(file),

@@ -85,6 +85,14 @@ struct Kernel::Impl {
   std::vector<Address> addresses;
   std::vector<const Host*> twins;
   Commons provisions;
+  static constexpr FreshWeather kSameWeather{.after_event = ~std::uint64_t{0}};
+  FreshWeather fresh = kSameWeather;
+
+  [[gnu::noinline]] void turn_weather() {
+    engine.weather_seed = std::exchange(fresh, kSameWeather).seed;
+    engine.network.reseed(engine.weather_seed);
+    for (const auto& host : hosts) host->disk().reseed(engine.weather_seed);
+  }
 
   [[nodiscard]] REJOIN_INLINE Host* find(Address address) const {
     const std::uint32_t* index = by_address.find(address.value);
@@ -206,6 +214,7 @@ struct Kernel::Impl {
       const MonotonicTime at{Duration(front->at_ns)};
       if (at > until) return false;
       engine.now = at;
+      if (engine.events >= fresh.after_event) turn_weather();
       dispatch(engine.queue.pop().slot);
       engine.dispatching = false;
       run_stops();
@@ -226,6 +235,11 @@ void Kernel::add_host(HostSpec spec) {
   impl_->take_address(spec.address, index);
   if (!spec.node.is_none()) impl_->by_node[spec.node.value] = index;
   impl_->hosts.push_back(std::make_unique<Host>(impl_->engine, std::move(spec), impl_->stops));
+}
+
+void Kernel::change_weather(const FreshWeather& weather) {
+  impl_->fresh = weather;
+  if (events() >= weather.after_event) impl_->turn_weather();
 }
 
 void Kernel::provision(Address host, std::string_view file, ByteView data) {

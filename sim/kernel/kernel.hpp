@@ -45,6 +45,14 @@ struct KernelOptions {
   bool* dispatching = nullptr;
 };
 
+// Other luck from some point of a run on: latency, loss, the order of simultaneous events, disks
+// and what processes draw all take another seed. What was drawn before stays, so a message that is
+// under way arrives when it would have.
+struct FreshWeather {
+  std::uint64_t after_event = 0;  // so many events happen exactly as they would without it
+  std::uint64_t seed = 0;
+};
+
 // What is on a machine besides its disk. It stays until a start changes it.
 struct Installed {
   std::uint32_t version = 1;                     // of the software
@@ -179,6 +187,7 @@ class Kernel {
 
   // ---- Setting up ----
   void add_host(HostSpec host);
+  void change_weather(const FreshWeather& weather);
   // Puts a durable file on a host's disk. Only while the host is down.
   void provision(Address host, std::string_view file, ByteView data);
 

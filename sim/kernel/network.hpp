@@ -32,6 +32,7 @@ class Network {
   // The carrier outlives it.
   Network(const NetworkOptions& options, const TopologyOptions& topology, std::uint64_t seed,
           Carrier& carrier);
+  void reseed(std::uint64_t seed) { transit_.reseed(seed); }
 
   // A new host; `beside`: which one's site it shares, unless the topology names its own, and which
   // one's links: their latencies and the effects on them.

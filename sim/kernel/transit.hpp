@@ -48,6 +48,7 @@ class Transit {
   // The counts outlive it.
   Transit(const NetworkOptions& options, const TopologyOptions& topology, std::uint64_t seed,
           EffectCounts& counts);
+  void reseed(std::uint64_t seed) { seed_ = seed; }
 
   // None when it does not arrive (then `dropped` says why).
   [[nodiscard]] std::optional<Passage> send(MonotonicTime now, const Sending& sending,
@@ -185,7 +186,7 @@ class Transit {
   void count_full(const Sending& sending);
 
   const NetworkOptions options_;
-  const std::uint64_t seed_;
+  std::uint64_t seed_;
   const bool has_topology_;
   bool plain_ = false;
   bool open_ = true;

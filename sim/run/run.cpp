@@ -98,6 +98,7 @@ class Runner final : public KernelListener, public TimelineListener {
   Runner& operator=(const Runner&) = delete;
 
   RunRecord run() {
+    if (options_.weather != nullptr) kernel_.change_weather(*options_.weather);
     build_cluster(kernel_, *system_, schedule_,
                   options_.dispatch == nullptr ? nullptr : &options_.dispatch->under_way);
     // Clients start at the first instant, in whatever order; steps ask something of them.

@@ -31,6 +31,9 @@ struct RunOptions {
   bool expectations = true;      // judge `expect`; off for --no-expect, where every violation fails
   TraceSink* trace = nullptr;    // not owned; may be null
   Dispatch* dispatch = nullptr;  // likewise
+  // Other luck from some event on. The schedule stays: its steps, operations and the draws of
+  // faults for their targets. May be null.
+  const FreshWeather* weather = nullptr;
   // Where pictures of the run are to find what they need; null: nothing is recorded for them. It
   // changes nothing of the run.
   RunEvents* events = nullptr;

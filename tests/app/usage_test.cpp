@@ -28,10 +28,10 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
   const std::vector<Mistake> mistakes = {
       {{},
        "error: `rejoin` needs a command\n  hint: commands: run, validate, list, schema, fuzz, "
-       "shrink, hunt, compare, init, check, play, completion, man\n"},
+       "shrink, explain, hunt, compare, init, check, play, completion, man\n"},
       {{"rnu", kSeed},
        "error: `rejoin` has no command `rnu`\n"
-       "  hint: did you mean `run`? commands: run, validate, list, schema, fuzz, shrink, hunt, "
+       "  hint: did you mean `run`? commands: run, validate, list, schema, fuzz, shrink, explain, hunt, "
        "compare, init, check, play, completion, man\n"},
       {{"--versoin"},
        "error: `rejoin` has no flag `--versoin`\n"

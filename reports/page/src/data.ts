@@ -4,7 +4,9 @@
 // An index counts from 0 into the list that its comment names; -1 stands for none.
 // Columns of one record are of equal length. Keys may be added; none is renamed.
 
-export type PageData = RunData | ComparisonData | CampaignData;
+import type { ExplanationData } from './views/explanation';
+
+export type PageData = RunData | ExplanationData | ComparisonData | CampaignData;
 
 export type Verdict = 'pass' | 'fail' | 'vacuous' | 'unbounded';
 

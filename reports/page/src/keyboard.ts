@@ -39,6 +39,7 @@ const KEYS: Record<PageData['kind'], { keys: Keys; note: string }> = {
     ],
     note: 'Drag a rectangle on the map, or use ctrl + wheel, to zoom.',
   },
+  explanation: { keys: SHARED.filter(([key]) => key !== 'esc'), note: '' },
   campaign: { keys: SHARED.filter(([key]) => key !== 'esc'), note: '' },
 };
 

@@ -5,11 +5,14 @@ import type { Tab } from './view';
 import { Report, run_tabs } from './report';
 import { campaign } from './views/campaign';
 import { comparison } from './views/comparison';
+import { explanation } from './views/explanation';
 
 function tabs_of(data: PageData): Tab[] {
   switch (data.kind) {
     case 'run':
       return run_tabs(data);
+    case 'explanation':
+      return [{ id: 'why', title: 'Explanation', make: (store) => explanation(data, store) }];
     case 'comparison':
       return [{ id: 'map', title: 'Comparison', make: (store) => comparison(data, store) }];
     case 'campaign':

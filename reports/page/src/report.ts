@@ -70,6 +70,14 @@ function headline(data: PageData): HTMLElement {
       h('h1', {}, data.scenario),
       h('p', {}, data.says),
     );
+  if (data.kind === 'explanation')
+    return h(
+      'div',
+      { class: 'headline' },
+      h('span', { class: 'verdict' }, data.kind),
+      h('h1', {}, data.scenario),
+      h('p', {}, data.says.headline),
+    );
   if (data.kind === 'comparison') {
     const last = data.first_seed + data.seeds - 1;
     const seeds =
@@ -166,7 +174,7 @@ export class Report {
     const tools = h(
       'div',
       { class: 'tools' },
-      data.kind === 'campaign' ? null : finder.element,
+      data.kind === 'campaign' || data.kind === 'explanation' ? null : finder.element,
       icon('◐', 'light or dark theme (d)', toggle_theme),
       icon('?', 'keyboard shortcuts (?)', () => help.showModal()),
     );

@@ -17,7 +17,7 @@ function entries(data: PageData): Entry[] {
       what: data.subject,
       go: { pick: st.name, seed: null },
     }));
-  if (data.kind === 'campaign') return [];
+  if (data.kind === 'campaign' || data.kind === 'explanation') return [];
   return [
     ...data.labels.map((l) => ({ text: l.label, what: l.what, go: { cursor: l.at } })),
     ...data.hosts.map((name) => ({

@@ -1,0 +1,148 @@
+// A run and its twin side by side: where they part, each step, and the operations that went wrong.
+#include <algorithm>
+#include <map>
+
+#include "model/listing.hpp"
+#include "sim/explore/explain/recording.hpp"
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim::explaining {
+namespace {
+
+using Pair = Explanation::Pair;
+using Lines = std::vector<std::string>;
+
+// The first event that a host handles in one run and not in the other. The timeline's own events do
+// not count: that the twin lacks the fault is no news.
+std::optional<Pair> first_event_apart(const Twins& runs) {
+  const auto next = [](const Recording& run, std::size_t at) {
+    while (at < run.events.size() && run.events[at].kind == EventKind::control) ++at;
+    return at;
+  };
+  const auto& ours = runs.original.events;
+  const auto& theirs = runs.twin.events;
+  std::size_t a = next(runs.original, 0);
+  std::size_t b = next(runs.twin, 0);
+  while (a < ours.size() && b < theirs.size() && ours[a].at == theirs[b].at &&
+         ours[a].host == theirs[b].host && ours[a].content == theirs[b].content) {
+    a = next(runs.original, a + 1);
+    b = next(runs.twin, b + 1);
+  }
+  if (a == ours.size() && b == theirs.size()) return std::nullopt;
+  const MonotonicTime here = a < ours.size() ? ours[a].at : kForever;
+  const MonotonicTime there = b < theirs.size() ? theirs[b].at : kForever;
+  const auto side = [&](const Recording& run, std::size_t index, MonotonicTime at) -> Lines {
+    if (at > std::min(here, there)) return {"does not happen at this time"};
+    return {to_seconds_text(at) + " " + told_event(run, index + 1)};
+  };
+  Pair out{.title = "first event",
+           .original = side(runs.original, a, here),
+           .twin = side(runs.twin, b, there)};
+  if (out.original == out.twin) out.twin = {"the same, but with different contents"};
+  return out;
+}
+
+std::string answer_line(const Operation& operation) {
+  return to_seconds_text(operation.returned.value_or(operation.invoked)) + " " + asked(operation) +
+         ": " + answered(operation);
+}
+
+// Requests are numbered as they begin, so one number can be two operations.
+bool is_same_request(const Operation& a, const Operation& b) {
+  return a.label == b.label && a.kind == b.kind && a.key == b.key;
+}
+
+std::optional<Pair> first_answer_apart(const Twins& runs) {
+  std::map<RequestId, const Operation*> theirs;
+  for (const Operation& each : runs.twin.record.history) theirs[each.id] = &each;
+  for (const Operation& ours : runs.original.record.history) {
+    const Operation* const other = theirs[ours.id];
+    if (other == nullptr || !is_same_request(ours, *other) || answered(ours) == answered(*other))
+      continue;
+    return Pair{
+        .title = "first answer", .original = {answer_line(ours)}, .twin = {answer_line(*other)}};
+  }
+  return std::nullopt;
+}
+
+std::string state_of(const NodeSnapshot& node, bool shows_keys) {
+  if (node.state == NodeState::dead) return "down";
+  if (node.state == NodeState::offline) return "down, not a member";
+  std::string out = node.state == NodeState::evicted ? "up, not a member" : "up";
+  if (node.state == NodeState::syncing) out = "repairing";
+  if (node.leader) out += ", leader";
+  if (shows_keys) out += ", " + count_text(node.keys, "key");
+  if (node.missing_keys != 0) out += ", " + grouped(node.missing_keys) + " missing";
+  if (node.stale_keys != 0) out += ", " + grouped(node.stale_keys) + " stale";
+  return out;
+}
+
+Pair step_pair(const Transition& ours, const Recording& twin, const Labels& without) {
+  constexpr std::size_t kNodesShown = 5;
+  Pair out{.title = ours.label,
+           .original = {to_seconds_text(ours.at) + " " + ours.what},
+           .twin = {"never fires"}};
+  const auto theirs = std::ranges::find(twin.record.transitions, ours.label, &Transition::label);
+  if (theirs == twin.record.transitions.end()) return out;
+  out.twin = {to_seconds_text(theirs->at) + " " + theirs->what};
+  if (has(twin.summary.pinned, ours.label)) out.twin.front() += " (pinned to this time)";
+  if (has(without, ours.label)) out.twin = {"(removed)"};
+  std::size_t apart = 0;
+  for (std::size_t n = 0; n < std::min(ours.nodes.size(), theirs->nodes.size()); ++n) {
+    const std::string here = state_of(ours.nodes[n], twin.record.shows_keys);
+    const std::string there = state_of(theirs->nodes[n], twin.record.shows_keys);
+    if (here == there || ++apart > kNodesShown) continue;
+    out.original.push_back(to_name(ours.nodes[n].node) + ": " + here);
+    out.twin.push_back(to_name(theirs->nodes[n].node) + ": " + there);
+  }
+  if (apart > kNodesShown)
+    out.original.push_back("and " + count_text(apart - kNodesShown, "more node"));
+  out.differs = apart != 0 || ours.what != theirs->what;
+  return out;
+}
+
+Lines fate_of(const Recording& run, const Operation& operation) {
+  Lines out{answer_line(operation)};
+  const auto store = run.pictured.stores.find(operation.key);
+  if (!changes_key(operation.kind) || !run.record.shows_keys || store == run.pictured.stores.end())
+    return out;
+  std::vector<NodeId> ever;
+  std::vector<NodeId> last;
+  for (const auto& [node, spans] : store->second.replicas) {
+    if (std::ranges::find(spans, operation.id, &RunEvents::Held::origin) == spans.end()) continue;
+    ever.push_back(node);
+    if (spans.back().origin == operation.id) last.push_back(node);
+  }
+  if (!ever.empty()) out.push_back("stored on " + list_text(ever));
+  if (last != ever) out.push_back("at the end on " + (last.empty() ? "no node" : list_text(last)));
+  return out;
+}
+
+}  // namespace
+
+Explanation::Contrast contrast_of(const Twins& runs, const Explanation::Failure& failure,
+                                  const Labels& without) {
+  Explanation::Contrast out;
+  for (const auto& parting : {first_event_apart(runs), first_answer_apart(runs)}) {
+    if (parting) out.partings.push_back(*parting);
+  }
+  for (const Transition& step : runs.original.record.transitions) {
+    out.steps.push_back(step_pair(step, runs.twin, without));
+  }
+  for (const Operation* ours : operations_in(runs.original, failure)) {
+    Pair pair{.title = to_name(ours->id),
+              .original = fate_of(runs.original, *ours),
+              .twin = {"is not made"}};
+    const Operation* const theirs = runs.twin.operation(ours->id);
+    if (theirs != nullptr && is_same_request(*ours, *theirs)) {
+      pair.twin = fate_of(runs.twin, *theirs);
+      pair.differs = answered(*ours) != answered(*theirs) ||
+                     !std::equal(pair.original.begin() + 1, pair.original.end(),
+                                 pair.twin.begin() + 1, pair.twin.end());
+    }
+    out.operations.push_back(std::move(pair));
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim::explaining

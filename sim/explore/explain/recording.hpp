@@ -1,0 +1,83 @@
+// A run with all that happened in it, and the words for that. It lives in a worker; only what is
+// said about it leaves.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "model/facts.hpp"
+#include "model/run_events.hpp"
+#include "sim/explore/explain/variant.hpp"
+
+namespace rejoin::sim::explaining {
+
+struct Recording {
+  // Of facts, the last so many are kept; of events, the first so many.
+  static constexpr std::size_t kFactsMax = 500'000;
+  static constexpr std::size_t kEventsMax = 10'000'000;
+
+  struct Noted {
+    MonotonicTime at{};
+    std::uint64_t event = 0;
+    std::string who;  // `node-3`, `client-1`; empty: the world
+    Fact fact;
+  };
+  struct Event {
+    MonotonicTime at{};
+    EventKind kind{};
+    Address host{};
+    std::uint64_t content = 0;  // a hash of what the host was given
+  };
+
+  RunRecord record;
+  Summary summary;
+  RunEvents pictured;
+  std::deque<Noted> facts;
+  std::vector<Event> events;  // event 1 is the first
+
+  // When that event happened; of event 0, the start.
+  [[nodiscard]] MonotonicTime time_of(std::uint64_t event) const;
+  // The first one of that invariant; null when there is none, here and below.
+  [[nodiscard]] const Violation* violation(const std::string& name) const;
+  [[nodiscard]] const Operation* operation(RequestId id) const;
+};
+
+// Runs the schedule in this process. Facts later than `until` are not kept.
+[[nodiscard]] Recording record_run(const Schedule& schedule, RunOptions options,
+                                   MonotonicTime until = kForever);
+
+// ---- words.cpp ----
+// `node-1 becomes the leader of term 2`; empty for a fact that tells a reader nothing.
+[[nodiscard]] std::string told(const Recording::Noted& noted);
+// `node-1 sends ReplicaWrite to node-2`, and what became of it.
+[[nodiscard]] std::string told(const RunEvents& events, const RunEvents::Message& message);
+// What set the event off, and what its host did in it.
+[[nodiscard]] std::string told_event(const Recording& run, std::uint64_t event);
+// `write of key-1 = "v"`, `read of key-1 at node-3`.
+[[nodiscard]] std::string asked(const Operation& operation);
+// `OK`, `NOT FOUND`, `no answer`, or the value that was read.
+[[nodiscard]] std::string answered(const Operation& operation);
+// Whether the text has that name, and not just a longer one: `key-1` is not in `key-12`.
+[[nodiscard]] bool mentions(std::string_view text, std::string_view name);
+
+// ---- chain.cpp ----
+// The few operations that the failure is about, in order of invocation.
+[[nodiscard]] std::vector<const Operation*> operations_in(const Recording& run,
+                                                          const Explanation::Failure& failure);
+// From the faults `causes` to the failure.
+[[nodiscard]] Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
+                                          const Labels& causes);
+
+// ---- contrast.cpp ----
+struct Twins {
+  const Recording& original;
+  const Recording& twin;
+};
+// `without`: the faults that the twin lacks.
+[[nodiscard]] Explanation::Contrast contrast_of(const Twins& runs,
+                                                const Explanation::Failure& failure,
+                                                const Labels& without);
+
+}  // namespace rejoin::sim::explaining

@@ -1,0 +1,65 @@
+#include "sim/explore/explain/searches.hpp"
+
+#include <algorithm>
+
+namespace rejoin::sim::explaining {
+namespace {
+
+// Late faults go first, so that of two causes the one that struck first is found first.
+Labels minimal(Labels kept, const std::function<bool(const Labels&)>& fails) {
+  for (auto chunk = std::ssize(kept); chunk > 0;) {
+    const std::size_t before = kept.size();
+    for (auto end = std::ssize(kept); end > 0; end -= chunk) {
+      Labels fewer = kept;
+      fewer.erase(fewer.begin() + (end - std::min(end, chunk)), fewer.begin() + end);
+      if (fails(fewer)) kept = std::move(fewer);
+    }
+    // Removing one fault can make another one dispensable that was needed before.
+    if (chunk > 1 || kept.size() == before) chunk /= 2;
+  }
+  return kept;
+}
+
+}  // namespace
+
+Labels except(Labels all, const Labels& some) {
+  std::erase_if(all, [&some](const std::string& label) { return has(some, label); });
+  return all;
+}
+
+// Reiter's hitting-set tree (1987): a further cause lacks one fault of each that is known.
+std::vector<Labels> causes_among(const Labels& faults,
+                                 const std::function<bool(const Labels&)>& fails) {
+  constexpr std::size_t kBranchesMax = 200;
+  std::vector<Labels> causes;
+  std::vector<Labels> branches{faults};
+  for (std::size_t i = 0; i < std::min(branches.size(), kBranchesMax) && causes.size() < kCausesMax;
+       ++i) {
+    const Labels kept = branches[i];
+    auto cause = std::ranges::find_if(
+        causes, [&kept](const Labels& each) { return except(each, kept).empty(); });
+    if (cause == causes.end()) {
+      if (i != 0 && !fails(kept)) continue;
+      cause = causes.insert(causes.end(), minimal(kept, fails));
+    }
+    for (const std::string& fault : *cause) branches.push_back(except(kept, {fault}));
+  }
+  return causes;
+}
+
+std::optional<std::uint64_t> last_fall(Passes& passes, std::uint32_t level,
+                                       const std::function<std::uint32_t(std::uint64_t)>& measure) {
+  const auto last = std::find_if(passes.rbegin(), passes.rend(),
+                                 [level](const auto& point) { return point.second > level; });
+  if (last == passes.rend() || last == passes.rbegin()) return std::nullopt;
+  std::uint64_t above = last->first;
+  std::uint64_t fallen = last.base()->first;
+  while (fallen - above > 1) {
+    const std::uint64_t middle = above + (fallen - above) / 2;
+    passes[middle] = measure(middle);
+    (passes[middle] > level ? above : fallen) = middle;
+  }
+  return fallen;
+}
+
+}  // namespace rejoin::sim::explaining

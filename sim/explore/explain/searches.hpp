@@ -1,0 +1,33 @@
+// The two searches of an explanation: for the faults that cause a failure, and for the event that
+// seals it. Both only ask a function, and neither assumes that it is monotonic.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "sim/explore/explain/variant.hpp"
+
+namespace rejoin::sim::explaining {
+
+inline constexpr std::size_t kCausesMax = 4;
+
+// `all` without `some`, in the same order.
+[[nodiscard]] Labels except(Labels all, const Labels& some);
+
+// Up to kCausesMax sets of faults that fail and are 1-minimal (Zeller and Hildebrandt 2002).
+// `fails` is given the faults that stay, and is true of `faults`.
+[[nodiscard]] std::vector<Labels> causes_among(const Labels& faults,
+                                               const std::function<bool(const Labels&)>& fails);
+
+// By the last event that is kept: how many weathers pass.
+using Passes = std::map<std::uint64_t, std::uint32_t>;
+// The event at which `passes` last falls to `level` or below, found by bisection after the last
+// point above it. What is measured is added. None: no point is above, or the last one is.
+[[nodiscard]] std::optional<std::uint64_t> last_fall(
+    Passes& passes, std::uint32_t level,
+    const std::function<std::uint32_t(std::uint64_t)>& measure);
+
+}  // namespace rejoin::sim::explaining

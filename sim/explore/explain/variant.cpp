@@ -1,0 +1,168 @@
+#include "sim/explore/explain/variant.hpp"
+
+#include <algorithm>
+
+#include "model/random.hpp"
+#include "sim/explore/signature.hpp"
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim::explaining {
+namespace {
+
+bool is_expectation(const std::string& name) {
+  return name.starts_with("expect-");
+}
+
+// Of a sentence of RunRecord::unmet. Empty for a violation that was expected and stayed away: that
+// is nothing which happened.
+std::string name_of_unmet(const std::string& says) {
+  if (says.find(" never fired") != std::string::npos) return "step-never-fired";
+  if (!says.starts_with("step ") && !says.starts_with("metric ")) return "";
+  const std::size_t from = says.find(' ') + 1;
+  const std::size_t to = says.find(says.starts_with("step ") ? " expected " : " is ", from);
+  return "expect-" + says.substr(from, to - from);
+}
+
+// Only the first of a row of steps: those behind it may yet get what they wait for.
+Labels waiting_in_vain(const Schedule& schedule, const Summary& variant, const Summary& original) {
+  Labels out;
+  bool reached = true;
+  for (const Step& step : schedule.timeline) {
+    const bool fired = variant.fired.contains(step.label);
+    const bool waits = std::holds_alternative<trigger::When>(step.trigger) ||
+                       std::holds_alternative<trigger::Quiet>(step.trigger);
+    if (reached && waits && !fired && original.fired.contains(step.label))
+      out.push_back(step.label);
+    reached = fired;
+  }
+  return out;
+}
+
+}  // namespace
+
+bool has(const Labels& labels, const std::string& label) {
+  return std::find(labels.begin(), labels.end(), label) != labels.end();
+}
+
+const Explanation::Failure* Summary::find(const std::string& name) const {
+  for (const Explanation::Failure& failure : failures) {
+    if (failure.name == name) return &failure;
+  }
+  return nullptr;
+}
+
+Summary summary_of(const RunRecord& record) {
+  Summary out{.unfired = record.unfired,
+              .end = record.virtual_end,
+              .events = record.events,
+              .verdict_says = record.verdict_says,
+              .digest = to_hex(record.digest)};
+  for (const Violation& each : record.violations) {
+    if (out.find(each.invariant) != nullptr || is_of_cut_end(each, record)) continue;
+    out.failures.push_back({.name = each.invariant,
+                            .says = each.says,
+                            .at = each.at,
+                            .event = each.event,
+                            .expected = each.expected});
+  }
+  std::ranges::stable_sort(out.failures, {}, &Explanation::Failure::at);
+  const auto add_at_end = [&](const std::string& name, const std::string& says) {
+    if (name.empty() || out.find(name) != nullptr) return;
+    out.failures.push_back({.name = name, .says = says, .at = out.end, .event = record.events});
+  };
+  if (record.verdict == Verdict::unbounded) add_at_end("unbounded", record.verdict_says);
+  for (const std::string& says : record.unmet) add_at_end(name_of_unmet(says), says);
+  for (const auto& [name, count] : record.judged) {
+    if (count == 0) out.unjudged.push_back(name);
+  }
+  for (const Transition& step : record.transitions) {
+    out.fired[step.label] = {.at = step.at, .what = step.what};
+  }
+  return out;
+}
+
+Schedule schedule_of(const Schedule& schedule, const Variant& variant, const Summary& original,
+                     const Labels& pinned) {
+  Schedule out = schedule;
+  if (variant.events_max != 0) out.limits.events = variant.events_max;
+  if (variant.without.empty()) return out;
+  // Ten minutes of waiting in vain are expensive, above all with real programs.
+  out.limits.patience =
+      std::min<Duration>(out.limits.patience, original.end.time_since_epoch() + 1min);
+  std::vector<Step> ends;
+  for (Step& step : out.timeline) {
+    const auto fired = original.fired.find(step.label);
+    const bool did_fire = fired != original.fired.end();
+    if (has(pinned, step.label)) step.trigger = trigger::At{fired->second.at};
+    if (!has(variant.without, step.label)) continue;
+    if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
+      // A fault of a nemesis may miss its occasion; the empty step in its place may not.
+      if (inject->may_miss && std::holds_alternative<trigger::When>(step.trigger)) {
+        step.trigger = trigger::At{did_fire ? fired->second.at : MonotonicTime{}};
+      }
+      // A run lasts until its faults are over. The variant must not pass by ending early.
+      if (did_fire && inject->lasts && *inject->lasts <= original.end - fired->second.at) {
+        ends.push_back({.label = step.label + "\nis over",
+                        .trigger = trigger::At{fired->second.at + *inject->lasts},
+                        .action = action::Wait{},
+                        .where = step.where});
+      }
+    }
+    step.action = action::Wait{};
+  }
+  out.timeline.insert(out.timeline.end(), ends.begin(), ends.end());
+  return out;
+}
+
+std::optional<FreshWeather> weather_of(const Schedule& schedule, const Variant& variant) {
+  if (variant.weather == 0) return std::nullopt;
+  // The same seeds at every point: two neighbours then differ by one event's draws, not by noise.
+  return FreshWeather{
+      .after_event = variant.after_event,
+      .seed = draw({.seed = schedule.seed, .domain = Domain::weather, .what = variant.weather})};
+}
+
+Summary run_variant(const Schedule& schedule, const Variant& variant, const Summary& original,
+                    RunOptions options) {
+  const std::optional<FreshWeather> weather = weather_of(schedule, variant);
+  options.weather = weather ? &*weather : nullptr;
+  options.expectations =
+      std::ranges::any_of(original.failures, is_expectation, &Explanation::Failure::name);
+  options.verdict_only = !options.expectations;
+  Labels pinned;
+  while (true) {  // Each round pins another step, and a pinned step does not wait.
+    const Schedule changed = schedule_of(schedule, variant, original, pinned);
+    Summary out = summary_of(run(changed, options));
+    out.pinned = pinned;
+    const Labels more = waiting_in_vain(changed, out, original);
+    if (variant.without.empty() || more.empty()) return out;
+    pinned.insert(pinned.end(), more.begin(), more.end());
+  }
+}
+
+Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
+                                const std::string& name) {
+  using Result = Explanation::Result;
+  const auto is = [&variant](Result result, std::string says) {
+    return Explanation::Outcome{
+        .result = result, .says = std::move(says), .pinned = variant.pinned};
+  };
+  if (variant.find(name) != nullptr) return is(Result::fails, "the run still fails");
+  for (const std::string& label : variant.unfired) {
+    if (original.fired.contains(label))
+      return is(Result::undecided, "step " + label + " never fires");
+  }
+  Labels remaining;
+  for (const Explanation::Failure& other : variant.failures) {
+    if (is_expectation(other.name)) continue;  // They describe the file as it was written.
+    if (original.find(other.name) == nullptr) {
+      return is(Result::undecided, "the run fails with " + other.name + " instead");
+    }
+    remaining.push_back(other.name);
+  }
+  if (has(variant.unjudged, name)) return is(Result::undecided, name + " has nothing to judge");
+  if (remaining.empty()) return is(Result::passes, "the run passes");
+  return is(Result::passes, "this failure is gone, but not " + list_text(remaining));
+}
+
+}  // namespace rejoin::sim::explaining
