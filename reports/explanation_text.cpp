@@ -130,8 +130,9 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
     const Explanation::Contrast& contrast = explanation.twin->contrast;
     explaining::put_pairs(page, "difference", contrast.partings);
     explaining::put_pairs(page, "step", contrast.steps);
-    page.paragraph("Under each step are the nodes that differ once it is complete.", 2, 2,
-                   Paint::dim);
+    if (!contrast.steps.empty())
+      page.paragraph("Under each step are the nodes that differ once it is complete.", 2, 2,
+                     Paint::dim);
     explaining::put_pairs(page, "request", contrast.operations);
   }
   begin("Notes", words.notes);

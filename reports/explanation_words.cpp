@@ -52,6 +52,12 @@ Texts of_faults(const Explanation& all) {
         "needs all of its members:");
     for (const Texts& each : all.causes) out.push_back("- " + listed(each));
   }
+  if (all.causes.size() > 1 || cause.empty())
+    out.emplace_back(
+        "Any violation of the same invariant counts, even of another key or at another time.");
+  if (cause.size() > 4)
+    out.emplace_back(
+        "In a set this large, some faults may matter only because they shift the timing.");
   Texts pinned;
   Texts shifting;
   for (const Explanation::Fault& fault : all.faults) {
@@ -63,8 +69,8 @@ Texts of_faults(const Explanation& all) {
       shifting.push_back(fault.label);
   }
   if (!shifting.empty())
-    out.push_back("The failure can do without " + listed(shifting) +
-                  ", but only if other faults are removed too.");
+    out.push_back("This particular run also depends on " + listed(shifting) +
+                  ", but the failure comes back when more faults are removed.");
   if (!pinned.empty())
     out.push_back(
         "A step that would wait for ever once a fault is removed was pinned to its original "
@@ -104,16 +110,17 @@ Texts of_weather(const Explanation& all) {
       out.emplace_back("At an earlier point no weather passed: the chance rises as well as falls.");
   } else {
     out.push_back(std::string("No weather passed at any point, not even from the very start.") +
-                  (undecided ? ""
-                             : " As far as these runs show, luck plays no part: the scenario "
-                               "itself leads to the failure."));
+                  (undecided           ? ""
+                   : all.weathers < 30 ? " With so few weathers, even a fair chance can be missed."
+                                       : " As far as these runs show, luck plays no part: the "
+                                         "scenario itself leads to the failure."));
   }
   if (all.step) {
-    out.push_back(
-        "The step that made it inevitable is " + all.step->label + " at " +
-        to_seconds_text(all.step->at) + " (" + all.step->what +
-        "). If nothing but reads follows it, the run still fails. If this step is removed too, " +
-        all.step->without.says + ".");
+    out.push_back("It became inevitable with step " + all.step->label + " at " +
+                  to_seconds_text(all.step->at) + " (" + all.step->what +
+                  "). With every later step removed, except reads, the run still fails. With this "
+                  "step removed too,  " +
+                  all.step->without.says + ".");
   }
   if (undecided)
     out.emplace_back(

@@ -75,6 +75,7 @@ rejoin_test(run rejoin_hosting rejoin_scenario ${REJOIN_CORE}
 rejoin_test(scale ${REJOIN_CORE})
 rejoin_test(explore rejoin_explore rejoin_scenario ${REJOIN_CORE})
 rejoin_test(explain rejoin_explore rejoin_scenario ${REJOIN_CORE} nlohmann_json::nlohmann_json)
+add_dependencies(explain_test rejoin)
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)
 # Never built here: clang-tidy takes its flags.

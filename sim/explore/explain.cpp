@@ -60,6 +60,9 @@ class Inquiry {
     }
     lab_.announce("following the messages");
     out_.chain = lab_.chain(causing_);
+    if (out_.chain.links.empty() && !lab_.stopped()) {
+      out_.notes.emplace_back("There is no chain: the process that recorded the run died.");
+    }
     if (const Labels without = twin_lacks(); !without.empty()) make_twin({.without = without});
     if (options_.weathers == 0) return;
     find_last_chance(failure.event);
@@ -101,6 +104,11 @@ class Inquiry {
                                                            : Explanation::Need::necessary;
       }
       out_.faults.push_back(std::move(fault));
+    }
+    if (!causing_.empty()) return;
+    // The invariant breaks without any fault too, but this violation of it came of these.
+    for (const Explanation::Fault& fault : out_.faults) {
+      if (fault.without.result == Result::passes) causing_.push_back(fault.label);
     }
   }
 

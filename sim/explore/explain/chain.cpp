@@ -13,6 +13,7 @@ namespace rejoin::sim::explaining {
 namespace {
 
 constexpr std::size_t kLinksMax = 28;
+constexpr std::size_t kFaultsMax = 5;
 constexpr std::size_t kOperationsMax = 4;
 constexpr std::size_t kEvidenceMax = 8;
 constexpr std::size_t kMessagesAnOperation = 6;
@@ -30,6 +31,18 @@ std::vector<std::string> evidence_of(const Recording& run, const std::string& na
   std::vector<std::string> out = violation->evidence;
   if (name == "replicas-converge" && !out.empty()) out.resize(1);
   return out;
+}
+
+// A long list of faults would crowd out the rest; the table of faults has them all.
+Labels latest_faults(const Recording& run, Labels faults, MonotonicTime until) {
+  const auto& fired = run.summary.fired;
+  std::erase_if(faults, [&](const std::string& each) {
+    return !fired.contains(each) || fired.at(each).at > until;
+  });
+  std::ranges::stable_sort(faults, {},
+                           [&](const std::string& each) { return fired.at(each).event; });
+  if (faults.size() > kFaultsMax) faults.erase(faults.begin(), faults.end() - kFaultsMax);
+  return faults;
 }
 
 // Of the facts that have that member; none of the others.
@@ -132,7 +145,7 @@ class ChainMaker {
         continue;
       }
       const std::string who = line.substr(time.size() + 1, colon - time.size() - 1);
-      const std::string says = who + line.substr(colon + (who.starts_with("node-") ? 1 : 0));
+      const std::string says = line.substr(time.size() + 1);
       MonotonicTime at =
           time == to_seconds_text(failure_.at) ? failure_.at : MonotonicTime(*parsed);
       for (const Recording::Noted& noted : run_.facts) {
@@ -172,6 +185,7 @@ class ChainMaker {
     const std::string name = to_name(operation.id);
     const std::string client = to_name(operation.id.client);
     std::set<std::tuple<std::uint32_t, std::uint32_t, std::uint32_t, bool>> ways;
+    std::size_t shown = 0;
     for (const RunEvents::Message& message : all_.messages) {
       if (message.sent < operation.invoked || !mentions(all_.strings[message.text], name)) continue;
       // The client's own lines say that it was answered; other reads of the value are no cause.
@@ -180,9 +194,14 @@ class ChainMaker {
         continue;
       if (!ways.emplace(message.from, message.to, message.kind, message.arrived.has_value()).second)
         continue;
+      const bool is_receipt = changes_key(operation.kind) &&
+                              message.purpose == Purpose::foreground &&
+                              all_.kinds[message.kind].ends_with("Reply");
+      const bool is_settled =
+          operation.returned && *operation.returned < since_ && message.sent < since_;
       if (!message.arrived) {
         add(Rank::data, message);
-      } else if (ways.size() <= kMessagesAnOperation) {
+      } else if (!is_receipt && !is_settled && ++shown <= kMessagesAnOperation) {
         add(all_.hosts[message.from] == client ? Rank::detail : Rank::context, message);
       }
     }
@@ -193,9 +212,8 @@ class ChainMaker {
     if (!changes_key(write.kind)) return;
     for (const RunEvents::Ghost& ghost : all_.ghosts) {
       if (all_.keys[ghost.key] != write.key || ghost.at != write.returned) continue;
-      remark(
-          Rank::essential, ghost.at, "lost",
-          "nobody sends " + to_name(write.id) + " to " + all_.hosts[ghost.to] + ", now or later");
+      remark(Rank::essential, ghost.at, "lost",
+             "nobody sends " + to_name(write.id) + " to " + all_.hosts[ghost.to]);
     }
     const auto store = all_.stores.find(write.key);
     if (store == all_.stores.end() || !run_.record.shows_keys) return add_missing_sync(write);
@@ -240,21 +258,22 @@ class ChainMaker {
       if (its.size() > 1)
         says += "; this link loses " + std::to_string(its.size() - 1) + " more by " +
                 to_seconds_text(its.back()->sent);
-      add(Rank::context, Place::message,
-          {its.front()->sent, its.front()->send_event, "lost", says});
+      add(Rank::detail, Place::message, {its.front()->sent, its.front()->send_event, "lost", says});
     }
   }
 
-  [[nodiscard]] bool is_named_in_raft(const Fact& fact) const {
+  [[nodiscard]] bool is_named_in_raft(const Recording::Noted& noted) const {
+    const Fact& fact = noted.fact;
     const auto entry = [this](LogIndex index) {
       const std::string number = std::to_string(index.value);
       return mentions(named_, "entry " + number) || mentions(named_, "index " + number);
     };
     if (const auto* vote = std::get_if<fact::VoteGranted>(&fact))
-      return mentions(failure_.says, "term " + std::to_string(vote->term.value));
+      return noted.at >= since_ &&
+             mentions(failure_.says, "term " + std::to_string(vote->term.value));
     if (const auto* appended = std::get_if<fact::EntryAppended>(&fact))
       return entry(appended->index);
-    return failure_.name.starts_with("raft-") &&
+    return failure_.name.starts_with("raft-") && noted.at >= since_ &&
            is_any<fact::LogTruncated, fact::SnapshotInstalled>(fact);
   }
 
@@ -270,12 +289,17 @@ class ChainMaker {
         add(of_client ? Rank::essential : Rank::data, of_client ? "client" : "write", *each);
       } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
         if (has(causes_, ended->label)) add(Rank::essential, "fault", *each);
-      } else if (is_named_in_raft(fact)) {
-        add(Rank::data, "write", *each);
+      } else if (is_named_in_raft(*each)) {
+        if (said.emplace("", told(*each)).second) add(Rank::data, "write", *each);
       } else if (each->at >= since_) {
         add_state(*each, said);
       }
     }
+  }
+
+  // A history is judged when the run ends, long after the answer that spoils it.
+  [[nodiscard]] MonotonicTime last_answer() const {
+    return operations_.empty() ? kForever : operations_.back()->returned.value_or(kForever);
   }
 
   void add_state(const Recording::Noted& noted,
@@ -290,7 +314,8 @@ class ChainMaker {
           is_any<GateOpened>(what) ? ", the partition of " + key->second : "");
     } else if (is_any<BecameLeader, LostLeadership, LeadingShown>(what)) {
       // The leader of the built-in node has no part in reads and writes.
-      if (operations_.empty() || !run_.record.system.empty()) add(Rank::context, "state", noted);
+      const bool matters = operations_.empty() || !run_.record.system.empty();
+      if (matters && noted.at <= last_answer()) add(Rank::data, "state", noted);
     } else if (is_any<MemberAdded, MemberRemoved>(what)) {
       add(Rank::context, "state", noted);
     } else if (!mentions(named_, noted.who)) {
@@ -298,8 +323,8 @@ class ChainMaker {
     } else if (is_any<ProcessHalted, ProgramFailed, DiskWiped, StorageCorrupt>(what)) {
       add(Rank::data, "state", noted);
     } else if (operations_.empty() ? is_any<LogRecovered>(what) : is_any<StoreRecovered>(what)) {
-      if (is_latest()) add(Rank::context, "state", noted);
-    } else if (is_any<Logged>(what) && is_latest()) {
+      if (run_.record.system.empty() && is_latest()) add(Rank::context, "state", noted);
+    } else if (is_any<Logged>(what) && noted.at <= last_answer() && is_latest()) {
       add(Rank::detail, "state", noted);
     }
   }
@@ -364,7 +389,10 @@ std::vector<const Operation*> operations_in(const Recording& run,
 
 Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
                             const Labels& causes) {
-  return ChainMaker(run, failure, causes).make();
+  const Labels latest = latest_faults(run, causes, failure.at);
+  Explanation::Chain out = ChainMaker(run, failure, latest).make();
+  out.omitted += causes.size() - latest.size();
+  return out;
 }
 
 }  // namespace rejoin::sim::explaining

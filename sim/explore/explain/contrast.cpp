@@ -32,7 +32,7 @@ std::optional<Pair> first_event_apart(const Twins& runs) {
   const MonotonicTime here = a < ours.size() ? ours[a].at : kForever;
   const MonotonicTime there = b < theirs.size() ? theirs[b].at : kForever;
   const auto side = [&](const Recording& run, std::size_t index, MonotonicTime at) -> Lines {
-    if (at > std::min(here, there)) return {"does not happen at this time"};
+    if (at > std::min(here, there)) return {"(no such event at that time)"};
     return {to_seconds_text(at) + " " + told_event(run, index + 1)};
   };
   Pair out{.title = "first event",
@@ -114,7 +114,9 @@ Lines fate_of(const Recording& run, const Operation& operation) {
     if (spans.back().origin == operation.id) last.push_back(node);
   }
   if (!ever.empty()) out.push_back("stored on " + list_text(ever));
-  if (last != ever) out.push_back("at the end on " + (last.empty() ? "no node" : list_text(last)));
+  if (last != ever)
+    out.push_back(last.empty() ? "later replaced or lost everywhere"
+                               : "at the end only on " + list_text(last));
   return out;
 }
 

@@ -147,7 +147,13 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
     return Explanation::Outcome{
         .result = result, .says = std::move(says), .pinned = variant.pinned};
   };
-  if (variant.find(name) != nullptr) return is(Result::fails, "the run still fails");
+  if (const Explanation::Failure* const again = variant.find(name)) {
+    // Far from the original, it is probably another violation of the same invariant.
+    const bool moved =
+        again->event != 0 && std::chrono::abs(again->at - original.find(name)->at) > 1s;
+    return is(Result::fails,
+              "the run still fails" + (moved ? ", at " + to_seconds_text(again->at) : ""));
+  }
   for (const std::string& label : variant.unfired) {
     if (original.fired.contains(label))
       return is(Result::undecided, "step " + label + " never fires");
@@ -160,7 +166,9 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
     }
     remaining.push_back(other.name);
   }
-  if (has(variant.unjudged, name)) return is(Result::undecided, name + " has nothing to judge");
+  if (has(variant.unjudged, name))
+    return is(Result::undecided,
+              "the failure is gone, but only because " + name + " has nothing to check");
   if (remaining.empty()) return is(Result::passes, "the run passes");
   return is(Result::passes, "this failure is gone, but not " + list_text(remaining));
 }

@@ -14,11 +14,15 @@ std::string clipped(std::string_view text) {
   return printable(text.substr(0, kShownBytes)) + (text.size() > kShownBytes ? "..." : "");
 }
 
-// To two or three digits: `1.4ms`.
+// To two digits: `1.4ms`.
 std::string rounded(Duration duration) {
   Duration unit{1};
   while (duration / unit >= 100) unit *= 10;
-  return to_text((duration + unit / 2) / unit * unit);
+  duration = (duration + unit / 2) / unit * unit;
+  if (unit != 100us && unit != 100ms) return to_text(duration);
+  const auto tenths = duration / unit;
+  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +
+         (unit == 100us ? "ms" : "s");
 }
 
 // What the publisher of a fact does.
@@ -33,7 +37,8 @@ struct Deed {
   Text operator()(const fact::DiskWiped& f) const { return "loses its files (" + f.part + ")"; }
   Text operator()(const fact::FaultInjected& f) const { return f.target; }
   Text operator()(const fact::FaultEnded& f) const {
-    return "step " + f.label + " (" + f.fault + ") ends";
+    return "step " + f.label +
+           " ends: " + (f.fault == "crash" ? "what crashed is restarted" : "no more " + f.fault);
   }
   Text operator()(const fact::StorageCorrupt& f) const {
     return "finds " + f.file + " corrupt: " + f.what;

@@ -1,0 +1,214 @@
+// Fresh weather, the two searches against brute force, and what `rejoin explain` says of failures
+// whose causes are known because they were made so.
+#include "sim/explore/explain.hpp"
+
+#include <doctest/doctest.h>
+
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+
+#include "model/random.hpp"
+#include "sim/explore/explain/searches.hpp"
+#include "sim/run/vocabulary.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "tests/support/process.hpp"
+
+namespace rejoin::sim::explaining {
+namespace {
+
+using Json = nlohmann::json;
+using Causes = std::vector<Labels>;
+
+Schedule load(const std::string& file) {
+  static const Vocabulary words = linked_vocabulary();
+  const auto scenario = load_scenario(REJOIN_SOURCE_DIR "/scenarios/" + file, words);
+  REQUIRE(scenario.has_value());
+  return scenario->materialise(1).value();
+}
+
+struct Watcher final : TraceSink {
+  std::vector<Hash128> chain;
+  bool dies_at_crash = false;
+
+  void on_event(const TraceEvent& event) override { chain.push_back(event.chain); }
+  void on_fact(MonotonicTime, std::uint64_t, const FactSource&, const Fact& fact) override {
+    if (dies_at_crash && is_any<fact::ProcessCrashed>(fact)) std::_Exit(1);
+  }
+  void on_send(MonotonicTime, std::uint64_t, Address, Address, ByteView, const Tag&) override {}
+  void on_drop(MonotonicTime, std::uint64_t, Address, Address, const Tag&, DropReason) override {}
+};
+
+std::vector<Hash128> events_of(const Schedule& schedule, const FreshWeather* weather) {
+  Watcher watcher;
+  (void)run(schedule, {.trace = &watcher, .weather = weather});
+  return watcher.chain;
+}
+
+Json explained(std::vector<std::string> words) {
+  words.insert(words.begin(), {"explain", "--format", "json"});
+  const test::Finished finished = test::rejoin(words);
+  INFO(finished.err);
+  REQUIRE(finished.status == 0);
+  return Json::parse(finished.out);
+}
+
+void check_says(const Json& part, const Labels& in_order) {
+  const std::string text = part.dump();
+  std::size_t at = 0;
+  for (const std::string& words : in_order) {
+    INFO(words << " in " << text);
+    at = text.find(words, at);
+    REQUIRE(at != std::string::npos);
+  }
+}
+
+}  // namespace
+
+TEST_CASE("fresh weather leaves every earlier event as it was, and changes what follows") {
+  const Schedule schedule = load("seed/t0-t5.yaml");
+  const std::vector<Hash128> original = events_of(schedule, nullptr);
+  for (const int kept : {0, 1, 500, 4'358, 6'000}) {
+    const FreshWeather weather{.after_event = static_cast<std::uint64_t>(kept), .seed = 77};
+    const std::vector<Hash128> fresh = events_of(schedule, &weather);
+    const auto same = std::ranges::mismatch(original, fresh).in1 - original.begin();
+    CHECK(same >= kept);
+    CHECK(same < kept + 20);
+  }
+}
+
+TEST_CASE("fresh weather from the start leaves no draw of the kernel to the old seed") {
+  Schedule schedule = load("cases/why-not-synced.yaml");
+  const FreshWeather weather{.after_event = 0, .seed = 77};
+  const RunRecord fresh = run(schedule, {.weather = &weather});
+  schedule.seed = 77;
+  const RunRecord other = run(schedule);
+  CHECK(fresh.events == other.events);
+  CHECK((fresh.history.back().returned == other.history.back().returned));
+}
+
+TEST_CASE("every cause fails and needs each of its faults, whatever decides what fails") {
+  const Labels faults{"a", "b", "c", "d", "e", "f", "g"};
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const auto fails = [&](const Labels& kept) {
+      std::uint64_t hash = seed;
+      for (const std::string& each : kept) hash = mix(hash, hash64(each));
+      return kept == faults || hash % 3 == 0;
+    };
+    const Causes causes = causes_among(faults, fails);
+    REQUIRE(!causes.empty());
+    for (const Labels& cause : causes) {
+      CHECK(fails(cause));
+      for (const std::string& each : cause) CHECK_FALSE(fails(except(cause, {each})));
+    }
+  }
+  Causes found = causes_among(faults, [](const Labels& kept) {
+    return has(kept, "g") || (has(kept, "a") && (has(kept, "c") || has(kept, "e")));
+  });
+  std::ranges::sort(found);
+  CHECK(found == Causes{{"a", "c"}, {"a", "e"}, {"g"}});
+}
+
+TEST_CASE("the last chance is the last one, also where the chance comes back") {
+  const auto measure = [](std::uint64_t at) { return at < 10 || (at > 70 && at < 83) ? 5U : 0U; };
+  Passes passes{{0, 5}, {50, 0}, {75, 5}, {100, 0}};
+  CHECK(last_fall(passes, 0, measure).value_or(0) == 83);
+  CHECK_FALSE(last_fall(passes, 5, measure).has_value());
+}
+
+TEST_CASE("T0-T5 needs the crash and the restart, and no luck") {
+  const Json it = explained({"t0-t5", "--weathers", "5"});
+  CHECK(it["causes"].get<Causes>() == Causes{{"T1", "T4"}});
+  CHECK(it["faults"][0]["without"]["result"] == "passes");
+  CHECK(it["faults"][0]["without"]["pinned"].get<Labels>() == Labels{"T2"});
+  CHECK(it["faults"][1]["without"]["result"] == "undecided");  // Nobody answers the read.
+  CHECK(it["last_chance"].is_null());
+  CHECK(it["decisive_step"]["label"] == "T4");
+  check_says(it["chain"], {"node-3 crashes", "removes node-3", "node-1 stores write client-1/125",
+                           "nobody sends", "node-3 restarts", "NOT FOUND"});
+  check_says(it["twin"]["partings"], {"on node-3", "NOT FOUND", "client-1/125"});
+}
+
+TEST_CASE("one message that is lost 3 times in 10 leaves a chance of 70% until it is sent") {
+  Labels words{
+      "why-lost-message", "--set", "timeline.loss.loss.share=30%", "--seed", "2", "-j", "1"};
+  const Json it = explained(words);
+  // Three standard deviations of Binomial(100, 0.7).
+  CHECK(std::abs(it["last_chance"]["before"].get<int>() - 70) <= 14);
+  CHECK(it["last_chance"]["after"] == 0);
+  check_says(it["last_chance"], {"ReplicaWrite to node-3 (never arrives: lost)"});
+  words.back() = "3";
+  CHECK(explained(words) == it);
+}
+
+TEST_CASE("two faults that each suffice are redundant, and the twin lacks both") {
+  const test::Scratch scratch;
+  const Json it = explained({"--weathers", "0", scratch.write("two.yaml", R"(format: 1
+timeline:
+  - { label: idle, at: 2s, pause: node-2, for: 10ms }
+  - { label: loss, at: 5s, loss: { share: 100%, from: node-1, to: node-3 }, for: 1s }
+  - { label: down, crash: node-3, for: 1s }
+  - { label: put, write: { key: key-1, via: node-1 } }
+  - { label: ask, after: 4s, read: { key: key-1, via: node-3, direct: true } }
+check: [no-stale-read]
+)")});
+  CHECK(it["causes"].get<Causes>() == Causes{{"loss"}, {"down"}});
+  check_says(it["faults"], {"unneeded", "redundant", "redundant"});
+  CHECK(it["twin"]["without"].get<Labels>() == Labels{"loss", "down"});
+  CHECK(it["twin"]["outcome"]["result"] == "passes");
+}
+
+TEST_CASE("a failure may need no fault, and a file may not fail") {
+  const Json it = explained({"read-before-acknowledged", "--weathers", "2"});
+  CHECK(it["causes"].get<Causes>() == Causes{Labels{}});
+  CHECK(it["decisive_step"]["label"] == "slow");
+  CHECK(explained({"t0-t5", "--sync", "rejoin-sync", "--no-expect"})["failure"].is_null());
+}
+
+TEST_CASE("a write that was not synced is lost in the crash") {
+  const Json it = explained({"why-not-synced", "--weathers", "0", "--without", "crash"});
+  check_says(it["chain"], {"node-3 stores write client-1/2", "node-3 crashes", "had not synced"});
+  CHECK(it["twin"]["without"].get<Labels>() == Labels{"crash"});
+}
+
+TEST_CASE("a run that kills its process is explained up to its last event") {
+  Watcher watcher;
+  watcher.dies_at_crash = true;
+  const auto it = explain_failure(load("cases/why-not-synced.yaml"),
+                                  {.weathers = 2, .run = {.trace = &watcher}});
+  REQUIRE((it && it->failure));
+  CHECK(it->failure->name == "crash");
+  CHECK(it->causes == Causes{{"crash"}});
+  CHECK((it->failure->at > MonotonicTime(5s) && it->failure->at < MonotonicTime(5200ms)));
+}
+
+TEST_CASE("an interrupt keeps the finished parts and nothing of the others") {
+  std::uint64_t runs = 0;
+  const auto it =
+      explain_failure(load("seed/t0-t5.yaml"),
+                      {.stop = [&runs] { return runs > 20; },
+                       .progress = [&runs](std::string_view, std::uint64_t now) { runs = now; }});
+  REQUIRE(it.has_value());
+  CHECK((it->interrupted && it->twin && it->causes.size() == 1));
+  CHECK((it->curve.empty() && !it->step));
+}
+
+TEST_CASE("explain knows names, and refuses what it cannot use") {
+  check_says(test::rejoin({"explain", "crash"}).out, {"One of the faults", "crash: "});
+  CHECK(explained({"t0-t5", "--weathers", "0", "--failure",
+                   "replicas_converge"})["failure"]["name"] == "replicas-converge");
+  const std::vector<std::pair<Labels, std::string>> wrong = {
+      {{"explain"}, "one scenario file or one name"},
+      {{"explain", "no-stale-raed"}, "did you mean `no-stale-read`"},
+      {{"explain", "crash", "--open"}, "--open applies to a scenario"},
+      {{"explain", "t0-t5", "--failure", "linearizable"}, "replicas-converge"},
+      {{"explain", "t0-t5", "--without", "T3"}, "faults: T1, T4"},
+      {{"explain", "t0-t5", "--weathers", "many"}, "a whole number"},
+      {{"explain", "t0-t5", "--out", "csv"}, "html"}};
+  for (const auto& [words, says] : wrong) {
+    const test::Finished finished = test::rejoin(words);
+    CHECK(finished.status == 2);
+    check_says(finished.err, {says});
+  }
+}
+
+}  // namespace rejoin::sim::explaining
