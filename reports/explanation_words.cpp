@@ -169,6 +169,10 @@ ExplanationWords explanation_words(const Explanation& explanation,
                         : " breaks no invariant, so there is nothing to explain";
     if (explanation.interrupted) return out;
     out.failure = {"The verdict of the run: " + explanation.verdict_says + "."};
+    for (const Explanation::Failure& missed : explanation.failures) {
+      suggest("explain", " --failure " + shell_word(missed.name),
+              "explain this missed expectation");
+    }
     suggest("fuzz", "", "search other seeds for a failure");
     return out;
   }

@@ -35,9 +35,12 @@ std::optional<Explanation::Failure> failure_to_explain(const Summary& run,
   for (const Explanation::Failure& each : run.failures) {
     if (normal_name(each.name) == normal_name(wanted)) return each;
   }
-  if (run.failures.empty() || !options.failure.empty()) return std::nullopt;
-  const auto surprise = std::ranges::find(run.failures, false, &Explanation::Failure::expected);
-  return surprise == run.failures.end() ? run.failures.front() : *surprise;
+  // A missed expectation is often good news: with --sync merkle, T5 finds its key.
+  std::vector<Explanation::Failure> broken = run.failures;
+  std::erase_if(broken, [](const auto& each) { return each.name.starts_with("expect-"); });
+  if (broken.empty() || !options.failure.empty()) return std::nullopt;
+  const auto surprise = std::ranges::find(broken, false, &Explanation::Failure::expected);
+  return surprise == broken.end() ? broken.front() : *surprise;
 }
 
 // Fills in the parts of an explanation, the cheap ones first: an interrupt then leaves the most.

@@ -9,6 +9,8 @@
 namespace rejoin::sim::explaining {
 namespace {
 
+using Result = Explanation::Result;
+
 bool is_expectation(const std::string& name) {
   return name.starts_with("expect-");
 }
@@ -142,7 +144,6 @@ Summary run_variant(const Schedule& schedule, const Variant& variant, const Summ
 
 Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
                                 const std::string& name) {
-  using Result = Explanation::Result;
   const auto is = [&variant](Result result, std::string says) {
     return Explanation::Outcome{
         .result = result, .says = std::move(says), .pinned = variant.pinned};

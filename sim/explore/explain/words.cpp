@@ -19,7 +19,7 @@ std::string rounded(Duration duration) {
   Duration unit{1};
   while (duration / unit >= 100) unit *= 10;
   duration = (duration + unit / 2) / unit * unit;
-  if (unit != 100us && unit != 100ms) return to_text(duration);
+  if (unit != 100us && unit != 100ms) return rejoin::to_text(duration);
   const auto tenths = duration / unit;
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +
          (unit == 100us ? "ms" : "s");
@@ -37,8 +37,7 @@ struct Deed {
   Text operator()(const fact::DiskWiped& f) const { return "loses its files (" + f.part + ")"; }
   Text operator()(const fact::FaultInjected& f) const { return f.target; }
   Text operator()(const fact::FaultEnded& f) const {
-    return "step " + f.label +
-           " ends: " + (f.fault == "crash" ? "what crashed is restarted" : "no more " + f.fault);
+    return "step " + f.label + (f.fault == "crash" ? " ends with a restart" : " ends");
   }
   Text operator()(const fact::StorageCorrupt& f) const {
     return "finds " + f.file + " corrupt: " + f.what;
@@ -117,7 +116,10 @@ struct Deed {
     return "begins its " + asked(f.operation);
   }
   Text operator()(const fact::OperationReturned& f) const {
-    return "gets " + answered(f.operation) + " for its " + asked(f.operation);
+    const bool is_known = f.operation.direct || f.operation.served_by.is_none();
+    return "gets " + answered(f.operation) +
+           (is_known ? "" : " from " + to_name(f.operation.served_by)) + " for its " +
+           asked(f.operation);
   }
   Text operator()(const fact::OperationAbandoned& f) const {
     return "gets no answer to its " + asked(f.operation);

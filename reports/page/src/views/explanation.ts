@@ -128,7 +128,7 @@ export const explanation: Make<ExplanationData> = (data) => {
     'One bar for each point, with its time and event number. Green runs pass, grey ones are undecided, and the rest fail.';
   const element = h(
     'div',
-    { class: 'explanation' },
+    { class: 'view explanation' },
     ...paragraphs(says.failure),
     section(
       'Which faults are necessary?',
