@@ -83,6 +83,8 @@ foreach(subject control_plane history parallel pods slurm)
 endforeach()
 rejoin_test(enumerate rejoin_model nlohmann_json::nlohmann_json)
 add_dependencies(enumerate_test rejoin rejoin-hunt)
+rejoin_test(explain rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE} nlohmann_json::nlohmann_json)
+add_dependencies(explain_test rejoin)
 rejoin_test(play rejoin_play rejoin_explore rejoin_reports rejoin_scenario ${REJOIN_CORE}
   nlohmann_json::nlohmann_json)
 # Never built here: clang-tidy takes its flags.

@@ -132,7 +132,7 @@ struct FuzzCommand {
   bool shrinks = true;
   std::optional<sim::Guide> guide{};  // none: sim::default_guide
   std::vector<CampaignOut> outputs{};
-  bool open = false;  // the page, when it is written
+  bool open = false;               // the page, when it is written
   std::optional<Spread> spread{};  // none: the seeds run here
   std::string chunk{};             // the file for their tally; empty: this is a whole campaign
 };
@@ -140,6 +140,15 @@ struct ShrinkCommand {
   Selection selection;
   std::uint32_t jobs = 0;
   std::string save{};  // empty: standard output
+};
+struct ExplainCommand {
+  Selection selection;
+  std::string failure{};               // which of several; empty: the first that is not expected
+  std::vector<std::string> without{};  // labels of the faults that the twin lacks; empty: chosen
+  std::uint32_t weathers = 100;        // tried from each point; 0: none
+  std::uint32_t jobs = 0;
+  std::vector<OutRequest> outputs{};  // text, json or html; one of them to standard output
+  bool open = false;
 };
 struct HuntCommand {
   std::vector<std::string> bugs{};  // empty: all
@@ -209,7 +218,8 @@ struct PrintCommand {  // --help, --version
 
 using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCommand, SchemaCommand,
                              FuzzCommand, ShrinkCommand, HuntCommand, CompareCommand, InitCommand,
-                             EnumerateCommand, CheckCommand, PlayCommand, CampaignCommand, PrintCommand>;
+                             EnumerateCommand, ExplainCommand, CheckCommand, PlayCommand,
+                             CampaignCommand, PrintCommand>;
 
 [[nodiscard]] ExitStatus execute(const RunCommand& command);
 [[nodiscard]] ExitStatus execute(const ReplayCommand& command);
@@ -219,6 +229,7 @@ using Command = std::variant<RunCommand, ReplayCommand, ValidateCommand, ListCom
 [[nodiscard]] ExitStatus execute(const FuzzCommand& command);
 [[nodiscard]] ExitStatus execute(const CampaignCommand& command);
 [[nodiscard]] ExitStatus execute(const ShrinkCommand& command);
+[[nodiscard]] ExitStatus execute(const ExplainCommand& command);
 [[nodiscard]] ExitStatus execute(const HuntCommand& command);
 [[nodiscard]] ExitStatus execute(const CompareCommand& command);
 [[nodiscard]] ExitStatus execute(const EnumerateCommand& command);

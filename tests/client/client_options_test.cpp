@@ -35,7 +35,7 @@ class Rig {
     request.id = {.client = ClientId(7), .n = n};
     request.kind = kind;
     request.key = key;
-    request.value = kind == OperationKind::write ? "v" : "";
+    if (kind == OperationKind::write) request.value = Value("v");
     request.level = Consistency::quorum;
     client->submit(std::move(request));
   }

@@ -4,9 +4,10 @@
 // An index counts from 0 into the list that its comment names; -1 stands for none.
 // Columns of one record are of equal length. Keys may be added; none is renamed.
 
+import type { ExplanationData } from './views/explanation';
 import type { HistoryData } from './views/history';
 
-export type PageData = RunData | ComparisonData | CampaignData | HistoryData;
+export type PageData = RunData | ExplanationData | ComparisonData | CampaignData | HistoryData;
 
 export type Verdict = 'pass' | 'fail' | 'vacuous' | 'unbounded';
 

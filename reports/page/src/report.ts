@@ -72,6 +72,14 @@ function headline(data: PageData): HTMLElement {
       h('p', {}, data.says),
     );
   if (data.kind === 'history') return history_headline(data);
+  if (data.kind === 'explanation')
+    return h(
+      'div',
+      { class: 'headline' },
+      h('span', { class: 'verdict' }, data.kind),
+      h('h1', {}, data.scenario),
+      h('p', {}, data.says.headline),
+    );
   if (data.kind === 'comparison') {
     const last = data.first_seed + data.seeds - 1;
     const seeds =
@@ -168,7 +176,7 @@ export class Report {
     const tools = h(
       'div',
       { class: 'tools' },
-      data.kind === 'campaign' || data.kind === 'history' ? null : finder.element,
+      data.kind === 'run' || data.kind === 'comparison' ? finder.element : null,
       icon('◐', 'light or dark theme (d)', toggle_theme),
       icon('?', 'keyboard shortcuts (?)', () => help.showModal()),
     );
