@@ -68,7 +68,7 @@ void put_curve(Page& page, const Explanation& all) {
   page.blank();
   page.table(table);
   if (table.rows.size() < all.curve.size())
-    page.paragraph("Points between two equal rows gave the same result.", 2, 2, Paint::dim);
+    page.paragraph("Points that equal both of their neighbours are not shown.", 2, 2, Paint::dim);
 }
 
 void put_chain(Page& page, const Explanation::Chain& chain) {

@@ -25,7 +25,7 @@ Texts of_failure(const Explanation& all, const Explanation::Failure& failure) {
   for (const Explanation::Failure& each : all.failures) {
     if (each.name != failure.name) others.push_back(each.name);
   }
-  if (failure.expected) out.emplace_back("The file expects this failure.");
+  if (failure.expected) out.emplace_back("The scenario expects this failure.");
   if (!others.empty())
     out.push_back("The run also fails with " + listed(others) +
                   "; --failure chooses which to explain.");
@@ -73,8 +73,8 @@ Texts of_faults(const Explanation& all) {
                   ", but the failure comes back when more faults are removed.");
   if (!pinned.empty())
     out.push_back(
-        "A step that would wait for ever once a fault is removed was pinned to its original "
-        "time: " +
+        "These steps wait for something that a removed fault brings about, so they were run at "
+        "their original times instead: " +
         listed(pinned) + ".");
   return out;
 }
@@ -116,10 +116,10 @@ Texts of_weather(const Explanation& all) {
                                          "scenario itself leads to the failure."));
   }
   if (all.step) {
-    out.push_back("It became inevitable with step " + all.step->label + " at " +
-                  to_seconds_text(all.step->at) + " (" + all.step->what +
-                  "). With every later step removed, except reads, the run still fails. With this "
-                  "step removed too,  " +
+    out.push_back("The steps up to `" + all.step->label + "` at " + to_seconds_text(all.step->at) +
+                  " (" + all.step->what +
+                  ") make it inevitable: with every later step removed, except reads, the run "
+                  "still fails. Without that step, " +
                   all.step->without.says + ".");
   }
   if (undecided)

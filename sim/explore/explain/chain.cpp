@@ -126,6 +126,16 @@ class ChainMaker {
       since_ = std::min(since_, step.at);
       named_ += "\n" + step.what;
     }
+    // Messages in the chain may suffer from faults that the failure does not need.
+    Labels others;
+    for (const FaultRecord& fault : run_.record.faults) {
+      if (fault.did != 0 && !has(causes_, fault.label)) others.push_back(fault.label);
+    }
+    for (const std::string& label : latest_faults(run_, others, failure_.at)) {
+      const auto& step = run_.summary.fired.at(label);
+      add(Rank::context, Place::fault,
+          {step.at, step.event, "fault", "step " + label + ": " + step.what});
+    }
     if (since_ == kForever)
       since_ = operations_.empty() ? MonotonicTime{} : operations_.front()->invoked;
   }

@@ -35,7 +35,7 @@ std::optional<Pair> first_event_apart(const Twins& runs) {
     if (at > std::min(here, there)) return {"(no such event at that time)"};
     return {to_seconds_text(at) + " " + told_event(run, index + 1)};
   };
-  Pair out{.title = "first event",
+  Pair out{.title = "first event that differs",
            .original = side(runs.original, a, here),
            .twin = side(runs.twin, b, there)};
   if (out.original == out.twin) out.twin = {"the same, but with different contents"};
@@ -59,8 +59,9 @@ std::optional<Pair> first_answer_apart(const Twins& runs) {
     const Operation* const other = theirs[ours.id];
     if (other == nullptr || !is_same_request(ours, *other) || answered(ours) == answered(*other))
       continue;
-    return Pair{
-        .title = "first answer", .original = {answer_line(ours)}, .twin = {answer_line(*other)}};
+    return Pair{.title = "first answer that differs",
+                .original = {answer_line(ours)},
+                .twin = {answer_line(*other)}};
   }
   return std::nullopt;
 }
@@ -108,15 +109,19 @@ Lines fate_of(const Recording& run, const Operation& operation) {
     return out;
   std::vector<NodeId> ever;
   std::vector<NodeId> last;
+  RequestId successor;
   for (const auto& [node, spans] : store->second.replicas) {
     if (std::ranges::find(spans, operation.id, &RunEvents::Held::origin) == spans.end()) continue;
     ever.push_back(node);
     if (spans.back().origin == operation.id) last.push_back(node);
+    const RunEvents::Held& now = spans.back();
+    if (now.cause != RunEvents::HeldCause::crash && !now.origin.is_none()) successor = now.origin;
   }
   if (!ever.empty()) out.push_back("stored on " + list_text(ever));
-  if (last != ever)
-    out.push_back(last.empty() ? "later replaced or lost everywhere"
-                               : "at the end only on " + list_text(last));
+  if (last == ever) return out;
+  out.push_back(!last.empty()         ? "at the end only on " + list_text(last)
+                : successor.is_none() ? "at the end on no node"
+                                      : "later overwritten by " + to_name(successor));
   return out;
 }
 

@@ -168,8 +168,7 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
     remaining.push_back(other.name);
   }
   if (has(variant.unjudged, name))
-    return is(Result::undecided,
-              "the failure is gone, but only because " + name + " has nothing to check");
+    return is(Result::undecided, "the failure is not exposed: " + name + " has nothing to check");
   if (remaining.empty()) return is(Result::passes, "the run passes");
   return is(Result::passes, "this failure is gone, but not " + list_text(remaining));
 }

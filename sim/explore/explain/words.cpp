@@ -99,6 +99,7 @@ struct Deed {
     if (f.cause == fact::WriteCause::collection) return "discards the tombstone of " + f.key;
     const Text version = (f.deleted ? "delete " : "write ") + to_name(f.origin) + " of " + f.key;
     if (!f.stored) return "ignores " + version + " and keeps what it has";
+    if (f.erased) return "applies " + version + " and keeps no tombstone";
     return "stores " + version + (f.cause == fact::WriteCause::repair ? " through repair" : "") +
            (f.replaced && *f.replaced != f.origin ? ", replacing " + to_name(*f.replaced) : "");
   }
