@@ -82,7 +82,10 @@ class RunPlanner {
 }  // namespace
 
 Guide default_guide(const Scenario& scenario, const std::string& system) {
-  return system.empty() && scenario.has("nemesis") ? Guide::whole_blocks : Guide::random;
+  const Tree* const nemesis = scenario.tree().find("nemesis");
+  if (!system.empty() || nemesis == nullptr) return Guide::random;
+  const Tree* const swarm = nemesis->find("swarm");
+  return swarm != nullptr && swarm->text == "false" ? Guide::random : Guide::whole_blocks;
 }
 
 CampaignEnd run_campaign(const SeedRange& seeds, Workers& workers, CampaignListener& listener,

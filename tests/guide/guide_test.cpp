@@ -328,6 +328,13 @@ TEST_CASE("a system of others has phases, features and aims, and watching change
   }
 }
 
+TEST_CASE("coverage is the default only for the built-in node under a nemesis with swarms") {
+  CHECK(default_guide(scenario_of(kSmall), "") == Guide::whole_blocks);
+  CHECK(default_guide(scenario_of(kSmall), "redis-server") == Guide::random);
+  CHECK(default_guide(all_faults("bounded"), "") == Guide::random);
+  CHECK(default_guide(scenario_of("timeline: [{ write: key-1 }]\n"), "") == Guide::random);
+}
+
 TEST_CASE("guided search finds nothing in sound compositions") {
   for (const std::string file : {"partition-rejoin", "outages"}) {
     const Scenario scenario =
