@@ -55,7 +55,7 @@ std::vector<Address> victims_of(const action::Inject& inject, const Moment& mome
       if (set != largest || sets.size() == 1) out.insert(out.end(), set->begin(), set->end());
     }
   }
-  std::sort(out.begin(), out.end());
+  std::stable_sort(out.begin(), out.end());
   return out;
 }
 
