@@ -42,8 +42,9 @@ std::string remark_on(const PastCampaign& campaign) {
   }
   if (campaign.lost != 0) out += " " + counted(campaign.lost, "attempt") + " lost.";
   if (!campaign.stopped.empty()) out += " Stopped early: " + campaign.stopped + ".";
-  if (campaign.merged < campaign.chunks && campaign.state != "running") {
-    out += " The same command resumes it.";
+  if (campaign.merged < campaign.chunks && campaign.state != "running" &&
+      campaign.state != "superseded") {
+    out += " The same command resumes it, at the same commit and with the same program.";
   }
   return out.starts_with(' ') ? out.substr(1) : out;
 }

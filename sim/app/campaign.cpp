@@ -32,29 +32,32 @@ std::vector<std::string> folders_with_ledger(const std::string& top) {
 void keep_the_present(ProjectHistory& history) {
   const std::uint64_t latest = history.campaigns.back().id;
   std::erase_if(history.campaigns, [latest](const PastCampaign& each) {
-    return each.id != latest && each.state != "running" && each.merged == each.chunks;
+    return each.id != latest && each.state != "running" &&
+           (each.merged == each.chunks || each.state == "superseded");
   });
   std::erase_if(history.failures, [latest](const PastFailure& each) {
     return each.history.is(FailureTurn::Kind::fixed) && !each.seeds.contains(latest);
   });
 }
 
-// The error is text for standard error.
-tl::expected<std::vector<ProjectHistory>, std::string> read_ledgers(
-    const CampaignCommand& command) {
+// The error is text for standard error; so is `unreadable`, of histories beside those returned.
+tl::expected<std::vector<ProjectHistory>, std::string> read_ledgers(const CampaignCommand& command,
+                                                                    std::string& unreadable) {
   std::vector<ProjectHistory> out;
   for (const std::string& folder : folders_with_ledger(command.folder)) {
     sim::CampaignLedger ledger(folder);
     ProjectHistory history = ledger.read();
     if (const auto& failure = ledger.failure()) {
-      return tl::unexpected(error_text(
-          *failure, "move it away to begin a new history; saved failures are not in it"));
+      unreadable +=
+          error_text(*failure, "move it away to begin a new history; saved failures are not in it");
+      continue;
     }
     if (history.campaigns.empty()) continue;
     if (!command.report) keep_the_present(history);
     out.push_back(std::move(history));
   }
   if (!out.empty()) return out;
+  if (!unreadable.empty()) return tl::unexpected(unreadable);
   return tl::unexpected(
       error_text("there is no campaign in `" + command.folder + "`",
                  "run `rejoin fuzz` first, or name the folder of its --save-dir"));
@@ -63,7 +66,8 @@ tl::expected<std::vector<ProjectHistory>, std::string> read_ledgers(
 }  // namespace
 
 ExitStatus execute(const CampaignCommand& command) {
-  const auto all = read_ledgers(command);
+  std::string unreadable;
+  const auto all = read_ledgers(command, unreadable);
   if (!all) {
     print_error(all.error());
     return ExitStatus::bad_input;
@@ -94,7 +98,8 @@ ExitStatus execute(const CampaignCommand& command) {
       print_error("wrote " + file + "\n");
     }
   }
-  return ExitStatus::as_expected;
+  print_error(unreadable);
+  return unreadable.empty() ? ExitStatus::as_expected : ExitStatus::bad_input;
 }
 
 }  // namespace rejoin::app

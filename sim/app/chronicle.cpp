@@ -26,10 +26,13 @@ std::optional<std::string> Chronicle::begin(const Remote* remote) {
   if (const auto other = ledger_.unfinished_twin()) {
     print_error("note: campaign " + std::to_string(*other) +
                 " did not finish these seeds, but cannot be resumed: the program, the scenario, "
-                "the flags or the project's commit have changed\n");
+                "the flags or the project's commit have changed; if its master was killed, its "
+                "jobs (rejoin-*) may still be running\n");
   }
   if (const auto& failure = ledger_.failure()) {
-    return error_text(*failure, "make room on its disk, or take another --save-dir");
+    return error_text(
+        *failure,
+        "make room on its disk, move the file away if it is damaged, or take another --save-dir");
   }
   return std::nullopt;
 }

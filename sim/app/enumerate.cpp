@@ -9,6 +9,7 @@
 #include "model/system.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/enumerate_report.hpp"
+#include "sim/app/fingerprint.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"
 #include "sim/app/portrait.hpp"
@@ -24,38 +25,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string hash_of(const std::string& content) {
-  return to_hex(hash128(as_bytes(content))).substr(0, 12);
-}
-
-// The files that the command of a system names: `python3 node.py`, `./store`.
-void add_code(const SystemOptions& system, sim::SpaceFingerprint& out) {
-  const SystemSpec* const spec = spec_of(system);
-  if (spec == nullptr) return;
-  fs::path folder;
-  std::stringstream words;
-  for (const ParamSpec& param : spec->params) {
-    if (param.type == ParamType::folder) folder = system.params.get<std::string>(param.name);
-    if (param.type == ParamType::text) words << system.params.get<std::string>(param.name) << ' ';
-  }
-  for (std::string word; words >> word;) {
-    std::error_code error;
-    if (!fs::is_regular_file(folder / word, error)) continue;
-    out["the hash of " + word] = hash_of(sim::content_of((folder / word).string()));
-  }
-}
-
 sim::SpaceFingerprint fingerprint_of(Schedule schedule, const sim::SpaceBounds& bounds) {
   sim::SpaceFingerprint out = bounds_by_flag(bounds);
-  add_code(schedule.cluster.system, out);
+  for (const auto& [file, hash] : hashes_of_code(schedule)) out["the hash of " + file] = hash;
   out["the seed"] = std::to_string(std::exchange(schedule.seed, 1));
   // Neither a comment nor the place of the checkout changes the space.
   schedule.about.clear();
   sim::name_folders_from((fs::path(schedule.file).parent_path() / ".").string(), schedule);
-  out["the hash of the scenario"] = hash_of(sim::to_yaml(schedule));
+  out["the hash of the scenario"] = short_hash(sim::to_yaml(schedule));
   out["the version"] = std::string(kVersion) + " " + build_commit();
   out["the program"] = fs::path(program_words()).filename().string();  // with a planted bug
-  out["the hash of the program"] = hash_of(sim::content_of("/proc/self/exe"));
+  out["the hash of the program"] = short_hash(sim::content_of("/proc/self/exe"));
   return out;
 }
 
@@ -100,7 +80,8 @@ void keep_old_progress(const std::string& folder) {
 ExitStatus run_space(const EnumerateCommand& command, const sim::Space& space,
                      sim::EnumerationProgress progress, const std::string& folder,
                      const sim::FuzzOptions& options, ProgressLine& line) {
-  progress.fingerprint["the digest of the counting runs"] = hash_of(std::to_string(space.digest()));
+  progress.fingerprint["the digest of the counting runs"] =
+      short_hash(std::to_string(space.digest()));
   if (command.resumes) {
     auto saved = sim::load_progress(folder, progress.fingerprint);
     if (!saved) return refuse_to_resume(saved.error());
@@ -140,7 +121,9 @@ ExitStatus execute(const EnumerateCommand& command) {
   Schedule schedule = job.schedule(job.first_seed);
   if (!search.selection.expectations) schedule.expect.violates.clear();
   const std::string folder =
-      search.save_dir.empty() ? "results/enumerate/" + job.scenario.name() : search.save_dir;
+      search.save_dir.empty()
+          ? folder_for("results/enumerate/" + job.scenario.name(), search.selection)
+          : search.save_dir;
   sim::EnumerationProgress progress;
   progress.fingerprint = enumerating::fingerprint_of(schedule, command.bounds);
   if (command.resumes) {  // before counting, which may take long

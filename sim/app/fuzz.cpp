@@ -12,6 +12,7 @@
 #include "sim/app/campaign_outputs.hpp"
 #include "sim/app/chronicle.hpp"
 #include "sim/app/commands.hpp"
+#include "sim/app/fingerprint.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"
 #include "sim/app/portrait.hpp"
@@ -77,30 +78,11 @@ FirstLook first_look(const Job& job, const sim::SeedRange& seeds) {
   return out;
 }
 
-// Where failures of this file run in this way are kept: what --sync and --set make of a scenario is
-// another one, whose failures say nothing about this one.
 std::string folder_of(const FuzzCommand& command, const Job& job, bool alone) {
   if (!command.save_dir.empty()) {
     return alone ? command.save_dir : command.save_dir + "/" + job.scenario.name();
   }
-  std::string words;
-  const Selection& selection = command.selection;
-  if (selection.sync) words = "sync=" + *selection.sync;
-  if (selection.system) words += (words.empty() ? "" : ",") + ("system=" + *selection.system);
-  for (const sim::Override& set : selection.overrides) {
-    words += (words.empty() ? "" : ",") + set.path + "=" + set.value;
-  }
-  const std::string folder = "results/fuzz/" + job.scenario.name();
-  if (words.empty()) return folder;
-  constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.=,+";
-  constexpr std::size_t kLongest = 80;
-  std::string name = words.substr(0, kLongest);
-  for (char& c : name) {
-    if (kPlain.find(c) == std::string_view::npos) c = '-';
-  }
-  if (name != words) name += fmt::format("-{:08x}", hash64(words) >> 32U);
-  return folder + "/" + name;
+  return folder_for("results/fuzz/" + job.scenario.name(), command.selection);
 }
 
 // A campaign over the seeds of one file.

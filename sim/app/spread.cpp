@@ -11,6 +11,7 @@
 #include "model/hash.hpp"
 #include "model/wire.hpp"
 #include "sim/app/campaign_outputs.hpp"
+#include "sim/app/fingerprint.hpp"
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"
 
@@ -22,10 +23,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kSelf = "/proc/self/exe";
-
-std::string short_hash(std::string_view bytes) {
-  return fmt::format("{:012x}", hash64(bytes) >> 16U);
-}
 
 // ` --bug NAME` of rejoin-hunt, or nothing.
 std::string planted_words() {
@@ -47,33 +44,14 @@ std::string chunk_flags(const FuzzCommand& command) {
   return out;
 }
 
-// Adds the files beside the scenario that a hosted system or judge names: `python3 node.py`.
-void add_named_files(const Params& params, std::string& out) {
-  const auto folder = params.all().find("folder");
-  if (folder == params.all().end() || !std::holds_alternative<std::string>(folder->second)) return;
-  for (const auto& [name, value] : params.all()) {
-    const auto* const text = std::get_if<std::string>(&value);
-    // What follows a `>` is written by runs, not read.
-    std::istringstream words(text == nullptr ? "" : text->substr(0, text->find('>')));
-    for (std::string word; words >> std::quoted(word);) {
-      if (word.starts_with("/app/")) word.replace(0, 4, ".");  // as real programs see the folder
-      const fs::path file = fs::path(std::get<std::string>(folder->second)) / word;
-      std::error_code error;
-      if (!fs::is_regular_file(file, error)) continue;
-      out +=
-          fmt::format("{}{} {}", out.empty() ? "" : ", ", word, short_hash(sim::content_of(file)));
-    }
-  }
-}
-
 // In a worker, as drawing a schedule runs code of plugins.
 std::string code_of(const sim::Scenario& scenario) {
   sim::Workers worker({.count = 1}, [&scenario](ByteView) {
     std::string out;
-    if (const auto schedule = scenario.materialise(scenario.seed())) {
-      add_named_files(schedule->cluster.system.params, out);
-      for (const auto& [name, params] : schedule->check_params) add_named_files(params, out);
-    }
+    const auto schedule = scenario.materialise(scenario.seed());
+    if (!schedule) return encode(out);
+    for (const auto& [file, hash] : hashes_of_code(*schedule))
+      out += fmt::format("{}{} {}", out.empty() ? "" : ", ", file, hash);
     return encode(out);
   });
   const auto answer = sim::ask(worker, Bytes(1));
@@ -123,8 +101,8 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
     return tl::unexpected(error_text("--on " + spread.engine.name + ": " + engine.error()));
   const sim::ChunkOrigin origin = spreading::origin_of(command, job);
   const std::string key =
-      spreading::short_hash(fmt::format("{} {} {} {}", hash64(encode(origin)), project.commit,
-                                        sim::seeds_word(command.seeds), spread.chunk_size));
+      short_hash(fmt::format("{} {} {} {}", hash64(encode(origin)), project.commit,
+                             sim::seeds_word(command.seeds), spread.chunk_size));
   return Remote{.key = key,
                 .plan = {.origin = origin,
                          .seeds = command.seeds,

@@ -117,8 +117,15 @@ void CampaignLedger::finish(CampaignRecord& record, const Project& project) {
       {record.stopped, id_});
   enter_turns(record, project);
   if (!engine_.empty() && record.stopped.empty()) {
-    // Of finished campaigns only the last keeps its chunks, which bounds the size of the file.
-    database_.run("UPDATE campaigns SET key = NULL WHERE state = 'done' AND id != ?", {id_});
+    // A finished campaign is never resumed: code may change in ways that its key does not show.
+    // Nor is one that was stopped in the seeds that this one has run to their end.
+    database_.run(
+        "UPDATE campaigns SET state = 'superseded' WHERE state = 'stopped' AND chunks != 0 AND id "
+        "< ?1 "
+        "AND (seeds, scenario, flags) = (SELECT seeds, scenario, flags FROM campaigns WHERE id = "
+        "?1)",
+        {id_});
+    database_.run("UPDATE campaigns SET key = NULL WHERE state IN ('done', 'superseded')");
     database_.run(
         "DELETE FROM chunks WHERE campaign IN (SELECT id FROM campaigns WHERE key IS NULL)");
   }

@@ -46,6 +46,7 @@ Project Project::of(const std::string& scenario_file) {
 }
 
 bool Project::is_before(const std::string& other) const {
+  if (other.starts_with(commit + "+")) return true;  // it has changes on top of this commit
   const std::string ours = commit.substr(0, kCommitDigits);
   const std::string theirs = other.substr(0, kCommitDigits);
   if (folder.empty() || theirs.empty() || ours == theirs) return false;

@@ -62,6 +62,11 @@ class Pods(Case):
         self.release()
         self.assertIn("1..1.chunk`, which ran other code: `node.py ", self.finish(master, 2))
 
+    def test_a_finished_campaign_is_run_again(self):
+        for _ in range(2):
+            self.assertIn("submitted", self.rejoin(1, *WORDS, *ON))
+        self.assertEqual(self.latest("id", "merged"), [2, 3])
+
     def test_a_chunk_is_the_same_whatever_the_number_of_workers(self):
         for jobs in "12":
             self.rejoin(0, "fuzz", "t0-t5", "--seeds=3..6", "-j", jobs, "--chunk", jobs)

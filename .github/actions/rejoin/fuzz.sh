@@ -110,6 +110,11 @@ else
   set -- "$@" --seed "${REJOIN_SEED:-$(usual_seed)}" --runs "${REJOIN_RUNS:-1000000}"
 fi
 [ -z "${REJOIN_SYNC:-}" ] || set -- "$@" --sync "$REJOIN_SYNC"
+# git tells nothing of a checkout that another user owns, as is usual in a container.
+if ! git rev-parse HEAD >/dev/null 2>&1; then
+  REJOIN_PROJECT_COMMIT=${REJOIN_PROJECT_COMMIT:-$(printf %.12s "${GITHUB_SHA:-${CI_COMMIT_SHA:-}}")}
+  export REJOIN_PROJECT_COMMIT
+fi
 # Reports of an earlier run may have been restored along with its failures.
 mkdir -p "$results" || exit 2
 rm -f "$results/junit.xml" "$results/rejoin.sarif" || exit 2
