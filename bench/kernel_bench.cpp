@@ -24,10 +24,10 @@ std::int64_t delay_of(std::uint64_t n) {
 }
 
 EventRecord record_of(std::uint64_t n) {
-  return {.kind = EventKind::deliver,
-          .host = Address(static_cast<std::uint32_t>(n % 1000)),
-          .from = Address(1),
-          .id = n};
+  return {{.kind = EventKind::deliver,
+           .host = Address(static_cast<std::uint32_t>(n % 1000)),
+           .from = Address(1),
+           .id = n}};
 }
 
 template <class Queue>
@@ -37,17 +37,19 @@ void hold(benchmark::State& state) {
   std::uint64_t sequence = 0;
   std::uint64_t sum = 0;
   const auto push = [&](std::int64_t now) {
-    ++sequence;
+    const std::uint32_t slot = records.acquire();
+    records[slot] = record_of(++sequence);
     queue.push({.at_ns = now + delay_of(sequence),
                 .order = mix(7, sequence),
                 .sequence = sequence,
-                .slot = records.put(record_of(sequence))});
+                .slot = slot});
   };
   for (std::int64_t i = 0; i < state.range(0); ++i) push(0);
   for (auto _ : state) {
     const QueueEntry entry = queue.pop();
-    const EventRecord record = records.take(entry.slot);
+    const EventRecord& record = records[entry.slot];
     sum += record.id + record.host.value;
+    records.release(entry.slot);
     push(entry.at_ns);
   }
   benchmark::DoNotOptimize(sum);

@@ -80,33 +80,37 @@ class World {
       CHECK_THAT(!engine_.queue.empty());
       const QueueEntry entry = engine_.queue.pop();
       engine_.now = MonotonicTime(Duration(entry.at_ns));
-      EventRecord record = engine_.records.take(entry.slot);
-      if (record.kind == EventKind::network) {
-        if (engine_.network.awaits(record.id, record.life)) engine_.network.wake(record.id);
-        continue;
-      }
-      if (!plain_ && !engine_.arrives(record, true)) continue;
-      engine_.begin_event({.at = engine_.now,
-                           .kind = EventKind::deliver,
-                           .host = record.host,
-                           .from = record.from,
-                           .id = record.id,
-                           .message = record.message,
-                           .payload = record.frame});
-      benchmark::DoNotOptimize(decode_frame(record.frame));
-      send(record.host, record.from, std::move(record.frame), record.id + kHosts);
+      handle(engine_.records[entry.slot]);
+      engine_.release(entry.slot);
     }
   }
 
  private:
-  void send(Address from, Address to, Bytes frame, std::uint64_t identity) {
+  void handle(EventRecord& record) {
+    if (record.kind == EventKind::network) {
+      if (engine_.network.awaits(record.id, record.life)) engine_.network.wake(record.id);
+      return;
+    }
+    if (!plain_ && !engine_.arrives(record, true)) return;
+    engine_.begin_event({.at = engine_.now,
+                         .kind = EventKind::deliver,
+                         .host = record.host,
+                         .from = record.from,
+                         .id = record.id,
+                         .message = record.message,
+                         .payload = record.frame});
+    benchmark::DoNotOptimize(decode_frame(record.frame));
+    send(record.host, record.from, record.frame, record.id + kHosts);
+  }
+
+  void send(Address from, Address to, ByteView frame, std::uint64_t identity) {
     const Tag tag{.kind = kPing, .purpose = Purpose::foreground, .identity = identity};
-    if (!plain_) return engine_.send(from, to, transport_, std::move(frame), tag);
-    send_plain(from, to, std::move(frame), tag);
+    if (!plain_) return engine_.send(from, to, transport_, frame, tag);
+    send_plain(from, to, frame, tag);
   }
 
   // As far away as Engine::send is.
-  [[gnu::noinline]] void send_plain(Address from, Address to, Bytes frame, const Tag& tag) {
+  [[gnu::noinline]] void send_plain(Address from, Address to, ByteView frame, const Tag& tag) {
     ++engine_.traffic.messages;
     ++engine_.traffic.messages_by_purpose[0];
     engine_.traffic.bytes += frame.size();
@@ -121,15 +125,16 @@ class World {
       arrival = last = std::max(arrival, last + 1ns);
     }
     const std::uint64_t what = mix(mix(tag.kind.value, tag.identity), from.value);
-    engine_.schedule(arrival, engine_.order_of(EventKind::deliver, to, what, tag.attempt),
-                     {.kind = EventKind::deliver,
-                      .purpose = tag.purpose,
-                      .message = tag.kind,
-                      .host = to,
-                      .from = from,
-                      .aux = tag.attempt,
-                      .id = tag.identity,
-                      .frame = std::move(frame)});
+    engine_
+        .schedule(arrival, engine_.order_of(EventKind::deliver, to, what, tag.attempt),
+                  {.kind = EventKind::deliver,
+                   .purpose = tag.purpose,
+                   .message = tag.kind,
+                   .host = to,
+                   .from = from,
+                   .aux = tag.attempt,
+                   .id = tag.identity})
+        .frame.assign(frame.begin(), frame.end());
   }
 
   const KernelOptions options_ = options_of_bench();

@@ -21,7 +21,7 @@ struct PastCampaign {
   std::string version{};  // of rejoin
   std::string engine{};   // empty: it ran in one process and its workers
   std::string seeds{};    // `1..1000`
-  std::string state{};    // `running`, `done`, `stopped` or `killed`
+  std::string state{};    // `running`, `done`, `stopped`, `superseded` or `killed`
   std::string stopped{};  // why
   std::uint64_t chunks = 0;
   std::uint64_t merged = 0;  // chunks

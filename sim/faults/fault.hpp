@@ -135,6 +135,9 @@ using Faults = Registry<FaultSpec>;
 [[nodiscard]] std::string says_sets(const Params& params, std::string_view name);
 // What is wrong with a `share` that is nothing.
 [[nodiscard]] std::optional<ValueProblem> needs_a_share(const Params& params, const Schedule&);
+// For WebAssembly clang gives a function the wrong signature if a file takes its address before the
+// type of its result is complete.
+static_assert(sizeof(std::optional<ValueProblem>) > sizeof(ValueProblem));
 // One effect on each of the site's hosts of that parameter; ends them all.
 [[nodiscard]] Injection on_each(FaultSite& site, std::string_view hosts,
                                 const std::function<EffectId(Kernel&, Address)>& effect);

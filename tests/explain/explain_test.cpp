@@ -136,7 +136,7 @@ TEST_CASE("one message that is lost 3 times in 10 leaves a chance of 70% until i
   CHECK(std::abs(it["last_chance"]["before"].get<int>() - 70) <= 14);
   CHECK(it["last_chance"]["after"] == 0);
   check_says(it["last_chance"], {"ReplicaWrite to node-3 (never arrives: lost)"});
-  words.back() = "3";
+  words.back() = std::to_string(3);
   CHECK(explained(words) == it);
 }
 

@@ -15,7 +15,7 @@ interface Campaign {
   subject: string;
   /** Empty: it ran on one machine. */
   engine: string;
-  state: 'running' | 'done' | 'stopped' | 'killed';
+  state: 'running' | 'done' | 'stopped' | 'superseded' | 'killed';
   chunks: number;
   merged: number;
   ran: number;
