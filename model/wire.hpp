@@ -269,9 +269,9 @@ class Writer {
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] ByteView view() const { return {bytes_.get(), size_}; }
   [[nodiscard]] Bytes take();  // and clears
-  // For so many bytes more.
+  // For so many bytes more. Afterwards there is memory, even for none: no cursor is null.
   void reserve(std::size_t bytes) {
-    if (size_ + bytes > capacity_) [[unlikely]]
+    if (size_ + bytes >= capacity_) [[unlikely]]
       grow(bytes);
   }
   // Keeps its memory, unless that is much: a writer that is used again allocates nothing.
