@@ -192,7 +192,7 @@ set_tests_properties("page: in a browser, as the program writes it" PROPERTIES L
 rejoin_test(tidy fmt::fmt)
 target_compile_definitions(tidy_test PRIVATE REJOIN_CXX="${CMAKE_CXX_COMPILER}")
 
-# ---- Every header compiles alone ---------------------------------------------------------------
+# ---- Every header compiles alone, and with all others ------------------------------------------
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
   ${PROJECT_SOURCE_DIR}/model/*.hpp ${PROJECT_SOURCE_DIR}/protocols/*.hpp ${PROJECT_SOURCE_DIR}/sim/*.hpp
   ${PROJECT_SOURCE_DIR}/reports/*.hpp)
@@ -203,7 +203,11 @@ foreach(header IN LISTS headers)
   file(GENERATE OUTPUT ${source} CONTENT "#include \"${header}\"\n")
   list(APPEND alone ${source})
 endforeach()
-add_library(rejoin_headers_alone OBJECT ${alone})
+# Two classes of one name in two headers would link, and one's functions be called for the other.
+list(TRANSFORM headers REPLACE "^.+$" "#include \"\\0\"\n")
+string(JOIN "" all ${headers})
+file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/headers/all.cpp CONTENT "${all}")
+add_library(rejoin_headers_alone OBJECT ${alone} ${CMAKE_CURRENT_BINARY_DIR}/headers/all.cpp)
 target_link_libraries(rejoin_headers_alone PRIVATE rejoin_flags fmt::fmt yaml-cpp CLI11::CLI11
   nlohmann_json::nlohmann_json)
 # Nobody runs them.

@@ -144,7 +144,7 @@ coordinator_detail::Request* Coordinator::Impl::find_open(const RequestId& id) {
 
 void Coordinator::Impl::handle_local_replies() {
   // A local answer may make the coordinator ask the next candidate, which is another node.
-  for (const Replica::LocalReply& reply : replica.take_local()) {
+  for (const ReplicaServer::LocalReply& reply : replica.take_local()) {
     std::visit([this](const auto& message) { handle(message); }, reply);
   }
 }
@@ -228,7 +228,7 @@ bool Coordinator::Impl::on_request(Address from, const ClientRequest& message) {
   return well_formed;
 }
 
-template <class M, void (Replica::*kServe)(Address, const M&)>
+template <class M, void (ReplicaServer::*kServe)(Address, const M&)>
 bool Coordinator::Impl::serve(Address from, const M& message) {
   if (message.id.is_none()) return false;
   if constexpr (requires { message.record; }) {
@@ -256,12 +256,12 @@ bool Coordinator::Impl::on_message(Address from, MessageKind kind, ByteView body
     return dispatch<&Impl::on_request, &Impl::locate, &Impl::show_map>(*this, from, kind, body);
   }
   heard(from);
-  return dispatch<&Impl::serve<ReplicaWrite, &Replica::write>, &Impl::on_reply<ReplicaWriteReply>,
-                  &Impl::serve<ReplicaRead, &Replica::read>, &Impl::on_reply<ReplicaReadReply>,
-                  &Impl::serve<ReplicaRepair, &Replica::repair>,
-                  &Impl::on_reply<ReplicaRepairReply>, &Impl::serve<RepairRead, &Replica::read>,
-                  &Impl::on_reply<RepairReadReply>, &Impl::on_hint,
-                  &Impl::on_reply<HintedWriteReply>>(*this, from, kind, body);
+  return dispatch<
+      &Impl::serve<ReplicaWrite, &ReplicaServer::write>, &Impl::on_reply<ReplicaWriteReply>,
+      &Impl::serve<ReplicaRead, &ReplicaServer::read>, &Impl::on_reply<ReplicaReadReply>,
+      &Impl::serve<ReplicaRepair, &ReplicaServer::repair>, &Impl::on_reply<ReplicaRepairReply>,
+      &Impl::serve<RepairRead, &ReplicaServer::read>, &Impl::on_reply<RepairReadReply>,
+      &Impl::on_hint, &Impl::on_reply<HintedWriteReply>>(*this, from, kind, body);
 }
 
 bool Coordinator::on_message(Address from, MessageKind kind, ByteView body) {

@@ -97,7 +97,7 @@ struct Coordinator::Impl {
   [[nodiscard]] bool on_request(Address from, const ClientRequest& message);
   [[nodiscard]] bool locate(Address from, const LocateRequest& message);
   [[nodiscard]] bool show_map(Address from, const MapRequest& message);
-  template <class M, void (Replica::*kServe)(Address, const M&)>
+  template <class M, void (ReplicaServer::*kServe)(Address, const M&)>
   [[nodiscard]] bool serve(Address from, const M& message);
   template <class M>
   [[nodiscard]] bool on_reply(Address from, const M& reply);
@@ -169,7 +169,7 @@ struct Coordinator::Impl {
   Store& store;
   const Gate& gate;
   const Coordination& coordination;
-  Replica replica;
+  ReplicaServer replica;
   std::map<ClientId, Request> requests;
   std::set<ClientId> configuring;  // whose latest request was proposed here and is not applied
   std::map<RequestId, RepairedRead> repairs_under_way;

@@ -7,8 +7,8 @@
 
 namespace rejoin {
 
-Replica::Replica(Env& env, NodeId self, const ClusterStateMachine& cluster, Store& store,
-                 const Gate& gate, const Coordination& coordination)
+ReplicaServer::ReplicaServer(Env& env, NodeId self, const ClusterStateMachine& cluster,
+                             Store& store, const Gate& gate, const Coordination& coordination)
     : env_(env),
       self_(self),
       cluster_(cluster),
@@ -16,16 +16,16 @@ Replica::Replica(Env& env, NodeId self, const ClusterStateMachine& cluster, Stor
       gate_(gate),
       coordination_(coordination) {}
 
-bool Replica::ready() const {
+bool ReplicaServer::ready() const {
   return store_.ready() && cluster_.state().map->partition_count() != 0;
 }
 
-PartitionId Replica::partition_of_key(const Key& key) const {
+PartitionId ReplicaServer::partition_of_key(const Key& key) const {
   return cluster_.commons().of<RecentKeys>().partition_of(key,
                                                           cluster_.state().map->partition_count());
 }
 
-void Replica::write(Address asker, const ReplicaWrite& message) {
+void ReplicaServer::write(Address asker, const ReplicaWrite& message) {
   ReplicaWriteReply reply{.id = message.id,
                           .attempt = message.attempt,
                           .replica = self_,
@@ -51,16 +51,16 @@ void Replica::write(Address asker, const ReplicaWrite& message) {
   answer(asker, written.seq, std::move(reply));
 }
 
-void Replica::read(Address asker, const ReplicaRead& message) {
+void ReplicaServer::read(Address asker, const ReplicaRead& message) {
   answer_read<ReplicaReadReply>(asker, message);
 }
 
-void Replica::read(Address asker, const RepairRead& message) {
+void ReplicaServer::read(Address asker, const RepairRead& message) {
   answer_read<RepairReadReply>(asker, message);
 }
 
 template <class Answer, class Question>
-void Replica::answer_read(Address asker, const Question& message) {
+void ReplicaServer::answer_read(Address asker, const Question& message) {
   Answer reply{.id = message.id,
                .attempt = message.attempt,
                .replica = self_,
@@ -77,7 +77,7 @@ void Replica::answer_read(Address asker, const Question& message) {
 }
 
 // A fenced partition takes it, too: what is merged is no older for it.
-void Replica::repair(Address asker, const ReplicaRepair& message) {
+void ReplicaServer::repair(Address asker, const ReplicaRepair& message) {
   ReplicaRepairReply reply{.id = message.id,
                            .attempt = message.attempt,
                            .round = message.round,
@@ -92,7 +92,7 @@ void Replica::repair(Address asker, const ReplicaRepair& message) {
   answer(asker, written.seq, std::move(reply));
 }
 
-bool Replica::keep_hint(Address asker, const HintedWrite& message) {
+bool ReplicaServer::keep_hint(Address asker, const HintedWrite& message) {
   HintKeeper* const hints = coordination_.hints;
   const bool known = cluster_.state().highest_incarnation(message.owner) != Incarnation{};
   if (hints == nullptr || message.owner == self_ || !known) return false;
@@ -109,14 +109,14 @@ bool Replica::keep_hint(Address asker, const HintedWrite& message) {
   return true;
 }
 
-void Replica::on_hints_durable() {
+void ReplicaServer::on_hints_durable() {
   if (coordination_.hints == nullptr) return;
   const std::uint64_t durable =
       MUTANT("sync-hint-not-durable") ? UINT64_MAX : coordination_.hints->durable_sequence();
   waiting_hints_.release(durable, [this](const Waiting& each) { send(each.to, each.reply); });
 }
 
-void Replica::direct_read(Address client, const ClientRequest& request) {
+void ReplicaServer::direct_read(Address client, const ClientRequest& request) {
   ClientReply reply;
   reply.id = request.id;
   reply.attempt = request.attempt;
@@ -134,8 +134,8 @@ void Replica::direct_read(Address client, const ClientRequest& request) {
 }
 
 // Each try goes to another of the other owners: the first may be fenced, too.
-void Replica::redirect(PartitionId partition, const ClientRequest& request,
-                       ClientReply& reply) const {
+void ReplicaServer::redirect(PartitionId partition, const ClientRequest& request,
+                             ClientReply& reply) const {
   std::vector<Address> others;
   for (const NodeId owner : cluster_.state().map->owners_of(partition)) {
     const Member* const member = cluster_.state().find(owner);
@@ -146,7 +146,7 @@ void Replica::redirect(PartitionId partition, const ClientRequest& request,
   reply.leader = others[request.attempt % others.size()];
 }
 
-void Replica::show(const Record* record, ClientReply& reply) const {
+void ReplicaServer::show(const Record* record, ClientReply& reply) const {
   reply.result = ResultKind::not_found;
   if (record == nullptr) return;
   const VersionRules& rules = store_.rules();
@@ -169,21 +169,21 @@ void Replica::show(const Record* record, ClientReply& reply) const {
   }
 }
 
-void Replica::on_durable() {
+void ReplicaServer::on_durable() {
   waiting_.release(store_.durable_sequence(),
                    [this](const Waiting& each) { send(each.to, each.reply); });
 }
 
-std::vector<Replica::LocalReply> Replica::take_local() {
+std::vector<ReplicaServer::LocalReply> ReplicaServer::take_local() {
   return std::exchange(local_, {});
 }
 
-bool Replica::may_serve(PartitionId partition, Epoch asker_epoch) const {
+bool ReplicaServer::may_serve(PartitionId partition, Epoch asker_epoch) const {
   const PartitionMap& map = *cluster_.state().map;
   return map.epoch < asker_epoch || map.owns(self_, partition);
 }
 
-void Replica::answer(Address to, std::uint64_t seq, Reply reply) {
+void ReplicaServer::answer(Address to, std::uint64_t seq, Reply reply) {
   if (seq != 0 && seq > store_.durable_sequence()) {
     waiting_.insert(seq, {.to = to, .reply = std::move(reply)});
     return;
@@ -191,7 +191,7 @@ void Replica::answer(Address to, std::uint64_t seq, Reply reply) {
   send(to, reply);
 }
 
-void Replica::send(Address to, const Reply& reply) {
+void ReplicaServer::send(Address to, const Reply& reply) {
   if (const auto* client = std::get_if<ClientReply>(&reply)) {
     return send_for_request(env_, to, *client);
   }

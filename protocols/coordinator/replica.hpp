@@ -24,13 +24,13 @@
 
 namespace rejoin {
 
-class Replica {
+class ReplicaServer {
  public:
   using LocalReply =
       std::variant<ReplicaWriteReply, ReplicaReadReply, ReplicaRepairReply, HintedWriteReply>;
 
-  Replica(Env& env, NodeId self, const ClusterStateMachine& cluster, Store& store, const Gate& gate,
-          const Coordination& coordination);
+  ReplicaServer(Env& env, NodeId self, const ClusterStateMachine& cluster, Store& store,
+                const Gate& gate, const Coordination& coordination);
 
   // The store has been read back and there is a map: requests can be served.
   [[nodiscard]] bool ready() const;
