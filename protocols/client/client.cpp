@@ -10,6 +10,7 @@
 #include "model/value_name.hpp"
 #include "protocols/client/map_cache.hpp"
 #include "protocols/client/messages.hpp"
+#include "protocols/node/dispatch.hpp"
 #include "protocols/versions/conflict.hpp"
 
 namespace rejoin {
@@ -101,14 +102,14 @@ struct Client::Impl {
   [[nodiscard]] std::optional<Address> next_target();
   void finish(ResultKind result);
   void close();
-  [[nodiscard]] bool handle(const ClientReply& reply);
+  [[nodiscard]] bool on_reply(Address from, const ClientReply& reply);
   void on_redirect(Address leader);
   void locate(Address silent);
-  void on_located(const LocateReply& reply);
+  [[nodiscard]] bool on_located(Address from, const LocateReply& reply);
   void on_unavailable(NodeId node);
   void ask_for_map(std::optional<Address> of = std::nullopt);
-  [[nodiscard]] bool handle(const MapReply& reply);
-  [[nodiscard]] bool handle(Address from, const MapNotice& notice);
+  [[nodiscard]] bool on_map(Address from, const MapReply& reply);
+  [[nodiscard]] bool on_notice(Address from, const MapNotice& notice);
   void prefer_owners();
   void on_try_timeout();
   void on_operation_timeout();
@@ -273,7 +274,7 @@ void Client::Impl::send_try(std::optional<Address> target) {
 // ---- Answers -------------------------------------------------------------------------------
 
 // False when no node that works would answer so.
-bool Client::Impl::handle(const ClientReply& reply) {
+bool Client::Impl::on_reply(Address /*from*/, const ClientReply& reply) {
   if (reply.result > ResultKind::unavailable) return false;
   // Late or duplicated: of an operation that has ended.
   if (!open || reply.id != open->id) return true;
@@ -398,13 +399,14 @@ void Client::Impl::locate(Address silent) {
                mix(mix(self.value, open->operation.id.n), at->node.value), open->attempt);
 }
 
-void Client::Impl::on_located(const LocateReply& reply) {
+bool Client::Impl::on_located(Address /*from*/, const LocateReply& reply) {
   const auto at = std::find_if(nodes.begin(), nodes.end(), [&reply](const NodeAddress& known) {
     return known.node == reply.node;
   });
-  if (at == nodes.end() || reply.address.is_none() || at->address == reply.address) return;
+  if (at == nodes.end() || reply.address.is_none() || at->address == reply.address) return true;
   at->address = reply.address;
   if (open && open->request.via == reply.node) send_try(at->address);
+  return true;
 }
 
 void Client::Impl::on_operation_timeout() {
@@ -434,7 +436,7 @@ void Client::Impl::ask_for_map(std::optional<Address> of) {
 }
 
 // False when no node that works would answer so.
-bool Client::Impl::handle(const MapReply& reply) {
+bool Client::Impl::on_map(Address /*from*/, const MapReply& reply) {
   if (reply.number == 0 || reply.number > map_asks) return false;
   if (map.take(reply.map) == MapCache::Taken::malformed) return false;
   map_awaited = false;
@@ -442,7 +444,7 @@ bool Client::Impl::handle(const MapReply& reply) {
   return true;
 }
 
-bool Client::Impl::handle(Address from, const MapNotice& notice) {
+bool Client::Impl::on_notice(Address from, const MapNotice& notice) {
   if (!options.cached_map) return false;
   if (notice.epoch > map.epoch() && !map_awaited) ask_for_map(from);
   return true;
@@ -483,21 +485,10 @@ void Client::start() {
 void Client::on_message(Address from, ByteView bytes) {
   impl_->silent_until.erase(from);
   const std::optional<Frame> frame = decode_frame(bytes, kFirstFormat);
-  if (frame && frame->kind == LocateReply::kind) {
-    if (const auto located = decode<LocateReply>(frame->body)) return impl_->on_located(*located);
-  }
-  if (frame && frame->kind == MapReply::kind) {
-    const auto reply = decode<MapReply>(frame->body);
-    if (reply && impl_->handle(*reply)) return;
-  } else if (frame && frame->kind == MapNotice::kind) {
-    const auto notice = decode<MapNotice>(frame->body);
-    if (notice && impl_->handle(from, *notice)) return;
-  }
-  const std::optional<ClientReply> reply =
-      frame && frame->kind == ClientReply::kind ? decode<ClientReply>(frame->body) : std::nullopt;
-  if (!reply || !impl_->handle(*reply)) {
-    impl_->publish(fact::MessageRejected{.reason = describe_frame(bytes)});
-  }
+  const bool taken =
+      frame && dispatch<&Impl::on_reply, &Impl::on_located, &Impl::on_map, &Impl::on_notice>(
+                   *impl_, from, frame->kind, frame->body);
+  if (!taken) impl_->publish(fact::MessageRejected{.reason = describe_frame(bytes)});
 }
 
 void Client::on_timer(TimerId timer) {
