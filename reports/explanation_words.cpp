@@ -73,8 +73,8 @@ Texts of_faults(const Explanation& all) {
                   ", but the failure comes back when more faults are removed.");
   if (!pinned.empty())
     out.push_back(
-        "These steps wait for something that a removed fault brings about, so they were run at "
-        "their original times instead: " +
+        "A step that waits for what a removed fault brings about was run at its original time "
+        "instead: " +
         listed(pinned) + ".");
   return out;
 }

@@ -112,7 +112,7 @@ ExitStatus run_space(const EnumerateCommand& command, const sim::Space& space,
 
 ExitStatus execute(const EnumerateCommand& command) {
   const FuzzCommand& search = command.search;
-  const auto jobs = load(search.selection);
+  const auto jobs = load_for_workers(search.selection);
   if (!jobs) {
     print_error(jobs.error());
     return ExitStatus::bad_input;
@@ -122,7 +122,7 @@ ExitStatus execute(const EnumerateCommand& command) {
   if (!search.selection.expectations) schedule.expect.violates.clear();
   const std::string folder =
       search.save_dir.empty()
-          ? folder_for("results/enumerate/" + job.scenario.name(), search.selection)
+          ? folder_for(folder_below("results/enumerate", job.scenario.name()), search.selection)
           : search.save_dir;
   sim::EnumerationProgress progress;
   progress.fingerprint = enumerating::fingerprint_of(schedule, command.bounds);

@@ -162,8 +162,9 @@ std::string space_text(const sim::Space& space) {
     if (!text.empty()) table.rows.push_back({{name}, {text}});
   };
   if (bounds.crashes != 0) {
-    row("crashes", fmt::format("up to {}; the {} is down for {}", bounds.crashes,
-                               bounds.process_only ? "process" : "machine", flags.at("--down")));
+    row("crashes",
+        fmt::format("up to {}; the {} is down for {}, or until the timeline ends", bounds.crashes,
+                    bounds.process_only ? "process" : "machine", flags.at("--down")));
   }
   if (bounds.reorders != 0) {
     row("reorders",

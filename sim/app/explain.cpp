@@ -117,7 +117,7 @@ bool report(const Explanation& explanation, const Destinations& to, const std::s
 }  // namespace explaining
 
 ExitStatus execute(const ExplainCommand& command) {
-  const auto jobs = load(command.selection);
+  const auto jobs = load_for_workers(command.selection);
   const auto destinations = jobs.and_then([&command](const std::vector<Job>& all) {
     return explaining::destinations_of(command, all.front());
   });

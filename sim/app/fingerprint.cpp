@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "model/hash.hpp"
+#include "sim/app/results_folder.hpp"
 #include "sim/explore/findings.hpp"
 
 namespace rejoin::app {
@@ -41,6 +42,11 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
   add_named_files(schedule.cluster.system.params, out);
   for (const auto& [name, params] : schedule.check_params) add_named_files(params, out);
   return out;
+}
+
+std::string folder_below(const std::string& top, const std::string& scenario) {
+  const bool leads_out = ("/" + scenario + "/").find("/../") != std::string::npos;
+  return top + "/" + (leads_out ? folder_name(scenario) : scenario);
 }
 
 std::string folder_for(const std::string& folder, const Selection& selection) {

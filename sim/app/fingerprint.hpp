@@ -18,4 +18,7 @@ namespace rejoin::app {
 // The folder, or one in it: what --sync, --system and --set make of a scenario is another one.
 [[nodiscard]] std::string folder_for(const std::string& folder, const Selection& selection);
 
+// The folder of a scenario, by its name; never outside `top`.
+[[nodiscard]] std::string folder_below(const std::string& top, const std::string& scenario);
+
 }  // namespace rejoin::app

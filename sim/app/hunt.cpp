@@ -114,7 +114,7 @@ tl::expected<Job, std::string> load_job(const MutantSpec& bug,
   selection.seed = 1;
   selection.expectations = false;
   selection.overrides = std::move(overrides);
-  auto jobs = load(selection);
+  auto jobs = load_for_workers(selection);
   if (!jobs) return tl::unexpected(jobs.error());
   return jobs->front();
 }

@@ -20,6 +20,9 @@ const sim::Vocabulary& vocabulary() {
 
 namespace {
 
+// Which seeds are looked at, and whose memory their runs will have.
+enum class Seeds : std::uint8_t { unchecked, run_here, run_in_workers };
+
 std::string text_of(const sim::Diagnostics& diagnostics) {
   std::string out;
   for (const sim::Diagnostic& diagnostic : diagnostics) out += sim::to_text(diagnostic);
@@ -33,7 +36,7 @@ void print_note(const std::string& note) {
 }
 
 tl::expected<Job, std::string> load_file(const std::string& typed, const Selection& selection,
-                                         const std::vector<sim::Override>& overrides, bool open) {
+                                         const std::vector<sim::Override>& overrides, Seeds seeds) {
   const std::string file = sim::file_meant(typed);
   auto scenario = sim::load_scenario(file, vocabulary(), overrides);
   if (!scenario) return tl::unexpected(text_of(scenario.error()));
@@ -45,14 +48,15 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
     return tl::unexpected(error_text(file + ": there are not " + std::to_string(job.trials) +
                                      " seeds from " + std::to_string(job.first_seed) + " on"));
   }
-  for (std::uint32_t trial = 0; trial < job.trials && !open; ++trial) {
-    const std::string wrong = problems_of(job.scenario, job.first_seed + trial);
+  for (std::uint32_t trial = 0; trial < job.trials && seeds != Seeds::unchecked; ++trial) {
+    const std::string wrong =
+        problems_of(job.scenario, job.first_seed + trial, seeds == Seeds::run_in_workers);
     if (!wrong.empty()) return tl::unexpected(wrong);
   }
   return job;
 }
 
-tl::expected<std::vector<Job>, std::string> load_files(const Selection& selection, bool open) {
+tl::expected<std::vector<Job>, std::string> load_files(const Selection& selection, Seeds seeds) {
   if (selection.sync) {
     // Here it is told once, not once a file.
     const std::string wrong = problem_of_strategy(*selection.sync);
@@ -62,7 +66,7 @@ tl::expected<std::vector<Job>, std::string> load_files(const Selection& selectio
   std::vector<Job> jobs;
   std::string wrong;
   for (const std::string& file : selection.files) {
-    auto job = load_file(file, selection, overrides, open);
+    auto job = load_file(file, selection, overrides, seeds);
     if (job) {
       jobs.push_back(std::move(*job));
     } else {
@@ -104,10 +108,13 @@ Schedule Job::schedule(std::uint64_t seed) const {
 }
 
 tl::expected<std::vector<Job>, std::string> load(const Selection& selection) {
-  return load_files(selection, false);
+  return load_files(selection, Seeds::run_here);
+}
+tl::expected<std::vector<Job>, std::string> load_for_workers(const Selection& selection) {
+  return load_files(selection, Seeds::run_in_workers);
 }
 tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection) {
-  return load_files(selection, true);
+  return load_files(selection, Seeds::unchecked);
 }
 
 }  // namespace rejoin::app

@@ -32,6 +32,9 @@ struct Job {
 
 // The error is text for standard error: all that is wrong with all of them.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load(const Selection& selection);
+// The same for runs that will have the memory of a worker.
+[[nodiscard]] tl::expected<std::vector<Job>, std::string> load_for_workers(
+    const Selection& selection);
 
 // The same without a look at seeds: a job's schedule(seed) is there if problems_of says nothing.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection);

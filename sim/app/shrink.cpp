@@ -17,7 +17,8 @@ namespace {
 // A file that expects what does not happen fails by what it says, not by what it does: nothing of
 // it is needed for that.
 bool is_missed(const sim::Signature& signature) {
-  return signature.what == "unmet" && !signature.shape.starts_with("step ");
+  return signature.what == "unmet" && (signature.shape.starts_with("metric ") ||
+                                       signature.shape.starts_with("expected a violation"));
 }
 
 // What is to be kept: what broke first. The error, text for standard error: there is no such thing.
@@ -63,7 +64,7 @@ std::string file_of(const sim::Shrunk& shrunk, const sim::Signature& signature,
 }  // namespace
 
 ExitStatus execute(const ShrinkCommand& command) {
-  const auto jobs = load(command.selection);
+  const auto jobs = load_for_workers(command.selection);
   if (!jobs) {
     print_error(jobs.error());
     return ExitStatus::bad_input;

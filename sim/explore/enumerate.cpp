@@ -29,8 +29,7 @@ Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
   out.trial.judged = std::move(record.judged);
   out.trial.signatures = signatures_of(record);
   for (const Signature& signature : out.trial.signatures) {
-    const auto first = std::ranges::find(record.violations, signature, signature_of);
-    out.trial.broke.push_back(first == record.violations.end() ? record.verdict_says : first->says);
+    out.trial.broke.push_back(sentence_of(signature, record));
   }
   for (std::size_t i = space.origin().schedule.timeline.size(); i < schedule.timeline.size(); ++i) {
     const auto its =

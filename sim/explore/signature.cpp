@@ -87,7 +87,21 @@ void add_once(std::vector<Signature>& all, Signature one) {
   if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(std::move(one));
 }
 
+Signature signature_of_unmet(const std::string& missed) {
+  if (missed.find(" never fired") != std::string::npos)
+    return {.what = "step-never-fired", .role = {}, .shape = {}};
+  return {.what = "unmet", .role = {}, .shape = shape_of(missed)};
+}
+
 }  // namespace
+
+std::string sentence_of(const Signature& signature, const RunRecord& record) {
+  for (const Violation& each : record.violations) {
+    if (!each.expected && signature_of(each) == signature) return each.says;
+  }
+  const auto missed = std::ranges::find(record.unmet, signature, signature_of_unmet);
+  return missed == record.unmet.end() ? record.verdict_says : *missed;
+}
 
 Signature signature_of(const Violation& violation) {
   std::string says = violation.says;
@@ -136,11 +150,7 @@ std::vector<Signature> signatures_of(const RunRecord& record) {
     if (violation.expected || counts_others || is_of_cut_end(violation, record)) continue;
     add_once(out, signature_of(violation));
   }
-  for (const std::string& missed : record.unmet) {
-    const bool step = missed.find(" never fired") != std::string::npos;
-    add_once(out, step ? Signature{.what = "step-never-fired", .role = {}, .shape = {}}
-                       : Signature{.what = "unmet", .role = {}, .shape = shape_of(missed)});
-  }
+  for (const std::string& missed : record.unmet) add_once(out, signature_of_unmet(missed));
   if (record.verdict == Verdict::unbounded) {
     add_once(out, {.what = "unbounded", .role = {}, .shape = {}});
   }

@@ -54,6 +54,9 @@ struct Signature {
 // that did not fail. What was expected is no failure; a run that proves nothing (vacuous) neither.
 [[nodiscard]] std::vector<Signature> signatures_of(const RunRecord& record);
 
+// What the run said when it first failed in that way.
+[[nodiscard]] std::string sentence_of(const Signature& signature, const RunRecord& record);
+
 // Of a process that died while it ran something: what it said last, and how it ended.
 [[nodiscard]] Signature crash_signature(std::string_view last_words, std::string_view ending);
 

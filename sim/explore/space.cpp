@@ -124,9 +124,10 @@ double estimate(const SpaceOrigin& origin, Workers& workers, const std::function
   return 1 + sum / kWalks;
 }
 
-// `estimated`: none when `counted` is all.
-SpaceRefusal too_large(const SpaceBounds& bounds, std::uint64_t counted,
-                       std::optional<double> estimated, std::uint64_t size_max) {
+// `estimated`: none when `counted` is all. With `faults_that_fit`, the space is within the limit.
+SpaceRefusal too_large(const SpaceBounds& bounds, std::uint32_t faults_that_fit,
+                       std::uint64_t counted, std::optional<double> estimated,
+                       std::uint64_t size_max) {
   std::string size = (estimated ? "at least " : "") + grouped(counted) + " schedules";
   if (estimated && *estimated > static_cast<double>(counted)) {
     constexpr double kSpelledMax = 1e15;
@@ -135,7 +136,7 @@ SpaceRefusal too_large(const SpaceBounds& bounds, std::uint64_t counted,
     size += " (a sample suggests about " + rough + ")";
   }
   std::string hint;
-  if (bounds.faults > 1) hint += fmt::format("lower --faults to {}, ", bounds.faults - 1);
+  if (faults_that_fit != 0) hint += fmt::format("lower --faults to {}, ", faults_that_fit);
   if (bounds.depth > 1) hint += "lower --depth, ";
   if (bounds.downs.size() > 1) hint += "give one time to --down, ";
   return {"the space has " + size + ", and the limit is " + grouped(size_max),
@@ -299,7 +300,7 @@ tl::expected<Space, SpaceRefusal> Space::count(SpaceOrigin origin, std::uint64_t
       if (!is_whole || faults < bounds.faults) {
         guess = counting::estimate(out.origin_, workers, level.tick);
       }
-      return tl::unexpected(counting::too_large(bounds, out.counted_, guess, size_max));
+      return tl::unexpected(counting::too_large(bounds, faults - 1, out.counted_, guess, size_max));
     }
     if (!is_whole) {
       return tl::unexpected(SpaceRefusal{.what = "stopped while counting, at " +

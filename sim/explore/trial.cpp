@@ -215,13 +215,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
   for (const Transition& transition : record.transitions) {
     out.began[transition.label] = transition.at;
   }
-  for (const Signature& signature : out.signatures) {
-    const auto first = std::find_if(
-        record.violations.begin(), record.violations.end(), [&](const Violation& violation) {
-          return !violation.expected && signature_of(violation) == signature;
-        });
-    out.broke.push_back(first == record.violations.end() ? out.says : first->says);
-  }
+  for (const Signature& each : out.signatures) out.broke.push_back(sentence_of(each, record));
   return out;
 }
 

@@ -40,6 +40,8 @@ const Span* throughout(const std::vector<Span>& spans, MonotonicTime from, Monot
                                                                                        : nullptr;
 }
 
+constexpr std::string_view kNothingSince = "nothing has brought it since";
+
 // Why one replica lacks a write, now.
 class Lack {
  public:
@@ -245,11 +247,11 @@ class Lack {
 
   // What could have brought it after that.
   [[nodiscard]] std::string since(MonotonicTime broke) const {
-    const std::string nothing = no_hint() + ", and nothing has brought it since";
+    const std::string nothing = no_hint() + ", and " + std::string(kNothingSince);
     const bool out = !story_.removed.empty() && !story_.removed.back().until;
     if (out && !told_removed_) {
       return "; it was removed from the cluster at " + at_text(story_.removed.back().from) +
-             " and is not back in it yet, so nothing has brought it since";
+             " and is not back in it yet, so " + std::string(kNothingSince);
     }
     if (here_ == nullptr) return nothing;
     const auto& repairs = here_->repairs;
@@ -339,7 +341,11 @@ class Explainer final : public Journeys::Listener {
                        : heard.size() == 1                          ? "the copy of " + names(heard)
                                            : "the copies of " + names(heard));
     for (const NodeId node : heard) {
-      const std::string& lacks = looked_[read.id][node].among;
+      std::string lacks = looked_[read.id][node].among;
+      if (lacks.ends_with(kNothingSince) && journeys_.has(node, missed_.at(read.id))) {
+        lacks.resize(lacks.size() - kNothingSince.size());
+        lacks += to_name(node) + " got it only after its copy was read";
+      }
       out += ". " + (lacks.empty() ? to_name(node) + " had the write" : lacks);
     }
     return out;

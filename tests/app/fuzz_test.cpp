@@ -409,6 +409,21 @@ TEST_CASE("shrink command: a violation that stays away is nothing that a smaller
   CHECK(has(done.err, "hint: --no-expect"));
 }
 
+TEST_CASE("shrink command: a node that does not recover is no missed expectation") {
+  const Scratch scratch;
+  const std::string file = scratch.write("late.yaml", R"(format: 1
+timeline:
+  - { label: idle, pause: node-2, for: 1ms }
+  - { label: down, at: 1s, crash: node-3 }
+  - { label: gone, when: { removed: node-3 } }
+limits: { core: nodes, settle: 1ms }
+)");
+  const Finished shrunk = rejoin({"shrink", file});
+  INFO(shrunk.err);
+  CHECK(shrunk.status == 0);
+  CHECK(has(shrunk.out, "of the core"));
+}
+
 TEST_CASE("run --bisect: what cannot be judged exits with 125, whatever is wrong") {
   const Scratch scratch;
   const std::string wrong = scratch.write("wrong.yaml", "format: 1\nclster: {}\n");

@@ -170,6 +170,52 @@ TEST_CASE("a write that was not synced is lost in the crash") {
   CHECK(it["twin"]["without"].get<Labels>() == Labels{"crash"});
 }
 
+TEST_CASE("a node that never returns to its cluster is a failure to explain") {
+  const Json it = explained({REJOIN_SOURCE_DIR "/tests/guide/two-voters.yaml", "--weathers", "0"});
+  CHECK(it["failure"]["name"] == "unmet");
+}
+
+TEST_CASE("the chain says when a crash that waited for its boundary came") {
+  const test::Scratch scratch;
+  const Json it = explained({"--weathers", "0", scratch.write("trap.yaml", R"(format: 1
+timeline:
+  - label: trap
+    at: 2s
+    crash-at: { target: node-3, boundary: before-receive, message: ReplicaWrite, down: 1s }
+  - { label: put, at: 3s, write: { key: key-1, via: node-1 } }
+  - { label: ask, after: 4s, read: { key: key-1, via: node-3, direct: true } }
+check: [no-stale-read]
+)")});
+  check_says(it["chain"], {"node-3 will crash", "node-3 goes down", "NOT FOUND"});
+}
+
+TEST_CASE("a cut that was healed does not end a second time") {
+  const std::string chain =
+      explained({"cases/partial-partition", "--weathers", "0"})["chain"].dump();
+  CHECK(chain.find("the network heals") != std::string::npos);
+  CHECK(chain.find("step cut ends") == std::string::npos);
+}
+
+TEST_CASE("a repair that comes between the look at a copy and the answer is not denied") {
+  const test::Scratch scratch;
+  const Json it = explained({"--weathers", "0", scratch.write("late.yaml", R"(format: 1
+cluster: { nodes: 3, clients: 2, partitions: 1 }
+network: { latency: 1ms }
+versions: timestamp
+sync: { read-repair: { mode: async } }
+client: { write: one, read: quorum }
+timeline:
+  - { label: apart, partition: [[node-1], [others]], for: 20ms }
+  - { label: write, write: { keys: key-1, via: node-1 }, client: client-2 }
+  - { label: first, after: 30ms, read: { key: key-1, via: node-1 } }
+  - { label: second, after: 5ms, read: { key: key-1, via: node-3 } }
+  - { label: late-read, at: 32ms, hold: { target: node-3, message: ReplicaRead } }
+  - { label: late-repair, at: 32ms, hold: { target: node-2, message: ReplicaRepair } }
+check: [monotonic-reads]
+)")});
+  check_says(it, {"node-2 got it only after its copy was read"});
+}
+
 TEST_CASE("a run that kills its process is explained up to its last event") {
   Watcher watcher;
   watcher.dies_at_crash = true;

@@ -86,6 +86,19 @@ TEST_CASE(
   CHECK(signatures_of(record)[1].what == "replicas-converge");
 }
 
+TEST_CASE("signature: each way of failing has its own sentence") {
+  RunRecord record;
+  record.verdict = Verdict::fail;
+  record.verdict_says = "broke raft-leader-exists";
+  record.violations.emplace_back().invariant = "raft-leader-exists";
+  record.violations.back().says = "there is no leader";
+  record.unmet = {"node-3, of the core, is no member"};
+  const auto found = signatures_of(record);
+  REQUIRE(found.size() == 2);
+  CHECK(sentence_of(found[0], record) == "there is no leader");
+  CHECK(sentence_of(found[1], record) == "node-3, of the core, is no member");
+}
+
 TEST_CASE("signature: of a crash the line that says why, not what follows it") {
   const Signature check = crash_signature(
       "reading\nraft.cpp:12: CHECK failed: index < size\n./rejoin(+0x1234) [0x55]\n", "signal 6");

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "sim/explore/explain/recording.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::explaining {
@@ -231,7 +232,10 @@ class ChainMaker {
       for (std::size_t i = 1; i < spans.size(); ++i) {
         const bool is_lost = spans[i].cause == RunEvents::HeldCause::crash &&
                              spans[i - 1].origin == write.id && spans[i].origin != write.id;
-        if (!is_lost) continue;
+        // A system of others shows its store anew at each start.
+        const bool is_back = i + 1 < spans.size() && spans[i + 1].origin == write.id &&
+                             spans[i + 1].from == spans[i].from;
+        if (!is_lost || is_back) continue;
         remark(Rank::essential, spans[i].from, "lost",
                to_name(node) + " loses " + to_name(write.id) + " of " + write.key +
                    (spans[i - 1].durable_from ? "" : ", which it had not synced"));
@@ -287,6 +291,29 @@ class ChainMaker {
            is_any<fact::LogTruncated, fact::SnapshotInstalled>(fact);
   }
 
+  // A step such as `crash-at` only sets a trap, so its line does not say when the crash came.
+  [[nodiscard]] bool is_delayed_crash(const Recording::Noted& crash) const {
+    return crash.at >= since_ && mentions(named_, crash.who) &&
+           std::ranges::none_of(run_.record.faults, [&](const FaultRecord& fault) {
+             return fired_at(fault.label) == crash.at;
+           });
+  }
+
+  // A cut that `heal` has ended is taken back once more when the timeline ends.
+  [[nodiscard]] bool was_healed(const fact::FaultEnded& ended, MonotonicTime at) const {
+    const auto& steps = run_.record.transitions;
+    const bool is_last =
+        std::ranges::none_of(steps, [at](const Transition& step) { return step.at > at; });
+    return is_last && Faults::find(ended.fault)->kind == FaultClass::network &&
+           std::ranges::any_of(run_.record.faults, [&](const FaultRecord& fault) {
+             return fault.fault == "heal" && fired_at(fault.label) > fired_at(ended.label);
+           });
+  }
+
+  [[nodiscard]] MonotonicTime fired_at(const std::string& label) const {
+    return run_.summary.fired.at(label).at;
+  }
+
   // From the last to the first, so that of what repeats the latest is told.
   void add_facts() {
     std::set<std::pair<std::string, std::string>> said;
@@ -298,7 +325,10 @@ class ChainMaker {
         const bool of_client = each->who.starts_with("client-");
         add(of_client ? Rank::essential : Rank::data, of_client ? "client" : "write", *each);
       } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
-        if (has(causes_, ended->label)) add(Rank::essential, "fault", *each);
+        if (has(causes_, ended->label) && !was_healed(*ended, each->at))
+          add(Rank::essential, "fault", *each);
+      } else if (is_any<fact::ProcessCrashed>(fact)) {
+        if (is_delayed_crash(*each)) add(Rank::essential, "fault", *each);
       } else if (is_named_in_raft(*each)) {
         if (said.emplace("", told(*each)).second) add(Rank::data, "write", *each);
       } else if (each->at >= since_) {

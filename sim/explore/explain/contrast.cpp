@@ -32,7 +32,7 @@ std::optional<Pair> first_event_apart(const Twins& runs) {
   const MonotonicTime here = a < ours.size() ? ours[a].at : kForever;
   const MonotonicTime there = b < theirs.size() ? theirs[b].at : kForever;
   const auto side = [&](const Recording& run, std::size_t index, MonotonicTime at) -> Lines {
-    if (at > std::min(here, there)) return {"(no such event at that time)"};
+    if (at > std::min(here, there)) return {"(this does not happen)"};
     return {to_seconds_text(at) + " " + told_event(run, index + 1)};
   };
   Pair out{.title = "first event that differs",

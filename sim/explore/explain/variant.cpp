@@ -19,7 +19,8 @@ bool is_expectation(const std::string& name) {
 // is nothing which happened.
 std::string name_of_unmet(const std::string& says) {
   if (says.find(" never fired") != std::string::npos) return "step-never-fired";
-  if (!says.starts_with("step ") && !says.starts_with("metric ")) return "";
+  if (says.starts_with("expected a violation")) return "";
+  if (!says.starts_with("step ") && !says.starts_with("metric ")) return "unmet";
   const std::size_t from = says.find(' ') + 1;
   const std::size_t to = says.find(says.starts_with("step ") ? " expected " : " is ", from);
   return "expect-" + says.substr(from, to - from);

@@ -1,0 +1,18 @@
+// Whose memory a cluster must fit into.
+#include <doctest/doctest.h>
+
+#include "tests/support/process.hpp"
+
+namespace rejoin::app {
+
+TEST_CASE("every command that runs in workers refuses a cluster that fits no worker") {
+  for (const std::string command : {"fuzz", "shrink", "enumerate", "explain"}) {
+    const test::Finished finished =
+        test::rejoin({command, "partition-rejoin", "--set", "cluster.nodes=12000"});
+    INFO(command << ": " << finished.err);
+    CHECK(finished.status == 2);
+    CHECK(finished.err.find("12,000 nodes") != std::string::npos);
+  }
+}
+
+}  // namespace rejoin::app
