@@ -40,14 +40,18 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
   return out;
 }
 
+std::string why_inconclusive(const CampaignRecord& record) {
+  if (record.broke_off) return "the search broke off: " + record.stopped;
+  if (record.ran != 0 || record.stopped.empty()) return {};
+  return "the search stopped without the result of any seed: " + record.stopped;
+}
+
 bool failed(const CampaignRecord& record) {
   const bool still = std::any_of(
       record.replayed.begin(), record.replayed.end(),
       [](const ReplayedFailure& each) { return each.outcome != ReplayedFailure::Outcome::mended; });
-  // One that was stopped before any seed had ended has shown nothing.
-  const bool is_empty = record.ran == 0 && !record.stopped.empty();
-  return is_empty || record.failed != 0 || record.left_failed != 0 || !record.groups.empty() ||
-         still || !never_judged(record).empty();
+  return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still ||
+         !never_judged(record).empty() || !why_inconclusive(record).empty();
 }
 
 }  // namespace rejoin

@@ -97,6 +97,7 @@ struct CampaignRecord {
   std::string stopped;               // why before the last seed; empty: it was not
   std::vector<FailureGroup> groups;  // in order of their first seeds
   std::vector<ReplayedFailure> replayed;
+  bool broke_off = false;      // `stopped` is trouble with its chunks, and nobody's wish
   std::uint64_t skipped = 0;   // seeds between those that were run: their chunks never came
   std::string project_commit;  // of what is searched; may be empty
   // By slug, for the failures that earlier campaigns knew.
@@ -126,8 +127,10 @@ struct CampaignRecord {
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was
 // stopped: more seeds might have.
 [[nodiscard]] std::vector<std::string> never_judged(const CampaignRecord& record);
+// Why it cannot pass even if no seed failed: it broke off, or ran no seed at all. Empty: it can.
+[[nodiscard]] std::string why_inconclusive(const CampaignRecord& record);
 // The verdict, for the exit status and every report: a seed failed, what was saved before still
-// does, or an invariant was never judged.
+// does, an invariant was never judged, or the campaign is inconclusive.
 [[nodiscard]] bool failed(const CampaignRecord& record);
 
 }  // namespace rejoin

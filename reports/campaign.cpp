@@ -417,6 +417,9 @@ Suite suite_of(const CampaignRecord& record, std::string name) {
     out.fails("judged: " + each, record.file, "never judged", never_judged_text(record, each),
               record.file);
   }
+  if (const std::string why = why_inconclusive(record); !why.empty()) {
+    out.fails("the search", record.file, "inconclusive", why, record.file);
+  }
   // Thousands of cases that say nothing hide the few that do.
   if (record.vacuous != 0) {
     out.skips(fmt::format("{} seeds that proved nothing", record.vacuous),
@@ -474,6 +477,10 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
                                   "never judged",
                                   command_text(never_judged_text(record, name), false)));
     }
+    if (const std::string why = why_inconclusive(record); !why.empty()) {
+      lines.push_back(fmt::format("::error file={},title=inconclusive::{}\n",
+                                  command_text(record.file, true), command_text(why, false)));
+    }
   }
   std::string out;
   for (std::size_t i = 0; i < lines.size(); ++i) {
@@ -496,6 +503,9 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
                     seeds_text(record), counts_text(record), rate.empty() ? "" : " " + rate + ".");
     for (const std::string& each : regression_sentences(record)) {
       out += fmt::format("**{}**\n\n", markdown_cell(each));
+    }
+    if (const std::string why = why_inconclusive(record); !why.empty()) {
+      out += fmt::format("**{}**\n\n", markdown_cell(why));
     }
     for (const std::string& name : never_judged(record)) {
       out += fmt::format("- {}\n", markdown_cell(never_judged_text(record, name)));

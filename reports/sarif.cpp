@@ -18,6 +18,8 @@ const std::vector<SarifRule>& other_rules() {
   static const std::vector<SarifRule> all = {
       {"crash", "no run ends the process that runs it", ""},
       {"hang", "every run ends", "A run hangs when it takes a minute of a processor's time."},
+      {"inconclusive", "a search runs its seeds",
+       "The search broke off, or was stopped before any seed had a result."},
       {"never-judged", "every invariant has something to judge",
        "An invariant that never judged anything proves nothing: run more seeds, or leave it out of "
        "`check`."},
@@ -223,6 +225,11 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
     }
     add_replayed(record, tool, all);
     add_never_judged(record, all);
+    if (std::string why = why_inconclusive(record); !why.empty()) {
+      SarifFailure& failure = all.emplace_back();
+      failure.rule = failure.signature = "inconclusive";
+      failure.says = std::move(why);
+    }
     for (std::size_t i = first; i < all.size(); ++i) {
       all[i].scenario = record.scenario;
       all[i].file = record.file;

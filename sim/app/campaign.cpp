@@ -36,7 +36,9 @@ void keep_the_present(ProjectHistory& history) {
            (each.merged == each.chunks || each.state == "superseded");
   });
   std::erase_if(history.failures, [latest](const PastFailure& each) {
-    return each.history.is(FailureTurn::Kind::fixed) && !each.seeds.contains(latest);
+    // Without its saved file, no campaign can ever show that it is fixed.
+    const bool is_closed = each.history.is(FailureTurn::Kind::fixed) || each.file.empty();
+    return is_closed && !each.seeds.contains(latest);
   });
 }
 

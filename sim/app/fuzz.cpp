@@ -80,9 +80,9 @@ FirstLook first_look(const Job& job, const sim::SeedRange& seeds) {
 
 std::string folder_of(const FuzzCommand& command, const Job& job, bool alone) {
   if (!command.save_dir.empty()) {
-    return alone ? command.save_dir : command.save_dir + "/" + job.scenario.name();
+    return alone ? command.save_dir : folder_below(command.save_dir, job.scenario.name());
   }
-  return folder_for("results/fuzz/" + job.scenario.name(), command.selection);
+  return folder_for(folder_below("results/fuzz", job.scenario.name()), command.selection);
 }
 
 // A campaign over the seeds of one file.

@@ -109,7 +109,7 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
                          .size = spread.chunk_size,
                          .attempts = spread.attempts,
                          .restart = spread.restart,
-                         .folder = saved + "/chunks/" + key,
+                         .folder = sim::chunk_folder(saved, key),
                          .command = spreading::node_command(command, job, spread.engine.cores)},
                 .engine = *std::move(engine)};
 }

@@ -38,6 +38,15 @@ class Slurm final : public BatchEngine {
   Slurm(EngineOptions options, std::uint64_t tasks) : options_(std::move(options)), tasks_(tasks) {}
 
   static Opened open(const EngineOptions& options) {
+    for (const std::string& word : options.arguments) {
+      if (!word.starts_with("-M") && !word.starts_with("--cluster=") && word != "--clusters" &&
+          !word.starts_with("--clusters="))
+        continue;
+      return tl::unexpected("`" + word +
+                            "` would reach sbatch, but not squeue and scancel: set the variable "
+                            "SLURM_CLUSTERS instead");
+    }
+    forget_filters();
     const auto config = call_tool({"scontrol", "show", "config"});
     if (!config) return tl::unexpected(config.error());
     const auto setting = [&config](const char* name) -> std::uint64_t {
@@ -85,6 +94,17 @@ class Slurm final : public BatchEngine {
   }
 
  private:
+  // With a user's SQUEUE_STATES or SCANCEL_PARTITION, a job that runs would seem to have ended.
+  static void forget_filters() {
+    Words names;
+    for (char** each = environ; *each != nullptr; ++each) {
+      const std::string_view text = *each;
+      if (text.starts_with("SQUEUE_") || text.starts_with("SCANCEL_"))
+        names.emplace_back(text.substr(0, text.find('=')));
+    }
+    for (const std::string& name : names) ::unsetenv(name.c_str());
+  }
+
   static constexpr std::uint64_t kArrays = 4;
   EngineOptions options_;
   std::uint64_t tasks_;

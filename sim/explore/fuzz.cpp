@@ -238,15 +238,24 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   void run_elsewhere() {
     std::string& stopped = result_.record.stopped;
-    if (!options_.elsewhere(*this) && stopped.empty())
-      stopped = "the chunks could not all be merged";
-    if (!last_chunk_) return;
-    if (stopped.empty()) {
-      // A tally cannot be cut, and the campaign is to end at the seed where one process would.
-      run_here({.first = last_chunk_->first, .last = last_chunk_->last});
-    } else {
-      take(*last_chunk_);
+    if (!options_.elsewhere(*this) && stopped.empty()) {
+      break_off("the chunks could not all be merged");
+    } else if (tally_.ran == 0 && !last_chunk_ && !stopped.empty() && !result_.interrupted) {
+      stopped += ", and no chunk had finished (a smaller --chunk-size gives results sooner)";
     }
+    if (!last_chunk_) return;
+    if (!stopped.empty()) return take(*last_chunk_);
+    // A tally cannot be cut, and the campaign is to end at the seed where one process would.
+    const SeedRange seeds{.first = last_chunk_->first, .last = last_chunk_->last};
+    run_here(seeds);
+    if (!stopped.empty()) return;
+    break_off("seeds of chunk " + seeds_word(seeds) + " failed on its node, but not here");
+    fail(stopped + "; if the code has changed since, --restart runs all chunks again");
+  }
+
+  void break_off(const std::string& why) {
+    result_.record.stopped = why;
+    result_.record.broke_off = true;
   }
 
   // A seed that is not in the range: its failure counts, the seed does not.

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 
 #include "model/wire.hpp"
@@ -36,30 +37,52 @@ struct ::flock byte_of_campaign(std::uint64_t id) {
   return out;
 }
 
+// What a database says becomes a path only if it is a hash.
+bool is_key(const std::string& text) {
+  return !text.empty() && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
+
 }  // namespace
 
+std::string chunk_folder(const std::string& folder, const std::string& key) {
+  return folder + "/chunks/" + key;
+}
+
 CampaignLedger::CampaignLedger(const std::string& folder)
-    : folder_(folder),
-      database_(folder + "/" + kLedgerFile),
-      lock_(::open((folder + "/history.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666)) {
-  // Whoever may only read can still ask who holds a lock.
-  if (lock_ < 0) lock_ = ::open((folder + "/history.lock").c_str(), O_RDONLY | O_CLOEXEC);
+    : folder_(folder), database_(folder + "/" + kLedgerFile) {
   // Chunk files are removed after a commit, so that must survive a power failure. There is no
   // write-ahead log, which does not work on network file systems.
   database_.run("PRAGMA synchronous = EXTRA");
-  if (database_.number("PRAGMA user_version") == kLedgerFormat) return;
-  database_.run("BEGIN IMMEDIATE");
-  const std::uint64_t format = database_.number("PRAGMA user_version");
-  if (format == 0) {
-    for (const char* table : kLedgerTables) database_.run(table);
-  } else if (format != kLedgerFormat) {
-    database_.fail("another version of rejoin wrote it, in format " + std::to_string(format));
-  }
-  database_.run("COMMIT");
 }
 
 CampaignLedger::~CampaignLedger() {
   if (lock_ >= 0) ::close(lock_);
+}
+
+// The file's name is not ours alone: IPython, for one, has a history.sqlite.
+bool CampaignLedger::has_our_tables() {
+  const char* const ours =
+      "SELECT count(*) FROM sqlite_master WHERE name IN ('campaigns', 'chunks', 'turns')";
+  if (database_.number(ours) != 3) return false;
+  const std::uint64_t format = database_.number("PRAGMA user_version");
+  if (format != kLedgerFormat) {
+    database_.fail("another version of rejoin wrote it, in format " + std::to_string(format));
+  }
+  return format == kLedgerFormat;
+}
+
+void CampaignLedger::create_tables() {
+  if (database_.number("SELECT count(*) FROM sqlite_master") != 0) {
+    return database_.fail("it is the database of another program");
+  }
+  for (const char* table : kLedgerTables) database_.run(table);
+}
+
+void CampaignLedger::open_lock(bool create) {
+  const std::string file = folder_ + "/history.lock";
+  if (lock_ < 0) lock_ = ::open(file.c_str(), O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), 0666);
+  // Whoever may only read can still ask who holds a lock.
+  if (lock_ < 0) lock_ = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
 }
 
 // ---- Campaigns ----
@@ -72,6 +95,7 @@ bool CampaignLedger::has_master(std::uint64_t id) const {
 bool CampaignLedger::begin(const PastCampaign& campaign, const std::string& key) {
   engine_ = campaign.engine;
   database_.run("BEGIN IMMEDIATE");
+  if (!has_our_tables()) create_tables();
   const auto rows = database_.run(
       "INSERT INTO campaigns (key, started, scenario, flags, project_commit, subject, version, "
       "engine, seeds, chunks, state) VALUES (nullif(?, ''), strftime('%Y-%m-%d %H:%M'), ?, ?, ?, "
@@ -82,6 +106,7 @@ bool CampaignLedger::begin(const PastCampaign& campaign, const std::string& key)
   if (rows.empty()) return true;
   id_ = rows[0][0].number;
   seconds_before_ = rows[0][1].real;
+  open_lock(true);
   struct ::flock byte = byte_of_campaign(id_);
   // On a file system without locks, nobody has one.
   const bool is_ours = ::fcntl(lock_, F_SETLK, &byte) == 0 || !has_master(id_);
@@ -116,20 +141,26 @@ void CampaignLedger::finish(CampaignRecord& record, const Project& project) {
       "UPDATE campaigns SET state = iif(?1 = '', 'done', 'stopped'), stopped = ?1 WHERE id = ?2",
       {record.stopped, id_});
   enter_turns(record, project);
-  if (!engine_.empty() && record.stopped.empty()) {
-    // A finished campaign is never resumed: code may change in ways that its key does not show.
-    // Nor is one that was stopped in the seeds that this one has run to their end.
-    database_.run(
-        "UPDATE campaigns SET state = 'superseded' WHERE state = 'stopped' AND chunks != 0 AND id "
-        "< ?1 "
-        "AND (seeds, scenario, flags) = (SELECT seeds, scenario, flags FROM campaigns WHERE id = "
-        "?1)",
-        {id_});
-    database_.run("UPDATE campaigns SET key = NULL WHERE state IN ('done', 'superseded')");
-    database_.run(
-        "DELETE FROM chunks WHERE campaign IN (SELECT id FROM campaigns WHERE key IS NULL)");
-  }
+  if (!engine_.empty() && record.stopped.empty()) retire_campaigns();
   database_.run("COMMIT");
+}
+
+// A finished campaign is never resumed: code may change in ways that its key does not show. Nor is
+// one that was stopped or killed in the seeds that this one has run to their end.
+void CampaignLedger::retire_campaigns() {
+  const auto unfinished = database_.run(
+      "SELECT a.id, a.key FROM campaigns a JOIN campaigns b USING (seeds, scenario, flags) "
+      "WHERE b.id = ? AND a.id < b.id AND a.chunks != 0 AND a.state IN ('stopped', 'running')",
+      {id_});
+  for (const Database::Row& row : unfinished) {
+    if (has_master(row[0].number)) continue;
+    database_.run("UPDATE campaigns SET state = 'superseded' WHERE id = ?", {row[0].number});
+    std::error_code error;
+    if (is_key(row[1].text)) std::filesystem::remove_all(chunk_folder(folder_, row[1].text), error);
+  }
+  database_.run("UPDATE campaigns SET key = NULL WHERE state IN ('done', 'superseded')");
+  database_.run(
+      "DELETE FROM chunks WHERE campaign IN (SELECT id FROM campaigns WHERE key IS NULL)");
 }
 
 // ---- Failures ----
@@ -177,8 +208,9 @@ void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project)
     const FailureHistory before = history_of(slug);
     const bool is_new = before.turns.empty();
     const std::string last = is_new ? "" : before.turns.back().commit;
-    // An old checkout neither fixes a failure nor brings it back.
-    if (project.is_before(last)) continue;
+    // An old checkout neither fixes a failure nor brings it back. Undoing an edit may fix one.
+    const bool is_undone = !failing && last.starts_with(project.commit + "+");
+    if (!is_undone && project.is_before(last)) continue;
     if (failing && before.is(fixed) && file_passes.contains(slug) && !last.empty() &&
         last == project.commit) {
       // Other seeds show it at the very commit that seemed to fix it.
@@ -195,6 +227,8 @@ void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project)
 
 ProjectHistory CampaignLedger::read() {
   ProjectHistory out{.folder = folder_};
+  if (!has_our_tables()) return out;
+  open_lock(false);
   database_.run("BEGIN");
   const auto campaigns = database_.run(
       "SELECT id, started, scenario, flags, project_commit, subject, version, engine, seeds, "

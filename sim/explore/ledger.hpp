@@ -6,6 +6,7 @@
 // 2. A campaign has one master, which locks the byte of DIR/history.lock with its number. So a
 //    reader can tell a campaign that is running from one that was killed.
 // 3. Errors stick, as those of Database do.
+// 4. Nothing is written before `begin`, and never to the database of another program.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,9 @@ namespace rejoin::sim {
 
 inline constexpr const char* kLedgerFile = "history.sqlite";
 
+// Where the chunk files, scripts and logs of the campaign with that key are.
+[[nodiscard]] std::string chunk_folder(const std::string& folder, const std::string& key);
+
 // Chunks that were handed to an engine together: a job array, say.
 struct ChunkBatch {
   std::string name;
@@ -36,7 +40,7 @@ class CampaignLedger {
   CampaignLedger& operator=(const CampaignLedger&) = delete;
 
   [[nodiscard]] const std::optional<std::string>& failure() const { return database_.failure(); }
-  [[nodiscard]] ProjectHistory read();
+  [[nodiscard]] ProjectHistory read();  // empty for a database of another program
 
   // Resumes the campaign with that key, or begins a new one; an empty key always does. Everything
   // below is about that campaign. False: it has a master already.
@@ -67,14 +71,18 @@ class CampaignLedger {
   void end_batch(const std::string& name, std::uint64_t lost);
 
  private:
+  [[nodiscard]] bool has_our_tables();
+  void create_tables();
+  void open_lock(bool create);
   [[nodiscard]] bool has_master(std::uint64_t id) const;
+  void retire_campaigns();
   [[nodiscard]] FailureHistory history_of(const std::string& slug);
   void sight(const std::string& slug, const std::string& says, std::uint64_t seeds);
   void enter_turns(CampaignRecord& record, const Project& project);
 
   std::string folder_;
   Database database_;
-  int lock_;
+  int lock_ = -1;
   std::uint64_t id_ = 0;
   std::string engine_;
   double seconds_before_ = 0;

@@ -1,5 +1,8 @@
 """A project in git whose bug is found, is fixed and returns."""
 
+import contextlib
+import shutil
+import sqlite3
 import subprocess
 import unittest
 
@@ -74,6 +77,42 @@ class History(Case):
         self.code.write_text(SOUND)
         self.rejoin(0, *FUZZ)
         self.assertIn(f"{story}, fixed at {returned}+", self.history()["failures"][0]["story"])
+
+    def test_undoing_an_edit_fixes_what_it_broke(self):
+        self.git("init", "-qb", "main")
+        self.commit(SOUND)
+        for code, status, state in ((BROKEN, 1, "open"), (SOUND, 0, "fixed")):
+            self.code.write_text(code)
+            self.rejoin(status, *FUZZ)
+            self.assertEqual(self.history()["failures"][0]["state"], state)
+
+    def test_a_failure_whose_file_was_deleted_leaves_the_status(self):
+        self.code.write_text(BROKEN)
+        self.rejoin(1, *FUZZ)
+        shutil.rmtree(self.found / self.history("status")["failures"][0]["signature"])
+        self.code.write_text(SOUND)
+        self.rejoin(0, *FUZZ)
+        self.assertEqual(self.history("status")["failures"], [])
+        self.assertEqual(len(self.history()["failures"]), 1)
+
+    def test_the_database_of_another_program_is_left_alone(self):
+        self.found.mkdir()
+        file = self.found / "history.sqlite"
+        with contextlib.closing(sqlite3.connect(file)) as database:
+            database.execute("CREATE TABLE history (line TEXT)")
+        before = file.read_bytes()
+        self.assertIn("there is no campaign", self.rejoin(2, "campaign", "status", "found"))
+        self.assertEqual(list(self.found.iterdir()), [file])
+        self.code.write_text(SOUND)
+        self.assertIn("database of another program", self.rejoin(0, *FUZZ))
+        self.assertEqual(file.read_bytes(), before)
+
+    def test_a_name_does_not_lead_out_of_the_results(self):
+        self.code.write_text(SOUND)
+        self.rejoin(0, "fuzz", "store.yaml", "--runs=1")
+        (self.folder / "up.yaml").write_text(SCENARIO.replace("name: store", "name: ../../up"))
+        self.rejoin(0, "fuzz", "up.yaml", "--runs=1")
+        self.assertEqual(len(list(self.folder.glob("results/fuzz/*/history.sqlite"))), 2)
 
     def test_without_git_campaigns_stand_for_commits(self):
         for code, status in ((BROKEN, 1), (SOUND, 0), (BROKEN, 1)):

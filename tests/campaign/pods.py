@@ -4,6 +4,7 @@ import os
 import resource
 import unittest
 
+import history
 from rig import HERE, REPORTS, SEARCH, Case, wait_for
 
 WORDS = [*SEARCH, "--runs=20", "--no-shrink", *REPORTS]
@@ -61,6 +62,41 @@ class Pods(Case):
             code.write("# changed\n")
         self.release()
         self.assertIn("1..1.chunk`, which ran other code: `node.py ", self.finish(master, 2))
+
+    def assert_inconclusive(self, why):
+        for name in ("junit.xml", "github.txt", "campaign.sarif", "campaign.html"):
+            self.assertRegex((self.found / name).read_text(), 'inconclusive(?!":false)', name)
+            self.assertIn(why, (self.found / name).read_text(), name)
+
+    def test_a_campaign_without_any_chunk_passes_in_no_report(self):
+        (self.top / "hold").touch()
+        self.rejoin(1, *WORDS, *ON, "--max-time=100ms")
+        self.assert_inconclusive("no chunk had finished")
+
+    def test_a_failure_that_only_a_node_saw_is_no_pass(self):
+        # What a program imports is not part of a campaign's key.
+        (self.folder / "store.yaml").write_text(history.SCENARIO)
+        (self.folder / "node.py").write_text("import code_of_node")
+        self.env["PYTHONDONTWRITEBYTECODE"] = "1"
+        words = ["fuzz", "store.yaml", "--runs=20", "-x", "--no-shrink", "--save-dir=found"]
+        for code, status in ((history.BROKEN, 1), (history.SOUND, 4)):
+            (self.folder / "code_of_node.py").write_text(code)
+            self.rejoin(status, *words, *REPORTS, *ON)
+        self.assert_inconclusive("failed on its node, but not here")
+        self.rejoin(0, *words, *ON, "--restart")
+
+    def test_a_killed_campaign_is_superseded_by_one_that_finishes_its_seeds(self):
+        master = self.held(*WORDS)
+        master.kill()
+        master.wait()
+        for job in self.top.glob("*.job"):
+            job.unlink()
+        self.release()
+        self.env["REJOIN_PROJECT_COMMIT"] = "later"
+        self.rejoin(1, *WORDS, *ON)
+        self.assertEqual([each["state"] for each in self.history()["campaigns"]],
+                         ["superseded", "done"])
+        self.assertEqual(list(self.found.glob("chunks/*")), [])
 
     def test_a_finished_campaign_is_run_again(self):
         for _ in range(2):

@@ -117,6 +117,7 @@ class Slurm(Case):
         words = ["fuzz", "tiny.yaml", "--runs=2000", "--save-dir=found", "-j1", *REPORTS]
         spread = [*words, "--on=slurm", "--chunk-size=300"]
         self.assertIn("invalid partition", self.rejoin(2, *spread, "--engine-arg=-pnone"))
+        self.assertIn("SLURM_CLUSTERS", self.rejoin(2, *spread, "--engine-arg=--clusters=big"))
 
         # The first master dies with its jobs in the queue, and the second takes them over.
         self.ask("scontrol", "update", "PartitionName=main", "State=DOWN")
@@ -124,6 +125,7 @@ class Slurm(Case):
         wait_for("seven tasks", lambda: len(self.ask("squeue", "-hr").splitlines()) == 7)
         master.kill()
         master.wait()
+        self.env["SQUEUE_STATES"] = "FAILED"  # a user's filter, which would hide them
         master = self.start(*spread)
         self.ask("scontrol", "update", "PartitionName=main", "State=UP")
 

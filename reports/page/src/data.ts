@@ -371,6 +371,10 @@ export interface CampaignData {
   vacuous: number;
   /** Runs in a real second. */
   per_second: number;
+  /** Why it ended before its last seed; empty: it did not. */
+  stopped?: string;
+  /** It broke off, or ran no seed: that nothing failed means nothing. */
+  inconclusive?: boolean;
   /** Failures that were fixed and have returned. */
   regressions?: { signature: string; story: string }[];
   failures: {

@@ -193,7 +193,12 @@ export const campaign: Make<CampaignData> = (data) => {
         fact(count(data.per_second), 'runs a second'),
       ),
       ...regressions(data.regressions),
-      h('h2', {}, data.failures.length ? 'Failures' : 'No failures'),
+      data.stopped ? h('p', { class: 'stopped' }, `Stopped early: ${data.stopped}.`) : null,
+      h(
+        'h2',
+        {},
+        data.failures.length ? 'Failures' : data.inconclusive ? 'No verdict' : 'No failures',
+      ),
       ...failures,
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,
       data.rate.length ? rate : null,
