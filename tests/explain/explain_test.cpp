@@ -186,7 +186,7 @@ timeline:
   - { label: ask, after: 4s, read: { key: key-1, via: node-3, direct: true } }
 check: [no-stale-read]
 )")});
-  check_says(it["chain"], {"node-3 will crash", "node-3 goes down", "NOT FOUND"});
+  check_says(it["chain"], {"node-3 will crash", "node-3 crashes", "NOT FOUND"});
 }
 
 TEST_CASE("a cut that was healed does not end a second time") {

@@ -32,7 +32,7 @@ struct Deed {
 
   Text operator()(const auto& /*other*/) const { return ""; }
   Text operator()(const fact::ProcessStarted&) const { return "starts"; }
-  Text operator()(const fact::ProcessCrashed&) const { return "goes down"; }
+  Text operator()(const fact::ProcessCrashed&) const { return "crashes"; }
   Text operator()(const fact::ProcessHalted& f) const { return "halts: " + clipped(f.reason); }
   Text operator()(const fact::ProgramFailed& f) const { return "fails: " + clipped(f.how); }
   Text operator()(const fact::DiskWiped& f) const { return "loses its files (" + f.part + ")"; }
