@@ -173,7 +173,9 @@ class OwnReplica final : public Process, public Machine {
     const Outside outside(*this);
     const bool is_node = options_.self != kServices;
     has_services_ = spec->make_services != nullptr;
-    replica_ = (is_node ? spec->make : spec->make_services)(*this, options_.system);
+    const auto make = is_node ? spec->make : spec->make_services;
+    CHECK_THAT(make != nullptr);
+    replica_ = make(*this, options_.system);
     if (options_.is_checked) {
       shadow_ = std::make_unique<Shadow>(*this, env, options_.life, *spec, options_.system);
     }
