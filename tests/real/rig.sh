@@ -1,10 +1,8 @@
 # rig.sh: what the scripts of this folder share, after `rejoin=...` and `. rig.sh`.
 
-# Debian packages that are not installed are unpacked below the build folder: no service starts.
-packages=$(dirname "$rejoin")/packages
-case $packages in /tmp/* | /var/tmp/* | /run/*) # of these, guests see nothing
-  packages=${XDG_CACHE_HOME:-$HOME/.cache}/rejoin/packages ;;
-esac
+# Debian packages that are not installed are only unpacked: no service starts. The folder's name gets
+# into the environment of guests, and so into their runs. It is therefore the same for every checkout.
+packages=${XDG_CACHE_HOME:-$HOME/.cache}/rejoin/packages
 PATH=$PATH:/usr/sbin:$packages/usr/sbin:$packages/usr/bin
 
 apt_get() { # ARGUMENT...

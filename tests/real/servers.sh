@@ -33,6 +33,8 @@ failed=0
 for file in "${files[@]}"; do
   own=("${more[@]}")
   ! grep -q newer/ "$file" || own=()
+  # Whether an election is over by the file's last read is luck: see scenarios/real/nats/README.md.
+  [ "$system/$file" != nats/general.yaml ] || own+=(--set timeline.look.at=300s)
   if "$rejoin" run "$file" "${own[@]}" > "$work/$file.txt" 2>&1; then
     head -n 1 "$work/$file.txt"
   else

@@ -11,4 +11,4 @@ cluster:
 timeline:
   - { label: write, at: 15s }
   - { label: no-power, after: 130s }
-  - { label: keeps, after: 20s }
+  - { label: keeps, after: 2m } # some elections of 2.9 take long
