@@ -71,10 +71,14 @@ bool PackedMap::erase(std::string_view key) {
   content.erase(begin + static_cast<std::ptrdiff_t>(place.at),
                 begin + static_cast<std::ptrdiff_t>(entry_at(content, place.at).end));
   --size_;
-  if (content.empty()) {
-    pages_.erase(page);
-  } else {
+  if (!content.empty()) {
     fit(content, content.size());
+  } else if (page == pages_.begin() && pages_.size() > 1) {
+    // The empty bound stays. With another one, a split of the first page could meet it again.
+    content = std::move(std::next(page)->second);
+    pages_.erase(std::next(page));
+  } else {
+    pages_.erase(page);
   }
   return true;
 }
@@ -85,13 +89,11 @@ void PackedMap::clear() {
 }
 
 PackedMap::Pages::const_iterator PackedMap::page_of(std::string_view key) const {
-  const auto above = pages_.upper_bound(key);
-  return above == pages_.begin() ? above : std::prev(above);
+  return std::prev(pages_.upper_bound(key));
 }
 
 PackedMap::Pages::iterator PackedMap::page_of(std::string_view key) {
-  const auto above = pages_.upper_bound(key);
-  return above == pages_.begin() ? above : std::prev(above);
+  return std::prev(pages_.upper_bound(key));
 }
 
 PackedMap::Entry PackedMap::entry_at(const Bytes& page, std::size_t at) {

@@ -58,8 +58,8 @@ class PackedMap {
   [[nodiscard]] bool empty() const { return size_ == 0; }
 
  private:
-  // By a bound below its keys that is above those of the page before it; the first page takes what
-  // is below its own, too.
+  // By a bound that is at most its first key, and above those of the page before it. That of the
+  // first page is empty.
   using Pages = std::map<std::string, Bytes, std::less<>>;
   struct Entry {
     std::string_view key;

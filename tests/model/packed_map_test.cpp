@@ -57,12 +57,22 @@ TEST_CASE("a key below that of the first page is found there") {
   for (char c = 'm'; c <= 'z'; ++c) {
     CHECK(map.put(std::string(1, c), as_bytes(std::string(500, c))));
   }
-  // The first page goes, so that all keys that are left are above the bound of none.
+  // The first page becomes empty.
   for (char c = 'm'; c <= 'p'; ++c) CHECK(map.erase(std::string(1, c)));
   CHECK(map.put("a", as_bytes("low")));
   REQUIRE(map.find("a").has_value());
   CHECK(text_of(*map.find("a")) == "low");
   CHECK(contents_from(map, "").front().first == "a");
+}
+
+TEST_CASE("the page that has become the first loses nothing when it splits") {
+  PackedMap map;
+  const std::string large(PackedMap::kPageBytes, 'x');
+  map.put("a", as_bytes(large));
+  map.put("c", as_bytes("1"));  // in a second page
+  CHECK(map.erase("a"));
+  map.put("b", as_bytes(large));
+  CHECK(contents_from(map, "") == Contents{{"b", large}, {"c", "1"}});
 }
 
 TEST_CASE("an entry may be larger than a page") {
