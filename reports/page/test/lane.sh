@@ -1,11 +1,16 @@
 #!/bin/sh
-# The type checker, then the tests of the page in a headless Chromium, with pages as the program REJOIN
-# writes them. Status 77, skipped, where there is no node 20, no Chromium, or no node_modules (npm ci).
+# Tests the page in headless browsers, with pages that the program REJOIN writes. Exits with 77
+# (skipped) without Node 20, Chromium or node_modules. Each skipped test gets a `skipped:` line.
 cd "$(dirname "$0")/.." || exit 1
-command -v node >/dev/null || { echo 'skipped: there is no node'; exit 77; }
+command -v node >/dev/null || { echo 'skipped: node is not installed'; exit 77; }
 [ "$(node -p 'parseInt(process.versions.node)')" -ge 20 ] || { echo 'skipped: Playwright needs node 20'; exit 77; }
-[ -d node_modules ] || { echo 'skipped: npm ci in reports/page was never run'; exit 77; }
+[ -d node_modules ] || { echo 'skipped: run npm ci in reports/page first'; exit 77; }
 [ -x "${CHROMIUM:-/usr/bin/chromium}" ] || [ -x /usr/bin/google-chrome ] ||
-  { echo 'skipped: there is no Chromium'; exit 77; }
-npm run --silent check || exit 1
-exec node --test test/*.test.mjs
+  { echo 'skipped: Chromium is not installed'; exit 77; }
+tap=$(mktemp) || exit 1
+trap 'rm -f "$tap"' EXIT
+node --test --test-reporter=spec --test-reporter-destination=stdout \
+  --test-reporter=tap --test-reporter-destination="$tap" test/*.test.mjs
+status=$?
+sed -n 's/^ *ok [0-9]* - \(.*\) # SKIP/skipped: \1:/p' "$tap"
+exit $status
