@@ -1,0 +1,50 @@
+# Runs `./dev test` on three Linux distributions.
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        image: ["debian:12", "ubuntu:24.04", "fedora:latest"]
+    runs-on: ubuntu-latest
+    container:
+      image: ${{ matrix.image }}
+      # One test traces a real program and turns off its address space randomization. --init reaps
+      # orphaned processes, which would otherwise remain as zombies.
+      options: --init --cap-add=SYS_PTRACE --security-opt seccomp=unconfined
+    timeout-minutes: 30
+    steps:
+      # ./dev installs everything else.
+      - name: Install git
+        if: matrix.image != 'fedora:latest'
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - name: Install the dependencies
+        if: matrix.image == 'fedora:latest'
+        run: >-
+          dnf install -y --setopt=install_weak_deps=False
+          gcc-c++ cmake ninja-build mold python3 git diffutils findutils procps-ng util-linux
+          boost-devel cli11-devel eigen3-devel expected-devel fmt-devel json-devel sqlite-devel
+          xxhash-devel yaml-cpp-devel doctest-devel valijson-devel
+      - name: Build rapidcheck, which Fedora does not package
+        if: matrix.image == 'fedora:latest'
+        working-directory: /tmp
+        run: |
+          git clone https://github.com/emil-e/rapidcheck
+          git -C rapidcheck checkout ff6af6fc683159deb51c543b065eba14dfcf329b
+          cmake -S rapidcheck -B rapidcheck/build -G Ninja -DCMAKE_POSITION_INDEPENDENT_CODE=ON \
+            -DCMAKE_POLICY_VERSION_MINIMUM=3.5 -DCMAKE_CXX_FLAGS='-include cstdint'
+          cmake --build rapidcheck/build --target install
+      - uses: actions/checkout@v4
+      # The checkout belongs to the runner's user, and the container runs as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: ./dev test
