@@ -26,11 +26,20 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
+      # The search gets 150 minutes at night and 60 otherwise, which leaves 30 for the build and the
+      # regression tests. Each file takes up to twice max-time: once to search and once to shrink.
+      - name: Divide the time among the files
+        id: time
+        env:
+          MINUTES: ${{ github.event_name == 'schedule' && 150 || 60 }}
+        run: |
+          set -- scenarios/fuzz/*.yaml
+          echo "per-file=$((MINUTES * 60 / (2 * $#)))s" >>"$GITHUB_OUTPUT"
       - uses: ./.github/actions/rejoin
         with:
           run: scenarios/seed/t0-t5.yaml scenarios/regressions/*.yaml
           scenarios: scenarios/fuzz/*.yaml
           seed: ${{ github.event.inputs.seed }}
-          max-time: ${{ github.event_name == 'schedule' && '60m' || '5m' }}
+          max-time: ${{ steps.time.outputs.per-file }}
           # Guided search finds the limit of two voters (protocols/README.md), which is not mended.
           args: --guide random --out jsonl=results/fuzz/seeds.jsonl
