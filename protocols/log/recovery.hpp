@@ -57,6 +57,7 @@ class LogReader {
   // follow those before it.
   template <class Take>
   [[nodiscard]] std::optional<Damage> replay(std::uint64_t last, std::uint64_t synced, Take take) {
+    // NOLINTNEXTLINE(bugprone-use-after-move): each iteration declares a new `entry`.
     for (std::size_t at = at_; std::optional<Entry> entry = next(); at = at_) {
       const std::uint64_t vouched = F::synced(*entry);
       const bool in_place = F::is_mark(*entry) ? vouched <= last : take(*std::move(entry), ++last);
