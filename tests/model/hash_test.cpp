@@ -4,6 +4,8 @@
 
 #include "model/partition_map.hpp"
 
+namespace hash_test {
+
 using namespace rejoin;
 
 namespace {
@@ -31,6 +33,17 @@ TEST_CASE("md5 gives the digests of RFC 1321, appendix A.5") {
                 "0")) == "57edf4a22be3c955ac49da2e2107b67a");
 }
 
+// The expected values are those of Python's hashlib.
+TEST_CASE("md5 pads correctly around the end of a block, and takes bytes as unsigned") {
+  CHECK(hex(md5(std::string(55, '\xe9'))) == "30abf1207e5a04797210e373fb6172f4");
+  CHECK(hex(md5(std::string(56, '\xe9'))) == "5cafc859052b4ab6cfd36829c3f5433f");
+  CHECK(hex(md5(std::string(63, '\xe9'))) == "ca7e8e54765f12da3ed00aa2e36aee87");
+  CHECK(hex(md5(std::string(64, '\xe9'))) == "231d36e96e93f3d5b002c95012ec74c4");
+  CHECK(hex(md5(std::string(119, '\xe9'))) == "fc07448e352066d76119c09e89a2c198");
+  CHECK(hex(md5(std::string(120, '\xe9'))) == "d72e4d55264b8b044d5dee80e7c6bde2");
+  CHECK(hex(md5(std::string(1000, '\xe9'))) == "5bbd330398aec2e7d0ebcfa68068ec64");
+}
+
 TEST_CASE("the hashes are XXH3 with seed 0") {
   CHECK(hash64("") == 0x2d06800538d394c2ULL);
   CHECK(to_hex(hash128(as_bytes(""))) == "99aa06d3014798d86001c324468d497f");
@@ -52,3 +65,5 @@ TEST_CASE("a map knows who owns what, and its fingerprint changes with it") {
   map.owners[0] = {NodeId(2), NodeId(1)};
   CHECK(fingerprint(map) != before);
 }
+
+}  // namespace hash_test
