@@ -21,9 +21,9 @@ struct CallName {
   long number;
   const char* name;
 };
-// From the headers of the C library, when this was built.
+// From the kernel's headers, which may name calls that the C library has no SYS_ macro for.
 constexpr CallName kCallNames[] = {
-#define REJOIN_CALL(name) {SYS_##name, #name},
+#define REJOIN_CALL(name) {__NR_##name, #name},
 #include <rejoin_calls.inc>
 #undef REJOIN_CALL
 };
