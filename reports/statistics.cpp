@@ -1,8 +1,7 @@
 // The only door to Eigen.
 #include "reports/statistics.hpp"
 
-#include <Eigen/LU>
-#include <Eigen/QR>
+#include <Eigen/Core>
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -172,47 +171,55 @@ double rounded(double value) {
 
 tl::expected<Fit, std::string> fit_exponent(const std::vector<Sample>& samples) {
   Fit out;
-  std::vector<Sample> taken;
+  std::size_t taken = 0;
   std::set<double> sizes;
-  std::map<std::size_t, Eigen::Index> groups;
+  std::map<std::size_t, std::vector<Sample>> groups;
+  bool has_slope = false;  // differences between groups go into their intercepts
   for (const Sample& sample : samples) {
     CHECK_THAT(sample.size > 0);
     if (sample.value <= 0) {
       ++out.left_out;
       continue;
     }
-    taken.push_back(sample);
+    ++taken;
     sizes.insert(sample.size);
-    groups.emplace(sample.group, static_cast<Eigen::Index>(groups.size()));
+    std::vector<Sample>& group = groups[sample.group];
+    group.push_back(sample);
+    has_slope = has_slope || sample.size != group.front().size;
   }
-  if (taken.empty()) return tl::unexpected(std::string("every value is 0"));
+  if (taken == 0) return tl::unexpected(std::string("every value is 0"));
   const std::size_t unknown = 1 + groups.size();
-  if (sizes.size() < kSizesForFit || taken.size() <= unknown) {
+  if (sizes.size() < kSizesForFit || taken <= unknown) {
     return tl::unexpected("a fit takes " + std::to_string(kSizesForFit) +
                           " sizes with values above 0, and there are " +
                           std::to_string(sizes.size()));
   }
-  const auto rows = static_cast<Eigen::Index>(taken.size());
-  const auto columns = static_cast<Eigen::Index>(unknown);
-  Eigen::MatrixXd design = Eigen::MatrixXd::Zero(rows, columns);
-  Eigen::VectorXd observed(rows);
-  for (Eigen::Index i = 0; i < rows; ++i) {
-    const Sample& sample = taken[static_cast<std::size_t>(i)];
-    design(i, 0) = std::log(sample.size);
-    design(i, 1 + groups.at(sample.group)) = 1;
-    observed(i) = std::log(static_cast<double>(sample.value));
+  if (!has_slope) return tl::unexpected(std::string("no group has two sizes"));
+  // Least squares with an intercept for each group gives the same slope and residuals as a line
+  // through the origin after each group's means are subtracted (Frisch-Waugh-Lovell).
+  Eigen::ArrayXd x(static_cast<Eigen::Index>(taken));
+  Eigen::ArrayXd y(x.size());
+  Eigen::Index row = 0;
+  for (const auto& [group, members] : groups) {
+    const Eigen::Index first = row;
+    for (const Sample& sample : members) {
+      x(row) = std::log(sample.size);
+      y(row++) = std::log(static_cast<double>(sample.value));
+    }
+    for (Eigen::ArrayXd* const column : {&x, &y}) {
+      auto part = column->segment(first, row - first);
+      part -= part.mean();
+    }
   }
-  const Eigen::ColPivHouseholderQR<Eigen::MatrixXd> solver(design);
-  // Sizes that no group has two of tell nothing apart from the groups.
-  if (solver.rank() < columns) return tl::unexpected(std::string("no group has two sizes"));
-  const Eigen::VectorXd found = solver.solve(observed);
-  const std::size_t freedom = taken.size() - unknown;
-  const double residual = (observed - design * found).squaredNorm() / static_cast<double>(freedom);
-  const Eigen::MatrixXd covariance = (design.transpose() * design).inverse();
-  const double width = t_quantile(freedom) * std::sqrt(residual * covariance(0, 0));
-  out.exponent = rounded(found(0));
-  out.low = rounded(found(0) - width);
-  out.high = rounded(found(0) + width);
+  const double spread = (x * x).sum();
+  const double slope = (x * y).sum() / spread;
+  const std::size_t freedom = taken - unknown;
+  y -= slope * x;
+  const double residual = (y * y).sum() / static_cast<double>(freedom);
+  const double width = t_quantile(freedom) * std::sqrt(residual / spread);
+  out.exponent = rounded(slope);
+  out.low = rounded(slope - width);
+  out.high = rounded(slope + width);
   return out;
 }
 

@@ -1,7 +1,6 @@
 #include "sim/hosting/json_text.hpp"
 
 #include <nlohmann/json.hpp>
-#include <regex>
 
 namespace rejoin::sim {
 
@@ -12,9 +11,11 @@ std::string json_text(std::string_view text) {
 std::string json_scalar(std::string_view text) {
   // Of more digits a double keeps the first alone.
   constexpr std::size_t kExactDigits = 15;
-  static const std::regex kNumber("-?(0|[1-9][0-9]*)(\\.[0-9]*[1-9])?");
+  // A JSON number without an exponent or trailing zeros, which prints as it was written.
   const bool is_number = text.size() <= kExactDigits && text != "-0" &&
-                         std::regex_match(text.begin(), text.end(), kNumber);
+                         text.find_first_not_of("-.0123456789") == std::string_view::npos &&
+                         !(text.find('.') != std::string_view::npos && text.ends_with('0')) &&
+                         nlohmann::json::accept(text);
   return is_number || text == "true" || text == "false" ? std::string(text) : json_text(text);
 }
 
