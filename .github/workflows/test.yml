@@ -32,18 +32,14 @@ jobs:
         if: matrix.image == 'fedora:latest'
         run: >-
           dnf install -y --setopt=install_weak_deps=False
-          gcc-c++ cmake ninja-build mold python3 git diffutils findutils procps-ng util-linux
+          gcc-c++ cmake ninja-build mold micromamba python3 git diffutils findutils procps-ng util-linux
           boost-devel cli11-devel eigen3-devel expected-devel fmt-devel json-devel sqlite-devel
           xxhash-devel yaml-cpp-devel doctest-devel valijson-devel
-      - name: Build rapidcheck, which Fedora does not package
+      - name: Install RapidCheck from conda-forge
         if: matrix.image == 'fedora:latest'
-        working-directory: /tmp
         run: |
-          git clone https://github.com/emil-e/rapidcheck
-          git -C rapidcheck checkout ff6af6fc683159deb51c543b065eba14dfcf329b
-          cmake -S rapidcheck -B rapidcheck/build -G Ninja -DCMAKE_POSITION_INDEPENDENT_CODE=ON \
-            -DCMAKE_POLICY_VERSION_MINIMUM=3.5 -DCMAKE_CXX_FLAGS='-include cstdint'
-          cmake --build rapidcheck/build --target install
+          micromamba create -y -p /opt/rapidcheck -c conda-forge --no-deps rapidcheck
+          echo rapidcheck_ROOT=/opt/rapidcheck >>"$GITHUB_ENV"
       - uses: actions/checkout@v4
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
