@@ -20,5 +20,6 @@ client: { try-timeout: 50ms, timeout: 50ms }
 timeline:
   - { label: load, at: 3s, write: { keys: key-1..key-100, via: node-1, every: 5ms }, background: true }
   - { label: fault, at: { pick: 3200ms..3900ms }, crash: nodes, for: 5s }
-  - { label: look, at: 12s, read: { keys: key-1..key-100, via: node-1 } }
+  - { label: await, at: 19s, write: { key: await-3, via: node-1 } }
+  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-100, via: node-1 } }
 check: [linearizable, last-reads-answered]

@@ -1,6 +1,7 @@
 """Asks the etcd member on this machine for the clients of a scenario, by the JSON form of its v3 API.
 
 `ask.py --serializable` reads what this member has, without asking the others.
+A write of `await-N` stores nothing: it logs "cluster is stable" once members 1 to N all answer.
 """
 
 import base64
@@ -9,6 +10,7 @@ import os
 import socket
 import sys
 import threading
+import time
 
 MEMBER = (os.environ["HOSTNAME"], 2379)
 
@@ -17,10 +19,10 @@ def encoded(text):
     return base64.b64encode(text.encode()).decode()
 
 
-def call(path, body):
+def call(path, body, address=MEMBER):
     """What a member answers; None unless it did what it was asked."""
     body = json.dumps(body)
-    with socket.create_connection(MEMBER) as member:
+    with socket.create_connection(address) as member:
         request = f"POST /v3/kv/{path} HTTP/1.0\r\nContent-Length: {len(body)}\r\n\r\n{body}"
         member.sendall(request.encode())
         with member.makefile("rb") as answer:
@@ -47,8 +49,28 @@ def answer(request):
     return {"result": "value", "value": base64.b64decode(found["kvs"][0]["value"]).decode()}
 
 
+def is_answering(node):
+    try:
+        return call("range", {"key": encoded("probe")}, (node, MEMBER[1])) is not None
+    except OSError:
+        return False
+
+
+def await_stable(count):
+    """Three seconds of answers outlast an election timeout, so no member is about to campaign."""
+    rounds = 0
+    while rounds <= 3:
+        rounds = rounds + 1 if all(is_answering(f"node-{n + 1}") for n in range(count)) else 0
+        time.sleep(1)
+    os.write(2, b"cluster is stable\n")
+
+
 def serve(request):
-    done = answer(request)
+    if request["key"].startswith("await-"):
+        threading.Thread(target=await_stable, args=(int(request["key"][6:]),), daemon=True).start()
+        done = {"result": "refused"}
+    else:
+        done = answer(request)
     if done is not None:  # else nobody knows whether it took effect
         line = json.dumps({"id": request["id"], **done}) + "\n"
         os.write(1, line.encode())  # at once: other threads answer, too

@@ -8,9 +8,11 @@ client: { try-timeout: 1s, timeout: 1s }
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 3s, workload: { keys: key-1..key-5, for: 15s, clients: 2, think: 50ms..250ms } }
-  - { label: look, at: 30s, read: { keys: key-1..key-5 } }
+  - { label: await, at: 30s, write: { key: await-3, via: node-1 } }
+  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-5 } }
 nemesis:
   from: 4s
   until: 17s

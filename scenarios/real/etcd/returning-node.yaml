@@ -8,10 +8,14 @@ extends: all-power.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
-  - { label: T0, at: 3s, write: { keys: key-1..key-100, via: node-1 } }
+  - { label: await-start, at: 10s, write: { key: await-3, via: node-1 } }
+  - { label: T0, when: { logged: "cluster is stable" }, write: { keys: key-1..key-100, via: node-1 } }
   - { label: T1, after: 1s, crash: node-3 }
-  - { label: T3, after: 3s, write: { keys: key-101..key-150, via: node-1 } }
+  - { label: await-two, after: 1s, write: { key: await-2, via: node-1 } }
+  - { label: T3, when: { logged: "cluster is stable" }, write: { keys: key-101..key-150, via: node-1 } }
   - { label: T4, after: 3s, restart: node-3 }
+  - { label: serving, when: { logged: "ready to serve client requests" }, wait: true }
   - { label: T5, after: 300ms, read: { key: key-125, via: node-3, direct: true }, expect: value }
 check: [no-stale-read]

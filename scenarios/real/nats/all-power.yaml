@@ -17,7 +17,8 @@ client: { try-timeout: 50ms, timeout: 50ms }
 timeline:
   - { label: load, at: 45s, write: { keys: key-1..key-100, via: node-1, every: 5ms }, background: true }
   - { label: fault, at: { pick: 45200ms..45900ms }, crash: nodes, for: 5s }
-  - { label: look, at: 70s, read: { keys: key-1..key-100, via: node-1 } }
+  - { label: await, at: 60s, write: { key: await-3, via: node-1 } }
+  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-100, via: node-1 } }
 check: [linearizable, last-reads-answered]
 expect:
   violates: [linearizable]

@@ -1,6 +1,7 @@
 """Asks the NATS server on this machine for the clients of a scenario.
 
 A key is a subject of one stream with three replicas, and its value is the last message there.
+A write of `await-N` stores nothing: it logs "cluster is stable" once servers 1 to N all answer.
 """
 
 import base64
@@ -19,10 +20,10 @@ NO_MESSAGE = 10037
 numbers = itertools.count()
 
 
-def call(subject, text):
+def call(subject, text, node=NODE):
     """The answer to a message, from whoever serves its subject; None when nobody does."""
     inbox = f"answers.{NODE}.{next(numbers)}"
-    with socket.create_connection((NODE, 4222), timeout=1) as server, server.makefile("rb") as lines:
+    with socket.create_connection((node, 4222), timeout=1) as server, server.makefile("rb") as lines:
         server.sendall(
             'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n'
             f"SUB {inbox} 1\r\nPUB {subject} {inbox} {len(text)}\r\n{text}\r\n".encode()
@@ -38,7 +39,7 @@ def call(subject, text):
     return None
 
 
-def answer(request):
+def answer(request, node=NODE):
     subject = "keys." + request["key"]
     if request["op"] == "delete":
         return {"result": "refused"}
@@ -46,7 +47,7 @@ def answer(request):
         if request["op"] == "write":
             done = call(subject, request["value"])
             return {"result": "ok"} if done and "seq" in done else None
-        found = call("$JS.API.STREAM.MSG.GET.keys", json.dumps({"last_by_subj": subject}))
+        found = call("$JS.API.STREAM.MSG.GET.keys", json.dumps({"last_by_subj": subject}), node)
     except OSError:  # a message may have been stored all the same
         return None if request["op"] == "write" else {"result": "refused"}
     if found and "message" in found:
@@ -56,8 +57,23 @@ def answer(request):
     return {"result": "refused"}
 
 
+def await_stable(count):
+    """Ten seconds of answers outlast an election timeout, so no server is about to campaign."""
+    probe = {"op": "read", "key": "probe"}
+    rounds = 0
+    while rounds <= 10:
+        results = {answer(probe, f"node-{n + 1}")["result"] for n in range(count)}
+        rounds = 0 if "refused" in results else rounds + 1
+        time.sleep(1)
+    os.write(2, b"cluster is stable\n")
+
+
 def serve(request):
-    done = answer(request)
+    if request["key"].startswith("await-"):
+        threading.Thread(target=await_stable, args=(int(request["key"][6:]),), daemon=True).start()
+        done = {"result": "refused"}
+    else:
+        done = answer(request)
     if done is not None:  # else nobody knows whether it took effect
         line = json.dumps({"id": request["id"], **done}) + "\n"
         os.write(1, line.encode())  # at once: other threads answer, too

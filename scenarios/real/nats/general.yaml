@@ -8,9 +8,11 @@ client: { try-timeout: 500ms, timeout: 500ms }
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 15s, write: { keys: key-1..key-100, every: 400ms, clients: 2 }, background: true }
-  - { label: look, at: 85s, read: { keys: key-1..key-100 } }
+  - { label: await, at: 85s, write: { key: await-3, via: node-1 } }
+  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-100 } }
 nemesis:
   from: 16s
   until: 55s

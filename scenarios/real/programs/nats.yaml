@@ -9,6 +9,10 @@ cluster:
     client: "python3 ask.py"
     ready: ":4222"
 timeline:
-  - { label: write, at: 15s }
+  - { label: write, when: { logged: "cluster is stable" } }
   - { label: no-power, after: 130s }
-  - { label: keeps, after: 2m } # some elections of 2.9 take long
+  - { label: keeps, when: { logged: "cluster is stable" } }
+  # These run alongside the steps above, and make ask.py log the line that those wait for.
+  - { label: await-start, at: 1s, write: { key: await-3, via: node-1 } }
+  - { label: power, when: { ended: no-power }, wait: true }
+  - { label: await-return, after: 1s, write: { key: await-3, via: node-1 } }
