@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # maelstrom.sh REJOIN: searches find the planted mistakes of the Maelstrom nodes in scenarios/maelstrom,
-# and each fails again, twice in the same way. Status 77, skipped, where no program may be traced, or
-# none of their languages is there.
+# and each fails again, twice in the same way. See rig.sh for seeds and skips.
 set -uo pipefail
 rejoin=$(realpath "$1")
 source=$(realpath "$(dirname "$0")/../../scenarios/maelstrom")
+. "$(dirname "$0")/rig.sh"
 work=$(mktemp -d) || exit 1
 trap 'rm -rf "$work"' EXIT
 
@@ -14,49 +14,57 @@ fail() { # WHAT FILE
   exit 1
 }
 
-# found FOLDER WORKLOAD INVARIANT NODE
+# found FOLDER WORKLOAD INVARIANT NODE: the search stops at its first failure, so a large range costs
+# nothing.
 found() {
-  local folder=$1 workload=$2 invariant=$3 node=$4 again
+  local folder=$1 workload=$2 invariant=$3 node=$4 seed again
   cd "$work/$folder" || exit 1
-  "$rejoin" fuzz --maelstrom "$node" --workload "$workload" --seeds 1..20 --max-failures 1 \
-    --no-shrink > found.txt 2>&1
-  [ $? -eq 1 ] || fail "$folder: the search found nothing" found.txt
-  again=$(grep -o -m 1 'rejoin run .*schedule.yaml' found.txt) ||
-    fail "$folder: nothing was saved" found.txt
-  for run in first second; do
-    "$rejoin" ${again#rejoin } > $run.txt 2>&1
-    [ $? -eq 1 ] || fail "$folder: what was saved does not fail again" $run.txt
+  for seed in "${seeds[@]}"; do
+    rm -rf results
+    "$rejoin" fuzz --maelstrom "$node" --workload "$workload" --seeds "$(search_range "$seed" 100)" \
+      -j 1 --max-failures 1 --no-shrink > found.txt 2>&1
+    [ $? -eq 1 ] || fail "$folder: the search found nothing" found.txt
+    again=$(grep -o -m 1 'rejoin run .*schedule.yaml' found.txt) ||
+      fail "$folder: nothing was saved" found.txt
+    for run in first second; do
+      "$rejoin" ${again#rejoin } > "$work/$run.txt" 2>&1
+      [ $? -eq 1 ] || fail "$folder: what was saved does not fail again" "$work/$run.txt"
+    done
+    same_digest "$work/first.txt" "$work/second.txt" ||
+      fail "$folder: two runs of what was saved differ" "$work/first.txt"
+    grep -q "broke $invariant" "$work/first.txt" ||
+      fail "$folder: another failure than planted" "$work/first.txt"
+    sed -n 's|^FAIL|found in|p' found.txt | tail -n 1
   done
-  [ "$(grep digest first.txt)" = "$(grep digest second.txt)" ] ||
-    fail "$folder: two runs of what was saved differ" first.txt
-  grep -m 1 "$invariant" first.txt || fail "$folder: another failure than planted" first.txt
 }
 
+need_tracing
 cp -r "$source"/*-* "$work"
 cd "$work" || exit 1
-why=$("$rejoin" run --maelstrom 'sh -c "sleep 1"' --workload echo 2>&1)
-grep -m 1 -E 'may not be traced|cannot be handed over' <<< "$why" && exit 77
 # A node that greets and then says nothing has not echoed.
 cat > silent.sh <<'END'
 read -r line
 echo "$line" | sed -E 's/.*"msg_id":([0-9]+).*"dest":("[^"]*").*"src":("[^"]*").*/{"src":\2,"dest":\3,"body":{"type":"init_ok","in_reply_to":\1}}/'
 cat > /dev/null
 END
-"$rejoin" run --maelstrom 'sh silent.sh' --workload echo > silent.txt 2>&1
-[ $? -eq 1 ] && ! grep -q 'broke programs-behave' silent.txt || fail 'silence is an echo' silent.txt
-tried=0
+for seed in "${seeds[@]}"; do
+  run_seed "$seed" --maelstrom 'sh silent.sh' --workload echo > silent.txt 2>&1
+  [ $? -eq 1 ] && ! grep -q 'broke programs-behave' silent.txt || fail 'silence is an echo' silent.txt
+done
 if command -v python3 > /dev/null; then
   found broadcast-python broadcast sets-keep-elements 'python3 node.py'
-  tried=1
+else
+  echo 'skipped: broadcast-python: python3 is not installed'
 fi
 if command -v go > /dev/null; then
   (cd "$work/kv-go" && CGO_ENABLED=0 go build -o node .) || exit 1
   found kv-go lin-kv linearizable ./node
-  tried=1
+else
+  echo 'skipped: kv-go: go is not installed'
 fi
 if command -v javac > /dev/null; then
   (cd "$work/counter-java" && javac Counter.java) || exit 1
   found counter-java g-counter counters-add-up 'java Counter'
-  tried=1
+else
+  echo 'skipped: counter-java: javac is not installed'
 fi
-[ $tried = 1 ] || { echo 'skipped: neither Python nor Go nor Java is installed'; exit 77; }

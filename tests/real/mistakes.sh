@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # mistakes.sh REJOIN: searches find the planted mistakes of the servers in scenarios/real, and what they
-# save of them fails again, twice in the same way. Status 77, skipped, where no server can be built, or
-# no program may be traced.
+# save of them fails again, twice in the same way. See rig.sh for seeds and skips.
 set -uo pipefail
 rejoin=$(realpath "$1")
 source=$(realpath "$(dirname "$0")/../../scenarios/real")
@@ -15,41 +14,52 @@ fail() { # WHAT FILE
   exit 1
 }
 
-# found NAME SEEDS MORE...: in a copy, so that nothing is written beside the sources.
+# found NAME SEED COUNT MORE...: in a copy, so that nothing is written beside the sources. The search
+# stops at its first failure, so a large COUNT costs nothing.
 found() {
-  local name=$1 seeds=$2 saved
-  shift 2
+  local name=$1 range saved
+  range=$(search_range "$2" "$3")
+  shift 3
   cd "$work/$name" || exit 1
-  "$rejoin" fuzz "$name.yaml" --seeds "$seeds" --max-failures 1 "$@" > found.txt 2>&1
+  rm -rf results
+  "$rejoin" fuzz "$name.yaml" --seeds "$range" -j 1 --max-failures 1 "$@" > found.txt 2>&1
   [ $? -eq 1 ] || fail "$name: the search found nothing" found.txt
   saved=$(find results -name shrunk.yaml -o -name schedule.yaml | sort | tail -1)
   [ -n "$saved" ] || fail "$name: nothing was saved" found.txt
   for run in first second; do
-    "$rejoin" run "$saved" > $run.txt 2>&1
-    [ $? -eq 1 ] || fail "$name: $saved does not fail again" $run.txt
+    "$rejoin" run "$saved" > "$work/$run.txt" 2>&1
+    [ $? -eq 1 ] || fail "$name: $saved does not fail again" "$work/$run.txt"
   done
-  [ "$(grep digest first.txt)" = "$(grep digest second.txt)" ] ||
-    fail "$name: two runs of $saved differ" first.txt
-  grep -m 1 'linearizable' first.txt
+  same_digest "$work/first.txt" "$work/second.txt" ||
+    fail "$name: two runs of $saved differ" "$work/first.txt"
+  grep -q 'broke linearizable' "$work/first.txt" ||
+    fail "$name: another failure than planted" "$work/first.txt"
+  sed -n 's|^FAIL|found in|p' found.txt | tail -n 1
 }
 
 need_tracing
+command -v go > /dev/null || command -v javac > /dev/null || skip 'neither go nor javac is installed'
 
 cp -r "$source/early-ack" "$source/lost-batch" "$work"
-tried=0
 if command -v go > /dev/null; then
   (cd "$work/early-ack" && CGO_ENABLED=0 go build -o store .) || exit 1
-  found early-ack 1..10
-  space=(enumerate two-writes.yaml --from writes --until writes --no-shrink)
-  "$rejoin" "${space[@]}" > all.txt 2>&1
-  grep -q '^  linearizable: ' all.txt || fail 'early-ack: no crash lost a write' all.txt
-  "$rejoin" "${space[@]}" --set 'cluster.system.program=./store -file {data}/log -late=false' > all.txt 2>&1
-  grep -q '^PASS' all.txt || fail 'early-ack: it does not pass without its mistake' all.txt
-  tried=1
+  for seed in "${seeds[@]}"; do
+    found early-ack "$seed" 300
+    space=(enumerate two-writes.yaml --from writes --until writes --no-shrink -j 1)
+    [ "$seed" -eq 0 ] || space+=(--seed "$seed")
+    "$rejoin" "${space[@]}" > all.txt 2>&1
+    grep -q '^  linearizable: ' all.txt || fail 'early-ack: no crash lost a write' all.txt
+    "$rejoin" "${space[@]}" --set 'cluster.system.program=./store -file {data}/log -late=false' > all.txt 2>&1
+    grep -q '^PASS' all.txt || fail 'early-ack: it does not pass without its mistake' all.txt
+  done
+else
+  echo 'skipped: early-ack: go is not installed'
 fi
 if command -v javac > /dev/null; then
   (cd "$work/lost-batch" && javac Store.java) || exit 1
-  found lost-batch 1..10 --no-shrink  # each start of Java takes a fifth of a second
-  tried=1
+  for seed in "${seeds[@]}"; do
+    found lost-batch "$seed" 300 --no-shrink # each start of Java takes a fifth of a second
+  done
+else
+  echo 'skipped: lost-batch: javac is not installed'
 fi
-[ $tried = 1 ] || { echo 'skipped: neither Go nor Java is installed'; exit 77; }

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # programs.sh REJOIN: what scenarios/real/programs.md says of each program is so. The file of each
 # row runs as expected, twice in the same way, and judges what the row says; and each file has a row.
-# What cannot be had is skipped. Status 77, skipped, where that is everything, or no program may be
-# traced.
+# A row whose program is not available is skipped. See rig.sh for seeds and skips.
 set -uo pipefail
 rejoin=$(realpath "$1")
 here=$(realpath "$(dirname "$0")")
@@ -23,7 +22,7 @@ fail() { # WHAT [FILE]
 
 # check NAME PACKAGES SHOWN: the last thing that its row says yes to is SHOWN.
 check() {
-  local name=$1 from=$2 level build needs run more=()
+  local name=$1 from=$2 level build needs run seed more=()
   [ -f "$name.yaml" ] || { fail "$name: there is no programs/$name.yaml"; return; }
   level=$(sed -n 's/^extends: \(.*\)\.yaml$/\1/p' "$name.yaml")
   [ "$level" = "$3" ] || fail "$name: its row says '$3', and its file judges '$level'"
@@ -31,23 +30,26 @@ check() {
   needs=${build:-$(sed -n 's/^    program: "//p' "$name.yaml")}
   # shellcheck disable=SC2086
   if [ -n "$from" ]; then
-    bring $from || {
-      echo "$name: skipped, $from cannot be had: $(grep -m 1 ^E: "$packages/apt/log")"
-      return
-    }
+    bring $from || { echo "skipped: programs/$name.yaml: $unavailable"; return; }
     more=(--set "cluster.system.environment=$(guests_find)")
   elif ! command -v "${needs%% *}" > /dev/null; then
-    echo "$name: skipped, there is no ${needs%% *}"
+    echo "skipped: programs/$name.yaml: ${needs%% *} is not installed"
+    return
+  fi
+  if grep -q python3 "$name.yaml" && ! command -v python3 > /dev/null; then
+    echo "skipped: programs/$name.yaml: python3 is not installed"
     return
   fi
   tried=1
   [ -z "$build" ] || eval "$build" || { fail "$name: not built"; return; }
-  for run in first second; do
-    "$rejoin" run "$name.yaml" "${more[@]}" > $run.txt 2>&1 ||
-      { fail "$name: not as expected" $run.txt; return; }
+  for seed in "${seeds[@]}"; do
+    for run in first second; do
+      run_seed "$seed" "$name.yaml" "${more[@]}" > "$work/$run.txt" 2>&1 ||
+        { fail "$name: not as expected" "$work/$run.txt"; continue 2; }
+    done
+    same_digest "$work/first.txt" "$work/second.txt" || fail "$name: two runs differ"
+    head -n 1 "$work/first.txt"
   done
-  [ "$(grep digest first.txt)" = "$(grep digest second.txt)" ] || fail "$name: two runs differ"
-  head -n 1 first.txt
 }
 
 # Each row as `NAME;PACKAGES;yes yes`.
@@ -57,12 +59,10 @@ for file in *.yaml; do
   [[ $name =~ ^(answers|keeps|copies)$ ]] || grep -q "^$name;" <<< "$rows" ||
     fail "$name: programs.md has no row for it"
 done
-# shellcheck disable=SC2046
-bring $(grep -o '`[^`]*`' <<< "$rows" | tr -d '`')  # at once is sooner than one by one
 while IFS=';' read -r name row; do
   levels=(none answers keeps copies)
   check "$name" "$(grep -o '`[^`]*`' <<< "$row" | tr -d '`' | xargs)" \
     "${levels[$(grep -o '| yes ' <<< "$row" | wc -l)]}"
 done <<< "$rows"
-[ $tried = 1 ] || exit 77
+[ $tried = 1 ] || [ $failed = 1 ] || skip 'none of the programs is available'
 exit $failed
