@@ -12,16 +12,21 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 # Assertions of libraries stay on in release; ours (CHECK_THAT) always are.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
-# For a first look: ready sooner, and slower to run. The compiler may take memory instead of time.
-set(CMAKE_CXX_FLAGS_QUICK "-O1 --param ggc-min-heapsize=2000000")
+# The build of ./dev run and ./dev test. -Og compiles as fast as -O0, because it emits fewer functions.
+set(CMAKE_CXX_FLAGS_QUICK "-Og")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # Faster still without garbage collection below 2 GB, and without tracking where objects die.
+  string(APPEND CMAKE_CXX_FLAGS_QUICK
+    " --param ggc-min-heapsize=2000000 -fstack-reuse=none -fno-lifetime-dse")
+endif()
 
-option(REJOIN_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
-option(REJOIN_BENCH "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
+option(REJOIN_TESTS "Build the tests" OFF)
+option(REJOIN_BENCH "Build the benchmarks" OFF)
 option(REJOIN_CORE_ONLY "Only the core, which needs no YAML: any compiler, library, machine" OFF)
 option(REJOIN_FUZZER "Build rejoin_fuzzer, which takes clang" OFF)
-# A whole build takes a fifth of the time, and runs are faster: the compiler sees the small functions
-# that an event passes through together. A change to one file compiles its neighbours, too.
-option(REJOIN_UNITY "Compile the files of a folder together" ON)
+# Most compile time goes into templates that every file instantiates again, so each library is one
+# translation unit. The price is that a change to one file recompiles its library.
+option(REJOIN_UNITY "Compile the files of a library together" ON)
 if(NOT PROJECT_IS_TOP_LEVEL)
   # Of what is here, a project that has this one in it builds what it links.
   set_directory_properties(PROPERTIES EXCLUDE_FROM_ALL ON)
@@ -30,7 +35,7 @@ option(REJOIN_STATIC "Libraries of others are linked in, and rejoin-static runs 
 set(REJOIN_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize takes them")
 
 # Real programs in virtual time are held by what x86-64 has: their registers, calls and clocks.
-if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$" AND NOT REJOIN_CORE_ONLY)
+if(LINUX AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND NOT REJOIN_CORE_ONLY)
   set(REJOIN_REAL ON)
 endif()
 
@@ -39,17 +44,47 @@ if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
 
-# rejoin_find(PACKAGE DEBIAN_PACKAGE [HEADER]): HEADER alone where the package has no CMake files.
-function(rejoin_find package debian)
-  if(ARGN)
-    find_path(${package}_FOUND ${ARGN})
-  else()
+# rejoin_find(PACKAGE DEBIAN_PACKAGE [HEADER]): finds a dependency by its CMake files, or by HEADER,
+# whose directory becomes the target found::PACKAGE. Missing ones are collected and reported together.
+macro(rejoin_find package debian)
+  if(${ARGC} EQUAL 2)
     find_package(${package} CONFIG QUIET)
+  else()
+    find_path(${package}_HEADERS ${ARGV2})
+    set(${package}_FOUND ${${package}_HEADERS})
+    add_library(found::${package} INTERFACE IMPORTED)
+    target_include_directories(found::${package} INTERFACE ${${package}_HEADERS})
   endif()
   if(NOT ${package}_FOUND)
-    message(FATAL_ERROR "rejoin needs ${package}, which is not installed. On Debian: apt install ${debian}")
+    string(APPEND REJOIN_MISSING "\n  ${package} (Debian: ${debian})")
   endif()
-endfunction()
+endmacro()
+
+if(NOT CMAKE_CROSSCOMPILING)
+  rejoin_find(Boost libboost-dev boost/graph/dijkstra_shortest_paths.hpp)
+  rejoin_find(xxHash libxxhash-dev xxhash.h)
+  rejoin_find(tl-expected libexpected-dev)
+endif()
+if(NOT REJOIN_CORE_ONLY)
+  rejoin_find(yaml-cpp libyaml-cpp-dev)
+  rejoin_find(fmt libfmt-dev)
+  rejoin_find(nlohmann_json nlohmann-json3-dev)
+  rejoin_find(CLI11 libcli11-dev)
+  rejoin_find(Eigen3 libeigen3-dev)
+  rejoin_find(sqlite libsqlite3-dev sqlite3.h)
+endif()
+if(REJOIN_TESTS)
+  rejoin_find(doctest doctest-dev)
+  rejoin_find(rapidcheck librapidcheck-dev)
+  rejoin_find(valijson libvalijson-dev valijson/validator.hpp)
+endif()
+if(REJOIN_BENCH)
+  rejoin_find(benchmark libbenchmark-dev)
+endif()
+if(REJOIN_MISSING)
+  message(FATAL_ERROR "rejoin needs these libraries, which were not found:${REJOIN_MISSING}\n"
+    "Install them, or name their prefix in CMAKE_PREFIX_PATH.")
+endif()
 
 add_library(rejoin_flags INTERFACE)
 target_include_directories(rejoin_flags INTERFACE ${PROJECT_SOURCE_DIR})
@@ -75,10 +110,14 @@ if(CMAKE_CROSSCOMPILING)
   rejoin_borrow_headers(tl boost xxhash.h xxh3.h)
   target_include_directories(rejoin_flags SYSTEM INTERFACE ${PROJECT_BINARY_DIR}/headers)
 else()
-  rejoin_find(boost libboost-dev boost/version.hpp)
-  rejoin_find(xxhash libxxhash-dev xxhash.h)
-  rejoin_find(tl-expected libexpected-dev)
-  target_link_libraries(rejoin_flags INTERFACE tl::expected)
+  target_link_libraries(rejoin_flags INTERFACE tl::expected found::Boost found::xxHash)
+endif()
+# With the default linker, relinking the test programs takes longer than most changes take to compile.
+find_program(MOLD mold)
+if(MOLD AND CMAKE_BUILD_TYPE STREQUAL Quick)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold REJOIN_USES_MOLD)
+  target_link_options(rejoin_flags INTERFACE $<$<BOOL:${REJOIN_USES_MOLD}>:-fuse-ld=mold>)
 endif()
 if(REJOIN_SANITIZE)
   target_compile_options(rejoin_flags INTERFACE
@@ -86,83 +125,36 @@ if(REJOIN_SANITIZE)
   target_link_options(rejoin_flags INTERFACE -fsanitize=${REJOIN_SANITIZE})
 endif()
 
-# rejoin_precompile(TARGET HEADER...): these headers are parsed once for all files of the target. Files
-# still include what they use: a build with CMAKE_DISABLE_PRECOMPILE_HEADERS=ON fails where they do not.
-function(rejoin_precompile target)
-  # In quotes they are found as any file finds them, by no path of this machine.
-  list(TRANSFORM ARGN REPLACE "^[^<].*" "\"\\0\"")
-  target_precompile_headers(${target} PRIVATE ${ARGN})
-endfunction()
-
-# rejoin_unity(TARGET): its files are compiled in batches, big ones to spare headers, and several to
-# keep two cores busy. No two files of a folder may give one name to two things.
+# rejoin_unity(TARGET): its files are one translation unit, so their file-local names must differ.
 function(rejoin_unity target)
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ${REJOIN_UNITY} UNITY_BUILD_BATCH_SIZE 16)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${REJOIN_UNITY} UNITY_BUILD_BATCH_SIZE 0)
 endfunction()
 
-# rejoin_library(NAME STATIC|OBJECT FOLDER LIBRARY... [PRECOMPILE HEADER...] [HEADERS_OF LIBRARY]): every
-# .cpp below the folder, with headers precompiled for it or for another library (rejoin_model).
-# Libraries of the project are linked where a program is (rejoin_link), so that a program can take some
-# of them in another make; LIBRARY... are those of others.
+# The headers that nearly every file includes are parsed once. Files still include what they use: a
+# build with CMAKE_DISABLE_PRECOMPILE_HEADERS=ON fails where they do not.
+file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
+add_library(rejoin_precompiled OBJECT ${PROJECT_BINARY_DIR}/precompiled.cpp)
+target_link_libraries(rejoin_precompiled PRIVATE rejoin_flags)
+# In quotes they are found as any file finds them, by no path of this machine.
+target_precompile_headers(rejoin_precompiled PRIVATE <algorithm> <deque> <functional> <memory> <set>
+  [["model/check.hpp"]] [["model/env.hpp"]] [["model/facts.hpp"]] [["model/run_record.hpp"]]
+  [["model/schedule.hpp"]])
+
+# rejoin_library(NAME STATIC|OBJECT FOLDER LIBRARY...): every .cpp below the folder. LIBRARY... are
+# third-party libraries. The project's own are linked by each program (rejoin_link), so that one
+# program can take the protocols with their planted bugs and another without.
 function(rejoin_library name kind folder)
-  cmake_parse_arguments(PARSE_ARGV 3 its "" HEADERS_OF PRECOMPILE)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
-  # Some folders hold several things: what a component sees of its node, and the node; the commands,
-  # the allocator, the guard, the program, and what `rejoin init` writes; systems, and a library that is loaded as one;
-  # the playground, and what it takes in a browser.
+  # These belong to other targets.
   list(FILTER sources EXCLUDE REGEX
-    "/(node/component|app/allocator|app/guard|app/main|app/init/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
+    "/(model/mutant|app/allocator|app/guard|app/main|app/init/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
   if(NOT REJOIN_REAL)
     list(FILTER sources EXCLUDE REGEX "/hosting/real/")
   endif()
-  if(NOT sources)
-    add_library(${name} INTERFACE)
-    return()
-  endif()
   add_library(${name} ${kind} ${sources})
-  target_link_libraries(${name} PUBLIC rejoin_flags ${its_UNPARSED_ARGUMENTS})
-  if(its_PRECOMPILE)
-    rejoin_precompile(${name} ${its_PRECOMPILE})
-  elseif(its_HEADERS_OF)
-    target_precompile_headers(${name} REUSE_FROM ${its_HEADERS_OF})
-  else()
-    target_precompile_headers(${name} REUSE_FROM rejoin_model)
-  endif()
+  target_link_libraries(${name} PUBLIC rejoin_flags ${ARGN})
+  target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
   rejoin_unity(${name})
-endfunction()
-
-# rejoin_hunt_library(NAME): NAME_hunt, the same library with every planted bug compiled in. Of its
-# files only those that plant one are compiled again.
-function(rejoin_hunt_library name)
-  get_target_property(sources ${name} SOURCES)
-  set(planted)
-  foreach(source IN LISTS sources)
-    file(STRINGS ${source} plants REGEX "^#include \"model/mutant.hpp\"")
-    if(plants)
-      list(APPEND planted ${source})
-    endif()
-  endforeach()
-  # A file may come to plant one.
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${sources})
-  if(NOT planted)
-    add_library(${name}_hunt ALIAS ${name})
-    return()
-  endif()
-  get_target_property(kind ${name} TYPE)
-  string(REPLACE "_LIBRARY" "" type ${kind})
-  if(kind STREQUAL OBJECT_LIBRARY OR REJOIN_UNITY)
-    # It would not hand on objects of another one, and batches cannot be told apart.
-    add_library(${name}_hunt ${type} ${sources})
-  else()
-    list(TRANSFORM planted REPLACE "^.*/(.*)\\.cpp$" "\\1" OUTPUT_VARIABLE stems)
-    list(JOIN stems "|" stems)
-    add_library(${name}_hunt STATIC ${planted}
-      "$<FILTER:$<TARGET_OBJECTS:${name}>,EXCLUDE,/(${stems})[.]cpp[.]o$>")
-  endif()
-  target_link_libraries(${name}_hunt PUBLIC rejoin_flags)
-  target_compile_definitions(${name}_hunt PUBLIC REJOIN_HUNT)
-  target_precompile_headers(${name}_hunt REUSE_FROM rejoin_model)
-  rejoin_unity(${name}_hunt)
 endfunction()
 
 # Links libraries of the project, in any order, with the objects of plugin folders whole.
@@ -195,15 +187,12 @@ set_source_files_properties(sim/scenario/builtin_data.cpp PROPERTIES SKIP_PRECOM
 
 # ---- Files, reports, commands: first, for ninja compiles in this order, and they take longest ----
 if(NOT REJOIN_CORE_ONLY)
-  rejoin_find(yaml-cpp libyaml-cpp-dev)
-  rejoin_find(fmt libfmt-dev)
-  rejoin_find(nlohmann_json nlohmann-json3-dev)
-  rejoin_find(CLI11 libcli11-dev)
-  rejoin_find(Eigen3 libeigen3-dev)
-  rejoin_find(sqlite libsqlite3-dev sqlite3.h)
   find_package(SQLite3 REQUIRED)
   set(sqlite SQLite::SQLite3)
   set(yaml yaml-cpp)
+  if(TARGET yaml-cpp::yaml-cpp)  # since 0.8
+    set(yaml yaml-cpp::yaml-cpp)
+  endif()
   set(fmt fmt::fmt)
   if(REJOIN_STATIC)
     find_library(YAML_ARCHIVE libyaml-cpp.a REQUIRED)
@@ -212,19 +201,13 @@ if(NOT REJOIN_CORE_ONLY)
     set(sqlite ${SQLITE_ARCHIVE})
     set(fmt fmt::fmt-header-only)  # Debian has no archive of it
   endif()
-  rejoin_library(rejoin_scenario STATIC sim/scenario ${yaml} ${fmt} nlohmann_json::nlohmann_json
-    PRECOMPILE <fmt/format.h> <nlohmann/json.hpp> <algorithm> <functional> <map> <set>
-    model/schedule.hpp model/run_record.hpp)
-  rejoin_library(rejoin_explore STATIC sim/explore ${fmt} ${sqlite} nlohmann_json::nlohmann_json
-    HEADERS_OF rejoin_scenario)
-  rejoin_library(rejoin_play STATIC sim/play ${fmt} nlohmann_json::nlohmann_json
-    HEADERS_OF rejoin_scenario)  # for tests: programs have it as WebAssembly
+  set(json nlohmann_json::nlohmann_json)
+  rejoin_library(rejoin_app STATIC sim/app CLI11::CLI11 ${fmt} ${json})
+  rejoin_library(rejoin_explore STATIC sim/explore ${fmt} ${sqlite} ${json})
+  rejoin_library(rejoin_scenario STATIC sim/scenario ${yaml} ${fmt} ${json})
+  rejoin_library(rejoin_reports STATIC reports ${fmt} ${json} Eigen3::Eigen)
+  rejoin_library(rejoin_play STATIC sim/play ${fmt} ${json})  # for tests: programs have it as WebAssembly
   set_target_properties(rejoin_play PROPERTIES EXCLUDE_FROM_ALL ON)
-  rejoin_library(rejoin_reports STATIC reports ${fmt} nlohmann_json::nlohmann_json Eigen3::Eigen
-    HEADERS_OF rejoin_scenario)
-  # Eigen alone takes as long as its neighbours, and no headers precompiled without optimisation.
-  set_source_files_properties(reports/statistics.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-    SKIP_PRECOMPILE_HEADERS ON)
   # The playground takes another compiler: programs have it once `./dev playground` has made it.
   file(GLOB playground CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/build/wasm32/playground.html)
   if(NOT playground)
@@ -236,8 +219,6 @@ if(NOT REJOIN_CORE_ONLY)
   set_source_files_properties(reports/html_parts.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
     COMPILE_OPTIONS "-Wa,-I,${playground_folder};-Wa,-I,${PROJECT_SOURCE_DIR}"
     OBJECT_DEPENDS "${playground};${PROJECT_SOURCE_DIR}/reports/page/shell.html;${PROJECT_SOURCE_DIR}/reports/page/dist/page.css;${PROJECT_SOURCE_DIR}/reports/page/dist/page.js")
-  rejoin_library(rejoin_app STATIC sim/app CLI11::CLI11 ${fmt} nlohmann_json::nlohmann_json
-    HEADERS_OF rejoin_scenario)
   # What `rejoin init` writes travels in the program, too, with the header that it includes.
   file(GLOB_RECURSE templates CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/sim/app/init
     ${PROJECT_SOURCE_DIR}/sim/app/init/*)
@@ -254,7 +235,7 @@ if(NOT REJOIN_CORE_ONLY)
   # The functions of libc that the guard replaces are its own in every program, called or not.
   add_library(rejoin_guard OBJECT sim/app/guard.cpp)
   target_link_libraries(rejoin_guard PUBLIC rejoin_flags ${fmt})
-  target_precompile_headers(rejoin_guard REUSE_FROM rejoin_scenario)
+  target_precompile_headers(rejoin_guard REUSE_FROM rejoin_precompiled)
   # Saved failures say which commit showed them; outside a repository there is none.
   execute_process(COMMAND git -C ${PROJECT_SOURCE_DIR} rev-parse --short=12 HEAD
     OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
@@ -279,50 +260,27 @@ if(NOT REJOIN_CORE_ONLY)
     file(CONFIGURE OUTPUT hosting/rejoin_calls.inc CONTENT "${calls}" @ONLY)
     set_source_files_properties(sim/hosting/real/vdso_image.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
       COMPILE_OPTIONS "-Wa,-I,${PROJECT_BINARY_DIR}/hosting" OBJECT_DEPENDS ${vdso})
-    set_source_files_properties(sim/hosting/real/calls.cpp PROPERTIES
-      INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/hosting)
   endif()
   # Programs and libraries of others, beside the core: it takes processes and JSON.
-  rejoin_library(rejoin_hosting OBJECT sim/hosting ${fmt} nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS}
-    HEADERS_OF rejoin_scenario)
+  rejoin_library(rejoin_hosting OBJECT sim/hosting ${fmt} ${json} ${CMAKE_DL_LIBS})
+  target_include_directories(rejoin_hosting PRIVATE ${PROJECT_BINARY_DIR}/hosting)
   set(REJOIN_COMMANDS rejoin_guard rejoin_app rejoin_explore rejoin_scenario rejoin_reports
     rejoin_hosting)
-  # They run before and after a simulation.
-  foreach(library IN LISTS REJOIN_COMMANDS)
-    target_compile_options(${library} PRIVATE $<$<CONFIG:Quick>:-O0>)
-  endforeach()
 endif()
 
 # ---- The core: no YAML, no terminal, no threads --------------------------------------------
-rejoin_library(rejoin_model STATIC model PRECOMPILE <algorithm> <functional> <memory> <set>
-  model/check.hpp model/env.hpp model/facts.hpp model/schedule.hpp)
+rejoin_library(rejoin_protocols OBJECT protocols)
+target_sources(rejoin_protocols PRIVATE model/mutant.cpp)
 rejoin_library(rejoin_run STATIC sim/run)
+rejoin_library(rejoin_invariants OBJECT sim/invariants)
 rejoin_library(rejoin_kernel STATIC sim/kernel)
-add_library(rejoin_component STATIC protocols/node/component.cpp)
-target_link_libraries(rejoin_component PUBLIC rejoin_flags)
-target_precompile_headers(rejoin_component REUSE_FROM rejoin_model)
-set(REJOIN_PROTOCOLS rejoin_model rejoin_component)
-foreach(folder log raft store reconcile client coordinator node)
-  rejoin_library(rejoin_${folder} STATIC protocols/${folder})
-  list(APPEND REJOIN_PROTOCOLS rejoin_${folder})
-endforeach()
-foreach(folder versions membership partitioning sync)
-  rejoin_library(rejoin_${folder} OBJECT protocols/${folder})
-  list(APPEND REJOIN_PROTOCOLS rejoin_${folder})
-endforeach()
-
-rejoin_library(rejoin_distributions OBJECT sim/distributions)
-if(REJOIN_UNITY)  # for the few batches of a folder its own headers are not worth it
-  rejoin_library(rejoin_faults OBJECT sim/faults)
-  rejoin_library(rejoin_invariants OBJECT sim/invariants)
-else()
-  rejoin_library(rejoin_faults OBJECT sim/faults PRECOMPILE <algorithm> <memory> sim/faults/fault.hpp)
-  rejoin_library(rejoin_invariants OBJECT sim/invariants
-    PRECOMPILE <algorithm> <set> sim/invariants/evidence.hpp)
-endif()
+rejoin_library(rejoin_model STATIC model)
+rejoin_library(rejoin_faults OBJECT sim/faults)
 rejoin_library(rejoin_systems OBJECT scenarios/systems)
-set(REJOIN_SIMULATOR rejoin_systems rejoin_run rejoin_faults rejoin_invariants rejoin_kernel rejoin_distributions)
-set(REJOIN_CORE ${REJOIN_SIMULATOR} ${REJOIN_PROTOCOLS})
+rejoin_library(rejoin_distributions OBJECT sim/distributions)
+set(REJOIN_SIMULATOR rejoin_systems rejoin_run rejoin_faults rejoin_invariants rejoin_kernel
+  rejoin_distributions rejoin_model)
+set(REJOIN_CORE ${REJOIN_SIMULATOR} rejoin_protocols)
 
 # For our own programs alone: others that link the simulator keep their allocator.
 if(REJOIN_SANITIZE)
@@ -335,26 +293,25 @@ endif()
 # Runs canonical schedules; built by every compiler to show that they agree.
 add_executable(rejoin_digests EXCLUDE_FROM_ALL tests/digest/digests.cpp
   tests/support/seed_schedule.cpp)
+target_precompile_headers(rejoin_digests REUSE_FROM rejoin_precompiled)
 rejoin_link(rejoin_digests ${REJOIN_CORE})
 
 # ---- Programs ------------------------------------------------------------------------------
 if(NOT REJOIN_CORE_ONLY)
   # The same protocols with every planted bug compiled in.
-  foreach(library IN LISTS REJOIN_PROTOCOLS)
-    rejoin_hunt_library(${library})
-    list(APPEND REJOIN_PROTOCOLS_hunt ${library}_hunt)
-  endforeach()
-  # rejoin_program(NAME PROTOCOL_LIBRARY...)
-  function(rejoin_program name)
-    if(NOT EXISTS ${PROJECT_SOURCE_DIR}/sim/app/main.cpp)
-      return()
-    endif()
+  rejoin_library(rejoin_protocols_hunt OBJECT protocols)
+  target_sources(rejoin_protocols_hunt PRIVATE model/mutant.cpp)
+  target_compile_definitions(rejoin_protocols_hunt PUBLIC REJOIN_HUNT)
+  # rejoin_program(NAME PROTOCOL_LIBRARY)
+  function(rejoin_program name protocols)
     add_executable(${name} sim/app/main.cpp)
-    rejoin_link(${name} rejoin_allocator ${REJOIN_COMMANDS} ${REJOIN_SIMULATOR} ${ARGN})
+    target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
+    rejoin_link(${name} rejoin_allocator ${REJOIN_COMMANDS} ${REJOIN_SIMULATOR} ${protocols})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
   endfunction()
-  rejoin_program(rejoin ${REJOIN_PROTOCOLS})
-  rejoin_program(rejoin-hunt ${REJOIN_PROTOCOLS_hunt})
+  rejoin_program(rejoin rejoin_protocols)
+  rejoin_program(rejoin-hunt rejoin_protocols_hunt)
+  set_target_properties(rejoin-hunt rejoin_protocols_hunt PROPERTIES EXCLUDE_FROM_ALL ON)
   include(sim/install/install.cmake)
 elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL wasm32)
   include(sim/play/wasm/playground.cmake)
@@ -364,19 +321,23 @@ endif()
 find_path(RAFT_HEADERS raft/fixture.h)
 find_library(RAFT_LIBRARY raft)
 if(RAFT_HEADERS AND RAFT_LIBRARY AND NOT REJOIN_CORE_ONLY)
-  add_library(rejoin_libraft MODULE scenarios/systems/libraft/libraft.cpp)
+  add_library(rejoin_libraft MODULE EXCLUDE_FROM_ALL scenarios/systems/libraft/libraft.cpp)
   target_include_directories(rejoin_libraft PRIVATE ${PROJECT_SOURCE_DIR} ${RAFT_HEADERS})
   target_compile_options(rejoin_libraft PRIVATE -Wall -Wextra -Wshadow -Wconversion)
   target_link_libraries(rejoin_libraft PRIVATE ${RAFT_LIBRARY})
-  # Every build puts it where the scenario looks for it.
+  # Its scenarios look for it in build/quick/systems.
   set_target_properties(rejoin_libraft PROPERTIES PREFIX "" OUTPUT_NAME libraft
-    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_SOURCE_DIR}/build/systems)
+    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/systems)
 endif()
 
+# One test checks that the benchmarks build, if their library is there.
+if(REJOIN_TESTS)
+  find_package(benchmark CONFIG QUIET)
+endif()
+if(benchmark_FOUND AND NOT REJOIN_CORE_ONLY)
+  add_subdirectory(bench)
+endif()
 if(REJOIN_TESTS)
   enable_testing()
   add_subdirectory(tests)
-endif()
-if(REJOIN_BENCH AND NOT REJOIN_CORE_ONLY)
-  add_subdirectory(bench)
 endif()

@@ -1,16 +1,20 @@
 # Benchmarks: what ./dev bench runs, one program a subject. Tests never judge wall time.
-find_package(benchmark REQUIRED)
 
 add_custom_target(rejoin_bench)
+if(REJOIN_BENCH)
+  set_target_properties(rejoin_bench PROPERTIES EXCLUDE_FROM_ALL OFF)
+endif()
 function(rejoin_bench name)
-  add_executable(${name} ${name}.cpp)
+  add_executable(${name} EXCLUDE_FROM_ALL ${name}.cpp)
   target_link_libraries(${name} PRIVATE rejoin_flags benchmark::benchmark benchmark::benchmark_main)
+  target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
   rejoin_link(${name} ${ARGN})
   add_dependencies(rejoin_bench ${name})
 endfunction()
 
 # The schedule of T0 to T5 that tests have, too.
-add_library(rejoin_bench_schedule OBJECT ${PROJECT_SOURCE_DIR}/tests/support/seed_schedule.cpp)
+add_library(rejoin_bench_schedule OBJECT EXCLUDE_FROM_ALL
+  ${PROJECT_SOURCE_DIR}/tests/support/seed_schedule.cpp)
 target_link_libraries(rejoin_bench_schedule PUBLIC rejoin_flags)
 
 rejoin_bench(kernel_bench rejoin_kernel rejoin_distributions rejoin_model)
@@ -21,10 +25,11 @@ rejoin_bench(nodes_bench rejoin_allocator rejoin_bench_schedule ${REJOIN_CORE})
 rejoin_bench(allocation_bench rejoin_bench_schedule ${REJOIN_CORE})
 target_sources(allocation_bench PRIVATE ${PROJECT_SOURCE_DIR}/tests/scale/allocations.cpp)
 rejoin_bench(memory_bench rejoin_bench_schedule ${REJOIN_CORE})
-rejoin_bench(reconcile_bench rejoin_reconcile rejoin_model)
-rejoin_bench(repair_bench rejoin_reconcile rejoin_store rejoin_log rejoin_versions rejoin_component rejoin_model)
-rejoin_bench(versions_bench rejoin_versions rejoin_model)
+rejoin_bench(reconcile_bench rejoin_protocols rejoin_model)
+rejoin_bench(repair_bench rejoin_protocols rejoin_model)
+rejoin_bench(versions_bench rejoin_protocols rejoin_model)
 add_subdirectory(peers)
+add_dependencies(rejoin_bench peers_rejoin)
 # Starts the program as its second process.
 rejoin_bench(verify_bench rejoin_allocator rejoin_bench_schedule ${REJOIN_COMMANDS} ${REJOIN_CORE})
 target_compile_definitions(verify_bench PRIVATE REJOIN_BINARY_DIR="${PROJECT_BINARY_DIR}")

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kOwnersMax = 1'000;  // no cluster has more copies
 
 // Owners of a partition are distinct nodes. None at all is no mistake: nobody may be left.
-bool well_formed(const std::vector<NodeId>& owners) {
+bool is_usable(const std::vector<NodeId>& owners) {
   if (owners.size() > kOwnersMax) return false;
   std::vector<NodeId> sorted = owners;
   std::stable_sort(sorted.begin(), sorted.end());
@@ -20,17 +20,17 @@ bool well_formed(const std::vector<NodeId>& owners) {
          std::adjacent_find(sorted.begin(), sorted.end()) == sorted.end();
 }
 
-bool well_formed(const PartitionMap& map) {
+bool is_usable(const PartitionMap& map) {
   return !map.epoch.is_none() && map.partition_count() != 0 &&
          map.partition_count() <= kPartitionsMax &&
          std::all_of(map.owners.begin(), map.owners.end(),
-                     [](const std::vector<NodeId>& owners) { return well_formed(owners); });
+                     [](const std::vector<NodeId>& owners) { return is_usable(owners); });
 }
 
 }  // namespace
 
 MapCache::Taken MapCache::take(PartitionMap map) {
-  if (!well_formed(map)) return Taken::malformed;
+  if (!is_usable(map)) return Taken::malformed;
   if (map.epoch <= map_.epoch) return Taken::old_news;
   map_ = std::move(map);
   return Taken::replaced;

@@ -27,7 +27,6 @@ REGISTER_MESSAGE(RepairReadReply, Purpose::repair);
 REGISTER_MESSAGE(HintedWrite, Purpose::foreground);
 REGISTER_MESSAGE(HintedWriteReply, Purpose::foreground);
 
-using coordinator_detail::contains;
 using coordinator_detail::is_write;
 
 // ---- Requests ------------------------------------------------------------------------------

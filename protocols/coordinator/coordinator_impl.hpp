@@ -16,6 +16,7 @@
 #include "protocols/coordinator/missed_writes.hpp"
 #include "protocols/coordinator/read_repairs.hpp"
 #include "protocols/coordinator/replica.hpp"
+#include "protocols/node/node_list.hpp"
 
 namespace rejoin {
 
@@ -24,10 +25,6 @@ namespace coordinator_detail {
 // Timers besides those of requests, which bear the number of the client.
 inline constexpr TimerId kMissedTimer{1ULL << 40U};
 inline constexpr TimerId kRepairTimer{2ULL << 40U};
-
-[[nodiscard]] inline bool contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
 
 // The latest request of one client. A client has one operation open at a time, so what comes
 // before it has no one waiting any more.

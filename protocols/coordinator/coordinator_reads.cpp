@@ -7,8 +7,6 @@
 
 namespace rejoin {
 
-using coordinator_detail::contains;
-
 void Coordinator::Impl::start_read(Request& request) {
   find_owners(request);
   request.answered = false;

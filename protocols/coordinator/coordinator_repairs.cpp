@@ -8,7 +8,6 @@
 
 namespace rejoin {
 
-using coordinator_detail::contains;
 using coordinator_detail::kRepairTimer;
 
 namespace {

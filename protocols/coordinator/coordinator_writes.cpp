@@ -8,7 +8,6 @@
 
 namespace rejoin {
 
-using coordinator_detail::contains;
 using coordinator_detail::is_write;
 
 // There is no timeout: an acknowledgement that comes late is as true, and nobody but the client

@@ -17,7 +17,7 @@ using membership::JoinRequest;
 namespace {
 
 // Redirects followed without a pause; two nodes that name each other are then left alone a while.
-constexpr std::uint32_t kRedirectsMax = 3;
+constexpr std::uint32_t kJoinRedirectsMax = 3;
 // Nodes whose requests a leader keeps; the others ask again by themselves.
 constexpr std::size_t kWaitingMax = 1024;
 
@@ -188,7 +188,7 @@ void Membership::take_answer(Address from, const JoinReply& reply) {
     case JoinAnswer::redirect:
       if (!was_unanswered) return;
       if (reply.leader == env_.self() || reply.leader.is_none()) break;
-      if (redirects_ == kRedirectsMax) break;
+      if (redirects_ == kJoinRedirectsMax) break;
       ++redirects_;
       return ask_at(reply.leader);
     case JoinAnswer::wrong_cluster:

@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "protocols/node/node_list.hpp"
+
 namespace rejoin {
 
 namespace {
-
-bool contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
 
 // Of an owner: the first is the primary, the others are replicas.
 bool is_primary(const std::vector<NodeId>& owners, NodeId node) {

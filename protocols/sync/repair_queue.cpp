@@ -7,6 +7,7 @@
 
 #include "model/check.hpp"
 #include "model/random.hpp"
+#include "protocols/node/node_list.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -14,10 +15,6 @@ namespace {
 
 // The pause after the n-th failure in a row doubles up to this many times.
 constexpr std::uint32_t kDoublingsMax = 4;
-
-[[nodiscard]] bool contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
 
 void add_missing(std::vector<NodeId>& nodes, const std::vector<NodeId>& more) {
   for (const NodeId node : more) {

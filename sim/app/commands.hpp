@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "model/release.hpp"
+#include "sim/app/commit.hpp"
 #include "sim/explore/campaign.hpp"
 #include "sim/explore/engines.hpp"
 #include "sim/explore/space_bounds.hpp"
@@ -245,8 +246,6 @@ void set_planter(Planter plant);
 void set_planted();
 // For -j: as many as there are.
 [[nodiscard]] std::uint32_t all_cores();
-// The commit that this program was built from, as far as it was known; may be empty.
-[[nodiscard]] std::string build_commit();
 
 // `error: WHAT`, and `  hint: HINT` unless that is empty.
 [[nodiscard]] std::string error_text(std::string_view what, std::string_view hint = {});

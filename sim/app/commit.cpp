@@ -1,4 +1,4 @@
-#include "sim/app/commands.hpp"
+#include "sim/app/commit.hpp"
 
 namespace rejoin::app {
 

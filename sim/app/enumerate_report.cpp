@@ -12,6 +12,8 @@
 
 namespace rejoin::app {
 
+using rejoin::to_text;  // other files of this library declare overloads that would hide it
+
 namespace enumerating {
 namespace {
 

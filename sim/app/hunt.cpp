@@ -51,8 +51,10 @@ ExitStatus run_sibling(const HuntCommand& command) {
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
   ::execv(sibling.c_str(), pointers.data());
-  print_error(error_text("cannot run `" + sibling + "`: " + std::strerror(errno),
-                         "not installed; ./dev test builds it in the sources of rejoin"));
+  print_error(
+      error_text("cannot run `" + sibling + "`: " + std::strerror(errno),
+                 "it is not installed; in the sources of rejoin, `cmake --build build/quick "
+                 "--target rejoin-hunt` builds it"));
   return ExitStatus::own_failure;
 }
 

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "model/check.hpp"
 #include "reports/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/init_program.hpp"
@@ -203,8 +204,10 @@ const Language* find_language(std::string_view name) {
 
 ExitStatus execute(const InitCommand& command) {
   if (!command.program.empty()) return init_program(command.program, command.folder);
-  const Language& language =
-      command.language.empty() ? languages().front() : *find_language(command.language);
+  const Language* const found =
+      command.language.empty() ? &languages().front() : find_language(command.language);
+  CHECK_THAT(found != nullptr);
+  const Language& language = *found;
   const fs::path folder = command.folder;
   std::error_code error;
   if (fs::is_directory(folder, error) && !is_vacant(folder)) {

@@ -6,15 +6,16 @@ set -uo pipefail
 rejoin=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit 1
 readonly FOLDER=scenarios/systems/libraft
+readonly BUILT=$(dirname "$rejoin")/systems
 readonly MENDED=(--set 'cluster.system.settings.mends="last-index, no-leader, old-terms"')
 
-[ -f build/systems/libraft.so ] ||
+[ -f "$BUILT/libraft.so" ] ||
   { echo 'skipped: canonical/raft is not installed (Debian: libraft-dev)'; exit 77; }
 status=0
 expect() { # STATUS WHAT COMMAND...
   local wanted=$1 what=$2 output found
   shift 2
-  output=$("$@" 2>&1)
+  output=$("$@" --set "cluster.system.folder=$BUILT" 2>&1)
   found=$?
   [ $found -eq "$wanted" ] && return
   printf '%s: exit status %d, not %d\n%s\n' "$what" $found "$wanted" "$output"

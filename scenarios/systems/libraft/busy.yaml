@@ -7,7 +7,7 @@ cluster:
   clients: 3
   system:
     library: libraft.so
-    folder: ../../../build/systems
+    folder: ../../../build/quick/systems
     settings: { election-timeout-ms: 150, heartbeat-ms: 30, install-snapshot-ms: 300, pre-vote: { pick: [0, 1] }, snapshot-threshold: { pick: [3, 10, 1024] }, snapshot-trailing: { pick: [1, 3, 128] } }
 client: { timeout: 1s }
 timeline:

@@ -9,7 +9,7 @@ cluster:
   system:
     library:
       file: libraft.so
-      folder: ../../../../build/systems
+      folder: ../../../../build/quick/systems
       settings:
         election-timeout-ms: 150
         heartbeat-ms: 30

@@ -7,7 +7,7 @@ cluster:
   clients: 3
   system:
     library: libraft.so
-    folder: ../../../../build/systems
+    folder: ../../../../build/quick/systems
     settings: { election-timeout-ms: 150, heartbeat-ms: 30 }
 client: { timeout: 1s }
 timeline:
