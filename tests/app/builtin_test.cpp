@@ -12,7 +12,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::builtin_test {
 namespace {
 
 using namespace test;
@@ -83,7 +83,8 @@ TEST_CASE("the program has every scenario file but those of what once failed, or
   }
 }
 
-TEST_CASE("a copy of any built-in scenario means the same elsewhere, and each is described") {
+TEST_CASE("a copy of any built-in scenario means the same elsewhere, and each is described" *
+          doctest::test_suite("extended")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
     const std::string name(file.name);
     if (name.starts_with("maelstrom/")) continue;  // what runs there is said elsewhere
@@ -136,7 +137,8 @@ TEST_CASE("a built-in scenario is extended, or copied and changed") {
   CHECK_FALSE(has(elsewhere.types("rejoin run mine.yaml --no-expect").out, "node-3 restarts"));
 }
 
-TEST_CASE("every command takes names, and what it tells people to type works in that folder") {
+TEST_CASE("every command takes names, and what it tells people to type works in that folder" *
+          doctest::test_suite("extended")) {
   const Elsewhere elsewhere;
   CHECK(has(elsewhere.types("rejoin run t0-t5 --verify").out, "Verified: a second process"));
   CHECK(elsewhere.types("rejoin validate t0-t5")
@@ -211,4 +213,4 @@ TEST_CASE("list scenarios has a line for each, by folder") {
   CHECK(has(elsewhere.types("rejoin list").out, "files, such as `"));
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::builtin_test

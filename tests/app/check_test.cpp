@@ -6,7 +6,7 @@
 
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::check_test {
 
 namespace {
 
@@ -157,7 +157,7 @@ TEST_CASE("counters and sets have judges of their own") {
   CHECK(verdict(set + done(0, "read", "[2]")) == "fail");
 }
 
-TEST_CASE("what a run exports is judged as the run was") {
+TEST_CASE("what a run exports is judged as the run was" * doctest::test_suite("extended")) {
   const test::Scratch scratch;
   const auto keys_of = [](const std::string& out) {
     std::set<std::string> keys;
@@ -244,4 +244,4 @@ TEST_CASE("an invariant that needs more than a history is refused with those tha
   CHECK(test::rejoin({"check", file}).status == 1);  // nothing was read
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::check_test

@@ -11,7 +11,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::ci_test {
 namespace {
 
 using namespace test;
@@ -165,7 +165,8 @@ TEST_CASE(
 }
 
 // As the workflow asks for it, with fewer seeds.
-TEST_CASE("ci: every scenario that this project searches passes its first seeds") {
+TEST_CASE("ci: every scenario that this project searches passes its first seeds" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   fs::create_directory_symlink(REJOIN_SOURCE_DIR "/scenarios", scratch.path("scenarios"));
   const Finished done =
@@ -185,4 +186,4 @@ TEST_CASE("ci: every scenario that this project searches passes its first seeds"
   CHECK(suites == searched);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::ci_test

@@ -12,7 +12,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::compare_test {
 namespace {
 
 using namespace test;
@@ -71,7 +71,8 @@ struct Own {
 
 }  // namespace
 
-TEST_CASE("compare: the report, JSON and CSV are the same bytes whatever -j") {
+TEST_CASE("compare: the report, JSON and CSV are the same bytes whatever -j" *
+          doctest::test_suite("extended")) {
   for (const std::string kind : {"text", "json", "csv", "markdown", "svg"}) {
     const std::vector<std::string> words = {"--sync", "none,rejoin-sync", "--seeds", "7",
                                             "--out",  kind + "=-"};
@@ -86,7 +87,8 @@ TEST_CASE("compare: the report, JSON and CSV are the same bytes whatever -j") {
   }
 }
 
-TEST_CASE("compare: removing a strategy changes no other strategy's numbers") {
+TEST_CASE("compare: removing a strategy changes no other strategy's numbers" *
+          doctest::test_suite("extended")) {
   const auto of = [](const std::string& sync) {
     const Finished done = compare({"--sync", sync, "--seeds", "8", "--out", "json=-"});
     std::map<std::string, json> out;
@@ -122,7 +124,7 @@ TEST_CASE("compare: strategies may stand apart, as people type them") {
   }
 }
 
-TEST_CASE("compare: wrong words are said, with what is allowed") {
+TEST_CASE("compare: wrong words are said, with what is allowed" * doctest::test_suite("extended")) {
   check_refused({}, {"needs --sync", "--sync none,rejoin-sync"});
   check_refused({"--sync", "none,merkel"},
                 {"there is no mechanism `merkel`", "did you mean `merkle`?"});
@@ -173,7 +175,8 @@ TEST_CASE("compare: a strategy that a scenario refuses is bad input that says wh
                 {"versioned-merge", "version"});
 }
 
-TEST_CASE("compare: too few seeds give no interval, and it is said how many it takes") {
+TEST_CASE("compare: too few seeds give no interval, and it is said how many it takes" *
+          doctest::test_suite("extended")) {
   const Finished few = compare({"--sync", "none,rejoin-sync", "--seeds", "5"});
   CHECK(few.status == 0);
   CHECK(has(few.out, "too few seeds"));
@@ -182,7 +185,8 @@ TEST_CASE("compare: too few seeds give no interval, and it is said how many it t
   CHECK_FALSE(has(enough.out, "too few seeds"));
 }
 
-TEST_CASE("compare: what is varied makes cells, and fits where there are sizes enough") {
+TEST_CASE("compare: what is varied makes cells, and fits where there are sizes enough" *
+          doctest::test_suite("extended")) {
   const Finished done =
       rejoin({"compare", "scenarios/compare/size.yaml", "--sync", "rejoin-sync,merkle", "--vary",
               "timeline.load.write.keys=key-1..key-30,key-1..key-300,key-1..key-3000", "--seeds",
@@ -198,7 +202,8 @@ TEST_CASE("compare: what is varied makes cells, and fits where there are sizes e
   CHECK(exponents.at("merkle") < 0.3);
 }
 
-TEST_CASE("compare: thresholds are printed with the actual value, and fail the comparison") {
+TEST_CASE("compare: thresholds are printed with the actual value, and fail the comparison" *
+          doctest::test_suite("extended")) {
   const Own own;
   const std::string text = read_file(own.file);
   const auto with = [&](const std::string& limit) {
@@ -219,7 +224,8 @@ TEST_CASE("compare: thresholds are printed with the actual value, and fail the c
   CHECK(has(wrong.err, "own.yaml:5:"));
 }
 
-TEST_CASE("compare: a baseline is kept, compared with, and refused to other comparisons") {
+TEST_CASE("compare: a baseline is kept, compared with, and refused to other comparisons" *
+          doctest::test_suite("extended")) {
   const Own own;
   const Finished saved =
       own.run({"--sync", "none,rejoin-sync", "--seeds", "6", "--save-baseline", "before"});
@@ -287,7 +293,8 @@ TEST_CASE("compare: without a file outputs go below results/, with latest beside
   CHECK(has(read_file(folder + "comparison.html"), "\"kind\":\"comparison\""));
 }
 
-TEST_CASE("compare: the first signal ends it with the seeds that are whole") {
+TEST_CASE("compare: the first signal ends it with the seeds that are whole" *
+          doctest::test_suite("extended")) {
   const Own own;
   const std::string report = own.scratch.path("comparison.json");
   Running running({"compare", own.file, "--sync", "none,merkle", "--seeds", "1..100000", "-j", "1",
@@ -306,4 +313,4 @@ TEST_CASE("compare: the first signal ends it with the seeds that are whole") {
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::compare_test

@@ -7,8 +7,9 @@
 #include "protocols/sync/mechanism.hpp"
 #include "sim/app/command_help.hpp"
 #include "tests/support/process.hpp"
+#include "tests/support/skip.hpp"
 
-namespace rejoin {
+namespace rejoin::completion_test {
 
 namespace {
 
@@ -50,7 +51,7 @@ std::vector<Offered> offered_by(const std::string& shell, const std::string& dri
   words.insert(words.end(), lines.begin(), lines.end());
   const test::Finished finished = test::run_program("/usr/bin/env", words);
   if (finished.status == 127) {
-    MESSAGE("skipped: there is no ", shell);
+    test::skip("there is no " + shell);
     return {};
   }
   CHECK(finished.status == 0);
@@ -115,7 +116,7 @@ TEST_CASE("completion offers what the parser and the registries know") {
   CHECK(offered({"--bug", "raft-no-pre-vote", "ru"}).has("run"));
 }
 
-TEST_CASE("completion of each flag knows its values") {
+TEST_CASE("completion of each flag knows its values" * doctest::test_suite("extended")) {
   CHECK(offered({"run", "--out", ""}).has("mermaid"));
   CHECK_FALSE(offered({"fuzz", "--out", ""}).has("mermaid"));
   CHECK(offered({"fuzz", "--out", ""}).has("junit"));
@@ -145,7 +146,8 @@ TEST_CASE("completion of each flag knows its values") {
   }
 }
 
-TEST_CASE("completion of --set follows the schema, and the steps of the file") {
+TEST_CASE("completion of --set follows the schema, and the steps of the file" *
+          doctest::test_suite("extended")) {
   const auto settings = [](const std::string& word) {
     return offered({"run", kSeed, "--set", word});
   };
@@ -175,7 +177,7 @@ done
 )");
 }
 
-TEST_CASE("fish completes what is typed") {
+TEST_CASE("fish completes what is typed" * doctest::test_suite("extended")) {
   ask("fish", R"(source $argv[1]
 for line in $argv[2..-1]
     echo "== $line"
@@ -184,7 +186,7 @@ end
 )");
 }
 
-TEST_CASE("zsh completes what is typed") {
+TEST_CASE("zsh completes what is typed" * doctest::test_suite("extended")) {
   // In a terminal of its own: nothing else has the completion of zsh.
   ask("zsh", R"(zmodload zsh/zpty
 zpty shell zsh -f -i
@@ -225,4 +227,4 @@ TEST_CASE("completion says how to install it in each shell") {
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::completion_test

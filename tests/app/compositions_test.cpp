@@ -6,9 +6,10 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::compositions_test {
 
-TEST_CASE("fuzz: every composition that is said to keep its promises keeps them") {
+TEST_CASE("fuzz: every composition that is said to keep its promises keeps them" *
+          doctest::test_suite("extended")) {
   const test::Scratch scratch;
   std::istringstream lines(test::read_file(REJOIN_SOURCE_DIR "/scenarios/fuzz/compositions.txt"));
   std::size_t searched = 0;
@@ -41,4 +42,4 @@ TEST_CASE("fuzz: every composition that is said to keep its promises keeps them"
   CHECK(searched > 30);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::compositions_test

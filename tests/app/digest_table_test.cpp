@@ -7,7 +7,7 @@
 
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::digest_table_test {
 namespace {
 
 // What one build prints.
@@ -92,4 +92,4 @@ TEST_CASE("a build that fails, and too few rows, are failures") {
   CHECK(has(failed.err, "b failed: /bin/false"));
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::digest_table_test

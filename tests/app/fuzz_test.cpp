@@ -14,7 +14,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::fuzz_test {
 namespace {
 
 using namespace test;
@@ -124,7 +124,8 @@ TEST_CASE("fuzz command: what it cannot do is said before the first seed, with e
   }
 }
 
-TEST_CASE("fuzz command: 1 and 2 workers, and shards joined, write the same bytes") {
+TEST_CASE("fuzz command: 1 and 2 workers, and shards joined, write the same bytes" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const auto lines = [&](const std::string& seeds, const std::string& jobs) {
     const Finished done =
@@ -140,7 +141,8 @@ TEST_CASE("fuzz command: 1 and 2 workers, and shards joined, write the same byte
   CHECK(lines("1..7", "2") + lines("8..33", "1") + lines("34..60", "2") == whole);
 }
 
-TEST_CASE("fuzz command: a failure is saved, shrunk, runs red, and green once a sync mends it") {
+TEST_CASE("fuzz command: a failure is saved, shrunk, runs red, and green once a sync mends it" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::vector<std::string> words = {"fuzz",   kFuzz,   "--sync",     "none",
                                           "--runs", "10",    "--save-dir", scratch.path("found"),
@@ -174,7 +176,8 @@ TEST_CASE("fuzz command: a failure is saved, shrunk, runs red, and green once a 
   CHECK(has(second.out, "0 of 1 seed failed"));
 }
 
-TEST_CASE("fuzz command: what --sync and --set make of a scenario has failures of its own") {
+TEST_CASE("fuzz command: what --sync and --set make of a scenario has failures of its own" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string file = REJOIN_SOURCE_DIR "/" + kFuzz;
   const auto there = [&](const std::string& words) {
@@ -244,7 +247,8 @@ TEST_CASE("fuzz command: a name that is no UTF-8 ends nothing") {
   check_saved_is_whole(scratch.path("found"));
 }
 
-TEST_CASE("fuzz command: what a planted bug broke is reproduced by the program that has it") {
+TEST_CASE("fuzz command: what a planted bug broke is reproduced by the program that has it" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const Finished done =
       run_program(REJOIN_BINARY_DIR "/rejoin-hunt",
@@ -319,7 +323,8 @@ TEST_CASE(
   CHECK(has(in_one_line(done.out), "1 of 3 steps were applied"));
 }
 
-TEST_CASE("fuzz command: kill -9 loses nothing that had ended, and the next campaign knows") {
+TEST_CASE("fuzz command: kill -9 loses nothing that had ended, and the next campaign knows" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string folder = scratch.path("found");
   {
@@ -349,7 +354,8 @@ TEST_CASE("fuzz command: kill -9 loses nothing that had ended, and the next camp
   }
 }
 
-TEST_CASE("fuzz command: the first signal ends it with what it has") {
+TEST_CASE("fuzz command: the first signal ends it with what it has" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string folder = scratch.path("found");
   Running campaign({"fuzz", kFuzz, "--sync", "none", "--runs", "1000000", "-j", "2", "--save-dir",
@@ -362,7 +368,8 @@ TEST_CASE("fuzz command: the first signal ends it with what it has") {
   CHECK(report["ran"] >= 20);
 }
 
-TEST_CASE("fuzz command: a disk that is full midway is said, and what was saved is whole") {
+TEST_CASE("fuzz command: a disk that is full midway is said, and what was saved is whole" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string folder = scratch.path("found");
   // No file may be longer than this: to the program it is what a full disk is.
@@ -453,7 +460,8 @@ TEST_CASE("run --bisect: what cannot be judged exits with 125, whatever is wrong
             .status == 125);
 }
 
-TEST_CASE("run --bisect: a saved failure is bad while it shows what it was saved for, no other") {
+TEST_CASE("run --bisect: a saved failure is bad while it shows what it was saved for, no other" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string file = scratch.path("small.yaml");
   REQUIRE(rejoin({"shrink", "scenarios/seed/t0-t5.yaml", "--no-expect", "--save", file}).status ==
@@ -479,4 +487,4 @@ TEST_CASE("run --bisect: a saved failure is bad while it shows what it was saved
   CHECK(rejoin({"run", saved_for("no-stale-read-0", "no-stale-read"), "--bisect"}).status == 125);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::fuzz_test

@@ -30,7 +30,7 @@
 #include "sim/kernel/kernel.hpp"
 #include "tests/support/machines.hpp"
 
-namespace rejoin::app {
+namespace rejoin::app::guard_test {
 namespace {
 
 struct Ended {
@@ -315,4 +315,4 @@ TEST_CASE("a process of the simulated cluster that reads the real clock is caugh
       "virtual time alone"));
 }
 
-}  // namespace rejoin::app
+}  // namespace rejoin::app::guard_test

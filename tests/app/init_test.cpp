@@ -9,7 +9,7 @@
 #include "sim/app/init.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::init_test {
 
 namespace {
 
@@ -98,4 +98,4 @@ TEST_CASE("init says what it needs, and which languages there are") {
                 scratch.path(""), 0);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::init_test

@@ -5,8 +5,9 @@
 #include "sim/app/command_help.hpp"
 #include "sim/app/manual.hpp"
 #include "tests/support/process.hpp"
+#include "tests/support/skip.hpp"
 
-namespace rejoin {
+namespace rejoin::manual_test {
 
 namespace {
 
@@ -15,7 +16,7 @@ test::Finished given_to(std::vector<std::string> reader, const std::string& page
   const test::Scratch scratch;
   reader.push_back(scratch.write("page.1", page));
   test::Finished out = test::run_program("/usr/bin/env", reader);
-  if (out.status == 127) MESSAGE("skipped: there is no ", reader.front());
+  if (out.status == 127) test::skip("there is no " + reader.front());
   return out;
 }
 
@@ -40,7 +41,7 @@ void check_by_mandoc(const std::string& page) {
 
 }  // namespace
 
-TEST_CASE("every manual page is right to its readers") {
+TEST_CASE("every manual page is right to its readers" * doctest::test_suite("extended")) {
   std::vector<std::vector<std::string>> pages = {{"man"}};
   for (const app::CommandHelp& command : app::command_help()) {
     pages.push_back({"man", std::string(command.name)});
@@ -59,7 +60,7 @@ TEST_CASE("every manual page is right to its readers") {
   }
 }
 
-TEST_CASE("a manual page shows text as it is") {
+TEST_CASE("a manual page shows text as it is" * doctest::test_suite("extended")) {
   const app::Usage odd{
       .name = "run",
       .about = ".TH is text, and so is `it's` \\n",
@@ -71,4 +72,4 @@ TEST_CASE("a manual page shows text as it is") {
   CHECK(text.find(" 'quoted' \"a\"\n") != std::string::npos);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::manual_test

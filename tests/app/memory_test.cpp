@@ -3,7 +3,7 @@
 
 #include "tests/support/process.hpp"
 
-namespace rejoin::app {
+namespace rejoin::app::memory_test {
 
 TEST_CASE("every command that runs in workers refuses a cluster that fits no worker") {
   for (const std::string command : {"fuzz", "shrink", "enumerate", "explain"}) {
@@ -15,4 +15,4 @@ TEST_CASE("every command that runs in workers refuses a cluster that fits no wor
   }
 }
 
-}  // namespace rejoin::app
+}  // namespace rejoin::app::memory_test

@@ -11,7 +11,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::out_test {
 
 namespace {
 
@@ -212,4 +212,4 @@ TEST_CASE("a trace says why messages do not arrive, and what else befell them") 
   CHECK(has(twice.out, "is duplicated\n"));
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::out_test

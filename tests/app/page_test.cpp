@@ -10,7 +10,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::page_test {
 namespace {
 
 using namespace test;
@@ -98,7 +98,8 @@ TEST_CASE("--open without a browser says where the page is, and is no failure") 
   CHECK(has(nowhere.err, "standard output"));
 }
 
-TEST_CASE("the page of a campaign has its failures, each with a command that shows it") {
+TEST_CASE("the page of a campaign has its failures, each with a command that shows it" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string page = scratch.path("page.html");
   const std::string report = scratch.path("report.json");
@@ -127,7 +128,8 @@ TEST_CASE("the page of a campaign has its failures, each with a command that sho
   CHECK(faults.contains("crash"));
 }
 
-TEST_CASE("the page of a hunt has a row a bug, with the seeds that it took") {
+TEST_CASE("the page of a hunt has a row a bug, with the seeds that it took" *
+          doctest::test_suite("extended")) {
   const Scratch scratch;
   const std::string page = scratch.path("page.html");
   const Finished done = rejoin({"hunt", "--bug", "sync-blind-hook", "--bug", "sync-no-tombstones",
@@ -147,4 +149,4 @@ TEST_CASE("the page of a hunt has a row a bug, with the seeds that it took") {
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::page_test

@@ -11,7 +11,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::questions_test {
 namespace {
 
 using namespace test;
@@ -77,7 +77,8 @@ void with_every_seed(const Claim& claim) {
 
 }  // namespace
 
-TEST_CASE("question rejoin: what each way to come back costs after two absences") {
+TEST_CASE("question rejoin: what each way to come back costs after two absences" *
+          doctest::test_suite("extended")) {
   const Answer answer("rejoin.yaml");
   with_every_seed([&](std::uint64_t seed) {
     const auto bytes = [&](const char* name) { return answer.of(name, 0, seed, "repair_bytes"); };
@@ -87,7 +88,8 @@ TEST_CASE("question rejoin: what each way to come back costs after two absences"
   });
 }
 
-TEST_CASE("question short-outage: a hook needs a removal, a hint the lack of one") {
+TEST_CASE("question short-outage: a hook needs a removal, a hint the lack of one" *
+          doctest::test_suite("extended")) {
   const Answer answer("short-outage.yaml");
   with_every_seed([&](std::uint64_t seed) {
     CHECK(answer.of("hook-copy", 0, seed, "stale_keys") == 50);
@@ -97,7 +99,8 @@ TEST_CASE("question short-outage: a hook needs a removal, a hint the lack of one
   });
 }
 
-TEST_CASE("question hint-window: hints bring back outages that fit into their window") {
+TEST_CASE("question hint-window: hints bring back outages that fit into their window" *
+          doctest::test_suite("extended")) {
   const Answer answer("hint-window.yaml");
   with_every_seed([&](std::uint64_t seed) {
     CHECK(answer.of("hinted-handoff", 1, seed, "stale_keys") == 0);
@@ -106,7 +109,8 @@ TEST_CASE("question hint-window: hints bring back outages that fit into their wi
   });
 }
 
-TEST_CASE("question wiped: an empty disk makes a comparison dear, and a copy no dearer") {
+TEST_CASE("question wiped: an empty disk makes a comparison dear, and a copy no dearer" *
+          doctest::test_suite("extended")) {
   const Answer answer("wiped.yaml");
   with_every_seed([&](std::uint64_t seed) {
     const auto bytes = [&](const char* name, std::size_t cell) {
@@ -117,7 +121,8 @@ TEST_CASE("question wiped: an empty disk makes a comparison dear, and a copy no 
   });
 }
 
-TEST_CASE("question divergence: comparisons pay while little has changed") {
+TEST_CASE("question divergence: comparisons pay while little has changed" *
+          doctest::test_suite("extended")) {
   const Answer answer("divergence.yaml");
   with_every_seed([&](std::uint64_t seed) {
     const auto bytes = [&](const char* name, std::size_t cell) {
@@ -128,7 +133,8 @@ TEST_CASE("question divergence: comparisons pay while little has changed") {
   });
 }
 
-TEST_CASE("question values: the larger they are, the more a comparison pays") {
+TEST_CASE("question values: the larger they are, the more a comparison pays" *
+          doctest::test_suite("extended")) {
   const Answer answer("values.yaml", {{"--vary", "timeline.writes.workload.value-size=16B,4KiB"}});
   with_every_seed([&](std::uint64_t seed) {
     const auto bytes = [&](const char* name, std::size_t cell) {
@@ -139,7 +145,8 @@ TEST_CASE("question values: the larger they are, the more a comparison pays") {
   });
 }
 
-TEST_CASE("question size: a copy grows with the data, a comparison hardly") {
+TEST_CASE("question size: a copy grows with the data, a comparison hardly" *
+          doctest::test_suite("extended")) {
   const Answer answer("size.yaml",
                       {{"--vary", "timeline.load.write.keys=key-1..key-100,key-1..key-1000"}});
   with_every_seed([&](std::uint64_t seed) {
@@ -151,7 +158,7 @@ TEST_CASE("question size: a copy grows with the data, a comparison hardly") {
   });
 }
 
-TEST_CASE("question wan: what takes rounds takes round trips") {
+TEST_CASE("question wan: what takes rounds takes round trips" * doctest::test_suite("extended")) {
   const Answer answer("wan.yaml");
   with_every_seed([&](std::uint64_t seed) {
     CHECK(answer.of("merkle", 1, seed, "converged_after_ns") >=
@@ -159,7 +166,8 @@ TEST_CASE("question wan: what takes rounds takes round trips") {
   });
 }
 
-TEST_CASE("question lossy: who compares again and again gets there") {
+TEST_CASE("question lossy: who compares again and again gets there" *
+          doctest::test_suite("extended")) {
   const Answer answer("lossy.yaml");
   std::int64_t left = 0;
   with_every_seed([&](std::uint64_t seed) {
@@ -171,7 +179,8 @@ TEST_CASE("question lossy: who compares again and again gets there") {
   CHECK(left >= static_cast<std::int64_t>(kSeeds));
 }
 
-TEST_CASE("question hot-keys: repaired reads mend what is asked for first") {
+TEST_CASE("question hot-keys: repaired reads mend what is asked for first" *
+          doctest::test_suite("extended")) {
   const Answer answer("hot-keys.yaml");
   with_every_seed([&](std::uint64_t seed) {
     CHECK(answer.of("read-repair+merkle", 2, seed, "stale_reads") <
@@ -179,7 +188,8 @@ TEST_CASE("question hot-keys: repaired reads mend what is asked for first") {
   });
 }
 
-TEST_CASE("question flapping: who is up for a second never ends its repairs") {
+TEST_CASE("question flapping: who is up for a second never ends its repairs" *
+          doctest::test_suite("extended")) {
   const Answer answer("flapping.yaml");
   with_every_seed([&](std::uint64_t seed) {
     const auto cut_off = [&](std::size_t cell) {
@@ -191,7 +201,8 @@ TEST_CASE("question flapping: who is up for a second never ends its repairs") {
   });
 }
 
-TEST_CASE("question deletes: beyond the grace deleted keys come back, whoever repairs") {
+TEST_CASE("question deletes: beyond the grace deleted keys come back, whoever repairs" *
+          doctest::test_suite("extended")) {
   const Answer answer("deletes.yaml");
   with_every_seed([&](std::uint64_t seed) {
     for (const char* const name : {"rejoin-sync", "merkle"}) {
@@ -201,7 +212,8 @@ TEST_CASE("question deletes: beyond the grace deleted keys come back, whoever re
   });
 }
 
-TEST_CASE("question growing: the larger the cluster, the less its newest member fetches") {
+TEST_CASE("question growing: the larger the cluster, the less its newest member fetches" *
+          doctest::test_suite("extended")) {
   const Answer answer("growing.yaml");
   with_every_seed([&](std::uint64_t seed) {
     CHECK(2 * answer.of("rejoin-sync", 4, seed, "repair_bytes") <
@@ -221,4 +233,4 @@ TEST_CASE("question files: each has a test here") {
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::questions_test

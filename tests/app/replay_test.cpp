@@ -8,7 +8,7 @@
 #include "sim/app/replay.hpp"
 #include "sim/app/trace.hpp"
 
-namespace rejoin::app {
+namespace rejoin::app::replay_test {
 
 namespace {
 
@@ -242,4 +242,4 @@ TEST_CASE("empty terms and empty names are refused") {
   CHECK(has(TraceFilter::parse("nodes=node-1").error(), "there is no filter `nodes`"));
 }
 
-}  // namespace rejoin::app
+}  // namespace rejoin::app::replay_test

@@ -4,7 +4,7 @@
 
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::run_test {
 
 namespace {
 
@@ -96,7 +96,8 @@ TEST_CASE("a second process, in another environment, does the same event for eve
 
 // The program with planted bugs is another program. Until one is planted it does the same.
 TEST_CASE(
-    "another program is compared event by event, and where it parts is told from both sides") {
+    "another program is compared event by event, and where it parts is told from both sides" *
+          doctest::test_suite("extended")) {
   const test::Finished same =
       test::rejoin({"run", kSeed, "--verify-with", REJOIN_BINARY_DIR "/rejoin-hunt"});
   CHECK(same.status == 0);
@@ -188,4 +189,4 @@ TEST_CASE("with JSON the trace goes to standard error") {
   CHECK(has(finished.err, "node-3      = ProcessCrashed{}"));
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::run_test

@@ -11,7 +11,7 @@
 #include "sim/app/command_line.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::usage_test {
 
 namespace {
 
@@ -24,7 +24,8 @@ struct Mistake {
 
 }  // namespace
 
-TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what is allowed") {
+TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what is allowed" *
+          doctest::test_suite("extended")) {
   const std::vector<Mistake> mistakes = {
       {{},
        "error: `rejoin` needs a command\n  hint: commands: run, validate, list, schema, fuzz, "
@@ -425,4 +426,4 @@ TEST_CASE("every command shows two examples, which are right") {
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::usage_test

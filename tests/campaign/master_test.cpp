@@ -9,7 +9,7 @@
 #include "model/hash.hpp"
 #include "sim/explore/findings.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::master_test {
 
 namespace {
 
@@ -182,4 +182,4 @@ TEST_CASE_FIXTURE(Rig, "a failure that other seeds show at the commit of its fix
   CHECK(campaign("d", true) == "found at a, fixed at c, returned at d");
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::master_test

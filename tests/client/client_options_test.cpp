@@ -10,7 +10,7 @@
 #include "protocols/client/messages.hpp"
 #include "tests/support/hand_env.hpp"
 
-namespace rejoin {
+namespace rejoin::client_options_test {
 
 namespace {
 
@@ -297,4 +297,4 @@ TEST_CASE("read first: reads need no read, and a read that is never answered lea
   CHECK(rig.count<fact::OperationReturned>() == 1);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::client_options_test

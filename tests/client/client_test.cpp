@@ -8,7 +8,7 @@
 #include "protocols/client/messages.hpp"
 #include "tests/support/hand_env.hpp"
 
-namespace rejoin {
+namespace rejoin::client_test {
 
 namespace {
 
@@ -411,4 +411,4 @@ TEST_CASE("a client asks others where a silent node is, and follows it when it h
   CHECK(rig.take_sent()->to == Address(1048578));
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::client_test

@@ -4,7 +4,7 @@
 
 #include "tests/coordinator/coordinator_rig.hpp"
 
-namespace rejoin {
+namespace rejoin::causal_test {
 namespace {
 
 using Values = std::vector<Value>;
@@ -193,4 +193,4 @@ TEST_CASE("timestamp: a client that has met a later clock is not believed") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::causal_test

@@ -3,7 +3,7 @@
 
 #include "tests/coordinator/coordinator_rig.hpp"
 
-namespace rejoin {
+namespace rejoin::coordinator_hints_test {
 namespace {
 
 ClientRequest write(std::uint64_t n, Consistency level, const Value& value = "v") {
@@ -260,4 +260,4 @@ TEST_CASE("only who was asked to stand in counts") {
   CHECK(rig.answers.empty());
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::coordinator_hints_test

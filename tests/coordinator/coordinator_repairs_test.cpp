@@ -3,7 +3,7 @@
 
 #include "tests/coordinator/coordinator_rig.hpp"
 
-namespace rejoin {
+namespace rejoin::coordinator_repairs_test {
 namespace {
 
 constexpr auto kRead = OperationKind::read;
@@ -241,4 +241,4 @@ TEST_CASE("who does not own the key takes no repair") {
   CHECK(rig.value_at(3, "k") == "old");
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::coordinator_repairs_test

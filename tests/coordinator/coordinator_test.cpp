@@ -4,7 +4,7 @@
 
 #include "tests/coordinator/coordinator_rig.hpp"
 
-namespace rejoin {
+namespace rejoin::coordinator_test {
 
 namespace {
 
@@ -610,4 +610,4 @@ TEST_CASE("a coordinator shows its map to clients that ask, and tells them once 
   CHECK(sent_by().empty());
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::coordinator_test

@@ -1,19 +1,20 @@
 # The same digests from every compiler, at every optimisation, with every library, on every machine.
 include(ExternalProject)
 
-add_executable(rejoin_schedules schedules.cpp)
+add_executable(rejoin_schedules EXCLUDE_FROM_ALL schedules.cpp)
+target_precompile_headers(rejoin_schedules REUSE_FROM rejoin_precompiled)
 rejoin_link(rejoin_schedules rejoin_hosting rejoin_scenario ${REJOIN_CORE})
-add_executable(rejoin_digest_table table.cpp)
+add_executable(rejoin_digest_table EXCLUDE_FROM_ALL table.cpp)
 target_link_libraries(rejoin_digest_table PRIVATE rejoin_flags)
 set_target_properties(rejoin_schedules rejoin_digest_table PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-set_target_properties(rejoin_digests PROPERTIES EXCLUDE_FROM_ALL OFF)
 
-add_custom_target(digests DEPENDS rejoin_digests rejoin_schedules rejoin_digest_table)
+add_custom_target(sampled_digests DEPENDS rejoin_digests rejoin_schedules rejoin_digest_table)
+add_custom_target(digests)
+add_dependencies(digests sampled_digests)
 
 set(builds "release=${PROJECT_BINARY_DIR}/rejoin_digests\n")
 set(sampled_builds "${builds}")
-set(missing)
 # Those that the tests build and compare; the others take as long again, and are `./dev digests`'s.
 set(sampled gcc-O0 clang-O3)
 # digest_variant(PRESET PACKAGES FILE...): the core built as that preset says (CMakePresets.json). A
@@ -25,7 +26,6 @@ function(digest_variant preset packages)
     string(MAKE_C_IDENTIFIER "found_${file}" found)
     find_program(${found} ${file})
     if(NOT ${found} AND NOT EXISTS ${file})
-      set(missing ${missing} ${preset} PARENT_SCOPE)
       set(builds "${builds}${preset}!${packages}\n" PARENT_SCOPE)
       if(preset IN_LIST sampled)
         set(sampled_builds "${sampled_builds}${preset}!${packages}\n" PARENT_SCOPE)
@@ -49,7 +49,7 @@ function(digest_variant preset packages)
   endif()
   set(builds "${builds}${preset}=${program}\n" PARENT_SCOPE)
   if(preset IN_LIST sampled)
-    set_target_properties(variant_${preset} PROPERTIES EXCLUDE_FROM_ALL OFF)
+    add_dependencies(sampled_digests variant_${preset})
     set(sampled_builds "${sampled_builds}${preset}=${program}\n" PARENT_SCOPE)
   endif()
 endfunction()
@@ -65,20 +65,16 @@ digest_variant(aarch64 "g++-aarch64-linux-gnu qemu-user" aarch64-linux-gnu-g++ q
 set(wasm32 "wasm32=${CMAKE_CURRENT_SOURCE_DIR}/wasm32.mjs\n")
 string(APPEND builds ${wasm32})
 string(APPEND sampled_builds ${wasm32})
-if(missing)
-  message(WARNING "not installed, so that digests cannot be compared: ${missing}; ./dev test installs them")
-endif()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds.txt CONTENT "${builds}")
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/digest-builds-sampled.txt CONTENT "${sampled_builds}")
 
 # A sample, of runs that are short enough for builds without optimisation and for the emulator.
 # `./dev digests` runs all of them.
-add_test(NAME "digest: schedules are written for programs without YAML"
+rejoin_test("digest: schedules are written for programs without YAML" TIER extended
+  TARGETS rejoin_schedules PROPERTIES FIXTURES_SETUP digest_sample
   COMMAND rejoin_schedules ${PROJECT_BINARY_DIR}/digest-sample 1 20000 ${PROJECT_SOURCE_DIR}/scenarios)
-add_test(NAME "digest: compilers give the same digests, optimising or not"
+rejoin_test("digest: compilers give the same digests, optimising or not" TIER extended
+  TARGETS sampled_digests PACKAGES clang-16 STEPS playground
+  PROPERTIES FIXTURES_REQUIRED digest_sample PROCESSORS 2
   COMMAND rejoin_digest_table ${PROJECT_BINARY_DIR}/digest-builds-sampled.txt 40
     ${PROJECT_BINARY_DIR}/digest-sample)
-set_tests_properties("digest: schedules are written for programs without YAML" PROPERTIES
-  FIXTURES_SETUP digest_sample)
-set_tests_properties("digest: compilers give the same digests, optimising or not" PROPERTIES
-  FIXTURES_REQUIRED digest_sample PROCESSORS 2)

@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::constant_test {
 namespace {
 
 TEST_CASE("a constant is drawn as it is, and is its own mean") {
@@ -50,4 +50,4 @@ TEST_CASE("decimals are read as millionths, or not at all") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::constant_test

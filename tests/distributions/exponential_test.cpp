@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::exponential_test {
 namespace {
 
 TEST_CASE("exponential draws have the mean and the tails of the exponential distribution") {
@@ -25,4 +25,4 @@ TEST_CASE("an exponential needs a mean above 0 and below a year") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::exponential_test

@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::histogram_test {
 namespace {
 
 LatencyOptions histogram(std::vector<LatencyOptions::Bucket> buckets) {
@@ -50,4 +50,4 @@ TEST_CASE("the ranges of a histogram ascend without overlap, and each weighs som
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::histogram_test

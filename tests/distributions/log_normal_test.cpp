@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::log_normal_test {
 namespace {
 
 LatencyOptions log_normal(Duration median, std::string sigma) {
@@ -16,7 +16,8 @@ Expected of_sigma(long double median, long double sigma) {
   return out;
 }
 
-TEST_CASE("log-normal draws have the mean and the tails of the log-normal distribution") {
+TEST_CASE("log-normal draws have the mean and the tails of the log-normal distribution" *
+          doctest::test_suite("extended")) {
   check_statistics(log_normal(1ms, "0.25"), of_sigma(1e6L, 0.25L));
   check_statistics(log_normal(1ms, "1"), of_sigma(1e6L, 1));
   check_mean(log_normal(1ms, "1"), of_sigma(1e6L, 1).mean_ns);
@@ -41,4 +42,4 @@ TEST_CASE("a log-normal needs a median above 0 and a sigma that is a number") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::log_normal_test

@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::mixture_test {
 namespace {
 
 LatencyOptions mixture(std::vector<LatencyOptions::Part> parts) {
@@ -69,4 +69,4 @@ TEST_CASE("the parts of a mixture weigh something and have no problem of their o
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::mixture_test

@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::normal_test {
 namespace {
 
 LatencyOptions normal(Duration mean, Duration deviation) {
@@ -26,7 +26,8 @@ TEST_CASE("normal draws have the mean and the tails of the normal distribution")
   check_statistics(normal(10ms, 1ms), truncated(1e7L, 1e6L));
 }
 
-TEST_CASE("normal draws that would be negative are drawn again, not gathered at 0") {
+TEST_CASE("normal draws that would be negative are drawn again, not gathered at 0" *
+          doctest::test_suite("extended")) {
   for (const Duration mean : {1'000'000ns, 200'000ns, 0ns}) {
     const auto expected = truncated(static_cast<long double>(mean.count()), 1e6L);
     check_statistics(normal(mean, 1ms), expected);
@@ -53,4 +54,4 @@ TEST_CASE("a normal has no negative mean, and a deviation above 0") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::normal_test

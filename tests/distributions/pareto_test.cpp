@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::pareto_test {
 namespace {
 
 LatencyOptions pareto(Duration minimum, std::string shape) {
@@ -18,7 +18,8 @@ Expected of_shape(long double minimum, long double shape) {
 }
 
 // The mean of draws of shape 3 has a variance, but settles slowly: its third moment is infinite.
-TEST_CASE("Pareto draws have the mean and the tails of the Pareto distribution") {
+TEST_CASE("Pareto draws have the mean and the tails of the Pareto distribution" *
+          doctest::test_suite("extended")) {
   check_statistics(pareto(1ms, "4.5"), of_shape(1e6L, 4.5L));
   check_statistics(pareto(1ms, "3"), of_shape(1e6L, 3));
   check_statistics(pareto(1ms, "1.5"), of_shape(1e6L, 1.5L));
@@ -62,4 +63,4 @@ TEST_CASE("a Pareto tail needs a minimum above 0 and a shape that is a number") 
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::pareto_test

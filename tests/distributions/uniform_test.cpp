@@ -1,6 +1,6 @@
 #include "tests/distributions/statistics.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::uniform_test {
 namespace {
 
 TEST_CASE("uniform draws have the mean and the tails of the uniform distribution") {
@@ -35,4 +35,4 @@ TEST_CASE("a range ascends and is not negative") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::uniform_test

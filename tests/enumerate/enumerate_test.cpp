@@ -14,7 +14,7 @@
 
 #include "tests/support/process.hpp"
 
-namespace rejoin::test {
+namespace rejoin::test::enumerate_test {
 namespace {
 
 using Json = nlohmann::json;
@@ -80,7 +80,8 @@ std::map<std::string, int> outcomes(const Json& report) {
   return out;
 }
 
-TEST_CASE("three holds of depth three give all 24 orders of four messages") {
+TEST_CASE("three holds of depth three give all 24 orders of four messages" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const Json report = desk.report(desk.votes("order") + " --reorders 3 --depth 3");
   CHECK(report["size_by_faults"] == Json{1, 4 * 3, 6 * 9, 4 * 27});  // C(4, k) 3^k
@@ -93,7 +94,8 @@ TEST_CASE("three holds of depth three give all 24 orders of four messages") {
   } while (std::next_permutation(order.begin(), order.end()));
 }
 
-TEST_CASE("crashes of four like voters give the binomial counts, with symmetry and without") {
+TEST_CASE("crashes of four like voters give the binomial counts, with symmetry and without" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const std::string flags =
       desk.votes("number") + " --crashes 2 --nodes node-2,node-3,node-4,node-5";
@@ -108,7 +110,8 @@ TEST_CASE("crashes of four like voters give the binomial counts, with symmetry a
   CHECK(outcomes(reduced) == outcomes(whole));
 }
 
-TEST_CASE("nodes that only look alike are told apart by --exact, or by a file that names them") {
+TEST_CASE("nodes that only look alike are told apart by --exact, or by a file that names them" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const std::string flags = desk.votes("order") + " --crashes 1";
   CHECK(outcomes(desk.report(flags)).size() == 2);
@@ -116,7 +119,8 @@ TEST_CASE("nodes that only look alike are told apart by --exact, or by a file th
   CHECK(outcomes(desk.report(flags + " --set limits.core=node-4")).contains("zxw"));
 }
 
-TEST_CASE("merged crash points fail exactly as often as the unreduced space does") {
+TEST_CASE("merged crash points fail exactly as often as the unreduced space does" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const std::string flags = "one-write --from write --faults 2 --down 5ms";
   const Json whole = desk.report(flags + " --no-symmetry", "versions-dot-not-synced");
@@ -128,7 +132,8 @@ TEST_CASE("merged crash points fail exactly as often as the unreduced space does
   CHECK(outcomes(merged) == outcomes(whole));
 }
 
-TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound node exhausts") {
+TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound node exhausts" *
+          doctest::test_suite("extended")) {
   const std::map<std::string, std::string> spaces = {
       {"versions-dot-not-synced", "one-write --from write --faults 2"},
       {"sync-hint-not-durable", "one-hint --from write --crashes 1"},
@@ -153,7 +158,8 @@ TEST_CASE("planted bugs are found, shrunk and replayed, in spaces that the sound
   }
 }
 
-TEST_CASE("a system that does not run the same way twice exhausts nothing") {
+TEST_CASE("a system that does not run the same way twice exhausts nothing" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const Finished done = desk.types(desk.votes("tiring") + " --reorders 1 -j 1");
   CHECK(done.status == 3);
@@ -169,7 +175,8 @@ TEST_CASE("what a file expects to break is no failure, unless --no-expect says s
   CHECK(desk.report(flags + " --no-expect")["failed"] == report["size"]);
 }
 
-TEST_CASE("a stopped enumeration resumes to the same report, unless something has changed") {
+TEST_CASE("a stopped enumeration resumes to the same report, unless something has changed" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const std::string flags = desk.votes("order") + " --reorders 2";
   desk.refuses(flags + " --resume", "is missing");
@@ -190,7 +197,8 @@ TEST_CASE("a stopped enumeration resumes to the same report, unless something ha
   desk.refuses(flags + " --resume", "is damaged");
 }
 
-TEST_CASE("an enumeration that is interrupted or killed keeps its progress") {
+TEST_CASE("an enumeration that is interrupted or killed keeps its progress" *
+          doctest::test_suite("extended")) {
   for (const int signal : {SIGINT, SIGKILL}) {
     const Desk desk;
     const std::string flags = "t0-t5 --no-expect --depth 20 -j 1";
@@ -203,7 +211,8 @@ TEST_CASE("an enumeration that is interrupted or killed keeps its progress") {
   }
 }
 
-TEST_CASE("a space that is too large, and bounds that mean nothing, are refused") {
+TEST_CASE("a space that is too large, and bounds that mean nothing, are refused" *
+          doctest::test_suite("extended")) {
   const Desk desk;
   const std::string votes = desk.votes("order");
   desk.refuses(votes + " --reorders 1 --depth 5 --max-schedules 20",
@@ -222,4 +231,4 @@ TEST_CASE("a space that is too large, and bounds that mean nothing, are refused"
 }
 
 }  // namespace
-}  // namespace rejoin::test
+}  // namespace rejoin::test::enumerate_test

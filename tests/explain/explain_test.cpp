@@ -13,7 +13,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin::sim::explaining {
+namespace rejoin::sim::explaining::explain_test {
 namespace {
 
 using Json = nlohmann::json;
@@ -128,7 +128,8 @@ TEST_CASE("T0-T5 needs the crash and the restart, and no luck") {
   check_says(it["twin"]["partings"], {"on node-3", "NOT FOUND", "client-1/125"});
 }
 
-TEST_CASE("one message that is lost 3 times in 10 leaves a chance of 70% until it is sent") {
+TEST_CASE("one message that is lost 3 times in 10 leaves a chance of 70% until it is sent" *
+          doctest::test_suite("extended")) {
   Labels words{
       "why-lost-message", "--set", "timeline.loss.loss.share=30%", "--seed", "2", "-j", "1"};
   const Json it = explained(words);
@@ -170,7 +171,8 @@ TEST_CASE("a write that was not synced is lost in the crash") {
   CHECK(it["twin"]["without"].get<Labels>() == Labels{"crash"});
 }
 
-TEST_CASE("a node that never returns to its cluster is a failure to explain") {
+TEST_CASE("a node that never returns to its cluster is a failure to explain" *
+          doctest::test_suite("extended")) {
   const Json it = explained({REJOIN_SOURCE_DIR "/tests/guide/two-voters.yaml", "--weathers", "0"});
   CHECK(it["failure"]["name"] == "unmet");
 }
@@ -227,7 +229,8 @@ TEST_CASE("a run that kills its process is explained up to its last event") {
   CHECK((it->failure->at > MonotonicTime(5s) && it->failure->at < MonotonicTime(5200ms)));
 }
 
-TEST_CASE("an interrupt keeps the finished parts and nothing of the others") {
+TEST_CASE("an interrupt keeps the finished parts and nothing of the others" *
+          doctest::test_suite("extended")) {
   std::uint64_t runs = 0;
   const auto it =
       explain_failure(load("seed/t0-t5.yaml"),
@@ -257,4 +260,4 @@ TEST_CASE("explain knows names, and refuses what it cannot use") {
   }
 }
 
-}  // namespace rejoin::sim::explaining
+}  // namespace rejoin::sim::explaining::explain_test

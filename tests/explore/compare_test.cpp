@@ -13,7 +13,7 @@
 #include "model/mutant.hpp"
 #include "sim/run/vocabulary.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::compare_test {
 namespace {
 
 const Vocabulary& words() {
@@ -89,14 +89,16 @@ Fates fates_of(const std::string& sync, std::uint64_t seed) {
 
 }  // namespace
 
-TEST_CASE("a comparison is the same whatever the number of workers") {
+TEST_CASE("a comparison is the same whatever the number of workers" *
+          doctest::test_suite("extended")) {
   const auto grid = grid_of({"none", "merkle", "rejoin-sync"});
   const std::vector<ComparedRun> one = runs_of(grid, 1);
   CHECK(one.size() == 3 * 2 * 3);
   CHECK(one == runs_of(grid, 3));
 }
 
-TEST_CASE("removing a strategy changes no other strategy's runs") {
+TEST_CASE("removing a strategy changes no other strategy's runs" *
+          doctest::test_suite("extended")) {
   const std::vector<ComparedRun> all = runs_of(grid_of({"none", "merkle", "rejoin-sync"}), 2);
   const std::vector<ComparedRun> fewer = runs_of(grid_of({"none", "rejoin-sync"}), 2);
   REQUIRE(fewer.size() == 12);
@@ -105,7 +107,7 @@ TEST_CASE("removing a strategy changes no other strategy's runs") {
   CHECK(all[0] != all[6]);  // the strategies do differ
 }
 
-TEST_CASE("cells and seeds are where the grid says") {
+TEST_CASE("cells and seeds are where the grid says" * doctest::test_suite("extended")) {
   const auto grid = grid_of({"none", "rejoin-sync"});
   const std::vector<ComparedRun> runs = runs_of(grid, 2);
   const auto alone = [&](std::size_t strategy, std::size_t cell, std::uint64_t seed) {
@@ -158,7 +160,8 @@ TEST_CASE("what is promised and broken is told apart from what is only broken") 
   CHECK(runs[0].lags.back().copies == 50);
 }
 
-TEST_CASE("a run whose process dies is told not to have ended, and the others stand") {
+TEST_CASE("a run whose process dies is told not to have ended, and the others stand" *
+          doctest::test_suite("extended")) {
   class Deadly final : public TraceSink {
    public:
     void on_event(const TraceEvent& /*event*/) override {}
@@ -210,4 +213,4 @@ TEST_CASE("an interrupted comparison has whole seeds only") {
   CHECK(out.runs.size() == out.seeds * 4);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::compare_test

@@ -17,7 +17,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::fuzz_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -117,7 +117,8 @@ TEST_CASE("a device or a pipe that is to be written is written to, and stays wha
   CHECK(std::distance(fs::directory_iterator(folder.path()), fs::directory_iterator()) == 1);
 }
 
-TEST_CASE("fuzz: without sync the stale read is found, shrunk, saved, and gone with a sync in it") {
+TEST_CASE("fuzz: without sync the stale read is found, shrunk, saved, and gone with a sync in it" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   FuzzOptions options{.seeds = {1, 20}};
   options.jobs = 2;
@@ -160,7 +161,8 @@ TEST_CASE("fuzz: without sync the stale read is found, shrunk, saved, and gone w
   }
 }
 
-TEST_CASE("fuzz: of two campaigns into one folder the smaller file of a signature stays") {
+TEST_CASE("fuzz: of two campaigns into one folder the smaller file of a signature stays" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   const Scenario scenario = partition_rejoin("none");
   FuzzOptions options{.seeds = {1, 10}};
@@ -193,7 +195,8 @@ TEST_CASE("fuzz: what is told of seeds depends neither on workers nor on shards"
   CHECK(shards == one);
 }
 
-TEST_CASE("fuzz: a delete comes back where it is forgotten too early, and nowhere else") {
+TEST_CASE("fuzz: a delete comes back where it is forgotten too early, and nowhere else" *
+          doctest::test_suite("extended")) {
   struct Rule {
     std::string name;
     std::vector<Override> delay;
@@ -223,7 +226,8 @@ TEST_CASE("fuzz: a delete comes back where it is forgotten too early, and nowher
   }
 }
 
-TEST_CASE("fuzz: with more nodes than copies, what others acknowledged meanwhile is not missed") {
+TEST_CASE("fuzz: with more nodes than copies, what others acknowledged meanwhile is not missed" *
+          doctest::test_suite("extended")) {
   // Seeds around those that showed it while a node that returned counted itself among the majority.
   for (const SeedRange seeds : {SeedRange{580, 600}, SeedRange{965, 985}, SeedRange{1710, 1720}}) {
     const Scenario scenario =
@@ -236,7 +240,8 @@ TEST_CASE("fuzz: with more nodes than copies, what others acknowledged meanwhile
   }
 }
 
-TEST_CASE("fuzz: each change of owners is repaired once, by every mechanism that repairs") {
+TEST_CASE("fuzz: each change of owners is repaired once, by every mechanism that repairs" *
+          doctest::test_suite("extended")) {
   for (const std::string sync : {"hook-copy", "merkle", "rejoin-sync", "rejoin-sync+digest-list"}) {
     CAPTURE(sync);
     const std::vector<Override> overrides = {{.path = "sync", .value = sync},
@@ -355,7 +360,8 @@ TEST_CASE(
   for (const int end : {go[0], ready[0], ready[1]}) ::close(end);
 }
 
-TEST_CASE("fuzz: a saved file that shows its failure no longer gives way to one that does") {
+TEST_CASE("fuzz: a saved file that shows its failure no longer gives way to one that does" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   const Scenario scenario = partition_rejoin("none");
   FuzzOptions options{.seeds = {1, 20}};
@@ -405,7 +411,8 @@ TEST_CASE("fuzz: a saved file that fails in another way than it did is told apar
   CHECK(failed(second.record));
 }
 
-TEST_CASE("fuzz: what was found and not shrunk is shrunk by the next campaign, once") {
+TEST_CASE("fuzz: what was found and not shrunk is shrunk by the next campaign, once" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   FuzzOptions options{.seeds = {1, 20}};
   options.failures_max = 1;
@@ -492,7 +499,8 @@ TEST_CASE("fuzz: what a process said before it died does not spoil the file that
   CHECK_MESSAGE(saved.has_value(), content_of(result.record.groups[0].saved).substr(0, 500));
 }
 
-TEST_CASE("fuzz: every way in which a run failed is a group, so that none hides another") {
+TEST_CASE("fuzz: every way in which a run failed is a group, so that none hides another" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   FuzzOptions options{.seeds = {1, 40}};
   options.shrinks = false;
@@ -520,4 +528,4 @@ TEST_CASE("fuzz: a folder that cannot be written to is known before the first se
   CHECK(place.error().find("cannot be made") != std::string::npos);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::fuzz_test

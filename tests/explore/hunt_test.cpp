@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-namespace rejoin::sim {
+namespace rejoin::sim::hunt_test {
 
 TEST_CASE("hunt: as many clean seeds are asked for as the stretches leave doubt") {
   CHECK_FALSE(clean_seeds_needed(0, 1'000).has_value());
@@ -21,4 +21,4 @@ TEST_CASE("hunt: as many clean seeds are asked for as the stretches leave doubt"
   CHECK(clean_seeds_needed(1, 1'000'000'000).has_value());
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::hunt_test

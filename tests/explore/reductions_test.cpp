@@ -14,7 +14,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::reductions_test {
 namespace {
 
 using Range = action::Workload::Range;
@@ -136,7 +136,8 @@ TEST_CASE("reductions: one client takes over from another, with all that befalls
 }
 
 // One waits for its write; of the two who read meanwhile, one is enough.
-TEST_CASE("shrink: clients that a failure takes keep their names, and others lose them") {
+TEST_CASE("shrink: clients that a failure takes keep their names, and others lose them" *
+          doctest::test_suite("extended")) {
   const auto scenario =
       load_scenario(REJOIN_SOURCE_DIR "/scenarios/cases/read-before-acknowledged.yaml", words());
   REQUIRE(scenario.has_value());
@@ -155,7 +156,8 @@ TEST_CASE("shrink: clients that a failure takes keep their names, and others los
   CHECK(clients == std::set<std::uint32_t>{1, 2});
 }
 
-TEST_CASE("shrink: of a workload is left the one write that was missed, and nothing is moved") {
+TEST_CASE("shrink: of a workload is left the one write that was missed, and nothing is moved" *
+          doctest::test_suite("extended")) {
   Schedule schedule = test::seed_schedule("none");
   action::Workload load = load_of(400, 2);
   load.mix = {{OperationKind::write, Share{.ppm = 1'000'000}}};
@@ -184,4 +186,4 @@ TEST_CASE("shrink: of a workload is left the one write that was missed, and noth
   CHECK(writes == 1);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::reductions_test

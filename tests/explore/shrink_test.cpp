@@ -13,7 +13,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::shrink_test {
 namespace {
 
 const Vocabulary& words() {
@@ -178,7 +178,8 @@ TEST_CASE("shrink: what the program without the planted bug fails, too, is not s
   CHECK(std::get<action::Inject>(found->schedule.timeline.front().action).fault == "restart");
 }
 
-TEST_CASE("shrink: times are for people to read, and others are kept as they are") {
+TEST_CASE("shrink: times are for people to read, and others are kept as they are" *
+          doctest::test_suite("extended")) {
   Schedule schedule = load("seed/t0-t5.yaml", 1, "none");
   for (Step& step : schedule.timeline) {
     if (step.label == "T1") step.trigger = trigger::At{MonotonicTime(34'822'110'650ns)};
@@ -198,7 +199,8 @@ TEST_CASE("shrink: times are for people to read, and others are kept as they are
   }
 }
 
-TEST_CASE("shrink: a read that has to wait for a moment is not sought for ever") {
+TEST_CASE("shrink: a read that has to wait for a moment is not sought for ever" *
+          doctest::test_suite("extended")) {
   const auto scenario = read_scenario("t.yaml", R"(format: 1
 versions: timestamp
 timeline:
@@ -242,7 +244,8 @@ TEST_CASE("shrink: T0-T5 without sync is three nodes, a key, a crash and a resta
   CHECK(again->runs == found->runs);
 }
 
-TEST_CASE("shrink: of partition-rejoin without sync is left what T0-T5 is made of") {
+TEST_CASE("shrink: of partition-rejoin without sync is left what T0-T5 is made of" *
+          doctest::test_suite("extended")) {
   Workers workers({.count = 2}, trial_work({.expectations = false}));
   std::uint64_t last = 0;
   // The first two, and from 43 on: there, writes that take seven seconds come before the one that
@@ -305,4 +308,4 @@ TEST_CASE("shrink: what does not fail in that way is not shrunk") {
           .has_value());
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::shrink_test

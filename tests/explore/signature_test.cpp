@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace rejoin::sim {
+namespace rejoin::sim::signature_test {
 
 TEST_CASE("signature: a sentence is left without names, numbers and how many there are") {
   CHECK(shape_of("node-3 answered for partition-12") == "node-# answered for partition-#");
@@ -108,4 +108,4 @@ TEST_CASE("signature: of a crash the line that says why, not what follows it") {
         "signal # (Segmentation fault)");
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::signature_test

@@ -9,7 +9,7 @@
 #include <map>
 #include <string>
 
-namespace rejoin::sim {
+namespace rejoin::sim::workers_test {
 namespace {
 
 Bytes bytes_of(std::string_view text) {
@@ -54,7 +54,8 @@ std::map<std::uint64_t, Workers::Answer> all_answers(Workers& workers) {
 
 }  // namespace
 
-TEST_CASE("workers: every task is answered, whatever the one before did to its process") {
+TEST_CASE("workers: every task is answered, whatever the one before did to its process" *
+          doctest::test_suite("extended")) {
   for (const std::uint32_t count : {1U, 3U}) {
     Workers workers({.count = count, .patience = std::chrono::milliseconds(300)}, work);
     const std::vector<std::string> tasks = {"a", "die", "b", "hang", "c", "exit", "d"};
@@ -170,4 +171,4 @@ TEST_CASE("workers: what is abandoned is not answered, and the next task is") {
   CHECK(text_of(answers.at(9).reply) == "done e");
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::workers_test

@@ -17,7 +17,7 @@
 #include "protocols/versions/merge.hpp"
 #include "reports/statistics.hpp"
 
-namespace rejoin {
+namespace rejoin::exponents_test {
 namespace {
 
 using namespace reconcile;
@@ -117,17 +117,18 @@ reports::Fit fit_of(const std::function<std::int64_t(std::uint64_t)>& bytes) {
 
 }  // namespace
 
-TEST_CASE("the bytes of a full copy grow as the number of keys") {
+TEST_CASE("the bytes of a full copy grow as the number of keys" * doctest::test_suite("extended")) {
   const reports::Fit fit = fit_of(full_copy_bytes);
   CHECK(fit.exponent > 0.99);
   CHECK(fit.exponent < 1.01);
 }
 
-TEST_CASE("the bytes of a Merkle exchange over ten differences do not grow, up to the logarithm") {
+TEST_CASE("the bytes of a Merkle exchange over ten differences do not grow, up to the logarithm" *
+          doctest::test_suite("extended")) {
   const reports::Fit fit = fit_of(merkle_bytes);
   CHECK(fit.exponent > -0.05);
   // The logarithm itself grows by half from 1,000 to 1,000,000 keys twice over: n^0.1.
   CHECK(fit.exponent < 0.15);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::exponents_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::bandwidth_test {
 namespace {
 
 using namespace testing;
@@ -43,4 +43,4 @@ TEST_CASE("no bandwidth at all is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::bandwidth_test

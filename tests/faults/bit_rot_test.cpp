@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::bit_rot_test {
 namespace {
 
 using namespace testing;
@@ -54,4 +54,4 @@ TEST_CASE("bit-rot of nothing touches nothing, and says why it makes no sense") 
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::bit_rot_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::bridge_test {
 namespace {
 
 using namespace testing;
@@ -48,4 +48,4 @@ TEST_CASE("two steps split by draws of their own") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::bridge_test

@@ -4,7 +4,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clock_drift_test {
 namespace {
 
 using namespace testing;
@@ -46,4 +46,4 @@ TEST_CASE(
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clock_drift_test

@@ -4,7 +4,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clock_freeze_test {
 namespace {
 
 using namespace testing;
@@ -41,4 +41,4 @@ TEST_CASE("a frozen wall clock stands while it lasts, and goes on from there") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clock_freeze_test

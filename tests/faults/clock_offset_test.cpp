@@ -4,7 +4,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clock_offset_test {
 namespace {
 
 using namespace testing;
@@ -54,4 +54,4 @@ TEST_CASE("an offset of nothing is refused, one of nobody touches nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clock_offset_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clock_rate_test {
 namespace {
 
 using namespace testing;
@@ -39,4 +39,4 @@ TEST_CASE("a slow clock ticks late, and a rate of nothing is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clock_rate_test

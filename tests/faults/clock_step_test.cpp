@@ -4,7 +4,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clock_step_test {
 namespace {
 
 using namespace testing;
@@ -45,4 +45,4 @@ TEST_CASE("a step moves the wall clock for good, there and back") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clock_step_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clog_test {
 namespace {
 
 using namespace testing;
@@ -35,4 +35,4 @@ TEST_CASE("without an end what a clog holds stays held") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clog_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::corrupt_tail_test {
 namespace {
 
 using namespace testing;
@@ -32,4 +32,4 @@ TEST_CASE("corrupt-tail of a disk without such a file touches nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::corrupt_tail_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::corrupt_test {
 namespace {
 
 using namespace testing;
@@ -47,4 +47,4 @@ TEST_CASE("a stream checks what it carries: nothing arrives damaged") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::corrupt_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::crash_at_test {
 namespace {
 
 using namespace testing;
@@ -79,4 +79,4 @@ TEST_CASE("a host stays down when another fault crashes it before its restart fr
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::crash_at_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::crash_loop_test {
 namespace {
 
 using namespace testing;
@@ -48,4 +48,4 @@ TEST_CASE("a loop of whoever is down already touches nothing, and one without ti
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::crash_loop_test

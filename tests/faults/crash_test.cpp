@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::crash_test {
 namespace {
 
 using namespace testing;
@@ -49,4 +49,4 @@ TEST_CASE("a crash of a process that is down touches nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::crash_test

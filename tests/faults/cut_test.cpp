@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::cut_test {
 namespace {
 
 using namespace testing;
@@ -42,4 +42,4 @@ TEST_CASE("a cut of a node that is not there touches nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::cut_test

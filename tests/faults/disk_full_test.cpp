@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::disk_full_test {
 namespace {
 
 using namespace testing;
@@ -29,4 +29,4 @@ TEST_CASE("disk-full of a file leaves the others alone") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::disk_full_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::duplicate_test {
 namespace {
 
 using namespace testing;
@@ -35,4 +35,4 @@ TEST_CASE("a share of nothing is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::duplicate_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::heal_test {
 namespace {
 
 using namespace testing;
@@ -39,4 +39,4 @@ TEST_CASE("heal of a whole network touches nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::heal_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::hold_test {
 namespace {
 
 using namespace testing;
@@ -50,4 +50,4 @@ TEST_CASE("a crash loses the message that is held") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::hold_test

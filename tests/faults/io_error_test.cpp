@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::io_error_test {
 namespace {
 
 using namespace testing;
@@ -52,4 +52,4 @@ TEST_CASE("a share of no operations is refused, of every fault of disks that has
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::io_error_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::isolate_test {
 namespace {
 
 using namespace testing;
@@ -43,4 +43,4 @@ TEST_CASE("isolated nodes do not see each other either") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::isolate_test

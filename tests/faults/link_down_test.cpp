@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::link_down_test {
 namespace {
 
 using namespace testing;
@@ -91,4 +91,4 @@ TEST_CASE("a link that is not there is refused, with the nearest name") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::link_down_test

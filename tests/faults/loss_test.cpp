@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::loss_test {
 namespace {
 
 using namespace testing;
@@ -37,4 +37,4 @@ TEST_CASE("a loss of nothing is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::loss_test

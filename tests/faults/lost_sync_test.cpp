@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::lost_sync_test {
 namespace {
 
 using namespace testing;
@@ -38,4 +38,4 @@ TEST_CASE("without lost-sync, and with one that is over before an honest sync, n
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::lost_sync_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::misdirected_read_test {
 namespace {
 
 using namespace testing;
@@ -25,4 +25,4 @@ TEST_CASE("misdirected-read answers with another file's bytes, until it is over"
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::misdirected_read_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::misdirected_write_test {
 namespace {
 
 using namespace testing;
@@ -39,4 +39,4 @@ TEST_CASE("a share of misdirected-write misses that share of writes") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::misdirected_write_test

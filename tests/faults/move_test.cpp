@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::move_test {
 namespace {
 
 using namespace testing;
@@ -45,4 +45,4 @@ TEST_CASE("each move goes to a fresh address, and nobody who is not there moves"
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::move_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::mtu_test {
 namespace {
 
 using namespace testing;
@@ -30,4 +30,4 @@ TEST_CASE("a limit of nothing, or above what the network lets pass, is refused")
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::mtu_test

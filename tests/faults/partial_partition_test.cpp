@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::partial_partition_test {
 namespace {
 
 using namespace testing;
@@ -31,4 +31,4 @@ TEST_CASE("a host cannot be on both sides") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::partial_partition_test

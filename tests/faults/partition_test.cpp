@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::partition_test {
 namespace {
 
 using namespace testing;
@@ -44,4 +44,4 @@ TEST_CASE("two partitions are both in force, and a node in no group reaches all"
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::partition_test

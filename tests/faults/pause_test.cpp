@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::pause_test {
 namespace {
 
 using namespace testing;
@@ -40,4 +40,4 @@ TEST_CASE("a pause of a host that is down touches nothing, and without one nobod
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::pause_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::random_partition_test {
 namespace {
 
 using namespace testing;
@@ -56,4 +56,4 @@ TEST_CASE("cut links are cut in both directions, unless each is drawn by itself"
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::random_partition_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::reconfigure_test {
 namespace {
 
 using namespace testing;
@@ -73,4 +73,4 @@ TEST_CASE("reconfigure says who, and for how many") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::reconfigure_test

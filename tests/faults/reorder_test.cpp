@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::reorder_test {
 namespace {
 
 using namespace testing;
@@ -47,4 +47,4 @@ TEST_CASE("without it constant latency keeps datagrams in order") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::reorder_test

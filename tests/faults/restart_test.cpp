@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::restart_test {
 namespace {
 
 using namespace testing;
@@ -53,4 +53,4 @@ TEST_CASE("restart of a process that runs kills it first") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::restart_test

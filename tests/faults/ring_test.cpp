@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::ring_test {
 namespace {
 
 using namespace testing;
@@ -35,4 +35,4 @@ TEST_CASE("a ring of three cuts nothing, and a file is told so") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::ring_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::slow_disk_test {
 namespace {
 
 using namespace testing;
@@ -44,4 +44,4 @@ TEST_CASE("slow-disk must slow something, by a factor that a disk can have") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::slow_disk_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::slow_link_test {
 namespace {
 
 using namespace testing;
@@ -64,4 +64,4 @@ TEST_CASE("nothing extra is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::slow_link_test

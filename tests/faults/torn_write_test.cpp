@@ -2,7 +2,7 @@
 
 #include "tests/faults/disk_rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::torn_write_test {
 namespace {
 
 using namespace testing;
@@ -40,4 +40,4 @@ TEST_CASE("without torn-write, and after its end, a power cut leaves a prefix") 
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::torn_write_test

@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::twin_test {
 namespace {
 
 using namespace testing;
@@ -40,4 +40,4 @@ TEST_CASE("taken back, the twin dies and the node lives on") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::twin_test

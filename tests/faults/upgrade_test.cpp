@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::upgrade_test {
 namespace {
 
 using namespace testing;
@@ -54,4 +54,4 @@ TEST_CASE("there is no software of a version that nobody wrote") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::upgrade_test

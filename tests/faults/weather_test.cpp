@@ -2,7 +2,7 @@
 
 #include "tests/faults/rig.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::weather_test {
 namespace {
 
 using namespace testing;
@@ -57,4 +57,4 @@ TEST_CASE("weather that neither delays nor loses is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::weather_test

@@ -8,9 +8,10 @@
 #include "model/hash.hpp"
 #include "model/random.hpp"
 
-namespace rejoin::fuzzing {
+namespace rejoin::fuzzing::readers_test {
 
-TEST_CASE("readers: whatever is given to them, they read it or refuse it") {
+TEST_CASE("readers: whatever is given to them, they read it or refuse it" *
+          doctest::test_suite("extended")) {
   for (const Reader& reader : readers()) {
     INFO(reader.name);
     const std::vector<Bytes> corpus = reader.corpus();
@@ -47,4 +48,4 @@ TEST_CASE("readers: whatever is given to them, they read it or refuse it") {
   }
 }
 
-}  // namespace rejoin::fuzzing
+}  // namespace rejoin::fuzzing::readers_test

@@ -16,7 +16,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/nemesis_hosts.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::guide_test {
 namespace {
 
 Scenario scenario_of(const std::string& text) {
@@ -209,7 +209,8 @@ TEST_CASE("an aimed crash hits its node within a microsecond of what depended on
   CHECK(after_writes >= 10);
 }
 
-TEST_CASE("guided runs depend neither on the workers nor on chunks of whole blocks") {
+TEST_CASE("guided runs depend neither on the workers nor on chunks of whole blocks" *
+          doctest::test_suite("extended")) {
   const Work work = trial_work(scenario_of(kSmall), {});
   const std::vector<Trial> whole = trials_of(work, {7, 1'046}, Guide::coverage, 5);
   std::vector<Trial> chunks = trials_of(work, {7, 1'006}, Guide::whole_blocks, 1);
@@ -311,7 +312,8 @@ TEST_CASE("a strike counts for the phases of its victim, and the report says wha
   CHECK(reports::campaign_json({record}).find("\"consensus: no leader\": [") != std::string::npos);
 }
 
-TEST_CASE("a system of others has phases, features and aims, and watching changes no digest") {
+TEST_CASE("a system of others has phases, features and aims, and watching changes no digest" *
+          doctest::test_suite("extended")) {
   const Scenario scenario =
       load_scenario(REJOIN_SOURCE_DIR "/scenarios/systems/raft-python/raft.yaml",
                     linked_vocabulary(), {{"nemesis.swarm", "false"}})
@@ -335,7 +337,7 @@ TEST_CASE("coverage is the default only for the built-in node under a nemesis wi
   CHECK(default_guide(scenario_of("timeline: [{ write: key-1 }]\n"), "") == Guide::random);
 }
 
-TEST_CASE("guided search finds nothing in sound compositions") {
+TEST_CASE("guided search finds nothing in sound compositions" * doctest::test_suite("extended")) {
   for (const std::string file : {"partition-rejoin", "outages"}) {
     const Scenario scenario =
         load_scenario(REJOIN_SOURCE_DIR "/scenarios/fuzz/" + file + ".yaml", linked_vocabulary())
@@ -347,4 +349,4 @@ TEST_CASE("guided search finds nothing in sound compositions") {
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::guide_test

@@ -14,7 +14,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::hosting_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -97,7 +97,8 @@ for line in sys.stdin:
     print(json.dumps(out), flush=True)
 )";
 
-TEST_CASE("a program that answers events in JSON lines is a system") {
+TEST_CASE("a program that answers events in JSON lines is a system" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   folder.write("node.py", kStore);
   const RunRecord record = folder.run("{ handler: python3 node.py, settings: { hello: there } }");
@@ -111,7 +112,8 @@ TEST_CASE("a program that answers events in JSON lines is a system") {
         record.digest);
 }
 
-TEST_CASE("what a program does wrong fails the run, with the end of what it wrote") {
+TEST_CASE("what a program does wrong fails the run, with the end of what it wrote" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   CHECK(failure(folder.run("{ handler: \"echo oh no >&2; exit 3\" }")) ==
         "node-1: it ended (exit status 3) (told of a start)");
@@ -137,7 +139,7 @@ TEST_CASE("a program that writes two lines for one event is told so") {
         "node-2: it wrote more than one line for one event (told of a request)");
 }
 
-TEST_CASE("settings arrive as the numbers that were typed") {
+TEST_CASE("settings arrive as the numbers that were typed" * doctest::test_suite("extended")) {
   const Folder folder;
   folder.write("told.py", R"(import json, sys
 for line in sys.stdin:
@@ -226,7 +228,8 @@ TEST_CASE("a library without the function that is looked for says so") {
             .starts_with("node-1: it cannot be loaded: "));
 }
 
-TEST_CASE("a judge in any language is told what happened, and says what is wrong") {
+TEST_CASE("a judge in any language is told what happened, and says what is wrong" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   folder.write("node.py", kStore);
   folder.write("judge.py", R"(import json, sys
@@ -253,7 +256,8 @@ for line in sys.stdin:
             .starts_with("`judged-by` needs `command`"));
 }
 
-TEST_CASE("a judge may read everything first, and say what is wrong at any time") {
+TEST_CASE("a judge may read everything first, and say what is wrong at any time" *
+          doctest::test_suite("extended")) {
   const Folder folder;
   folder.write("node.py", kStore);
   const auto judged = [&folder](const std::string& judge) {
@@ -274,4 +278,4 @@ TEST_CASE("a judge may read everything first, and say what is wrong at any time"
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::hosting_test

@@ -12,7 +12,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::hunt_test {
 namespace {
 
 struct Planted {
@@ -186,4 +186,4 @@ TEST_CASE("wire-eager: one node of two with newer software still makes a quorum 
   CHECK(caught("wire-eager", schedule));
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::hunt_test

@@ -12,7 +12,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::nemesis_hunt_test {
 namespace {
 
 constexpr std::uint64_t kSeeds = 200;
@@ -142,4 +142,4 @@ TEST_CASE("without a bug the scenarios that are made for one break nothing") {
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::nemesis_hunt_test

@@ -1,9 +1,11 @@
 # What `rejoin init` writes, in each language.
 foreach(language python go rust typescript c c++)
-  set(name "init: the search finds the mistake in the store in ${language}")
-  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language}
-    ${PROJECT_BINARY_DIR}/rejoin ${PROJECT_BINARY_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS init SKIP_RETURN_CODE 77 PROCESSORS 2)
+  set(needs TARGETS rejoin)
+  if(language STREQUAL c++)
+    list(APPEND needs rejoin_archive rejoin_main PROPERTIES RESOURCE_LOCK install)
+  endif()
+  rejoin_test("init: the search finds the mistake in the store in ${language}" TIER extended ${needs}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
 endforeach()
 
 # For clang-tidy, which asks how a file is compiled.

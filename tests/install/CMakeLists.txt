@@ -1,14 +1,16 @@
-# Whether rejoin works where it was not built. They build, too, and so run alone.
-function(install_test name)
-  set(name "install: ${name}")
-  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN})
-  set_tests_properties(${name} PROPERTIES LABELS install RUN_SERIAL ON)
-endfunction()
-install_test("a project finds what was installed, and adds plugins"
-  outside.sh installed ${PROJECT_BINARY_DIR})
-install_test("a project fetches the sources, and adds plugins"
-  outside.sh fetched ${PROJECT_SOURCE_DIR})
-install_test("the Debian package is complete" package.sh ${PROJECT_BINARY_DIR})
+# Whether rejoin works where it was not built.
+set(installed rejoin rejoin_archive rejoin_main)
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+rejoin_test("install: a project finds what was installed, and adds plugins" TIER extended
+  TARGETS ${installed} PROPERTIES PROCESSORS 2 RESOURCE_LOCK install
+  COMMAND ${here}/outside.sh installed ${PROJECT_BINARY_DIR})
+rejoin_test("install: a project fetches the sources, and adds plugins" TIER extended
+  PACKAGES git PROPERTIES PROCESSORS 2 COMMAND ${here}/outside.sh fetched ${PROJECT_SOURCE_DIR})
+rejoin_test("install: the Debian package is complete" TIER extended
+  TARGETS rejoin PACKAGES dpkg-dev file PROPERTIES RESOURCE_LOCK install
+  COMMAND ${here}/package.sh ${PROJECT_BINARY_DIR})
+rejoin_test("install: plain cmake needs only the program's libraries, wherever they are" TIER default
+  COMMAND python3 -B ${here}/plain_cmake.py ${CMAKE_CXX_COMPILER} ${xxHash_HEADERS} ${CMAKE_PREFIX_PATH})
 
 # For clang-tidy, which asks how a file is compiled.
 file(GLOB sources CONFIGURE_DEPENDS project/*.cpp)

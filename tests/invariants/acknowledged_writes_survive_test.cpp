@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace acknowledged_writes_survive_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -93,3 +95,5 @@ TEST_CASE("acknowledged-writes-survive rejects a delete whose only tombstone is 
   story.remove(request(1, 2), "k").put(1, "k", request(1, 2), {.deleted = true}).end();
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace acknowledged_writes_survive_test

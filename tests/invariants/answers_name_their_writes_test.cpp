@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace answers_name_their_writes_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -101,3 +103,5 @@ TEST_CASE("answers-name-their-writes finds the elements of a set among the addit
              "(client-2/1), \"a, b\" (client-1/1) and \"c\" (client-1/2), but these changes do not "
              "come to \"a, b\"");
 }
+
+}  // namespace answers_name_their_writes_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace applied_exactly_once_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -30,3 +32,5 @@ TEST_CASE("applied-exactly-once rejects a retry that takes effect again") {
              "request client-1/1 took effect twice: at index 4 of the log, and on node-2 again "
              "at index 9");
 }
+
+}  // namespace applied_exactly_once_test

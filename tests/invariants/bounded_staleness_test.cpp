@@ -1,6 +1,8 @@
 #include "model/random.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace bounded_staleness_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -133,3 +135,5 @@ TEST_CASE("the staleness of an answer is what its definition says, and agrees wi
   CHECK(stale > 100);
   CHECK(stale < 450);
 }
+
+}  // namespace bounded_staleness_test

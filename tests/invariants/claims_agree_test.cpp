@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace claims_agree_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -22,3 +24,5 @@ TEST_CASE("claims-agree rejects two who claim different things of one subject") 
   story.tell(2, fact::Claimed{"the leader of term 1", "node-2"});
   check_says(story, "the leader of term 1 is node-1 to node-1, and node-2 to node-2");
 }
+
+}  // namespace claims_agree_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace conflicts_accounted_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -94,3 +96,5 @@ TEST_CASE("conflicts-accounted rejects a write that lost to what its writer had 
   story.put_durably({1, 2, 3}, "k", request(2, 1)).end();
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace conflicts_accounted_test

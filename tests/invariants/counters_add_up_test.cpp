@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace counters_add_up_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -79,3 +81,5 @@ TEST_CASE("counters-add-up does not judge what is no counter") {
   story.read(request(3, 1), "k", kQuorum, {request(1, 1)});
   CHECK(story.judged(kName) == 0);
 }
+
+}  // namespace counters_add_up_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace durable_copies_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -55,3 +57,5 @@ TEST_CASE("durable-copies takes a sibling for a copy") {
   story.end();
   CHECK(story.violations().empty());
 }
+
+}  // namespace durable_copies_test

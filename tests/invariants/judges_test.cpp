@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace judges_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -65,3 +67,5 @@ TEST_CASE("every invariant that never judged says what the run lacked") {
     CHECK_FALSE(lacked.ends_with('.'));
   }
 }
+
+}  // namespace judges_test

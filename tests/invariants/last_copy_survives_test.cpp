@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace last_copy_survives_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -53,3 +55,5 @@ TEST_CASE("last-copy-survives does not judge deletes, newer versions, or what no
   CHECK(story.violations().empty());
   CHECK(story.judged(kName) == 0);
 }
+
+}  // namespace last_copy_survives_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace last_reads_answered_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -32,3 +34,5 @@ TEST_CASE("last-reads-answered rejects a system that has stopped answering") {
     check_says(story, "the last read of k got no answer, so nobody knows what is left of it");
   }
 }
+
+}  // namespace last_reads_answered_test

@@ -8,6 +8,8 @@
 
 #include "model/random.hpp"
 
+namespace linearizability_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -295,7 +297,8 @@ TEST_CASE("operations at one moment are concurrent, unless one client did them")
   CHECK_FALSE(passes(calls));
 }
 
-TEST_CASE("the search agrees with trying every order where values are written again") {
+TEST_CASE("the search agrees with trying every order where values are written again" *
+          doctest::test_suite("extended")) {
   std::uint64_t linearizable = 0;
   constexpr std::uint64_t kHistories = 60'000;
   for (std::uint64_t seed = 0; seed < kHistories; ++seed) {
@@ -317,7 +320,8 @@ TEST_CASE("the search agrees with trying every order where values are written ag
   CHECK(linearizable < kHistories * 4 / 5);
 }
 
-TEST_CASE("the search agrees with trying every order, and its order explains the history") {
+TEST_CASE("the search agrees with trying every order, and its order explains the history" *
+          doctest::test_suite("extended")) {
   std::uint64_t linearizable = 0;
   constexpr std::uint64_t kHistories = 100'000;
   for (std::uint64_t seed = 0; seed < kHistories; ++seed) {
@@ -402,3 +406,5 @@ TEST_CASE("a full cache is reported as undecided, not as a verdict") {
   CHECK(linearize(calls, {.cache_words_max = 1'000}).verdict == Linearizability::undecided);
   CHECK(linearize(calls).verdict == Linearizability::not_linearizable);
 }
+
+}  // namespace linearizability_test

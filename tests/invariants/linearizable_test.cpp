@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace linearizable_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -137,3 +139,5 @@ TEST_CASE("linearizable reports a key that it cannot decide, and never passes it
       told({.bytes = 1'024}).starts_with("whether the history of k is linearizable is undecided"));
   CHECK(told({.bytes = 1'048'576}).starts_with("the history of k is not linearizable"));
 }
+
+}  // namespace linearizable_test

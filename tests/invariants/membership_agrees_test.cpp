@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace membership_agrees_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -61,3 +63,5 @@ TEST_CASE("membership-agrees judges no single survivor") {
   story.cluster().crash(2).crash(3).end();
   CHECK(story.judged(kName) == 0);
 }
+
+}  // namespace membership_agrees_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace merge_never_regresses_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -45,3 +47,5 @@ TEST_CASE("merge-never-regresses rejects a late delete that erases a newer write
              "on node-2, a client's write replaced the write of \"v1.2\" (client-1/2) of k by "
              "the older delete (client-1/1)");
 }
+
+}  // namespace merge_never_regresses_test

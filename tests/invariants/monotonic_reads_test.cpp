@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace monotonic_reads_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -93,3 +95,5 @@ TEST_CASE("monotonic-reads ends with the session, and is nobody else's") {
   CHECK(story.violations().empty());
   CHECK(story.judged(kName) == 0);
 }
+
+}  // namespace monotonic_reads_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace monotonic_writes_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -64,3 +66,5 @@ TEST_CASE("monotonic-writes does not judge another client's write, nor one after
   CHECK(story.violations().empty());
   CHECK(story.judged(kName) == 0);
 }
+
+}  // namespace monotonic_writes_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace no_duplicate_nodes_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -40,3 +42,5 @@ TEST_CASE("no-duplicate-nodes rejects two members at one address") {
              "node-1 and node-3 are both members at address 3, in the member list that node-2 "
              "applied");
 }
+
+}  // namespace no_duplicate_nodes_test

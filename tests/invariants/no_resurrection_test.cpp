@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace no_resurrection_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -60,3 +62,5 @@ TEST_CASE("no-resurrection forgets a delete that a crash took back") {
   story.put(3, "k", request(1, 1));
   CHECK(story.violations().empty());
 }
+
+}  // namespace no_resurrection_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace no_stale_read_after_repair_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -96,3 +98,5 @@ TEST_CASE("no-stale-read-after-repair judges nobody who claimed nothing, or no l
   CHECK(story.judged(kName) == 0);
   CHECK(story.violations().empty());
 }
+
+}  // namespace no_stale_read_after_repair_test

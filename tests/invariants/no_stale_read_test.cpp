@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace no_stale_read_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -73,3 +75,5 @@ TEST_CASE("no-stale-read reports a node and key once, and does not judge a refus
   CHECK(story.violations().size() == 1);
   CHECK(story.judged(kName) == 2);
 }
+
+}  // namespace no_stale_read_test

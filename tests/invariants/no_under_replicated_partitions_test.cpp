@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace no_under_replicated_partitions_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -80,3 +82,5 @@ TEST_CASE("no-under-replicated-partitions says why nobody could be asked for a m
   remove_node_3(nobody).crash(1).at(9s).end();
   CHECK(nobody.lacked(kName) == "nobody led at the end, who could have moved partitions");
 }
+
+}  // namespace no_under_replicated_partitions_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace one_map_an_epoch_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -64,3 +66,5 @@ TEST_CASE("one-map-an-epoch rejects a running node that goes back") {
   check_says(story,
              "node-1 went back from the map of epoch 2 to that of epoch 1 without a restart");
 }
+
+}  // namespace one_map_an_epoch_test

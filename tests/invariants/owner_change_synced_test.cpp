@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace owner_change_synced_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -107,3 +109,5 @@ TEST_CASE("owner-change-synced rejects a gain by the first map that a joiner app
   story.gives(3, {1, 2, 3}).repair(0).repair(1).repair(2).end();
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace owner_change_synced_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace programs_behave_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -22,3 +24,5 @@ TEST_CASE("programs-behave rejects a program that failed, with its last words") 
   REQUIRE(evidence.size() == 2);
   CHECK(evidence.back().ends_with("node-1: had written: KeyError"));
 }
+
+}  // namespace programs_behave_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_acknowledged_entries_survive_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -105,3 +107,5 @@ TEST_CASE("raft-acknowledged-entries-survive does not judge a disk that a fault 
   CHECK(lied("all nodes") == 0);
   CHECK(lied("node-21") == 1);
 }
+
+}  // namespace raft_acknowledged_entries_survive_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_election_safety_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -76,3 +78,5 @@ TEST_CASE("raft-election-safety rejects a vote for another candidate as no vote 
   story.tell(1, leads(4, {1, 2}));
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace raft_election_safety_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_followers_catch_up_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -63,3 +65,5 @@ TEST_CASE("raft-followers-catch-up says why there was nobody to judge") {
   CHECK(lasting.lacked(kName) ==
         "no member but the leader was up and within its reach when all faults were over");
 }
+
+}  // namespace raft_followers_catch_up_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_leader_completeness_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -67,3 +69,5 @@ TEST_CASE("raft-leader-completeness rejects an entry that a crash took from a ma
   story.crash(2).start(2).tell(2, recovers(0, 0, 1)).tell(2, leads(2));
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace raft_leader_completeness_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_leader_exists_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -60,3 +62,5 @@ TEST_CASE("raft-leader-exists does not judge a minority") {
   CHECK(story.judged(kName) == 0);
   CHECK(story.violations().empty());
 }
+
+}  // namespace raft_leader_exists_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_log_matching_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -52,3 +54,5 @@ TEST_CASE("raft-log-matching guesses nothing about a truncation that a crash may
   story.crash(1).start(1).tell(1, recovers(0, 2, 2)).tell(1, appends(3, 3));
   CHECK(story.violations().empty());
 }
+
+}  // namespace raft_log_matching_test

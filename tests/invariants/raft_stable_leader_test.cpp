@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_stable_leader_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -79,3 +81,5 @@ TEST_CASE("raft-stable-leader stops judging when the leader crashes or loses its
   removed.members({2, 3}).tell(1, steps_down(1)).end();
   CHECK(removed.judged(kName) == 0);
 }
+
+}  // namespace raft_stable_leader_test

@@ -1,6 +1,8 @@
 #include "tests/invariants/raft_facts.hpp"
 #include "tests/invariants/story.hpp"
 
+namespace raft_state_machine_safety_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 using namespace rejoin::sim::raft_facts;
@@ -36,3 +38,5 @@ TEST_CASE("raft-state-machine-safety rejects an entry that the snapshot included
   story.tell(1, installs(5, 1)).tell(1, applies(4, 1));
   check_says(story, "node-1 applied entry 4 although its state already included entry 5");
 }
+
+}  // namespace raft_state_machine_safety_test

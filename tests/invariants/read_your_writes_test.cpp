@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace read_your_writes_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -71,3 +73,5 @@ TEST_CASE("read-your-writes judges a direct read only at the node that took the 
   REQUIRE(story.violations().size() == 1);
   CHECK(story.violations().front().node == NodeId(2));
 }
+
+}  // namespace read_your_writes_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace repair_is_bounded_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -77,3 +79,5 @@ TEST_CASE("repair-is-bounded counts from the last write, fault or start; crashes
   story.at(60s).tell(2, kStarted).at(65s).crash(3).at(70s).end();
   CHECK(story.violations().empty());
 }
+
+}  // namespace repair_is_bounded_test

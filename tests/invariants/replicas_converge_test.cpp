@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace replicas_converge_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -83,3 +85,5 @@ TEST_CASE("replicas-converge judges only owners that are up and members") {
   alone.cluster().write(request(1, 1), "k").crash(2).members({1, 2}).end();
   CHECK(alone.judged(kName) == 0);
 }
+
+}  // namespace replicas_converge_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace sets_keep_elements_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -71,3 +73,5 @@ TEST_CASE("sets-keep-elements rejects an empty answer for a set that has element
   read(story, request(3, 1), "");
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace sets_keep_elements_test

@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace siblings_bounded_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -48,3 +50,5 @@ TEST_CASE("siblings-bounded rejects a tombstone that was read, and a version twi
   story.read(request(3, 3), "c", kOne, {request(1, 3), request(1, 3)});
   CHECK(story.violations().size() == 2);
 }
+
+}  // namespace siblings_bounded_test

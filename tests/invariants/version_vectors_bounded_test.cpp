@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace version_vectors_bounded_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -55,3 +57,5 @@ TEST_CASE("version-vectors-bounded counts owners that were, and no node that nev
   story.put(1, "j", request(1, 2), {.actors = 4});
   CHECK(story.violations().size() == 1);
 }
+
+}  // namespace version_vectors_bounded_test

@@ -5,6 +5,8 @@
 
 #include "tests/invariants/story.hpp"
 
+namespace world_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -388,3 +390,5 @@ TEST_CASE("what a twin stores, leads or suffers is not its node's") {
   CHECK(story.world().leader() == NodeId{});
   CHECK(story.world().members().size() == 3);
 }
+
+}  // namespace world_test

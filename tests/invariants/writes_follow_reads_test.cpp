@@ -1,5 +1,7 @@
 #include "tests/invariants/story.hpp"
 
+namespace writes_follow_reads_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -63,3 +65,5 @@ TEST_CASE("writes-follow-reads does not judge what was not read, nor what is con
   CHECK(story.violations().empty());
   CHECK(story.judged(kName) == 0);
 }
+
+}  // namespace writes_follow_reads_test

@@ -7,7 +7,7 @@
 #include "sim/kernel/clock.hpp"
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clock_test {
 namespace {
 
 using namespace testing;
@@ -164,4 +164,4 @@ TEST_CASE("what a clock will not show in its life is at the end of time, not bef
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clock_test

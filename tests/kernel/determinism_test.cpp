@@ -6,7 +6,7 @@
 
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::determinism_test {
 namespace {
 
 using namespace testing;
@@ -204,4 +204,4 @@ TEST_CASE("a process draws by what for, not by how often") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::determinism_test

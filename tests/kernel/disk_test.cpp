@@ -9,7 +9,7 @@
 #include "sim/kernel/disk.hpp"
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::disk_test {
 namespace {
 
 using namespace testing;
@@ -516,4 +516,4 @@ TEST_CASE("without trouble what is acknowledged is what a crash leaves, whatever
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::disk_test

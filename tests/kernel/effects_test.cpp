@@ -12,7 +12,7 @@
 
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::effects_test {
 namespace {
 
 using namespace testing;
@@ -670,4 +670,4 @@ TEST_CASE("the guard is up while a process or a listener runs, and down otherwis
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::effects_test

@@ -8,7 +8,7 @@
 
 #include "model/random.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::event_queue_test {
 namespace {
 
 // How far ahead of the last popped entry an entry is pushed.
@@ -87,7 +87,8 @@ TEST_CASE("the ladder pops exactly what the heap pops, through bursts, ties and 
   }));
 }
 
-TEST_CASE("the ladder agrees with the heap in a long hold of every reach") {
+TEST_CASE("the ladder agrees with the heap in a long hold of every reach" *
+          doctest::test_suite("extended")) {
   CHECK(rc::check([] {
     const auto reach = static_cast<Reach>(*rc::gen::inRange(0, 4));
     std::vector<Phase> phases{{5'000, Reach::near, 0}, {10, Reach::far, 0}};
@@ -131,4 +132,4 @@ TEST_CASE("take_all empties the ladder wherever its entries are") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::event_queue_test

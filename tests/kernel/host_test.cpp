@@ -8,7 +8,7 @@
 
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::host_test {
 namespace {
 
 using namespace testing;
@@ -350,4 +350,4 @@ TEST_CASE("the wall clock starts in 2024 and runs with the monotonic one") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::host_test

@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-namespace rejoin::sim {
+namespace rejoin::sim::link_set_test {
 namespace {
 
 std::vector<Address> hosts_up_to(std::uint32_t last) {
@@ -122,4 +122,4 @@ TEST_CASE("ten thousand hosts are counted by classes, not by pairs") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::link_set_test

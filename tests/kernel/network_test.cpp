@@ -10,7 +10,7 @@
 #include "model/message.hpp"
 #include "tests/kernel/wire.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::network_test {
 namespace {
 
 using namespace testing;
@@ -372,4 +372,4 @@ TEST_CASE("a link of the topology loses and carries what passes it, each way by 
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::network_test

@@ -8,7 +8,7 @@
 
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::pipe_test {
 namespace {
 
 using testing::at_time;
@@ -49,4 +49,4 @@ TEST_CASE("bookings never overlap, and none begins before it comes") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::pipe_test

@@ -6,7 +6,7 @@
 
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::refusals_test {
 namespace {
 
 using namespace testing;
@@ -62,4 +62,4 @@ TEST_CASE("nobody refuses for a process that runs, a machine without power, or a
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::refusals_test

@@ -11,7 +11,7 @@
 
 #include "tests/kernel/wire.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::streams_test {
 namespace {
 
 using namespace testing;
@@ -442,4 +442,4 @@ TEST_CASE("in the kernel, a restarted receiver gets nothing that was sent to its
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::streams_test

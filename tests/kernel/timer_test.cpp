@@ -9,7 +9,7 @@
 #include "sim/kernel/engine.hpp"
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::timer_test {
 namespace {
 
 using namespace testing;
@@ -168,4 +168,4 @@ TEST_CASE("sweeping dead entries loses no timer that is armed") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::timer_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace rejoin::sim {
+namespace rejoin::sim::topology_test {
 namespace {
 
 using Kind = TopologyOptions::Kind;
@@ -263,4 +263,4 @@ TEST_CASE("ways are as short as Floyd and Warshall say, whatever is cut") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::topology_test

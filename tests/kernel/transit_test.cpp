@@ -12,7 +12,7 @@
 #include "model/message.hpp"
 #include "tests/kernel/wire.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::transit_test {
 namespace {
 
 using namespace testing;
@@ -141,7 +141,8 @@ TEST_CASE("a copy has a delay of its own; what is held back is by a draw from it
   CHECK(static_cast<double>(held.count()) / kMany == doctest::Approx(3e6).epsilon(0.01));
 }
 
-TEST_CASE("corruption flips one bit, anywhere in the frame, and the receiver's checksum sees it") {
+TEST_CASE("corruption flips one bit, anywhere in the frame, and the receiver's checksum sees it" *
+          doctest::test_suite("extended")) {
   NetworkOptions options = constant_network(1ms);
   options.corrupt = Share{1'000'000};
   Wire wire(options);
@@ -293,7 +294,8 @@ TEST_CASE("weather loses datagrams in rough slots alone") {
 
 // ---- What effects have done ----------------------------------------------------------------
 
-TEST_CASE("every effect of links counts what it did, and nothing else") {
+TEST_CASE("every effect of links counts what it did, and nothing else" *
+          doctest::test_suite("extended")) {
   const LinkSet links = LinkSet::from_to({kA}, {kB});
   const auto count = [&](const auto& begin, std::size_t size_bytes = 100) {
     Wire wire(constant_network(1ms), 4);
@@ -445,4 +447,4 @@ TEST_CASE("a datagram that finds a queue full is dropped, a stream waits") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::transit_test

@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace rejoin::wal {
+namespace rejoin::wal::durable_queue_test {
 namespace {
 
 std::string released(DurableQueue<std::string>& queue, std::uint64_t durable) {
@@ -36,4 +36,4 @@ TEST_CASE("inserted items leave by sequence, and equal ones in order of arrival"
 }
 
 }  // namespace
-}  // namespace rejoin::wal
+}  // namespace rejoin::wal::durable_queue_test

@@ -7,7 +7,7 @@
 #include "protocols/log/recovery.hpp"
 #include "tests/support/hand_env.hpp"
 
-namespace rejoin::wal {
+namespace rejoin::wal::log_test {
 namespace {
 
 struct Numbers {
@@ -122,4 +122,4 @@ TEST_CASE("a frame reads only in its own file and at its own place") {
 }
 
 }  // namespace
-}  // namespace rejoin::wal
+}  // namespace rejoin::wal::log_test

@@ -6,7 +6,7 @@
 #include "model/random.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin {
+namespace rejoin::cluster_state_test {
 namespace {
 
 using test::FakeBus;
@@ -311,4 +311,4 @@ TEST_CASE("random bytes are neither commands nor snapshots that could break a no
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::cluster_state_test

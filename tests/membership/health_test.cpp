@@ -5,7 +5,7 @@
 #include "protocols/membership/membership.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin {
+namespace rejoin::health_test {
 namespace {
 
 using membership::HealthCheck;
@@ -240,4 +240,4 @@ TEST_CASE("a new leader that has counted since its start removes the dead one at
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::health_test

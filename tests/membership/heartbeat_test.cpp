@@ -4,7 +4,7 @@
 
 #include "protocols/membership/detector.hpp"
 
-namespace rejoin {
+namespace rejoin::heartbeat_test {
 namespace {
 
 // What is suspected after each of these checks, one every five seconds.
@@ -42,4 +42,4 @@ TEST_CASE("heartbeat: what failed before a success does not count") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::heartbeat_test

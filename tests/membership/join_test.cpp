@@ -6,7 +6,7 @@
 #include "model/random.hpp"
 #include "tests/membership/hand_cluster.hpp"
 
-namespace rejoin {
+namespace rejoin::join_test {
 namespace {
 
 using membership::JoinAnswer;
@@ -360,7 +360,8 @@ TEST_CASE("a damaged identity, or another node's, stops the process before it sa
   }
 }
 
-TEST_CASE("whatever is lost, doubled or late, and whoever leads, a wiped node ends a member once") {
+TEST_CASE("whatever is lost, doubled or late, and whoever leads, a wiped node ends a member once" *
+          doctest::test_suite("extended")) {
   CHECK(rc::check([](std::uint64_t seed) {
     HandCluster cluster(3);
     cluster.run_for(1s);
@@ -444,4 +445,4 @@ TEST_CASE("with join-through-founder a node asks none but the addresses that it 
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::join_test

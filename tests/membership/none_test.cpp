@@ -2,7 +2,7 @@
 
 #include "protocols/membership/detector.hpp"
 
-namespace rejoin {
+namespace rejoin::none_test {
 namespace {
 
 TEST_CASE("none: there is no detector to make, which tells membership to check nobody") {
@@ -12,4 +12,4 @@ TEST_CASE("none: there is no detector to make, which tells membership to check n
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::none_test

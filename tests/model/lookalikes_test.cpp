@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace lookalikes_test {
+
 using namespace rejoin;
 
 TEST_CASE("characters that look like those of ASCII are named, with what they stand for") {
@@ -24,3 +26,5 @@ TEST_CASE("letters are what they look like, and damaged text is left as it is") 
   }
   CHECK(with_plain_characters("a\xff\xe2\x80–") == "a\xff\xe2\x80-");
 }
+
+}  // namespace lookalikes_test

@@ -8,7 +8,7 @@
 
 #include "model/random.hpp"
 
-namespace rejoin {
+namespace rejoin::math_test {
 namespace {
 
 constexpr double kOne = 4294967296.0;  // 2^32
@@ -119,4 +119,4 @@ TEST_CASE("a number times an exponential is within 1e-13 of libm's, and stops at
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::math_test

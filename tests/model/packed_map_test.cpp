@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace rejoin {
+namespace rejoin::packed_map_test {
 namespace {
 
 using Contents = std::vector<std::pair<std::string, std::string>>;
@@ -145,4 +145,4 @@ TEST_CASE("thousands of keys in a random order come back in theirs") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::packed_map_test

@@ -6,6 +6,8 @@
 #include "model/options.hpp"
 #include "model/time.hpp"
 
+namespace params_test {
+
 using namespace rejoin;
 
 namespace {
@@ -159,3 +161,5 @@ TEST_CASE("the nearest name is near, or there is none") {
   CHECK(nearest_name("hb", known).empty());
   CHECK(nearest_name("", known).empty());
 }
+
+}  // namespace params_test

@@ -7,6 +7,8 @@
 
 #include "model/ids.hpp"
 
+namespace random_test {
+
 using namespace rejoin;
 
 TEST_CASE("a draw is a function of its key, and of each part of it") {
@@ -100,3 +102,5 @@ TEST_CASE("names of nodes are parsed strictly") {
   CHECK(to_name(RequestId{ClientId(1), 17}) == "client-1/17");
   CHECK(Term(1).next() == Term(2));
 }
+
+}  // namespace random_test

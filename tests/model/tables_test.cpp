@@ -10,7 +10,7 @@
 #include "model/shared.hpp"
 #include "model/wire.hpp"
 
-namespace rejoin {
+namespace rejoin::tables_test {
 namespace {
 
 TEST_CASE("tables by node and by hash hold what a std::map holds") {
@@ -69,4 +69,4 @@ TEST_CASE("a struct of any length is encoded with that length") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::tables_test

@@ -5,7 +5,7 @@
 
 #include "model/wire.hpp"
 
-namespace rejoin {
+namespace rejoin::version_vector_test {
 namespace {
 
 const Actor kOne = actor_of(NodeId(1), 1);
@@ -77,4 +77,4 @@ TEST_CASE("dots are named by node, life and count; a client's by the client") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::version_vector_test

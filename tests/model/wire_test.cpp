@@ -8,6 +8,8 @@
 #include "model/message.hpp"
 #include "model/record.hpp"
 
+namespace wire_test {
+
 using namespace rejoin;
 
 namespace {
@@ -167,3 +169,5 @@ TEST_CASE("a kind is found by number, and names its channel") {
   CHECK(spec->kind.channel() == Channel::node);
   CHECK(find_message_spec(MessageKind(Channel::node, 251)) == nullptr);
 }
+
+}  // namespace wire_test

@@ -8,7 +8,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/hand_world.hpp"
 
-namespace rejoin::test {
+namespace rejoin::test::second_env_test {
 namespace {
 
 constexpr std::uint32_t kNodes = 3;
@@ -138,4 +138,4 @@ TEST_CASE("with rejoin-sync the returning node has what it missed, on the second
   check_golden("t0-t5-rejoin-sync-answers.txt", answers(history));
 }
 
-}  // namespace rejoin::test
+}  // namespace rejoin::test::second_env_test

@@ -5,7 +5,7 @@
 #include "model/fields.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin {
+namespace rejoin::sending_test {
 namespace {
 
 struct Parcel {
@@ -47,4 +47,4 @@ TEST_CASE("a message goes by the transport that fits it, and by stream if it mus
                                              Transport::stream});
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::sending_test

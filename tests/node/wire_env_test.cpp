@@ -5,7 +5,7 @@
 #include "model/fields.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin {
+namespace rejoin::wire_env_test {
 namespace {
 
 struct Probe {
@@ -68,4 +68,4 @@ TEST_CASE("old software refuses the new format, and speaks its own to everyone")
   CHECK(format_sent(env, machine) == 1);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::wire_env_test

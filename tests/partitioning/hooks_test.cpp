@@ -4,7 +4,7 @@
 
 #include "protocols/partitioning/placement.hpp"
 
-namespace rejoin {
+namespace rejoin::hooks_test {
 namespace {
 
 using Nodes = std::vector<NodeId>;
@@ -69,4 +69,4 @@ TEST_CASE("RF 2, P 64, from 3 to 2 nodes: 22 new owners have nobody to copy from
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::hooks_test

@@ -5,7 +5,7 @@
 #include "protocols/partitioning/placement.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin {
+namespace rejoin::partitioning_test {
 namespace {
 
 using test::at;
@@ -256,4 +256,4 @@ TEST_CASE("a cluster that was founded without a map gets its first from whoever 
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::partitioning_test

@@ -4,7 +4,7 @@
 
 #include "protocols/partitioning/placement.hpp"
 
-namespace rejoin {
+namespace rejoin::rendezvous_test {
 namespace {
 
 std::vector<NodeId> nodes(std::uint32_t count) {
@@ -73,4 +73,4 @@ TEST_CASE("with too few nodes there are as many copies as nodes, or no map") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::rendezvous_test

@@ -4,7 +4,7 @@
 
 #include "sim/scenario/builtin.hpp"
 
-namespace rejoin::play {
+namespace rejoin::play::controls_test {
 namespace {
 
 sim::Override set_to(const Control& control, const std::string& value) {
@@ -54,7 +54,8 @@ TEST_CASE("a control of the latency keeps the rest of its distribution") {
         "latency: floor: network.latency={ exponential: 1ms, floor: 7s }\n");
 }
 
-TEST_CASE("in every built-in scenario, controls that are set to what they show change nothing") {
+TEST_CASE("in every built-in scenario, controls that are set to what they show change nothing" *
+          doctest::test_suite("extended")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
     if (file.name.starts_with("maelstrom/")) continue;  // they wait for a program
     CAPTURE(std::string(file.name));
@@ -70,4 +71,4 @@ TEST_CASE("in every built-in scenario, controls that are set to what they show c
   }
 }
 
-}  // namespace rejoin::play
+}  // namespace rejoin::play::controls_test

@@ -4,7 +4,7 @@
 
 #include "raft_world.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::append_backoff_test {
 namespace {
 
 // How long after its return server 3 has what was committed meanwhile.
@@ -43,4 +43,4 @@ TEST_CASE("with append-backoff it waits for the end of a pause as long as it was
 }
 
 }  // namespace
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::append_backoff_test

@@ -13,7 +13,7 @@
 #include "protocols/raft/raft.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::driver_test {
 namespace {
 
 constexpr std::uint64_t kIdMask = (1ULL << kChannelShift) - 1;
@@ -274,4 +274,4 @@ TEST_CASE("a damaged log tail is reported, cut, and mended before anything is ap
 }
 
 }  // namespace
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::driver_test

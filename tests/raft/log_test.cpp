@@ -11,7 +11,7 @@
 #include "protocols/raft/raft.hpp"
 #include "tests/support/fake_env.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::log_test {
 namespace {
 
 constexpr std::uint64_t kIdMask = (1ULL << kChannelShift) - 1;
@@ -315,4 +315,4 @@ TEST_CASE("a log is rewritten at each start, with a head that vouches for all of
 }
 
 }  // namespace
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::log_test

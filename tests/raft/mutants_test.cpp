@@ -11,7 +11,7 @@
 #include "model/mutant.hpp"
 #include "raft_world.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::mutants_test {
 namespace {
 
 RaftOptions one_entry_at_a_time() {
@@ -328,4 +328,4 @@ TEST_CASE("nobody votes twice in a term across a crash (kills raft-vote-not-sync
 }
 
 }  // namespace
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::mutants_test

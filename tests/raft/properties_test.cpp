@@ -7,7 +7,7 @@
 #include "model/random.hpp"
 #include "raft_world.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::properties_test {
 namespace {
 
 constexpr int kSteps = 600;
@@ -118,4 +118,4 @@ TEST_CASE("no schedule of faults breaks safety, and the cluster recovers from ev
 }
 
 }  // namespace
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::properties_test

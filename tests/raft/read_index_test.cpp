@@ -7,7 +7,7 @@
 
 #include "raft_world.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::read_index_test {
 namespace {
 
 bool is_caught_up(RaftWorld& world, std::uint32_t node) {
@@ -150,4 +150,4 @@ TEST_CASE("who heard an earlier leader is current when it has what the present o
   CHECK(world.core(3).commit() == world.core(2).commit());
 }
 
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::read_index_test

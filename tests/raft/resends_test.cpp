@@ -8,7 +8,7 @@
 
 #include "raft_world.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::resends_test {
 namespace {
 
 using Envelope = RaftWorld::Envelope;
@@ -169,4 +169,4 @@ TEST_CASE("an answer to an earlier leadership is no refusal of what is sent now"
   CHECK(world.sent_to_slow("") == 0);
 }
 
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::resends_test

@@ -15,7 +15,7 @@
 
 #include "raft_world.hpp"
 
-namespace rejoin::raft {
+namespace rejoin::raft::transcripts_test {
 namespace {
 
 class Transcript {
@@ -202,4 +202,4 @@ TEST_CASE("the transcripts say what happens") {
 }
 
 }  // namespace
-}  // namespace rejoin::raft
+}  // namespace rejoin::raft::transcripts_test

@@ -3,7 +3,7 @@
 
 #include "sim/hosting/real/command_words.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::command_words_test {
 namespace {
 
 const std::vector<NodeId> kThree = {NodeId(1), NodeId(2), NodeId(3)};
@@ -31,4 +31,4 @@ TEST_CASE("each node gets what is its own") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::command_words_test

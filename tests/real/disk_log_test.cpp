@@ -1,9 +1,10 @@
 #include "tests/real/rig.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::disk_log_test {
 namespace {
 
-TEST_CASE("what a power cut tore is not completed by what is written behind it") {
+TEST_CASE("what a power cut tore is not completed by what is written behind it" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const ScenarioFolder folder("torn");
   folder.write("append.py", R"(
@@ -24,7 +25,8 @@ while True:
   CHECK(failure_of(record).empty());
 }
 
-TEST_CASE("a power cut tears between sectors, and leaves what was synced") {
+TEST_CASE("a power cut tears between sectors, and leaves what was synced" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const ScenarioFolder folder("sectors");
   folder.write("append.py", R"(
@@ -52,4 +54,4 @@ while True:
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::disk_log_test

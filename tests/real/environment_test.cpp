@@ -1,6 +1,6 @@
 #include "tests/real/rig.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::environment_test {
 namespace {
 
 TEST_CASE("variables of the scenario go before ours, and Python keeps back no line") {
@@ -14,4 +14,4 @@ TEST_CASE("variables of the scenario go before ours, and Python keeps back no li
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::environment_test

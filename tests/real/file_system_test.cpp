@@ -9,7 +9,7 @@
 #include "sim/hosting/real/plain_files.hpp"
 #include "tests/real/rig.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::file_system_test {
 namespace {
 
 // A disk on which operations end when the test says so.
@@ -312,4 +312,4 @@ TEST_CASE("the real file system is seen, and never written") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::file_system_test

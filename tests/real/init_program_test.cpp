@@ -2,7 +2,7 @@
 #include "tests/real/rig.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::init_program_test {
 namespace {
 
 // A store in a file that is never synced. Its first argument says how it is asked.
@@ -93,7 +93,8 @@ bool has(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-TEST_CASE("init says what a server does, and writes a scenario that finds what it forgets") {
+TEST_CASE("init says what a server does, and writes a scenario that finds what it forgets" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const Tries tries;
   const Tried tried = tries.init("'python3 server.py http {data}/log'", "");
@@ -119,7 +120,8 @@ TEST_CASE("init says what a server does, and writes a scenario that finds what i
   CHECK(again.scenario == tried.scenario);
 }
 
-TEST_CASE("init finds how a server is asked, and starts it from where it lies") {
+TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const Tries tries;
   const Tried json = tries.init("'python3 server.py json {data}/log'", "json");
@@ -134,7 +136,8 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies") 
   }
 }
 
-TEST_CASE("a scenario for a server that nobody knows how to ask runs, too") {
+TEST_CASE("a scenario for a server that nobody knows how to ask runs, too" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const Tries tries;
   const Tried tried = tries.init("'python3 server.py silence {data}/log'", "");
@@ -147,7 +150,8 @@ TEST_CASE("a scenario for a server that nobody knows how to ask runs, too") {
   CHECK(has(run.out, "programs-behave"));
 }
 
-TEST_CASE("init says why it can write no scenario for a program, and writes none") {
+TEST_CASE("init says why it can write no scenario for a program, and writes none" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const Tries tries;
   tries.write("plain", "");
@@ -175,4 +179,4 @@ TEST_CASE("init says why it can write no scenario for a program, and writes none
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::init_program_test

@@ -7,7 +7,7 @@
 #include "sim/hosting/real/maelstrom/services.hpp"
 #include "sim/hosting/real/maelstrom/workloads.hpp"
 
-namespace rejoin::sim::real::maelstrom {
+namespace rejoin::sim::real::maelstrom::maelstrom_words_test {
 namespace {
 
 using Json = nlohmann::json;
@@ -163,4 +163,4 @@ TEST_CASE("lww-kv forgets for a while, and lin-tso counts") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real::maelstrom
+}  // namespace rejoin::sim::real::maelstrom::maelstrom_words_test

@@ -3,7 +3,7 @@
 
 #include "sim/hosting/real/message_names.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::message_names_test {
 namespace {
 
 TEST_CASE("messages of known protocols have names, and others are bytes") {
@@ -18,4 +18,4 @@ TEST_CASE("messages of known protocols have names, and others are bytes") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::message_names_test

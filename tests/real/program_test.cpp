@@ -9,7 +9,7 @@
 
 #include "tests/real/rig.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::program_test {
 namespace {
 
 const std::string kLong = "timeline: [{ label: w, at: 40s, wait: true }]";
@@ -244,7 +244,8 @@ TEST_CASE("settings fill commands, and another version than the one tried is tol
         "the program is of version 1.3, and what the scenario says was seen with 1.2.9");
 }
 
-TEST_CASE("a loop without system calls is ended by force, and the run says that it may differ") {
+TEST_CASE("a loop without system calls is ended by force, and the run says that it may differ" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const ScenarioFolder folder("spin");
   Written written;
@@ -254,7 +255,7 @@ TEST_CASE("a loop without system calls is ended by force, and the run says that 
   CHECK(record.warnings.front().find("may differ: a thread ran for long") != std::string::npos);
 }
 
-TEST_CASE("an endless loop of the only thread ends the run") {
+TEST_CASE("an endless loop of the only thread ends the run" * doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const ScenarioFolder folder("endless");
   folder.write("busy.sh", "while :; do :; done\n");
@@ -262,7 +263,8 @@ TEST_CASE("an endless loop of the only thread ends the run") {
             .starts_with("node-1: a thread has computed for 3s without a system call"));
 }
 
-TEST_CASE("a process that watches memory which it shares gives way to the other one") {
+TEST_CASE("a process that watches memory which it shares gives way to the other one" *
+          doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const ScenarioFolder folder("shared");
   folder.write("watch.py", R"(import mmap, os, time
@@ -282,7 +284,7 @@ time.sleep(100)
   CHECK(record.warnings.size() == 1);
 }
 
-TEST_CASE("threads and what is written to files are bounded") {
+TEST_CASE("threads and what is written to files are bounded" * doctest::test_suite("extended")) {
   SKIP_WITHOUT_TRACING
   const ScenarioFolder folder("bounds");
   folder.write("threads.py", R"(import _thread, time
@@ -377,4 +379,4 @@ TEST_CASE("what a run has started ends with it, also when it is killed") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::program_test

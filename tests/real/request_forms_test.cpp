@@ -3,7 +3,7 @@
 
 #include "sim/hosting/real/request_forms.hpp"
 
-namespace rejoin::sim::real {
+namespace rejoin::sim::real::request_forms_test {
 namespace {
 
 SystemRequest asking(OperationKind kind) {
@@ -118,4 +118,4 @@ TEST_CASE("answers of Redis") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim::real
+}  // namespace rejoin::sim::real::request_forms_test

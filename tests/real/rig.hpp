@@ -14,6 +14,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "tests/support/skip.hpp"
 
 namespace rejoin::sim::real {
 
@@ -25,7 +26,7 @@ namespace fs = std::filesystem;
 // Such a test case says that it was skipped, and why.
 #define SKIP_WITHOUT_TRACING                             \
   if (const std::string why = why_not(); !why.empty()) { \
-    MESSAGE("skipped: " << why);                         \
+    test::skip(why);                                     \
     return;                                              \
   }
 

@@ -8,7 +8,7 @@
 
 #include "tests/reconcile/contents.hpp"
 
-namespace rejoin::reconcile::test {
+namespace rejoin::reconcile::test::digest_list_test {
 namespace {
 
 OrderedReplica replica_of(const Contents& contents) {
@@ -237,4 +237,4 @@ TEST_CASE("damaged chunks and answers are refused and change nothing, or are har
   }));
 }
 
-}  // namespace rejoin::reconcile::test
+}  // namespace rejoin::reconcile::test::digest_list_test

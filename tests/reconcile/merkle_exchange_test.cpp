@@ -9,7 +9,7 @@
 #include "protocols/reconcile/leaf_index.hpp"
 #include "tests/reconcile/contents.hpp"
 
-namespace rejoin::reconcile::test {
+namespace rejoin::reconcile::test::merkle_exchange_test {
 namespace {
 
 using Outcome = MerkleExchange::Outcome;
@@ -390,4 +390,4 @@ TEST_CASE("damaged messages are refused and change nothing, or are harmless") {
   }));
 }
 
-}  // namespace rejoin::reconcile::test
+}  // namespace rejoin::reconcile::test::merkle_exchange_test

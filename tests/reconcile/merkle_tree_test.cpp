@@ -6,7 +6,7 @@
 #include "protocols/reconcile/leaf_index.hpp"
 #include "tests/reconcile/contents.hpp"
 
-namespace rejoin::reconcile::test {
+namespace rejoin::reconcile::test::merkle_tree_test {
 namespace {
 
 // fanout * depth from a binary tree to Riak's 1024 by 2.
@@ -207,4 +207,4 @@ TEST_CASE("a fingerprint tells every field of a record") {
   CHECK(fingerprint_of(Record(record)) == fingerprint_of(record));
 }
 
-}  // namespace rejoin::reconcile::test
+}  // namespace rejoin::reconcile::test::merkle_tree_test

@@ -10,7 +10,7 @@
 #include "reports/campaign_page.hpp"
 #include "tests/support/golden.hpp"
 
-namespace rejoin::reports {
+namespace rejoin::reports::campaign_test {
 namespace {
 
 bool has(const std::string& text, std::string_view part) {
@@ -292,4 +292,4 @@ TEST_CASE("campaign: in a summary the words of a file are text, be they HTML, Ma
   CHECK_FALSE(has(campaign_github({record}), "\n::stop-commands"));
 }
 
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::campaign_test

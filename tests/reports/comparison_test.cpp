@@ -11,7 +11,7 @@
 #include "model/random.hpp"
 #include "reports/comparison_words.hpp"
 
-namespace rejoin::reports {
+namespace rejoin::reports::comparison_test {
 namespace {
 
 using nlohmann::json;
@@ -305,7 +305,8 @@ TEST_CASE("against a baseline: from converged to never is worse") {
   CHECK(figure(changed, "copy", "converged_after_ns").change == Change::worse);
 }
 
-TEST_CASE("against a baseline: chance raises an alarm in few comparisons, however many figures") {
+TEST_CASE("against a baseline: chance raises an alarm in few comparisons, however many figures" *
+          doctest::test_suite("extended")) {
   // Both are draws of the same: a change that only reshuffles what happens.
   std::size_t alarms = 0;
   constexpr std::uint64_t kComparisons = 100;
@@ -495,4 +496,4 @@ TEST_CASE("the page gets all that its document asks for, and no number where the
   CHECK(none.at("converged_after_ns").at("difference") == "inf");
 }
 
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::comparison_test

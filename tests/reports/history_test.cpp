@@ -13,6 +13,8 @@
 #include "model/random.hpp"
 #include "tests/reports/hand_record.hpp"
 
+namespace history_test {
+
 using namespace rejoin;
 
 namespace {
@@ -313,3 +315,5 @@ TEST_CASE("JSON lines have an operation each, with null where nobody knows") {
   CHECK(last["result"] == "no-answer");
   CHECK(last["session"] == 4);
 }
+
+}  // namespace history_test

@@ -8,6 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+namespace html_test {
+
 using namespace rejoin;
 
 namespace {
@@ -76,3 +78,5 @@ TEST_CASE("a page asks for nothing") {
     CHECK(html.find(ask) == std::string::npos);
   }
 }
+
+}  // namespace html_test

@@ -6,7 +6,7 @@
 #include "tests/reports/hand_record.hpp"
 #include "tests/support/golden.hpp"
 
-namespace rejoin::reports {
+namespace rejoin::reports::json_test {
 
 namespace {
 
@@ -115,4 +115,4 @@ TEST_CASE("bytes that are not UTF-8 do not break the JSON") {
   CHECK(Json::parse(json_report({record}))["reads"][0]["key"] == "key-\xef\xbf\xbd");
 }
 
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::json_test

@@ -4,7 +4,7 @@
 
 #include "reports/shell_word.hpp"
 
-namespace rejoin::reports {
+namespace rejoin::reports::markup_test {
 namespace {
 
 TEST_CASE("in XML nothing of a text is markup, and what XML cannot hold is told") {
@@ -33,4 +33,4 @@ TEST_CASE("a word that is not plain to a shell is quoted") {
 }
 
 }  // namespace
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::markup_test

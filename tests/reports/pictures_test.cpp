@@ -16,6 +16,8 @@
 #include "reports/tables.hpp"
 #include "tests/reports/hand_record.hpp"
 
+namespace pictures_test {
+
 using namespace rejoin;
 using Json = nlohmann::json;
 
@@ -446,3 +448,5 @@ TEST_CASE("the page of a campaign bins every seed once") {
   CHECK(data["planted"][0]["of"] == 5);
   CHECK(data["failures"][0]["shrunk"].is_null());
 }
+
+}  // namespace pictures_test

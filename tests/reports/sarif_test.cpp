@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-namespace rejoin::reports {
+namespace rejoin::reports::sarif_test {
 namespace {
 
 using Json = nlohmann::json;
@@ -182,4 +182,4 @@ TEST_CASE("sarif: a way of failing that has no description still has its rule") 
   CHECK(result["locations"][0]["physicalLocation"]["region"]["startLine"] == 7);
 }
 
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::sarif_test

@@ -7,7 +7,7 @@
 
 #include "model/random.hpp"
 
-namespace rejoin::reports {
+namespace rejoin::reports::statistics_test {
 namespace {
 
 using Values = std::vector<std::int64_t>;
@@ -84,7 +84,8 @@ TEST_CASE("an interval depends on its values, not on their order") {
   CHECK(interval->high <= 9);
 }
 
-TEST_CASE("95% intervals of the median miss the true one as rarely below it as above") {
+TEST_CASE("95% intervals of the median miss the true one as rarely below it as above" *
+          doctest::test_suite("extended")) {
   constexpr std::size_t kSamples = 1'000;
   for (const std::uint64_t size : {6U, 8U, 12U, 30U}) {
     CAPTURE(size);
@@ -232,4 +233,4 @@ TEST_CASE("too few sizes and zeros are said, not fitted") {
                   .has_value());
 }
 
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::statistics_test

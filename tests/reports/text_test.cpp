@@ -8,7 +8,7 @@
 #include "tests/reports/hand_record.hpp"
 #include "tests/support/golden.hpp"
 
-namespace rejoin::reports {
+namespace rejoin::reports::text_test {
 
 namespace {
 
@@ -335,4 +335,4 @@ TEST_CASE("a line of blocks: none for 0, the tallest for the most, the most of n
   CHECK(joined({1, 5}, 1) == std::vector<std::uint64_t>{1, 5});
 }
 
-}  // namespace rejoin::reports
+}  // namespace rejoin::reports::text_test

@@ -11,7 +11,7 @@
 #include "tests/support/hand_world.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::bit_flip_test {
 namespace {
 
 // Keeps the first frame of each kind that goes over the wire, and where it went.
@@ -159,4 +159,4 @@ TEST_CASE("a message with any one bit flipped is rejected and counted, and chang
   CHECK(flips > 5'000);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::bit_flip_test

@@ -15,7 +15,7 @@
 #include "tests/support/scenario_files.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::canonical_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -143,7 +143,8 @@ TEST_CASE("a schedule with something everywhere comes back from its bytes as it 
 }
 
 // That no member is left out is seen by the compiler; this sees that each is where it belongs.
-TEST_CASE("each scenario comes back from bytes as the same file, and runs to the same digest") {
+TEST_CASE("each scenario comes back from bytes as the same file, and runs to the same digest" *
+          doctest::test_suite("extended")) {
   for (const fs::path& file : scenario_files()) {
     const auto scenario = load_scenario(file.string(), linked_vocabulary());
     INFO(file.string());
@@ -193,7 +194,8 @@ TEST_CASE("the shape tells every struct, its members in order, and how many valu
   CHECK(has(shape, "\nSchedule { name: text file: text about: text seed: unsigned 64"));
 }
 
-TEST_CASE("what is damaged, cut short or no schedule at all is refused, and says so") {
+TEST_CASE("what is damaged, cut short or no schedule at all is refused, and says so" *
+          doctest::test_suite("extended")) {
   const Bytes bytes = encode_schedule(test::seed_schedule());
   CHECK(has(error_of({}), "does not begin as one"));
   CHECK(has(error_of(as_bytes("name: t0-t5\nformat: 1\n.......................")),
@@ -251,4 +253,4 @@ TEST_CASE("mixtures within mixtures have an end") {
   CHECK(has(error_of(encode_schedule(schedule)), "cannot be read"));
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::canonical_test

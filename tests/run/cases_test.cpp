@@ -17,7 +17,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/scenario_files.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::cases_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -161,4 +161,4 @@ TEST_CASE("each file of scenarios/cases breaks under each mechanism exactly what
   test::check_golden("cases.txt", table);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::cases_test

@@ -18,7 +18,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::causal_future_test {
 namespace {
 
 // ---- What became of each message -----------------------------------------------------------
@@ -496,20 +496,25 @@ TEST_CASE("every fault is removed by a test") {
   }
 }
 
-TEST_CASE("a fault of a host moves no draw outside its causal future") {
+TEST_CASE("a fault of a host moves no draw outside its causal future" *
+          doctest::test_suite("extended")) {
   check_class(FaultClass::host);
 }
-TEST_CASE("a fault of the network moves no draw outside its causal future") {
+TEST_CASE("a fault of the network moves no draw outside its causal future" *
+          doctest::test_suite("extended")) {
   check_class(FaultClass::network);
 }
-TEST_CASE("a fault of a disk moves no draw outside its causal future") {
+TEST_CASE("a fault of a disk moves no draw outside its causal future" *
+          doctest::test_suite("extended")) {
   check_class(FaultClass::disk);
 }
-TEST_CASE("a fault of a clock moves no draw outside its causal future") {
+TEST_CASE("a fault of a clock moves no draw outside its causal future" *
+          doctest::test_suite("extended")) {
   check_class(FaultClass::clock);
 }
 
-TEST_CASE("a fault that hits nothing can be removed from links that have another") {
+TEST_CASE("a fault that hits nothing can be removed from links that have another" *
+          doctest::test_suite("extended")) {
   constexpr std::string_view kMtu = "mtu: 60KiB";
   constexpr std::string_view kNever = "loss: 0.0001%";
   check_removable(kMtu, "loss: 5%");
@@ -522,13 +527,15 @@ TEST_CASE("a fault that hits nothing can be removed from links that have another
   check_removable("weather: { share: 0.0001%, slot: 5s }", "weather: { share: 40%, slot: 500ms }");
 }
 
-TEST_CASE("a fault can be removed from links that have another of its kind") {
+TEST_CASE("a fault can be removed from links that have another of its kind" *
+          doctest::test_suite("extended")) {
   check_keeps_chances("loss: 10%", "loss: 10%");
   check_keeps_chances("duplicate: 20%", "duplicate: 20%");
   check_keeps_chances("corrupt: 10%", "corrupt: 10%");
 }
 
-TEST_CASE("a fault can be removed from links that have one of another kind") {
+TEST_CASE("a fault can be removed from links that have one of another kind" *
+          doctest::test_suite("extended")) {
   check_keeps_chances("loss: 10%", "duplicate: 20%");
   check_keeps_chances("duplicate: 20%", "loss: 10%");
   check_keeps_chances("reorder: 30%", "loss: 10%");
@@ -536,4 +543,4 @@ TEST_CASE("a fault can be removed from links that have one of another kind") {
   check_keeps_chances("corrupt: 20%", "duplicate: 20%");
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::causal_future_test

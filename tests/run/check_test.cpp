@@ -6,7 +6,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::check_test {
 namespace {
 
 using namespace test;
@@ -183,4 +183,4 @@ TEST_CASE("parameters of an invariant are those that it declares, of one that is
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::check_test

@@ -17,7 +17,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::clusterkit_test {
 namespace {
 
 // What the cluster did, in seconds after the first crash of the run.
@@ -101,4 +101,4 @@ TEST_CASE("clusterkit: maps change two seconds after members do") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::clusterkit_test

@@ -10,7 +10,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::contradictions_test {
 namespace {
 
 constexpr const char* kHead = R"(format: 1
@@ -204,7 +204,8 @@ TEST_CASE("whom only the run knows, and what may miss, contradicts nothing") {
               "label: B, at: 5s, crash: node-1, may-miss: true"});
 }
 
-TEST_CASE("ten thousand steps about every node are judged in a moment") {
+TEST_CASE("ten thousand steps about every node are judged in a moment" *
+          doctest::test_suite("extended")) {
   std::vector<std::string> steps;
   for (int s = 0; s < 4'900; ++s) {
     const std::string at = std::to_string(10 + s);
@@ -214,7 +215,8 @@ TEST_CASE("ten thousand steps about every node are judged in a moment") {
   check_fine(steps);
 }
 
-TEST_CASE("no seed of a nemesis draws a schedule that is refused") {
+TEST_CASE("no seed of a nemesis draws a schedule that is refused" *
+          doctest::test_suite("extended")) {
   for (const auto& file :
        std::filesystem::directory_iterator(REJOIN_SOURCE_DIR "/scenarios/nemesis")) {
     const auto scenario = load_scenario(file.path().string(), linked_vocabulary());
@@ -229,4 +231,4 @@ TEST_CASE("no seed of a nemesis draws a schedule that is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::contradictions_test

@@ -6,7 +6,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::coverage_test {
 namespace {
 
 using namespace test;
@@ -103,4 +103,4 @@ TEST_CASE("coverage: what is never come through is told with what would") {
   CHECK(lacks[2].what == "message JoinRequest");
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::coverage_test

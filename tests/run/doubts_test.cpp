@@ -7,7 +7,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::doubts_test {
 namespace {
 
 // As the file says, without a timeline; REQUIRES that it is right.
@@ -92,4 +92,4 @@ TEST_CASE("a run warns of them") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::doubts_test

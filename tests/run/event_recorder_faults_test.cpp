@@ -12,7 +12,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::event_recorder_faults_test {
 namespace {
 
 struct Watched {
@@ -140,4 +140,4 @@ TEST_CASE("above so many messages that were never sent there are no more, and th
   CHECK(events.hidden.ghosts == 2'100 - EventRecorder::kGhostsMax);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::event_recorder_faults_test

@@ -10,7 +10,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::event_recorder_test {
 namespace {
 
 struct Watched {
@@ -235,4 +235,4 @@ TEST_CASE("faults are counted by the phase of the cluster in which they struck")
   CHECK(restarts == 1);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::event_recorder_test

@@ -12,7 +12,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::fault_counts_test {
 namespace {
 
 using namespace test;
@@ -184,4 +184,4 @@ TEST_CASE("a fault that does nothing moves no draw of another on the same links 
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::fault_counts_test

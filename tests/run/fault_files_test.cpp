@@ -14,7 +14,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::fault_files_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -105,7 +105,8 @@ TEST_CASE("every fault has a file that shows it") {
   }
 }
 
-TEST_CASE("a fault's file passes, and goes red when any of its faults is not injected") {
+TEST_CASE("a fault's file passes, and goes red when any of its faults is not injected" *
+          doctest::test_suite("extended")) {
   std::size_t deleted = 0;
   for (const std::string& file : fault_files()) {
     const Schedule schedule = load(file);
@@ -131,4 +132,4 @@ TEST_CASE("a fault's file passes, and goes red when any of its faults is not inj
   CHECK(deleted >= Faults::all().size());
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::fault_files_test

@@ -6,7 +6,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::fault_steps_test {
 namespace {
 
 using namespace test;
@@ -139,4 +139,4 @@ TEST_CASE("a step can wait for a crash of its node") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::fault_steps_test

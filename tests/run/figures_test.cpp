@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace rejoin::sim {
+namespace rejoin::sim::figures_test {
 namespace {
 
 MonotonicTime at(Duration time) {
@@ -92,4 +92,4 @@ TEST_CASE("figures: the order of the history is none of them") {
   CHECK(client_figures(history.list, {}, at(100s)) == forward);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::figures_test

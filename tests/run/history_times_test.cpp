@@ -7,7 +7,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::history_times_test {
 
 TEST_CASE("a history never goes back in time, also when clients read before they write") {
   const auto scenario =
@@ -29,4 +29,4 @@ TEST_CASE("a history never goes back in time, also when clients read before they
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::history_times_test

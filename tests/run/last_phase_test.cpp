@@ -6,7 +6,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::last_phase_test {
 namespace {
 
 using test::inject;
@@ -101,4 +101,4 @@ TEST_CASE("where nothing is promised, liveness is not judged and not vacuous") {
   CHECK(record.judged.contains("raft-election-safety"));
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::last_phase_test

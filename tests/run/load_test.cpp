@@ -10,7 +10,7 @@
 #include "sim/run/workload.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::load_test {
 namespace {
 
 using Kind = action::Workload::Popularity::Kind;
@@ -262,4 +262,4 @@ TEST_CASE("load: numbers that make no workload are told") {
         }).starts_with("`keep` is ranges"));
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::load_test

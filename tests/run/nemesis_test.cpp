@@ -9,7 +9,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::nemesis_test {
 namespace {
 
 constexpr std::uint64_t kSeeds = 200;
@@ -42,7 +42,8 @@ void check_class(const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("T0-T5 with rejoin-sync under 200 seeds of bounded nemesis: nothing promised is broken") {
+TEST_CASE("T0-T5 with rejoin-sync under 200 seeds of bounded nemesis: nothing promised is broken" *
+          doctest::test_suite("extended")) {
   const Scenario scenario = load("t0-t5-bounded");
   std::map<std::string, std::uint64_t> injected;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
@@ -57,7 +58,8 @@ TEST_CASE("T0-T5 with rejoin-sync under 200 seeds of bounded nemesis: nothing pr
   }
 }
 
-TEST_CASE("under bounded faults of one class nothing promised is broken") {
+TEST_CASE("under bounded faults of one class nothing promised is broken" *
+          doctest::test_suite("extended")) {
   check_class("network");
   check_class("hosts");
   check_class("disks");
@@ -68,7 +70,8 @@ TEST_CASE("an unbounded nemesis breaks no safety") {
   check_class("unbounded");
 }
 
-TEST_CASE("the schedule that a nemesis drew, written and read again, is the same run") {
+TEST_CASE("the schedule that a nemesis drew, written and read again, is the same run" *
+          doctest::test_suite("extended")) {
   const Scenario scenario = load("t0-t5-bounded");
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const Schedule schedule = drawn(scenario, seed);
@@ -78,4 +81,4 @@ TEST_CASE("the schedule that a nemesis drew, written and read again, is the same
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::nemesis_test

@@ -12,7 +12,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::own_system_test {
 namespace {
 
 // A store on node-1 that others send clients to. With `does` it does one thing that is wrong.
@@ -230,7 +230,8 @@ TEST_CASE("what a system cannot do or does not show is refused before the run") 
         "request that comes again");
 }
 
-TEST_CASE("a nemesis draws nothing that the system has no place for") {
+TEST_CASE("a nemesis draws nothing that the system has no place for" *
+          doctest::test_suite("extended")) {
   const std::string lines =
       "cluster: { nodes: 3, system: test-store }\n"
       "timeline: [{ label: w, write: key-1 }]\nnemesis: all\ncheck: [linearizable]\n";
@@ -242,4 +243,4 @@ TEST_CASE("a nemesis draws nothing that the system has no place for") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::own_system_test

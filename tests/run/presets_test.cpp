@@ -13,7 +13,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::presets_test {
 namespace {
 
 Schedule under(const std::string& file, const std::string& preset,
@@ -93,4 +93,4 @@ TEST_CASE("riak: the trees bring what hints cannot, two partitions every 15 s") 
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::presets_test

@@ -18,7 +18,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/golden.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::promise_files_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -256,7 +256,7 @@ TEST_CASE("each promise is shown to be kept under faults, and to break without e
   test::check_golden("promises.txt", table);
 }
 
-TEST_CASE("promises are kept under every scheme of versions") {
+TEST_CASE("promises are kept under every scheme of versions" * doctest::test_suite("extended")) {
   for (const MechanismSpec& spec : Mechanisms::all()) {
     for (const std::string_view promise : spec.promises) {
       for (const VersionScheme scheme :
@@ -310,4 +310,4 @@ TEST_CASE("every file of scenarios/promises shows something of a promise") {
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::promise_files_test

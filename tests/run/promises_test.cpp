@@ -8,7 +8,7 @@
 #include "sim/run/verdict.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::promises_test {
 namespace {
 
 constexpr const char* kPromised = "no-stale-read-after-repair";
@@ -103,4 +103,4 @@ TEST_CASE("the promise takes sources that cover the writes, versions, and a merg
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::promises_test

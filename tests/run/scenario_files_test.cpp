@@ -10,7 +10,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::scenario_files_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -47,7 +47,8 @@ void check_folder(const std::string& folder, std::size_t files_min, std::uint64_
 TEST_CASE("each file of scenarios/seed shows what it says") {
   check_folder("seed", 30, 3);
 }
-TEST_CASE("each file of scenarios/clusterkit shows what it says") {
+TEST_CASE("each file of scenarios/clusterkit shows what it says" *
+          doctest::test_suite("extended")) {
   check_folder("clusterkit", 4, 3);
 }
 TEST_CASE("each file of scenarios/cases shows what it says under its own mechanism") {
@@ -73,4 +74,4 @@ TEST_CASE("each file of scenarios/compare shows what it says") {
   check_folder("compare", 11, 2);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::scenario_files_test

@@ -9,7 +9,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::seed_test {
 namespace {
 
 using test::seed_schedule;
@@ -136,4 +136,4 @@ TEST_CASE("without its crash the timeline shows nothing stale") {
   CHECK(record.violations.empty());
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::seed_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace rejoin::sim {
+namespace rejoin::sim::stale_time_test {
 namespace {
 
 constexpr std::uint32_t kNodes = 3;
@@ -183,4 +183,4 @@ TEST_CASE("stale time: is what the rows of the table add up to, whatever happens
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::stale_time_test

@@ -15,7 +15,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/golden.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::strategies_test {
 namespace {
 
 struct Variant {
@@ -126,4 +126,4 @@ TEST_CASE("what T0 to T5 leaves stale, for how long and at what cost, under ever
   test::check_golden("strategies.txt", table);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::strategies_test

@@ -6,7 +6,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::sync_boundary_test {
 namespace {
 
 using What = trigger::When::What;
@@ -51,32 +51,39 @@ std::uint64_t sweep(NodeId node, What what, std::uint32_t copies = 3) {
 
 }  // namespace
 
-TEST_CASE("a crash while any sync of node-1 is under way loses no acknowledged write") {
+TEST_CASE("a crash while any sync of node-1 is under way loses no acknowledged write" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(1), What::sync_requested) > 150);
 }
-TEST_CASE("a crash while any sync of node-2 is under way loses no acknowledged write") {
+TEST_CASE("a crash while any sync of node-2 is under way loses no acknowledged write" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(2), What::sync_requested) > 150);
 }
-TEST_CASE("a crash while any sync of node-3 is under way loses no acknowledged write") {
+TEST_CASE("a crash while any sync of node-3 is under way loses no acknowledged write" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(3), What::sync_requested) > 100);
 }
-TEST_CASE("a crash right after any sync of node-1 loses no acknowledged write") {
+TEST_CASE("a crash right after any sync of node-1 loses no acknowledged write" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(1), What::sync_completed) > 150);
 }
-TEST_CASE("a crash right after any sync of node-2 loses no acknowledged write") {
+TEST_CASE("a crash right after any sync of node-2 loses no acknowledged write" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(2), What::sync_completed) > 150);
 }
-TEST_CASE("a crash right after any sync of node-3 loses no acknowledged write") {
+TEST_CASE("a crash right after any sync of node-3 loses no acknowledged write" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(3), What::sync_completed) > 100);
 }
 
 // With one copy nobody else can make up for what a node has lost.
 TEST_CASE(
-    "a node that holds the only copy keeps what it acknowledged through a crash at any sync") {
+    "a node that holds the only copy keeps what it acknowledged through a crash at any sync" *
+          doctest::test_suite("extended")) {
   CHECK(sweep(NodeId(1), What::sync_requested, 1) > 30);
   CHECK(sweep(NodeId(1), What::sync_completed, 1) > 30);
   CHECK(sweep(NodeId(2), What::sync_requested, 1) > 30);
   CHECK(sweep(NodeId(2), What::sync_completed, 1) > 30);
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::sync_boundary_test

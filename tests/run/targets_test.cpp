@@ -7,7 +7,7 @@
 
 #include "tests/support/machines.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::targets_test {
 namespace {
 
 using testing::constant_network;
@@ -269,4 +269,4 @@ TEST_CASE("what is said names whom a selector meant") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::targets_test

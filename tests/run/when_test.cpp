@@ -6,7 +6,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::when_test {
 namespace {
 
 using namespace test;
@@ -226,4 +226,4 @@ TEST_CASE("what no twin can do is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::when_test

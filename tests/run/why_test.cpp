@@ -18,7 +18,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::why_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -220,4 +220,4 @@ TEST_CASE("what clients were answered is counted, unless all of it went well") {
         "1 of 10 no answer");
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::why_test

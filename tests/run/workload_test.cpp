@@ -9,7 +9,7 @@
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::workload_test {
 namespace {
 
 action::Operate write_of(const std::vector<Key>& keys, std::uint32_t clients = 1) {
@@ -250,4 +250,4 @@ TEST_CASE("workload: levels of reads and of writes are their own") {
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::workload_test

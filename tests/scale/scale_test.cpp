@@ -8,7 +8,7 @@
 #include "tests/scale/allocations.hpp"
 #include "tests/support/seed_schedule.hpp"
 
-namespace rejoin::test {
+namespace rejoin::test::scale_test {
 namespace {
 
 Schedule of_nodes(std::uint32_t nodes) {
@@ -102,4 +102,4 @@ TEST_CASE("a run for its verdict alone records less, and is judged the same") {
 }
 
 }  // namespace
-}  // namespace rejoin::test
+}  // namespace rejoin::test::scale_test

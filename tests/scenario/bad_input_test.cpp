@@ -1,6 +1,8 @@
 // What people write by mistake, and exactly what they are told.
 #include "support.hpp"
 
+namespace bad_input_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -658,3 +660,5 @@ TEST_CASE("parameters of invariants are checked like those of mechanisms") {
 )");
   CHECK(complaints(with_timeline("expect: { violates: [{ bounded-staleness: {} }] }")) != "");
 }
+
+}  // namespace bad_input_test

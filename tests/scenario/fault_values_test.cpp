@@ -2,6 +2,8 @@
 #include "sim/run/vocabulary.hpp"
 #include "support.hpp"
 
+namespace fault_values_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -75,3 +77,5 @@ TEST_CASE("a time below a bound is told the bound") {
   CHECK(complaints(with_timeline("membership: { interval: 1ns }"))
             .starts_with("t.yaml:2:25: error: `interval` is at least 1ms, not `1ns`"));
 }
+
+}  // namespace fault_values_test

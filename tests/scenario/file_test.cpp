@@ -5,6 +5,8 @@
 
 #include "support.hpp"
 
+namespace file_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -199,3 +201,5 @@ timeline:
   CHECK(std::get<action::Inject>(s.timeline[1].action).fault == "crash");
   CHECK(s.timeline[2].label == "T3");
 }
+
+}  // namespace file_test

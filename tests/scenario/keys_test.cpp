@@ -1,6 +1,8 @@
 // Keys: what is one, what is a range, and what only looks like several.
 #include "support.hpp"
 
+namespace keys_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -162,3 +164,5 @@ TEST_CASE("a key that no step writes is told with those that are written") {
   // The cause is the step that was refused, which would have written it.
   CHECK(told("key-1–key-9", "key-5").find("there is no key") == std::string::npos);
 }
+
+}  // namespace keys_test

@@ -12,6 +12,8 @@
 #include "sim/scenario/nemesis_hosts.hpp"
 #include "support.hpp"
 
+namespace nemesis_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -143,7 +145,8 @@ TEST_CASE("leaving out one fault moves no step of another") {
   }
 }
 
-TEST_CASE("bounded: at any time a majority is in action, and all is over in the end") {
+TEST_CASE("bounded: at any time a majority is in action, and all is over in the end" *
+          doctest::test_suite("extended")) {
   std::size_t most_seen = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     for (const std::uint32_t nodes : {3U, 5U}) {
@@ -500,3 +503,5 @@ TEST_CASE("a file that is read once draws what it draws when each seed reads it 
     CHECK(to_yaml(drawn("nemesis: all\n", seed)) == to_yaml(again));
   }
 }
+
+}  // namespace nemesis_test

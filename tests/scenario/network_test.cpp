@@ -5,6 +5,8 @@
 #include "model/distribution.hpp"
 #include "support.hpp"
 
+namespace network_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -511,3 +513,5 @@ TEST_CASE("what is wrong with a latency is pointed at where it stands") {
   check_at("{ mixture: [{ weight: 1, latency: { exponential: 0s } }] }",
            "t.yaml:2:70: error: `mean` is from");
 }
+
+}  // namespace network_test

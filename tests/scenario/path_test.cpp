@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <vector>
 
-namespace rejoin::sim {
+namespace rejoin::sim::path_test {
 
 TEST_CASE("paths of up to eight letters, dots and slashes are read as std::filesystem reads them") {
   std::vector<std::string> all = {""};
@@ -21,4 +21,4 @@ TEST_CASE("paths of up to eight letters, dots and slashes are read as std::files
   }
 }
 
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::path_test

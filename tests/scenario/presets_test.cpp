@@ -4,7 +4,7 @@
 
 #include "tests/scenario/support.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::presets_test {
 namespace {
 
 Vocabulary with_preset(const std::string& settings) {
@@ -136,4 +136,4 @@ TEST_CASE("a file that names no preset is printed as it is") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::presets_test

@@ -8,6 +8,8 @@
 #include "support.hpp"
 #include "tests/support/scenario_files.hpp"
 
+namespace project_files_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -48,7 +50,8 @@ TEST_CASE("every scenario file of the project is right, for any seed") {
   CHECK(files.size() > 30);
 }
 
-TEST_CASE("a schedule that is written and read back runs to the same digest, of every file") {
+TEST_CASE("a schedule that is written and read back runs to the same digest, of every file" *
+          doctest::test_suite("extended")) {
   const Vocabulary vocabulary = linked_vocabulary();
   for (const std::string& file : project_files()) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -66,3 +69,5 @@ TEST_CASE("a schedule that is written and read back runs to the same digest, of 
     }
   }
 }
+
+}  // namespace project_files_test

@@ -1,6 +1,8 @@
 // Files as editors, Windows and spreadsheets save them, and where a broken one is pointed at.
 #include "support.hpp"
 
+namespace saved_files_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -130,3 +132,5 @@ TEST_CASE("a file that is no plain text is called what it is") {
             .find("hint: it begins with `format: 1`, and each line is `key: value`") !=
         std::string::npos);
 }
+
+}  // namespace saved_files_test

@@ -2,6 +2,8 @@
 #include "model/random.hpp"
 #include "support.hpp"
 
+namespace schedule_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -393,3 +395,5 @@ TEST_CASE("overrides reach parameters of invariants") {
   CHECK(s.check == std::vector<std::string>{"bounded-staleness", "no-stale-read"});
   CHECK(s.check_params.at("bounded-staleness").get<Duration>("time") == 2s);
 }
+
+}  // namespace schedule_test

@@ -20,6 +20,8 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/scenario_files.hpp"
 
+namespace schema_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -117,7 +119,8 @@ TEST_CASE("every scenario file begins with the modeline, and fits the schema") {
   }
 }
 
-TEST_CASE("what a schedule is written as fits the schema, and so does a file that uses much") {
+TEST_CASE("what a schedule is written as fits the schema, and so does a file that uses much" *
+          doctest::test_suite("extended")) {
   for (const fs::path& file : project_files()) {
     CAPTURE(file.string());
     const auto scenario = load_scenario(file.string(), linked_vocabulary());
@@ -214,3 +217,5 @@ TEST_CASE("every form of selector that is listed can be written") {
     CHECK(form.argument.empty() == (form.text.find_first_of("(-") == std::string_view::npos));
   }
 }
+
+}  // namespace schema_test

@@ -1,6 +1,8 @@
 // Which clients a step can name, and what people are told who name another.
 #include "support.hpp"
 
+namespace step_client_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -41,3 +43,5 @@ TEST_CASE("a step's client is one of the cluster's, by its name, and alone") {
         "t.yaml:4:41: error: `client` is for operations of clients only\n"
         "  hint: a workload has `clients`: client-1 to that one\n");
 }
+
+}  // namespace step_client_test

@@ -6,7 +6,7 @@
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace rejoin::sim {
+namespace rejoin::sim::system_value_test {
 namespace {
 
 tl::expected<Schedule, std::string> read(const std::string& cluster, const std::string& more = "",
@@ -81,4 +81,4 @@ TEST_CASE("a schedule that is written reads back as the same system") {
 }
 
 }  // namespace
-}  // namespace rejoin::sim
+}  // namespace rejoin::sim::system_value_test

@@ -1,6 +1,8 @@
 // Values as people, phones and spreadsheets spell them: each is refused with what was meant.
 #include "support.hpp"
 
+namespace typed_values_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -164,3 +166,5 @@ TEST_CASE("a pick that is none says why") {
   CHECK(complaints(with_timeline("seed: { pick: 3, 5 }"))
             .find("what is picked from stands in brackets: { pick: [3, 5] }") != std::string::npos);
 }
+
+}  // namespace typed_values_test

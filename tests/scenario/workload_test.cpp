@@ -1,6 +1,8 @@
 // `workload`: what it says, how it is written back, and what people get wrong.
 #include "support.hpp"
 
+namespace workload_test {
+
 using namespace rejoin;
 using namespace rejoin::sim;
 
@@ -125,3 +127,5 @@ TEST_CASE("`background` goes with a workload, `expect` does not") {
   CHECK(complaints(with_steps(
             "  - { label: T0, workload: { keys: k, operations: 1 }, background: true }\n")) == "");
 }
+
+}  // namespace workload_test

@@ -5,7 +5,7 @@
 #include "protocols/store/log_format.hpp"
 #include "tests/store/store_rig.hpp"
 
-namespace rejoin {
+namespace rejoin::crash_test {
 
 namespace {
 
@@ -93,7 +93,8 @@ bool is_refused(const StoreRig& rig, std::string_view file) {
 
 }  // namespace
 
-TEST_CASE("a crash at any point keeps every durable write and a prefix of the rest") {
+TEST_CASE("a crash at any point keeps every durable write and a prefix of the rest" *
+          doctest::test_suite("extended")) {
   std::size_t snapshots = 0;
   for (std::size_t steps = 0; steps <= Script::kSteps; ++steps) {
     bool more_to_tear = true;
@@ -129,7 +130,8 @@ TEST_CASE("a crash at any point keeps every durable write and a prefix of the re
 
 // A disk writes back the sectors of a tail in any order: behind one that is missing, others are
 // there, and what they say was synced must have been.
-TEST_CASE("a tail torn at any byte, at any point, is no corruption and costs nothing durable") {
+TEST_CASE("a tail torn at any byte, at any point, is no corruption and costs nothing durable" *
+          doctest::test_suite("extended")) {
   std::size_t torn_under_snapshot = 0;
   for (std::size_t steps = 0; steps <= Script::kSteps; ++steps) {
     bool more_to_tear = true;
@@ -478,4 +480,4 @@ TEST_CASE("a store agrees with a map through any writes, completions and crashes
   CHECK(agrees);
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::crash_test

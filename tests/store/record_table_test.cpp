@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace rejoin::store {
+namespace rejoin::store::record_table_test {
 namespace {
 
 Record plain(const Key& key, const Value& value) {
@@ -72,4 +72,4 @@ TEST_CASE("records are visited in order from a key on") {
 }
 
 }  // namespace
-}  // namespace rejoin::store
+}  // namespace rejoin::store::record_table_test

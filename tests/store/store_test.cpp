@@ -4,7 +4,7 @@
 
 #include "tests/store/store_rig.hpp"
 
-namespace rejoin {
+namespace rejoin::store_test {
 
 namespace {
 
@@ -249,4 +249,4 @@ TEST_CASE("the store has no messages") {
   CHECK_FALSE(rig.store->on_message(Address(2), MessageKind(Channel::store, 1), {}));
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::store_test

@@ -1,7 +1,7 @@
 // The mechanism `digest-list`: anti-entropy by lists of keys.
 #include "tests/sync/comparing.hpp"
 
-namespace rejoin {
+namespace rejoin::digest_list_test {
 namespace {
 
 using namespace sync_test;
@@ -24,4 +24,4 @@ TEST_CASE(
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::digest_list_test

@@ -5,7 +5,7 @@
 #include "protocols/sync/standing.hpp"
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::founding_test {
 namespace {
 
 using namespace sync_test;
@@ -183,4 +183,4 @@ TEST_CASE("only a founder's own disk makes a founding start, and only who arrive
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::founding_test

@@ -5,7 +5,7 @@
 
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::gate_test {
 namespace {
 
 using namespace sync_test;
@@ -421,4 +421,4 @@ TEST_CASE("a replica that waits for a repair itself is passed over while another
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::gate_test

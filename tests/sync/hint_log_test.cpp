@@ -5,7 +5,7 @@
 
 #include "tests/support/hand_env.hpp"
 
-namespace rejoin {
+namespace rejoin::hint_log_test {
 namespace {
 
 using namespace sync_detail;
@@ -88,4 +88,4 @@ TEST_CASE(
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::hint_log_test

@@ -4,7 +4,7 @@
 #include "protocols/sync/hint_messages.hpp"
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::hinted_handoff_test {
 namespace {
 
 using namespace sync_test;
@@ -521,4 +521,4 @@ TEST_CASE("hinted-handoff: what makes no sense is refused with the reason") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::hinted_handoff_test

@@ -1,7 +1,7 @@
 // The mechanism `hook-copy`.
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::hook_copy_test {
 namespace {
 
 using namespace sync_test;
@@ -86,4 +86,4 @@ TEST_CASE("hook-copy with nobody to copy from completes empty") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::hook_copy_test

@@ -3,7 +3,7 @@
 
 #include "tests/sync/comparing.hpp"
 
-namespace rejoin {
+namespace rejoin::merkle_test {
 namespace {
 
 using namespace sync_test;
@@ -217,4 +217,4 @@ TEST_CASE("merkle: answers that nobody asked for, or that are damaged, change no
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::merkle_test

@@ -3,7 +3,7 @@
 
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::messages_test {
 namespace {
 
 using namespace sync_test;
@@ -125,4 +125,4 @@ TEST_CASE("a body that is cut short at any byte, under a right checksum, changes
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::messages_test

@@ -1,7 +1,7 @@
 // The mechanism `none`.
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::none_test {
 namespace {
 
 using namespace sync_test;
@@ -33,4 +33,4 @@ TEST_CASE("none promises nothing and stands alone") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::none_test

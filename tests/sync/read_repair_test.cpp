@@ -2,7 +2,7 @@
 #include "protocols/sync/promises.hpp"
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::read_repair_test {
 namespace {
 
 using namespace sync_test;
@@ -113,4 +113,4 @@ TEST_CASE("read-repair promises monotonic reads only where nothing gets in their
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::read_repair_test

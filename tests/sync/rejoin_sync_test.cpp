@@ -5,7 +5,7 @@
 
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::rejoin_sync_test {
 namespace {
 
 using namespace sync_test;
@@ -230,4 +230,4 @@ TEST_CASE("a merge by version yields the newest of each key, in any order, any n
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::rejoin_sync_test

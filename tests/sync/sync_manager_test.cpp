@@ -5,7 +5,7 @@
 
 #include "tests/sync/harness.hpp"
 
-namespace rejoin {
+namespace rejoin::sync_manager_test {
 namespace {
 
 using namespace sync_test;
@@ -536,4 +536,4 @@ TEST_CASE("a fetch function that fails or is silent is tried again, then the nex
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::sync_manager_test

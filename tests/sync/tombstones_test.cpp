@@ -4,7 +4,7 @@
 
 #include "tests/sync/comparing.hpp"
 
-namespace rejoin {
+namespace rejoin::tombstones_test {
 namespace {
 
 using namespace sync_test;
@@ -190,4 +190,4 @@ TEST_CASE("tombstones: messages that no owner would send are rejected and change
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::tombstones_test

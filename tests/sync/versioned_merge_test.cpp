@@ -1,7 +1,7 @@
 // The mechanism `versioned-merge`: on a return, key by key, the newer version moves.
 #include "tests/sync/comparing.hpp"
 
-namespace rejoin {
+namespace rejoin::versioned_merge_test {
 namespace {
 
 using namespace sync_test;
@@ -57,4 +57,4 @@ TEST_CASE("versioned-merge without versions is refused") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::versioned_merge_test

@@ -13,7 +13,7 @@
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
-namespace rejoin {
+namespace rejoin::dev_new_test {
 namespace {
 
 using namespace test;
@@ -157,19 +157,24 @@ TEST_CASE("./dev new: every kind that its help names is made here") {
   CHECK(joined == made);
 }
 
-TEST_CASE("./dev new mechanism: a mechanism and its test, which compile") {
+TEST_CASE("./dev new mechanism: a mechanism and its test, which compile" *
+          doctest::test_suite("extended")) {
   check_made("mechanism");
 }
-TEST_CASE("./dev new fault: a fault, its test and a file that shows it") {
+TEST_CASE("./dev new fault: a fault, its test and a file that shows it" *
+          doctest::test_suite("extended")) {
   check_made("fault");
 }
-TEST_CASE("./dev new distribution: a distribution and its test, which compile") {
+TEST_CASE("./dev new distribution: a distribution and its test, which compile" *
+          doctest::test_suite("extended")) {
   check_made("distribution");
 }
-TEST_CASE("./dev new invariant: an invariant and its test, which compile") {
+TEST_CASE("./dev new invariant: an invariant and its test, which compile" *
+          doctest::test_suite("extended")) {
   check_made("invariant");
 }
-TEST_CASE("./dev new placement: a placement and its test, which compile") {
+TEST_CASE("./dev new placement: a placement and its test, which compile" *
+          doctest::test_suite("extended")) {
   check_made("placement");
 }
 
@@ -208,4 +213,4 @@ TEST_CASE("./dev new: a kind or a name that there cannot be is refused") {
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::dev_new_test

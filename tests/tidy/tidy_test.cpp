@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+namespace tidy_test {
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -168,6 +170,56 @@ TEST_CASE("the include check notices a node that includes the simulator") {
   CHECK(complaints.size() == 2);
 }
 
+// The protocols are one library, so the linker does not check this.
+TEST_CASE("a protocol includes only those that it is built on") {
+  const std::map<std::string, std::set<std::string>> built_on = {
+      {"log", {}},
+      {"reconcile", {}},
+      {"versions", {}},
+      {"raft", {"log"}},
+      {"membership", {"raft", "log"}},
+      {"partitioning", {"membership", "raft", "log"}},
+      {"store", {"log", "versions"}},
+      {"client", {"versions"}},
+      {"sync", {"reconcile", "store", "versions", "membership", "raft", "log"}},
+      {"coordinator",
+       {"client", "sync", "partitioning", "store", "versions", "membership", "raft", "log"}}};
+  static const std::regex include("^#include \"protocols/(\\w+)/(\\w+)");
+  std::vector<std::string> complaints;
+  for (const auto& [protocol, allowed] : built_on) {
+    for (const Source& source : sources_below({"protocols/" + protocol})) {
+      for (const std::string& line : source.lines) {
+        std::smatch match;
+        if (!std::regex_search(line, match, include)) continue;
+        // node/ also has the headers from which every component is made.
+        const bool is_base = match[1] == "node" && match[2] != "node";
+        if (match[1] == protocol || is_base || allowed.contains(match[1])) continue;
+        complaints.push_back(source.path + ": " + line);
+      }
+    }
+  }
+  report(complaints);
+}
+
+TEST_CASE("nothing uses a library's private API") {
+  static const std::regex private_api(
+      R"(\b(boost|nlohmann|fmt|CLI|YAML|doctest|rc|Eigen|tl|benchmark)(::\w+)*::(detail|internal)\b)"
+      R"(|#include <(bits|ext|.*/detail|.*/internal)/|\bstd::__|\b__gnu_cx{2})");
+  CHECK(std::regex_search("boost::uuids::detail::md5 hasher;", private_api));
+  CHECK(std::regex_search("#include <boost/uuid/detail/md5.hpp>", private_api));
+  std::vector<std::string> complaints;
+  for (const Source& source :
+       sources_below({"model", "protocols", "sim", "reports", "scenarios", "bench", "tests"})) {
+    if (source.path == "tests/tidy/tidy_test.cpp") continue;
+    for (const std::string& line : source.lines) {
+      if (line.find_first_of(":<_") != std::string::npos && std::regex_search(line, private_api)) {
+        complaints.push_back(source.path + ": " + line);
+      }
+    }
+  }
+  report(complaints);
+}
+
 TEST_CASE("the core uses nothing that differs between machines, libraries or runs") {
   std::vector<std::string> complaints;
   for (const Source& source : sources_below(kCore)) {
@@ -319,3 +371,5 @@ TEST_CASE("the top level holds what it should and nothing else") {
   }
   report(complaints);
 }
+
+}  // namespace tidy_test

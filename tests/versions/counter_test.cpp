@@ -2,7 +2,7 @@
 
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::counter_test {
 namespace {
 
 const ConflictSpec& counter() {
@@ -64,4 +64,4 @@ TEST_CASE("counter: bytes that are no state are told, and harm nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::counter_test

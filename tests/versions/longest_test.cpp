@@ -2,7 +2,7 @@
 
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::longest_test {
 
 TEST_CASE("longest: of concurrent values the longest stays, and the others are told as lost") {
   Sites sites(with(VersionScheme::dvv, "longest"));
@@ -29,4 +29,4 @@ TEST_CASE("longest: a deletion is shorter than any value") {
   CHECK(sites.read(1) == std::vector<std::string>{""});
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::longest_test

@@ -2,7 +2,7 @@
 
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::lww_test {
 
 TEST_CASE("lww: the later clock wins on every replica, be it that of the earlier write") {
   for (const VersionScheme scheme : {VersionScheme::timestamp, VersionScheme::hlc}) {
@@ -30,4 +30,4 @@ TEST_CASE("lww: where causality is tracked, only concurrent values are compared,
         Loss{.lost = {.client = ClientId(1), .n = 2}, .kept = {.client = ClientId(1), .n = 3}});
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::lww_test

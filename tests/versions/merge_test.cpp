@@ -8,7 +8,7 @@
 #include "model/wire.hpp"
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::merge_test {
 namespace {
 
 struct Composition {
@@ -340,4 +340,4 @@ TEST_CASE("each resolver says which versions it takes, and is refused with other
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::merge_test

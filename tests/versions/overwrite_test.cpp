@@ -2,7 +2,7 @@
 
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::overwrite_test {
 
 TEST_CASE("overwrite: replicas that meet two writes in different orders differ") {
   Sites sites(with(VersionScheme::none, "overwrite"), 4);
@@ -16,4 +16,4 @@ TEST_CASE("overwrite: replicas that meet two writes in different orders differ")
   CHECK(sites.values(3) == std::vector<std::string>{"a"});
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::overwrite_test

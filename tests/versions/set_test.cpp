@@ -2,7 +2,7 @@
 
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::set_test {
 namespace {
 
 const ConflictSpec& set() {
@@ -57,4 +57,4 @@ TEST_CASE("set: bytes that are no state are told, and harm nothing") {
 }
 
 }  // namespace
-}  // namespace rejoin
+}  // namespace rejoin::set_test

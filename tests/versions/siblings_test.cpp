@@ -2,7 +2,7 @@
 
 #include "tests/versions/sites.hpp"
 
-namespace rejoin {
+namespace rejoin::siblings_test {
 
 TEST_CASE("siblings: concurrent values are kept until someone who read them replaces them") {
   for (const VersionScheme scheme : {VersionScheme::version_vector, VersionScheme::dvv}) {
@@ -20,4 +20,4 @@ TEST_CASE("siblings: concurrent values are kept until someone who read them repl
   }
 }
 
-}  // namespace rejoin
+}  // namespace rejoin::siblings_test

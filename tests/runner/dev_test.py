@@ -1,0 +1,104 @@
+"""./dev in an empty directory, with a PATH on which the system's tools are mocks that log their calls."""
+
+import os
+import pty
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+DEV = Path(__file__).resolve().parents[2] / "dev"
+TOOLS = ["awk", "bash", "dirname", "env", "grep", "mktemp", "nproc", "realpath", "rm", "sed"]
+INSTALL = "apt-get install -y -q --no-install-recommends libfmt-dev"
+
+
+class Dev(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.root = Path(scratch.name)
+        (self.root / "bin").mkdir()
+        shutil.copy(DEV, self.root)
+        for tool in TOOLS:
+            (self.root / "bin" / tool).symlink_to(shutil.which(tool))
+        for tool in ["apt-get", "c++", "cmake", "ninja", "python3", "sudo", "../build/quick/rejoin"]:
+            self.mock(tool)
+        self.mock("id", "echo 1000")
+        self.mock("dpkg-query", 'case $3 in libfmt-dev | chromium) exit 1 ;; esac; echo "installed "')
+
+    def mock(self, name, body=""):
+        path = (self.root / "bin" / name).resolve()
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(f'#!/bin/sh\necho "{path.name} $*" >>"{self.root}/calls"\n{body}\n')
+        path.chmod(0o700)
+
+    def dev(self, *words, typed=None, **variables):
+        (self.root / "calls").write_text("")
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        os.write(keyboard, (typed or "").encode())
+        done = subprocess.run(
+            [self.root / "dev", *words],
+            stdin=subprocess.DEVNULL if typed is None else terminal,
+            env={"PATH": str(self.root / "bin"), **variables},
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
+        self.status, self.said, self.calls = done.returncode, done.stderr, (self.root / "calls").read_text()
+
+    def test_a_user_sees_the_packages_and_decides(self):
+        self.dev("run", "x.yaml", typed="y\n")
+        self.assertIn("sudo apt-get install --no-install-recommends libfmt-dev\n", self.said)
+        self.assertRegex(self.calls, f"sudo .*{INSTALL}\n")
+        for typed in ["n\n", "\n", None]:
+            self.dev("run", "x.yaml", typed=typed)
+            self.assertIn("libfmt-dev", self.said)
+            self.assertNotRegex(self.calls, "sudo|apt-get")
+            self.assertIn("rejoin run x.yaml", self.calls)
+
+    def test_root_and_ci_are_not_asked(self):
+        self.dev("run", "x.yaml", CI="true")
+        self.assertRegex(self.calls, f"sudo -n .*{INSTALL}\n")
+        self.mock("id", "echo 0")
+        self.dev("run", "x.yaml")
+        self.assertIn(f"\n{INSTALL}\n", self.calls)
+        self.assertNotIn("sudo", self.calls)
+
+    def test_without_dpkg_it_goes_on_or_names_what_is_missing(self):
+        (self.root / "bin/dpkg-query").unlink()
+        self.dev("run", "x.yaml")
+        self.assertEqual(self.status, 0)
+        self.assertIn("rejoin run x.yaml", self.calls)
+        (self.root / "bin/ninja").unlink()
+        (self.root / "bin/c++").unlink()
+        self.dev("run", "x.yaml")
+        self.assertEqual(self.status, 70)
+        self.assertIn("missing: ninja c++", self.said)
+
+    def test_setup_only_installs(self):
+        self.mock("id", "echo 0")
+        self.mock("python3", "echo package=chromium; echo target=rejoin")
+        self.dev("setup", "--all")
+        self.assertEqual(self.status, 0)
+        self.assertIn("recommends chromium\n", self.calls)
+        self.assertNotRegex(self.calls, "--target rejoin|run.py run| build/")
+
+    def test_setup_fails_if_the_user_declines(self):
+        self.dev("setup", typed="n\n")
+        self.assertEqual(self.status, 70)
+
+    def test_a_name_builds_only_what_its_tests_need(self):
+        self.mock("python3", "echo target=tidy_test")
+        self.dev("test", "tidy")
+        self.assertRegex(self.calls, r"build/quick --target tidy_test\n.*run.py run build/quick --name=tidy\n$")
+
+    def test_words_that_it_does_not_know_are_rejected(self):
+        for words in [["test", "--al"], ["test", "a", "b"], ["test", ""], ["setup", "raft"]]:
+            self.dev(*words)
+            self.assertEqual((self.status, self.calls), (2, ""))
+
+
+unittest.main()
