@@ -13,7 +13,8 @@ endif()
 # Assertions of libraries stay on in release; ours (CHECK_THAT) always are.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 # The build of ./dev run and ./dev test. -Og compiles as fast as -O0, because it emits fewer functions.
-set(CMAKE_CXX_FLAGS_QUICK "-Og")
+# xxHash 0.8.3 forces inlining that g++ cannot do at -Og.
+set(CMAKE_CXX_FLAGS_QUICK "-Og -DXXH_NO_INLINE_HINTS=1")
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Faster still without garbage collection below 2 GB, and without tracking where objects die.
   string(APPEND CMAKE_CXX_FLAGS_QUICK
@@ -189,6 +190,9 @@ set_source_files_properties(sim/scenario/builtin_data.cpp PROPERTIES SKIP_PRECOM
 if(NOT REJOIN_CORE_ONLY)
   find_package(SQLite3 REQUIRED)
   set(sqlite SQLite::SQLite3)
+  if(TARGET SQLite3::SQLite3)  # newer versions of CMake deprecate the other name
+    set(sqlite SQLite3::SQLite3)
+  endif()
   set(yaml yaml-cpp)
   if(TARGET yaml-cpp::yaml-cpp)  # since 0.8
     set(yaml yaml-cpp::yaml-cpp)

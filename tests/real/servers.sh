@@ -44,7 +44,8 @@ cp -r "$source" "$work/elsewhere" || exit 1
 other_outcome() { # FILE
   case $system/$1 in
     # A power failure keeps a random prefix of the unsynced writes, and that can be all of them.
-    nats/all-power.yaml | redis/@(all|one)-power.yaml | zookeeper/all-power-no-sync.yaml) echo '[]' ;;
+    nats/all-power.yaml | redis/@(all|one)-power.yaml) echo '[]' ;;
+    zookeeper/all-power-no-sync.yaml | rabbitmq/all-power-at-first.yaml) echo '[]' ;;
     # NATS 2.9 can lose a message when its leader is cut off: see scenarios/real/nats/README.md.
     nats/@(cut|general).yaml) echo '[linearizable]' ;;
     *) return 1 ;;
