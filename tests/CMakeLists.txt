@@ -3,6 +3,8 @@ include(runner/register.cmake)
 enable_language(C)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(rejoin ${PROJECT_BINARY_DIR}/rejoin)
+set(go golang-go@go)
+set(java default-jdk-headless@javac)
 
 # ---- doctest cases -------------------------------------------------------------------------------
 file(GLOB support CONFIGURE_DEPENDS support/*.cpp)
@@ -34,6 +36,8 @@ rejoin_suite(run FOLDERS run hosting LINK rejoin_hosting rejoin_scenario ${REJOI
   TARGETS rejoin_test_system)
 target_compile_definitions(run_test PRIVATE REJOIN_TEST_SYSTEM="$<TARGET_FILE:rejoin_test_system>")
 rejoin_suite(scenario FOLDERS scenario fuzz LINK rejoin_hosting rejoin_scenario ${REJOIN_CORE})
+rejoin_suite(schema FOLDERS schema TIER extended LINK rejoin_hosting rejoin_scenario ${REJOIN_CORE}
+  PACKAGES libvalijson-dev)
 rejoin_suite(explore FOLDERS reports exponents explore campaign guide explain play enumerate
   LINK rejoin_play rejoin_explore rejoin_hosting rejoin_reports rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
@@ -82,9 +86,10 @@ target_link_libraries(rejoin_histories PRIVATE nlohmann_json::nlohmann_json)
 rejoin_link(rejoin_histories rejoin_reports rejoin_scenario ${REJOIN_CORE})
 set_target_properties(rejoin_histories PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 rejoin_test("porcupine: agrees with `linearizable` on what the histories of runs are" TIER extended
-  TARGETS rejoin_histories COMMAND ${here}/porcupine/judge.sh $<TARGET_FILE:rejoin_histories> 80)
+  TARGETS rejoin_histories PACKAGES ${go}
+  COMMAND ${here}/porcupine/judge.sh $<TARGET_FILE:rejoin_histories> 80)
 rejoin_test("porcupine: agrees with `rejoin check` on random histories" TIER extended
-  TARGETS rejoin COMMAND ${here}/porcupine/judge.sh ${rejoin} 2000 check)
+  TARGETS rejoin PACKAGES ${go} COMMAND ${here}/porcupine/judge.sh ${rejoin} 2000 check)
 foreach(by own checkers)
   rejoin_test("jepsen: histories are judged as `linearizable` does by ${by}" TIER extended
     TARGETS rejoin_histories COMMAND ${here}/jepsen/judge.sh $<TARGET_FILE:rejoin_histories> 40 ${by})
@@ -93,18 +98,19 @@ rejoin_test("sarif: what `--out sarif` writes fits the schema" TIER extended TAR
   STEPS node-modules COMMAND ${here}/sarif/judge.sh ${rejoin} ${PROJECT_BINARY_DIR}/sarif)
 
 # ---- Real programs and libraries -----------------------------------------------------------------
-function(real_test claim script)
-  if(REJOIN_REAL)
-    rejoin_test("real: ${claim}" TIER extended TARGETS rejoin
-      COMMAND ${here}/real/${script} ${rejoin} ${ARGN})
-  endif()
-endfunction()
-real_test("searches find the mistakes of a Go and of a Java server" mistakes.sh)
-real_test("searches find the mistakes of Maelstrom nodes in Python, Go and Java" maelstrom.sh)
-real_test("each program of the manual's table does what its row says" programs.sh)
-foreach(system etcd nats rabbitmq redis zookeeper)
-  real_test("${system} does what its scenarios expect" servers.sh ${system})
-endforeach()
+if(REJOIN_REAL)
+  rejoin_test("real: searches find the mistakes of a Go and of a Java server" TIER extended
+    TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/real/mistakes.sh ${rejoin})
+  rejoin_test("real: searches find the mistakes of Maelstrom nodes in Python, Go and Java" TIER extended
+    TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/real/maelstrom.sh ${rejoin})
+  rejoin_test("real: each program of the manual's table does what its row says" TIER extended
+    TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node
+    COMMAND ${here}/real/programs.sh ${rejoin})
+  foreach(system etcd nats rabbitmq redis zookeeper)
+    rejoin_test("real: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
+      COMMAND ${here}/real/servers.sh ${rejoin} ${system})
+  endforeach()
+endif()
 rejoin_test("systems: canonical/raft elects and copies, and its known mistakes are found again"
   TIER extended TARGETS rejoin rejoin_libraft PACKAGES libraft-dev pkg-config
   COMMAND ${here}/systems/libraft.sh ${rejoin})
@@ -132,7 +138,7 @@ function(lint_test check claim)
 endfunction()
 lint_test(format "is right in new C++ files" PACKAGES clang-format-16)
 lint_test(clang-tidy "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_DIR}/lint
-  PACKAGES clang-tidy-22 libbenchmark-dev libraft-dev PROPERTIES PROCESSORS 2)
+  PACKAGES clang-tidy-22 libbenchmark-dev libraft-dev libvalijson-dev PROPERTIES PROCESSORS 2)
 lint_test(ruff "finds no mistake in new Python files" PACKAGES python3-venv)
 lint_test(mypy "accepts the types of new Python files" PACKAGES mypy)
 lint_test(shellcheck "finds no mistake in new shell scripts" PACKAGES shellcheck)

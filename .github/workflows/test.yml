@@ -34,7 +34,7 @@ jobs:
           dnf install -y --setopt=install_weak_deps=False
           gcc-c++ cmake ninja-build mold micromamba python3 git diffutils findutils procps-ng util-linux
           boost-devel cli11-devel eigen3-devel expected-devel fmt-devel json-devel sqlite-devel
-          xxhash-devel yaml-cpp-devel doctest-devel valijson-devel
+          xxhash-devel yaml-cpp-devel doctest-devel
       - name: Install RapidCheck from conda-forge
         if: matrix.image == 'fedora:latest'
         run: |

@@ -254,8 +254,12 @@ TEST_CASE("each of them ends the process while an event is dispatched, and is na
     });
     INFO(one.called << ": " << ended.err);
     CHECK(ended.signal == SIGABRT);
-    CHECK(ended.err.starts_with(std::string("rejoin: ") + one.called +
-                                " was called while an event was dispatched: "));
+    const auto names = [&ended](const std::string& function) {
+      return ended.err.starts_with("rejoin: " + function +
+                                   " was called while an event was dispatched: ");
+    };
+    // Depending on how libstdc++ was configured, its streams call fopen64 or fopen.
+    CHECK((names(one.called) || (std::string(one.called) == "fopen64" && names("fopen"))));
   }
 }
 

@@ -117,7 +117,7 @@ reports::Fit fit_of(const std::function<std::int64_t(std::uint64_t)>& bytes) {
 
 }  // namespace
 
-TEST_CASE("the bytes of a full copy grow as the number of keys" * doctest::test_suite("extended")) {
+TEST_CASE("the bytes of a full copy grow as the number of keys") {
   const reports::Fit fit = fit_of(full_copy_bytes);
   CHECK(fit.exponent > 0.99);
   CHECK(fit.exponent < 1.01);

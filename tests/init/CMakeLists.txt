@@ -1,6 +1,9 @@
 # What `rejoin init` writes, in each language.
-foreach(language python go rust typescript c c++)
-  set(needs TARGETS rejoin)
+set(languages python go rust typescript c c++)
+set(toolchains python3 ${go} cargo@cargo "nodejs@node npm@npm" make make)
+foreach(language toolchain IN ZIP_LISTS languages toolchains)
+  separate_arguments(toolchain)
+  set(needs PACKAGES ${toolchain} TARGETS rejoin)
   if(language STREQUAL c++)
     list(APPEND needs rejoin_archive rejoin_main PROPERTIES RESOURCE_LOCK install)
   endif()

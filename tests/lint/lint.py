@@ -250,6 +250,7 @@ def main(check: str = "", *args: str) -> bool:
     files = files or new_files(CPP_BASE if wanted == "c++" else SCRIPT_BASE)
     files = [file for file in files if language(file) == wanted]
     if not files:
+        print(f"no {wanted} file is subject to {check}")
         return True
     match check:
         case "format":

@@ -49,7 +49,7 @@ Schedule around(std::vector<Step> steps) {
   return out;
 }
 
-const FaultRecord& of_step(const RunRecord& record, const std::string& label) {
+const FaultRecord& of_step(const RunRecord& record, std::string_view label) {
   const auto found = std::find_if(record.faults.begin(), record.faults.end(),
                                   [&](const FaultRecord& each) { return each.label == label; });
   REQUIRE(found != record.faults.end());

@@ -105,8 +105,7 @@ TEST_CASE("every fault has a file that shows it") {
   }
 }
 
-TEST_CASE("a fault's file passes, and goes red when any of its faults is not injected" *
-          doctest::test_suite("extended")) {
+TEST_CASE("a fault's file passes, and goes red when any of its faults is not injected") {
   std::size_t deleted = 0;
   for (const std::string& file : fault_files()) {
     const Schedule schedule = load(file);

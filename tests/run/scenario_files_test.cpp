@@ -47,8 +47,7 @@ void check_folder(const std::string& folder, std::size_t files_min, std::uint64_
 TEST_CASE("each file of scenarios/seed shows what it says") {
   check_folder("seed", 30, 3);
 }
-TEST_CASE("each file of scenarios/clusterkit shows what it says" *
-          doctest::test_suite("extended")) {
+TEST_CASE("each file of scenarios/clusterkit shows what it says") {
   check_folder("clusterkit", 4, 3);
 }
 TEST_CASE("each file of scenarios/cases shows what it says under its own mechanism") {

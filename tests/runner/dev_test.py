@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 DEV = Path(__file__).resolve().parents[2] / "dev"
-TOOLS = ["awk", "bash", "dirname", "env", "grep", "mktemp", "nproc", "realpath", "rm", "sed"]
+TOOLS = ["bash", "dirname", "env", "grep", "mktemp", "nproc", "realpath", "rm", "sed"]
 INSTALL = "apt-get install -y -q --no-install-recommends libfmt-dev"
 
 
@@ -25,7 +25,8 @@ class Dev(unittest.TestCase):
         for tool in ["apt-get", "c++", "cmake", "ninja", "python3", "sudo", "../build/quick/rejoin"]:
             self.mock(tool)
         self.mock("id", "echo 1000")
-        self.mock("dpkg-query", 'case $3 in libfmt-dev | chromium) exit 1 ;; esac; echo "installed "')
+        self.mock("apt-cache", "printf '%s:\\n  Installed: (none)\\n  Candidate: 1\\n' libfmt-dev chromium")
+        self.mock("dpkg-query", 'case $3 in libfmt-dev | chromium | unknown | provided) exit 1 ;; esac; echo "installed "')
 
     def mock(self, name, body=""):
         path = (self.root / "bin" / name).resolve()
@@ -80,10 +81,12 @@ class Dev(unittest.TestCase):
 
     def test_setup_only_installs(self):
         self.mock("id", "echo 0")
-        self.mock("python3", "echo package=chromium; echo target=rejoin")
+        self.mock("python3", "printf '%s\\n' package=chromium package=unknown package=provided@sed target=rejoin")
         self.dev("setup", "--all")
         self.assertEqual(self.status, 0)
         self.assertIn("recommends chromium\n", self.calls)
+        self.assertIn("apt has no package unknown", self.said)
+        self.assertNotIn("provided", self.said)
         self.assertNotRegex(self.calls, "--target rejoin|run.py run| build/")
 
     def test_setup_fails_if_the_user_declines(self):

@@ -1,7 +1,7 @@
 # How tests are registered. Each has exactly one tier, `default` or `extended`, as a ctest label, and
 # a line in needs.tsv, from which `./dev test` learns what to install and build before it exists:
 #   TARGETS   CMake targets. One that is not defined, for lack of a library, is left out.
-#   PACKAGES  Debian packages.
+#   PACKAGES  Debian packages. PACKAGE@PROGRAM is installed only if PROGRAM is not in PATH.
 #   STEPS     preparations that ./dev knows: engines, node-modules, playground.
 
 # rejoin_record_needs(test|folder|unsupported NAME TIER): records its_TARGETS, its_PACKAGES and its_STEPS.
@@ -41,7 +41,7 @@ function(rejoin_suite name)
   add_executable(${program} ${sources})
   rejoin_unity(${program})
   target_precompile_headers(${program} REUSE_FROM rejoin_precompiled)
-  target_link_libraries(${program} PRIVATE nlohmann_json::nlohmann_json found::valijson)
+  target_link_libraries(${program} PRIVATE nlohmann_json::nlohmann_json)
   rejoin_link(${program} rejoin_test_support ${its_LINK})
   # Only the code under test needs the optimiser, which takes minutes over assertion macros.
   target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-Og>)

@@ -75,7 +75,7 @@ def select(tests: list[Test], all_tiers: bool, name: str | None) -> list[Test]:
         return []
 
 
-def ctest_numbers(build: Path, known: list[Test], chosen: list[Test]) -> list[int]:
+def ctest_numbers(build: Path, chosen: list[Test], whole_tiers: bool) -> list[int]:
     """Fails if ctest and the sources disagree, since a test could then be left out unnoticed."""
     ctest = ["ctest", "--test-dir", str(build)]
     # The JSON has no numbers, and is sorted by cost.
@@ -88,8 +88,8 @@ def ctest_numbers(build: Path, known: list[Test], chosen: list[Test]) -> list[in
         if len(tiers) != 1:
             sys.exit(f"error: `{test['name']}` must have exactly one tier: register it with rejoin_test")
         listed[test["name"], tiers[0]] = numbers[test["name"]]
-    for name, _ in listed.keys() - {(test.name, test.tier) for test in known}:
-        if name.partition(":")[0] in {test.name.partition(":")[0] for test in chosen}:
+    for name, tier in listed.keys() - {(test.name, test.tier) for test in chosen}:
+        if whole_tiers and tier in {test.tier for test in chosen}:
             sys.exit(f"error: ctest has `{name}`, but the runner does not find it in the sources with that tier")
     for test in chosen:
         if (test.name, test.tier) not in listed:
@@ -153,15 +153,14 @@ def main() -> int:
     parser.add_argument("--name", help="the tests of either tier whose name contains or matches this")
     parser.add_argument("--sources", type=Path, default=Path(__file__).resolve().parents[1])
     args = parser.parse_args()
-    known = known_tests(args.sources, args.build)
-    chosen = select(known, args.all, args.name)
+    chosen = select(known_tests(args.sources, args.build), args.all, args.name)
     if not chosen:
         print(f"error: no test has `{args.name}` in its name, which is `FOLDER: claim`", file=sys.stderr)
         return 2
     if args.action == "needs":
         print(*dict.fromkeys(need for test in chosen for need in test.needs), sep="\n")
         return 0
-    return 0 if run(args.sources, args.build, ctest_numbers(args.build, known, chosen), args.all) else 1
+    return 0 if run(args.sources, args.build, ctest_numbers(args.build, chosen, args.name is None), args.all) else 1
 
 
 if __name__ == "__main__":

@@ -73,6 +73,8 @@ class Runner(unittest.TestCase):
             self.assertIn("exactly one of", self.configure(f'rejoin_test("c: x" {tier} COMMAND true)').stderr)
         self.configure("add_test(NAME bare COMMAND true)")
         self.says(1, "`bare` must have exactly one tier", "run")
+        self.configure("add_test(NAME hidden COMMAND true)\nset_tests_properties(hidden PROPERTIES LABELS default)")
+        self.says(1, "ctest has `hidden`, but the runner does not find it", "run")
 
     def test_cases_are_known_before_they_are_built_and_none_is_left_out(self):
         self.configure(

@@ -120,6 +120,7 @@ void check_made(const std::string& kind) {
     CHECK(text.find('"' + wanted.model + '"') == std::string::npos);
     if (!file.ends_with(".cpp")) continue;
     CHECK_FALSE(std::regex_search(text, std::regex("TEST_CASE\\(\"" + wanted.model + "\\b")));
+    CHECK_FALSE(std::regex_search(text, std::regex("TEST_CASE\\(\"(?!my-thing)")));
     check_compiles(copy, file);
   }
 }

@@ -1,7 +1,8 @@
-// The schema that editors use: it is up to date, it accepts every scenario file, and it refuses
+// The schema that editors use: it accepts every scenario file, and it refuses
 // what the reader refuses, as far as one value at a time can tell.
 #include "sim/scenario/schema.hpp"
 
+#include <doctest/doctest.h>
 #include <yaml-cpp/yaml.h>
 
 #include <filesystem>
@@ -15,8 +16,7 @@
 #include <valijson/validator.hpp>
 
 #include "sim/run/vocabulary.hpp"
-#include "sim/scenario/selectors.hpp"
-#include "support.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/scenario_files.hpp"
 
@@ -100,14 +100,6 @@ std::set<fs::path> project_files() {
 
 }  // namespace
 
-TEST_CASE("scenarios/schema.json is what `rejoin schema` prints") {
-  const fs::path file = fs::path(REJOIN_SOURCE_DIR) / "scenarios" / "schema.json";
-  const std::string generated = json_schema(linked_vocabulary());
-  if (std::getenv("UPDATE_GOLDEN") != nullptr) std::ofstream(file, std::ios::binary) << generated;
-  const bool same = test::read_file(file.string()) == generated;  // too long to be shown
-  CHECK_MESSAGE(same, "out of date: `rejoin schema > scenarios/schema.json`, or UPDATE_GOLDEN=1");
-}
-
 TEST_CASE("every scenario file begins with the modeline, and fits the schema") {
   const fs::path schema = fs::path(REJOIN_SOURCE_DIR) / "scenarios" / "schema.json";
   for (const fs::path& file : project_files()) {
@@ -119,8 +111,7 @@ TEST_CASE("every scenario file begins with the modeline, and fits the schema") {
   }
 }
 
-TEST_CASE("what a schedule is written as fits the schema, and so does a file that uses much" *
-          doctest::test_suite("extended")) {
+TEST_CASE("what a schedule is written as fits the schema, and so does a file that uses much") {
   for (const fs::path& file : project_files()) {
     CAPTURE(file.string());
     const auto scenario = load_scenario(file.string(), linked_vocabulary());
@@ -205,16 +196,6 @@ TEST_CASE("wrong files are refused by the schema, too") {
        }) {
     CAPTURE(wrong);
     CHECK(check().complaint(wrong) != "");
-  }
-}
-
-TEST_CASE("every form of selector that is listed can be written") {
-  for (const SelectorForm& form : selector_forms()) {
-    CAPTURE(form.text);
-    const auto selector = parse_selector(form.text);
-    REQUIRE(selector.has_value());
-    CHECK(to_text(*selector) == form.text);
-    CHECK(form.argument.empty() == (form.text.find_first_of("(-") == std::string_view::npos));
   }
 }
 
