@@ -145,7 +145,7 @@ lint_test(shellcheck "finds no mistake in new shell scripts" PACKAGES shellcheck
 rejoin_test("lint: bad new files fail, and old files are exempt even when moved" TIER extended
   PACKAGES git clang-format-16 clang-tidy-22 python3-venv mypy shellcheck
   COMMAND python3 -B ${here}/lint/self_test.py)
-rejoin_test("runner: tiers, selection by name and skips" TIER default
+rejoin_test("runner: tiers, selection by name and skips" TIER extended
   COMMAND python3 -B ${here}/runner/runner_test.py)
 rejoin_test("dev: it installs only what is missing, and asks a user first" TIER default
   COMMAND python3 -B ${here}/runner/dev_test.py)

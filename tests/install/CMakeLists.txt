@@ -9,7 +9,7 @@ rejoin_test("install: a project fetches the sources, and adds plugins" TIER exte
 rejoin_test("install: the Debian package is complete" TIER extended
   TARGETS rejoin PACKAGES dpkg-dev file PROPERTIES RESOURCE_LOCK install
   COMMAND ${here}/package.sh ${PROJECT_BINARY_DIR})
-rejoin_test("install: plain cmake needs only the program's libraries, wherever they are" TIER default
+rejoin_test("install: plain cmake needs only the program's libraries, wherever they are" TIER extended
   COMMAND python3 -B ${here}/plain_cmake.py ${CMAKE_CXX_COMPILER} ${xxHash_HEADERS} ${CMAKE_PREFIX_PATH})
 
 # For clang-tidy, which asks how a file is compiled.

@@ -125,14 +125,16 @@ std::set<std::string> checked_by_scenarios() {
 }  // namespace
 
 // A run that passes has judged all of its `check`, see scenario_files_test.
-TEST_CASE("each registered invariant is judged in a scenario that is shipped") {
+TEST_CASE("each registered invariant is judged in a scenario that is shipped" *
+          doctest::test_suite("extended")) {
   const std::set<std::string> checked = checked_by_scenarios();
   for (const InvariantSpec& spec : Invariants::all()) {
     CHECK_MESSAGE(checked.contains(std::string(spec.name)), spec.name);
   }
 }
 
-TEST_CASE("each file of scenarios/cases breaks under each mechanism exactly what is known of it") {
+TEST_CASE("each file of scenarios/cases breaks under each mechanism exactly what is known of it" *
+          doctest::test_suite("extended")) {
   std::string table;
   for (const std::string& name : cases()) {
     const Schedule schedule = schedule_of(name);

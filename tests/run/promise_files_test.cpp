@@ -229,7 +229,8 @@ std::string check_broken(const MechanismSpec& spec, std::string_view promise,
 
 }  // namespace
 
-TEST_CASE("each promise is shown to be kept under faults, and to break without each condition") {
+TEST_CASE("each promise is shown to be kept under faults, and to break without each condition" *
+          doctest::test_suite("extended")) {
   std::string table;
   for (const MechanismSpec& spec : Mechanisms::all()) {
     if (spec.promises.empty()) continue;

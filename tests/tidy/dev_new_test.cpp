@@ -190,7 +190,8 @@ TEST_CASE("./dev new scenario: a scenario in the folder above") {
   CHECK(text.find("$schema=schema.json\n") != std::string::npos);
 }
 
-TEST_CASE("./dev new: what is there already is not touched") {
+TEST_CASE("./dev new: what is there already is not touched" *
+          doctest::test_suite("extended")) {
   check_refused({"mechanism", "rejoin-sync"});
   check_refused({"fault", "bit-rot"});
   check_refused({"distribution", "log-normal"});
@@ -203,7 +204,8 @@ TEST_CASE("./dev new: what is there already is not touched") {
   CHECK(copy.make({"fault", "my-thing"}).status == 2);
 }
 
-TEST_CASE("./dev new: a kind or a name that there cannot be is refused") {
+TEST_CASE("./dev new: a kind or a name that there cannot be is refused" *
+          doctest::test_suite("extended")) {
   check_refused({"replicator", "my-thing"});
   check_refused({"", "my-thing"});
   check_refused({"fault"});

@@ -143,7 +143,8 @@ std::string without_comment(const std::string& line) {
 // What the compiler acts on: no comments, no text in quotes (but includes keep theirs).
 std::string code_of(const std::string& line) {
   static const std::regex text("\"(\\\\.|[^\"\\\\])*\"");
-  return std::regex_replace(without_comment(line), text, "\"\"");
+  const std::string code = without_comment(line);
+  return code.find('"') == std::string::npos ? code : std::regex_replace(code, text, "\"\"");
 }
 
 void report(const std::vector<std::string>& complaints) {
@@ -212,7 +213,9 @@ TEST_CASE("nothing uses a library's private API") {
        sources_below({"model", "protocols", "sim", "reports", "scenarios", "bench", "tests"})) {
     if (source.path == "tests/tidy/tidy_test.cpp") continue;
     for (const std::string& line : source.lines) {
-      if (line.find_first_of(":<_") != std::string::npos && std::regex_search(line, private_api)) {
+      const auto has = [&line](const char* word) { return line.find(word) != std::string::npos; };
+      const bool suspect = has("detail") || has("internal") || has("__") || has("#include <");
+      if (suspect && std::regex_search(line, private_api)) {
         complaints.push_back(source.path + ": " + line);
       }
     }
@@ -223,11 +226,13 @@ TEST_CASE("nothing uses a library's private API") {
 TEST_CASE("the core uses nothing that differs between machines, libraries or runs") {
   std::vector<std::string> complaints;
   for (const Source& source : sources_below(kCore)) {
+    std::vector<std::string> code;
+    for (const std::string& line : source.lines) code.push_back(code_of(line));
     for (const Ban& ban : kBans) {
       if (ban.except.contains(source.path)) continue;
       const std::regex pattern(ban.pattern);
       for (std::size_t n = 0; n < source.lines.size(); ++n) {
-        if (!std::regex_search(code_of(source.lines[n]), pattern)) continue;
+        if (!std::regex_search(code[n], pattern)) continue;
         if (n > 0 && source.lines[n - 1].find("no ties") != std::string::npos) continue;
         complaints.push_back(source.path + ":" + std::to_string(n + 1) + ": " + ban.why + ": " +
                              source.lines[n]);
