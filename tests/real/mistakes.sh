@@ -37,6 +37,22 @@ found() {
   sed -n 's|^FAIL|found in|p' found.txt | tail -n 1
 }
 
+# Some crash loses a write of early-ack, and none does without its mistake. The seed decides how much
+# unsynced data survives a crash, and with a few seeds all of it does. The search then takes another.
+enumerated() { # SEED
+  local seed=$(($1 > 0 ? $1 : 1)) attempt space
+  for ((attempt = 1; attempt <= 30; attempt++, seed += 1000)); do
+    space=(enumerate two-writes.yaml --from writes --until writes --no-shrink -j 1 --seed "$seed")
+    "$rejoin" "${space[@]}" --set 'cluster.system.program=./store -file {data}/log -late=false' > all.txt 2>&1
+    grep -q '^PASS' all.txt || fail 'early-ack: it does not pass without its mistake' all.txt
+    "$rejoin" "${space[@]}" > all.txt 2>&1
+    grep -q '^  linearizable: ' all.txt && return
+    grep -q '^PASS' all.txt || fail 'early-ack: another failure than planted' all.txt
+    echo "early-ack: no crash lost a write with seed $seed; trying another seed"
+  done
+  fail 'early-ack: no crash lost a write' all.txt
+}
+
 need_tracing
 command -v go > /dev/null || command -v javac > /dev/null || skip 'neither go nor javac is installed'
 
@@ -45,12 +61,7 @@ if command -v go > /dev/null; then
   (cd "$work/early-ack" && CGO_ENABLED=0 go build -o store .) || exit 1
   for seed in "${seeds[@]}"; do
     found early-ack "$seed" 300
-    space=(enumerate two-writes.yaml --from writes --until writes --no-shrink -j 1)
-    [ "$seed" -eq 0 ] || space+=(--seed "$seed")
-    "$rejoin" "${space[@]}" > all.txt 2>&1
-    grep -q '^  linearizable: ' all.txt || fail 'early-ack: no crash lost a write' all.txt
-    "$rejoin" "${space[@]}" --set 'cluster.system.program=./store -file {data}/log -late=false' > all.txt 2>&1
-    grep -q '^PASS' all.txt || fail 'early-ack: it does not pass without its mistake' all.txt
+    enumerated "$seed"
   done
 else
   echo 'skipped: early-ack: go is not installed'

@@ -4,8 +4,19 @@ import json
 import os
 import socket
 import sys
+import time
 
-server = socket.create_connection((os.environ["HOSTNAME"], 11211)).makefile("rwb")
+
+def connect():
+    """This program starts together with memcached, which may not listen yet."""
+    while True:
+        try:
+            return socket.create_connection((os.environ["HOSTNAME"], 11211)).makefile("rwb")
+        except ConnectionRefusedError:
+            time.sleep(0.1)
+
+
+server = connect()
 
 
 def call(line):
