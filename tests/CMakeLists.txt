@@ -104,7 +104,7 @@ if(REJOIN_REAL)
   rejoin_test("real: searches find the mistakes of Maelstrom nodes in Python, Go and Java" TIER extended
     TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/real/maelstrom.sh ${rejoin})
   rejoin_test("real: each program of the manual's table does what its row says" TIER extended
-    TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node
+    TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node socat
     COMMAND ${here}/real/programs.sh ${rejoin})
   foreach(system etcd nats rabbitmq redis zookeeper)
     rejoin_test("real: ${system} does what its scenarios expect" TIER extended TARGETS rejoin

@@ -46,7 +46,10 @@ def answer_redis(words):
 
 if os.path.exists(path):
     for line in open(path):
-        key, value = json.loads(line)
+        try:
+            key, value = json.loads(line)
+        except ValueError:  # torn by a crash
+            continue
         data[key] = value
 print("ready to", how)
 if how in ("http", "json"):
@@ -75,6 +78,17 @@ class Tries {
   [[nodiscard]] test::Finished run(const std::string& words) const {
     return test::run_program(
         "/bin/bash", {"-c", "cd " + folder_.path() + " && " REJOIN_BINARY_DIR "/rejoin " + words});
+  }
+  // A crash may leave all unsynced writes on the disk. A run that passes is therefore repeated
+  // with another seed.
+  [[nodiscard]] test::Finished run_until_it_fails(const std::string& file) const {
+    constexpr std::uint64_t kAttempts = 30;
+    test::Finished out;
+    for (std::uint64_t attempt = 0; attempt < kAttempts; ++attempt) {
+      out = run("run " + file + " --seed " + std::to_string(test_seed() + 1000 * attempt));
+      if (out.status != 0) break;
+    }
+    return out;
   }
   // `program`: as a shell takes it.
   [[nodiscard]] Tried init(const std::string& program, const std::string& into) const {
@@ -107,7 +121,7 @@ TEST_CASE("init says what a server does, and writes a scenario that finds what i
   }
   CAPTURE(tried.scenario);
   CHECK(has(tried.scenario, R"(write: "PUT :8080/kv/{key} {value}")"));
-  const test::Finished run = tries.run("run scenario.yaml");
+  const test::Finished run = tries.run_until_it_fails("scenario.yaml");
   CAPTURE(run.out);
   CHECK(run.status == 1);
   CHECK(run.err.empty());
@@ -130,7 +144,7 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
   const Tried redis = tries.init("'python3 server.py redis {data}/log'", "redis");
   CHECK(has(redis.scenario, R"(read: "redis :6379 GET {key}")"));
   for (const char* const file : {"json/scenario.yaml", "redis/scenario.yaml"}) {
-    const test::Finished run = tries.run(std::string("run ") + file);
+    const test::Finished run = tries.run_until_it_fails(file);
     CAPTURE(run.out);
     CHECK(has(run.out, "broke linearizable"));
   }
@@ -144,7 +158,7 @@ TEST_CASE("a scenario for a server that nobody knows how to ask runs, too" *
   CHECK(tried.finished.status == 0);
   CHECK(has(tried.finished.out, "No usual request stored a value"));
   CHECK(has(tried.scenario, "# read: "));
-  const test::Finished run = tries.run("run scenario.yaml");
+  const test::Finished run = tries.run("run scenario.yaml --seed " + std::to_string(test_seed()));
   CAPTURE(run.out);
   CHECK(run.status == 0);
   CHECK(has(run.out, "programs-behave"));

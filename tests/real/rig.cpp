@@ -1,8 +1,18 @@
 #include "tests/real/rig.hpp"
 
+#include <cstdlib>
+
 #include "sim/hosting/real/guest.hpp"
 
 namespace rejoin::sim::real {
+
+std::uint64_t test_seed() {
+  const char* const given = std::getenv("REJOIN_SEEDS");
+  const std::string text = given != nullptr && *given != '\0' ? given : "1";
+  REQUIRE_MESSAGE(text.find_first_not_of("0123456789") == std::string::npos,
+                  "doctest cases take a single seed in REJOIN_SEEDS");
+  return std::stoull(text);
+}
 
 std::string why_not() {
   static const std::string why = [] {

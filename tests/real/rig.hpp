@@ -23,6 +23,9 @@ namespace fs = std::filesystem;
 // What does not let programs be traced here; empty: nothing.
 [[nodiscard]] std::string why_not();
 
+// REJOIN_SEEDS, which is a single seed here, or else 1. A test must pass with every seed.
+[[nodiscard]] std::uint64_t test_seed();
+
 // Such a test case says that it was skipped, and why.
 #define SKIP_WITHOUT_TRACING                             \
   if (const std::string why = why_not(); !why.empty()) { \
@@ -51,8 +54,9 @@ class ScenarioFolder {
                              ", system: " + system + " }\n" + more + "\n";
     const auto scenario = read_scenario((path_ / "t.yaml").string(), text, linked_vocabulary());
     if (!scenario) return tl::unexpected(scenario.error().front().message);
-    return scenario->materialise(1).map_error(
-        [](const Diagnostics& all) { return all.front().message; });
+    return scenario->materialise(test_seed()).map_error([](const Diagnostics& all) {
+      return all.front().message;
+    });
   }
   [[nodiscard]] RunRecord run(const std::string& system, const std::string& more, int nodes = 1,
                               TraceSink* trace = nullptr) const {
