@@ -1,6 +1,5 @@
 // MD5 (RFC 1321). It decides which partition a key is in, so every digest depends on it.
 #include <algorithm>
-#include <bit>
 
 #include "model/hash.hpp"
 
@@ -21,8 +20,8 @@ constexpr std::array<std::uint32_t, 64> kMd5Sines = {
     0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
     0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
 // Four for each round.
-constexpr std::array<int, 16> kMd5Rotations = {7, 12, 17, 22, 5, 9,  14, 20,
-                                               4, 11, 16, 23, 6, 10, 15, 21};
+constexpr std::array<unsigned, 16> kMd5Rotations = {7, 12, 17, 22, 5, 9,  14, 20,
+                                                    4, 11, 16, 23, 6, 10, 15, 21};
 
 void md5_block(Md5State& state, const char* block) {
   const auto word = [block](std::size_t index) {
@@ -39,12 +38,12 @@ void md5_block(Md5State& state, const char* block) {
                                 : round == 1 ? (c ^ (d & (b ^ c))) + word(5 * step + 1)
                                 : round == 2 ? (b ^ c ^ d) + word(3 * step + 5)
                                              : (c ^ (b | ~d)) + word(7 * step);
-    const std::uint32_t next =
-        b + std::rotl(a + mixed + kMd5Sines[step], kMd5Rotations[4 * round + step % 4]);
+    const std::uint32_t sum = a + mixed + kMd5Sines[step];
+    const unsigned bits = kMd5Rotations[4 * round + step % 4];
     a = d;
     d = c;
     c = b;
-    b = next;
+    b += sum << bits | sum >> (32 - bits);
   }
   state = {state[0] + a, state[1] + b, state[2] + c, state[3] + d};
 }

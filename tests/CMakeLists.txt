@@ -13,7 +13,8 @@ target_link_libraries(rejoin_test_support PUBLIC rejoin_flags rapidcheck doctest
 # Without a try block around each, assertions compile much faster. An exception still fails the case.
 target_compile_definitions(rejoin_test_support PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS
   REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}" REJOIN_BINARY_DIR="${PROJECT_BINARY_DIR}")
-target_compile_options(rejoin_test_support PRIVATE $<$<CONFIG:Release>:-Og>)
+# Only the code under test needs the optimiser, which takes minutes over assertion macros.
+target_compile_options(rejoin_test_support PUBLIC "$<$<CONFIG:Release>:SHELL:${CMAKE_CXX_FLAGS_QUICK}>")
 target_precompile_headers(rejoin_test_support REUSE_FROM rejoin_precompiled)
 rejoin_unity(rejoin_test_support)
 # machines.cpp needs the kernel, which not every suite links.

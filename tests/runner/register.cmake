@@ -43,8 +43,6 @@ function(rejoin_suite name)
   target_precompile_headers(${program} REUSE_FROM rejoin_precompiled)
   target_link_libraries(${program} PRIVATE nlohmann_json::nlohmann_json)
   rejoin_link(${program} rejoin_test_support ${its_LINK})
-  # Only the code under test needs the optimiser, which takes minutes over assertion macros.
-  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-Og>)
   set(cases ${CMAKE_CURRENT_BINARY_DIR}/${program}.cmake)
   add_custom_command(TARGET ${program} POST_BUILD BYPRODUCTS ${cases} VERBATIM
     COMMAND python3 -B ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/discover.py $<TARGET_FILE:${program}> ${cases}
