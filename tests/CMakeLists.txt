@@ -14,7 +14,10 @@ target_link_libraries(rejoin_test_support PUBLIC rejoin_flags rapidcheck doctest
 target_compile_definitions(rejoin_test_support PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS
   REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}" REJOIN_BINARY_DIR="${PROJECT_BINARY_DIR}")
 # Only the code under test needs the optimiser, which takes minutes over assertion macros.
-target_compile_options(rejoin_test_support PUBLIC "$<$<CONFIG:Release>:SHELL:${CMAKE_CXX_FLAGS_QUICK}>")
+# With headers precompiled at -O2, g++ 12 then warns falsely inside std::regex. The quick build of the
+# same files keeps that warning on.
+target_compile_options(rejoin_test_support PUBLIC $<$<CONFIG:Release>:-Og>
+  $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
 target_precompile_headers(rejoin_test_support REUSE_FROM rejoin_precompiled)
 rejoin_unity(rejoin_test_support)
 # machines.cpp needs the kernel, which not every suite links.
