@@ -26,6 +26,8 @@ std::string_view to_name(NodeState state) {
       return "offline";
     case NodeState::syncing:
       return "syncing";
+    case NodeState::unstarted:
+      return "unstarted";
     case NodeState::evicted:
       return "evicted";
   }

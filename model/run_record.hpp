@@ -40,13 +40,18 @@ struct Violation {
   bool expected = false;
   std::string says;
   std::vector<std::string> evidence;
+  // The way in which the invariant broke, such as `not-found`. Unlike `says`, it never changes.
+  std::string code{};
+  // The values that `says` mentions besides the node and the key, by stable names.
+  std::map<std::string, std::string> fields{};
 };
 
-enum class NodeState : std::uint8_t { alive, dead, offline, syncing, evicted };
+enum class NodeState : std::uint8_t { alive, dead, offline, syncing, evicted, unstarted };
 [[nodiscard]] std::string_view to_name(NodeState state);
 
 // A node at one moment. alive: up and a member. syncing: the same, a repair is under way.
 // dead: down, still a member. offline: down and removed. evicted: up and removed.
+// unstarted: it has never run.
 struct NodeSnapshot {
   NodeId node;
   NodeState state{};

@@ -38,6 +38,7 @@ std::string node_text(const NodeSnapshot& node, bool shows_keys) {
       out = "dead (" + keys + " on disk)";
       break;
     case NodeState::offline:
+    case NodeState::unstarted:
       out = "offline";
       break;
   }

@@ -363,6 +363,7 @@ std::string EventRecorder::why_never(NodeId lacks, const Operation& write) const
     case NodeState::dead:
       return out + ": it was down, and nothing has brought it since";
     case NodeState::offline:
+    case NodeState::unstarted:
       return out + ": it was down and no member, and nothing has brought it since";
     case NodeState::evicted:
       return out + ": it was no member, and nothing has brought it since";
