@@ -9,7 +9,9 @@ timeline:
   - { label: queue, remove: true }
   - { label: load, at: 10s }
   - { label: fault, at: { pick: 10200ms..10600ms } }
-  - { label: look, at: 30s }
+  - { label: await, remove: true }
+  - { label: look, remove: true }
+  - { label: look, at: 30s, read: { keys: key-1..key-100, via: node-1 } }
 check: [programs-behave]
 expect:
   violates: [programs-behave]

@@ -6,6 +6,8 @@ which value the last message of that key had, among all that the queue delivers.
     confirm     a write has succeeded when the server has confirmed it, not when it was sent
     quorum      a quorum queue, and confirms
     transient   transient messages, and confirms
+
+A write of `await-queue` stores nothing: it logs "queue is available" once a message has passed through the queue.
 """
 
 import json
@@ -13,6 +15,7 @@ import os
 import socket
 import struct
 import sys
+import time
 
 SERVER = ("127.0.0.1", 5672)  # the user guest may ask from here alone
 QUEUE = b"\x05store"
@@ -121,12 +124,29 @@ class Consumer(Connection):
         return {"result": "not-found"} if value is None else {"result": "value", "value": value}
 
 
+def await_queue() -> Consumer:
+    while True:
+        consumer = None
+        try:
+            consumer = Consumer()
+            consumer.answer({"key": ""})
+        except OSError:
+            time.sleep(1)
+        else:
+            os.write(2, b"queue is available\n")
+            return consumer
+
+
 def main() -> None:
     connections: dict[str, Publisher | Consumer] = {}
     for line in sys.stdin:
         request = json.loads(line)
         op = request["op"]
         done = {"result": "refused"}
+        if request["key"] == "await-queue":
+            print(json.dumps({"id": request["id"], **done}), flush=True)
+            connections["read"] = await_queue()
+            continue
         try:
             if op != "delete":
                 if op not in connections:

@@ -9,6 +9,7 @@ network: { stream: { reset-after: 15m } }  # as on Linux: RabbitMQ itself decide
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 15s, write: { keys: key-1..key-100, via: node-2, every: 200ms }, client: client-2, background: true }
   - { label: cut, at: { pick: 16s..18s }, partition: [[node-1, client-1], [node-2, node-3, client-2]], for: 90s }

@@ -10,6 +10,7 @@ extends: all-power-quorum.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 50s, write: { keys: key-1..key-100, every: 300ms, clients: 2 }, background: true }
   - { label: look, at: 110s, read: { keys: key-1..key-100, via: node-1 } }

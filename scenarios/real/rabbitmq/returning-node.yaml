@@ -7,6 +7,7 @@ extends: all-power.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: T0, at: 45s, write: { keys: key-1..key-100, via: node-1 } }
   - { label: T1, after: 1s, crash: node-3 }

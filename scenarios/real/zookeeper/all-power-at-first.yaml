@@ -10,7 +10,9 @@ extends: all-power.yaml
 timeline:
   - { label: load, at: 5s }
   - { label: fault, at: { pick: 5200ms..5900ms } }
-  - { label: look, at: 20s }
+  - { label: await, remove: true }
+  - { label: look, remove: true }
+  - { label: look, at: 20s, read: { keys: key-1..key-100, via: node-1 } }
 check: [programs-behave]
 expect:
   violates: [programs-behave]

@@ -18,5 +18,6 @@ client: { try-timeout: 50ms, timeout: 50ms }
 timeline:
   - { label: load, at: 40s, write: { keys: key-1..key-100, via: node-1, every: 5ms }, background: true }
   - { label: fault, at: { pick: 40200ms..40900ms }, crash: nodes, for: 5s }
-  - { label: look, at: 55s, read: { keys: key-1..key-100, via: node-1 } }
+  - { label: await, at: 55s, write: { key: await-3, via: node-1 } }
+  - { label: look, when: { logged: "cluster is stable" }, read: { keys: key-1..key-100, via: node-1 } }
 check: [linearizable, last-reads-answered]

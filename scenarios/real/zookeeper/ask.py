@@ -1,6 +1,7 @@
 """Asks the ZooKeeper server on this machine for the clients of a scenario, by ZooKeeper's own protocol.
 
 `ask.py --sync` has the server catch up with its leader before each read.
+A write of `await-N` stores nothing: it logs "cluster is stable" once servers 1 to N all serve clients.
 """
 
 import json
@@ -9,6 +10,7 @@ import socket
 import struct
 import sys
 import threading
+import time
 
 SERVER = (os.environ["HOSTNAME"], 2181)
 CREATE, DELETE, GET, SET, SYNC = 1, 2, 4, 5, 9
@@ -103,8 +105,28 @@ def answer(request):
     return {"result": "ok"} if error in (DONE, NO_NODE) else None
 
 
+def is_serving(node: str) -> bool:
+    try:
+        with socket.create_connection((node, SERVER[1]), 1) as server:
+            server.sendall(b"srvr")
+            with server.makefile("rb") as status:
+                return b"Mode: " in status.read()
+    except OSError:
+        return False
+
+
+def await_stable(count: int) -> None:
+    while not all(is_serving(f"node-{n + 1}") for n in range(count)):
+        time.sleep(1)
+    os.write(2, b"cluster is stable\n")
+
+
 def serve(request):
-    done = answer(request)
+    if request["key"].startswith("await-"):
+        threading.Thread(target=await_stable, args=(int(request["key"][6:]),), daemon=True).start()
+        done = {"result": "refused"}
+    else:
+        done = answer(request)
     if done is not None:
         line = json.dumps({"id": request["id"], **done}) + "\n"
         os.write(1, line.encode())  # at once: other threads answer, too

@@ -8,6 +8,7 @@ extends: all-power.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 5s, workload: { keys: key-1..key-5, for: 60s, clients: 2, think: 50ms..200ms }, background: true }
   - { label: first, at: { pick: 6s..8s }, partition: [[node-1, client-1], [node-2, node-3, client-2]], for: 14s }

@@ -11,6 +11,7 @@ client: { try-timeout: 1s, timeout: 1s }
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 40s, workload: { keys: key-1..key-5, for: 15s, clients: 2, think: 50ms..250ms } }
   - { label: look, at: 100s, read: { keys: key-1..key-5 } }

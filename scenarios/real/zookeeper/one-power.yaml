@@ -11,5 +11,6 @@ timeline:
   - { label: fault, crash: node-1, for: 14s }
   - { label: second, at: 60s, crash: node-2, for: 14s }
   - { label: third, at: 80s, crash: node-3, for: 14s }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: look, at: 110s, read: { keys: key-1..key-150 } }

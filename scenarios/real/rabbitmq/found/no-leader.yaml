@@ -7,6 +7,7 @@ extends: ../all-power-quorum.yaml
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: load, at: 50s, write: { keys: key-1..key-2, via: node-1, every: 1s }, background: true }
   - { label: cut, at: 50500ms, partition: [[node-1], [node-2, node-3]], for: 15s }

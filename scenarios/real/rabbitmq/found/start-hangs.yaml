@@ -11,6 +11,7 @@ timeline:
   - { label: queue, remove: true }
   - { label: load, remove: true }
   - { label: fault, remove: true }
+  - { label: await, remove: true }
   - { label: look, remove: true }
   - { label: cut, at: 56339ms, partition: [[node-3], [node-1, node-2]], for: 7146ms }
   - { label: fault, at: 56796ms, crash: node-2, for: 505ms }
