@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/run_record.hpp"
+
 namespace rejoin {
 
 std::string to_name(FailureTurn::Kind kind) {
@@ -42,16 +44,35 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
 
 std::string why_inconclusive(const CampaignRecord& record) {
   if (record.broke_off) return "the search broke off: " + record.stopped;
+  if (const std::string never = never_served(record.served); !never.empty()) {
+    return "the search proves nothing: " + never + " in any seed";
+  }
   if (record.ran != 0 || record.stopped.empty()) return {};
   return "the search stopped without the result of any seed: " + record.stopped;
 }
 
-bool failed(const CampaignRecord& record) {
+namespace {
+
+bool found_failure(const CampaignRecord& record) {
   const bool still = std::any_of(
       record.replayed.begin(), record.replayed.end(),
       [](const ReplayedFailure& each) { return each.outcome != ReplayedFailure::Outcome::mended; });
-  return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still ||
-         !never_judged(record).empty() || !why_inconclusive(record).empty();
+  return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still;
+}
+
+}  // namespace
+
+bool failed(const CampaignRecord& record) {
+  return found_failure(record) || !never_judged(record).empty() ||
+         !why_inconclusive(record).empty();
+}
+
+std::string verdict_of(const CampaignRecord& record) {
+  if (found_failure(record) || record.broke_off) return "fail";
+  if (!never_served(record.served).empty()) return "vacuous";
+  if (failed(record)) return "fail";
+  const bool is_short = record.ran <= record.last_seed - record.first_seed;
+  return record.interrupted && is_short ? "interrupted" : "pass";
 }
 
 }  // namespace rejoin

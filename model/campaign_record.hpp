@@ -120,6 +120,10 @@ struct CampaignRecord {
   std::vector<std::uint64_t> failing;  // seeds of the range that failed, in order
   std::vector<PlantedBug> planted;     // of a hunt
   std::vector<PlantedBug> searches{};  // of a hunt: each bug by each way of searching
+  // Those of RunRecord, over all seeds.
+  std::map<std::string, std::uint64_t> served{};
+  std::map<std::string, std::uint64_t> missed{};
+  bool interrupted = false;  // by a signal
 };
 
 // Without turns if the failure is new.
@@ -127,10 +131,14 @@ struct CampaignRecord {
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was
 // stopped: more seeds might have.
 [[nodiscard]] std::vector<std::string> never_judged(const CampaignRecord& record);
-// Why it cannot pass even if no seed failed: it broke off, or ran no seed at all. Empty: it can.
+// Why it cannot pass even if no seed failed: it broke off, ran no seed at all, or no write or no
+// read ever succeeded. Empty: it can.
 [[nodiscard]] std::string why_inconclusive(const CampaignRecord& record);
 // The verdict, for the exit status and every report: a seed failed, what was saved before still
 // does, an invariant was never judged, or the campaign is inconclusive.
 [[nodiscard]] bool failed(const CampaignRecord& record);
+// For reports: `pass`, `fail`, `vacuous` if the only fault is that no write or no read succeeded,
+// or `interrupted` if a signal ended it before its last seed and nothing had failed.
+[[nodiscard]] std::string verdict_of(const CampaignRecord& record);
 
 }  // namespace rejoin

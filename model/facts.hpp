@@ -117,6 +117,8 @@ struct EntryAppended {
   LogIndex index;
   Term term;
   std::uint64_t digest = 0;
+  // Of a configuration that a leader appends; else empty. In no digest: it follows from the entry.
+  std::vector<RaftServer> voters{};
   REJOIN_FIELDS(group, index, term, digest)
 };
 // `from` and all after it are gone.
@@ -159,6 +161,7 @@ struct LogRecovered {
   LogIndex snapshot;
   LogIndex last;
   Term term;
+  std::vector<RaftServer> voters{};  // in force; in no digest, for it follows from the disk
   REJOIN_FIELDS(group, snapshot, last, term)
 };
 

@@ -34,4 +34,14 @@ std::string_view to_name(NodeState state) {
   return "?";
 }
 
+std::string never_served(const std::map<std::string, std::uint64_t>& served) {
+  const auto never = [&served](const std::string& kind) {
+    const auto found = served.find(kind);
+    return found != served.end() && found->second == 0;
+  };
+  std::string out = never("writes") ? "no write was acknowledged" : "";
+  if (never("reads")) out += out.empty() ? "no read was answered" : " and no read was answered";
+  return out;
+}
+
 }  // namespace rejoin

@@ -147,6 +147,13 @@ struct RunRecord {
   StaleCurve staleness;
   std::vector<LogLine> log;     // the last of them, in order
   std::uint64_t log_lines = 0;  // how many there were
+  // The `writes` and `reads` that succeeded. 0 only if some failed, and no fault or expectation
+  // explains that.
+  std::map<std::string, std::uint64_t> served{};
+  std::map<std::string, std::uint64_t> missed{};  // by fault: steps of a nemesis that hit nobody
 };
+
+// `no write was acknowledged`, for each kind of RunRecord::served that is 0. Empty if none is.
+[[nodiscard]] std::string never_served(const std::map<std::string, std::uint64_t>& served);
 
 }  // namespace rejoin

@@ -168,6 +168,8 @@ struct Inject {
   std::optional<Duration> lasts{};  // then it is taken back; absent: until the end
   // Drawn by a nemesis: that it touches nothing (its target is down already) proves nothing wrong.
   bool may_miss = false;
+  // It is withheld if the voters of the moment would have no majority without a target's log.
+  bool if_tolerated = false;
 };
 // Takes back the fault of the step with that label, if it is in force.
 struct End {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -18,8 +19,14 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+// A search that stopped early without a failure vouches only for the seeds that it ran.
 std::string seeds_text(const CampaignRecord& record) {
-  return fmt::format("seeds {}..{}", record.first_seed, record.last_seed);
+  const std::string asked = fmt::format("{}..{}", record.first_seed, record.last_seed);
+  const bool is_short = record.ran <= record.last_seed - record.first_seed;
+  if (record.stopped.empty() || !is_short || verdict_of(record) == "fail") return "seeds " + asked;
+  if (record.skipped != 0) return "some seeds of " + asked;
+  return fmt::format("seeds {}..{} of {}", record.first_seed, record.first_seed + record.ran - 1,
+                     asked);
 }
 
 std::string rate_text(const CampaignRecord& record) {
@@ -142,7 +149,7 @@ Json record_json(const CampaignRecord& record) {
           {"first_seed", record.first_seed},
           {"last_seed", record.last_seed},
           {"ran", record.ran},
-          {"verdict", failed(record) ? "fail" : "pass"},
+          {"verdict", verdict_of(record)},
           {"passed", record.passed},
           {"vacuous", record.vacuous},
           {"failed", record.failed},
@@ -155,6 +162,8 @@ Json record_json(const CampaignRecord& record) {
           {"replayed", replayed},
           {"judged", record.judged},
           {"injected", record.injected},
+          {"missed", record.missed},
+          {"served", record.served},
           {"struck_in", record.struck_in},
           {"phases_entered", record.phases_entered},
           {"never_hit", never_hit},
@@ -248,10 +257,17 @@ void add_covered(Page& page, const CampaignRecord& record) {
         {{name}, {count == 0 ? "never" : grouped(count), count == 0 ? Paint::warn : Paint::plain}});
   }
   page.table(covered);
-  if (record.injected.empty()) return;
+  std::map<std::string, std::uint64_t> struck = record.injected;
+  for (const auto& [name, count] : record.missed) struck.try_emplace(name, 0);
+  if (struck.empty()) return;
   Table faults{{{"fault"}, {"struck", Align::right}}, {}};
-  for (const auto& [name, count] : record.injected)
-    faults.rows.push_back({{name}, {grouped(count)}});
+  if (!record.missed.empty()) faults.columns.push_back({"hit nobody", Align::right});
+  for (const auto& [name, count] : struck) {
+    faults.rows.push_back({{name}, {grouped(count), count == 0 ? Paint::warn : Paint::plain}});
+    if (record.missed.empty()) continue;
+    const auto missed = record.missed.find(name);
+    faults.rows.back().push_back({grouped(missed == record.missed.end() ? 0 : missed->second)});
+  }
   page.blank();
   page.table(faults);
 }
@@ -293,11 +309,16 @@ void add_unreached(Page& page, const CampaignRecord& record) {
 }
 
 void add_verdict(Page& page, const CampaignRecord& record) {
-  const bool fails = failed(record);
-  std::string line = fmt::format("{} {}, {}, {}: {}", fails ? "FAIL" : "PASS", record.scenario,
-                                 what_ran(record), seeds_text(record), counts_text(record));
+  std::string verdict = verdict_of(record);
+  const Paint paint = verdict == "pass" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
+  for (char& letter : verdict) letter = static_cast<char>(letter - 'a' + 'A');
+  std::string line = fmt::format("{} {}, {}, {}: {}", verdict, record.scenario, what_ran(record),
+                                 seeds_text(record), counts_text(record));
   if (const std::string rate = rate_text(record); !rate.empty()) line += ", " + rate;
-  page.paragraph(line, 0, 0, fails ? Paint::bad : Paint::good);
+  page.paragraph(line, 0, 0, paint);
+  if (const std::string never = never_served(record.served); !never.empty()) {
+    page.paragraph("The search proves nothing: " + never + " in any seed.", 0, 0, Paint::bad);
+  }
   for (const std::string& name : never_judged(record)) {
     page.paragraph("Failed: " + never_judged_text(record, name) + ".", 0, 0, Paint::bad);
   }
@@ -420,6 +441,9 @@ Suite suite_of(const CampaignRecord& record, std::string name) {
   if (const std::string why = why_inconclusive(record); !why.empty()) {
     out.fails("the search", record.file, "inconclusive", why, record.file);
   }
+  if (verdict_of(record) == "interrupted") {
+    out.skips("the remaining seeds", "the search was interrupted after " + seeds_text(record));
+  }
   // Thousands of cases that say nothing hide the few that do.
   if (record.vacuous != 0) {
     out.skips(fmt::format("{} seeds that proved nothing", record.vacuous),
@@ -497,8 +521,9 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
   std::string out;
   for (const CampaignRecord& record : records) {
     const std::string rate = rate_text(record);
+    const std::string_view not_failed = verdict_of(record) == "pass" ? "✅" : "⚠️ Interrupted:";
     out +=
-        fmt::format("### {} {} with {}\n\n{}: {}.{}\n\n", failed(record) ? "❌" : "✅",
+        fmt::format("### {} {} with {}\n\n{}: {}.{}\n\n", failed(record) ? "❌" : not_failed,
                     markdown_cell(record.scenario), markdown_cell(what_ran(record)),
                     seeds_text(record), counts_text(record), rate.empty() ? "" : " " + rate + ".");
     for (const std::string& each : regression_sentences(record)) {

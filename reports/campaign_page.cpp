@@ -104,7 +104,8 @@ std::string campaign_page_json(const CampaignRecord& record, std::string_view ve
       {"vacuous", record.vacuous},
       {"per_second", record.seconds > 0 ? static_cast<double>(record.ran) / record.seconds : 0.0}};
   out["stopped"] = record.stopped;
-  out["inconclusive"] = !why_inconclusive(record).empty();
+  out["inconclusive"] = failed(record) || verdict_of(record) == "interrupted";
+  out["why_inconclusive"] = record.broke_off ? "" : why_inconclusive(record);
   out["regressions"] = regressions_json(record);
   out["failures"] = failures_json(record);
   out["rate"] = rate_json(record);

@@ -69,8 +69,8 @@ rejoin_suite(hunt FOLDERS hunt TIER extended
   LINK rejoin_scenario ${REJOIN_SIMULATOR} rejoin_protocols_hunt)
 
 # ---- Searches and campaigns ----------------------------------------------------------------------
-rejoin_test("guide: the limit of two voters is as the manual says" TIER default TARGETS rejoin
-  PROPERTIES PASS_REGULAR_EXPRESSION "of the core, is no member"
+rejoin_test("guide: a lost log of one of two voters is not blamed on Raft" TIER default TARGETS rejoin
+  PROPERTIES PASS_REGULAR_EXPRESSION "^PASS.*node-2 lost its log"
   COMMAND ${rejoin} run ${here}/guide/two-voters.yaml)
 function(campaign_test subject)
   rejoin_test("campaign: ${subject}" TIER extended TARGETS rejoin ${ARGN}

@@ -37,6 +37,14 @@ std::optional<Refusal> Core::refuse_change() const {
   return std::nullopt;
 }
 
+std::vector<fact::RaftServer> voters_of(const Configuration& configuration) {
+  std::vector<fact::RaftServer> out;
+  for (const Server& server : *configuration.servers) {
+    if (server.voter) out.push_back({server.node, server.incarnation});
+  }
+  return out;
+}
+
 Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Bytes command) {
   now_ = now;
   if (const auto refusal = refuse_change()) return {.index = {}, .refusal = *refusal};

@@ -120,6 +120,8 @@ struct Progress {
 // So many heartbeats ago a server must have answered to count as one that follows.
 inline constexpr int kHeardBeats = 2;
 
+[[nodiscard]] std::vector<fact::RaftServer> voters_of(const Configuration& configuration);
+
 class Core {
  public:
   // Configurations and snapshots are shared in `commons`, if there are any; they outlive it.

@@ -119,7 +119,7 @@ bool Raft::recover_group(GroupId id, Group& group, GroupLog log) {
   group.core =
       std::make_unique<Core>(id, options_, std::move(*restored), env_.now(), &bus_.commons());
   bus_.publish(fact::LogRecovered{id, group.core->snapshot_index(), group.core->log().last_index(),
-                                  group.core->term()});
+                                  group.core->term(), voters_of(group.core->configuration())});
   return true;
 }
 

@@ -131,7 +131,10 @@ LogIndex Core::syncing() const {
 }
 
 void Core::append_to_log(Entry entry) {
-  output_.facts.emplace_back(fact::EntryAppended{group_, entry.index, entry.term, digest(entry)});
+  fact::EntryAppended appended{group_, entry.index, entry.term, digest(entry)};
+  if (entry.configuration && role_ == Role::leader)
+    appended.voters = voters_of(*entry.configuration);
+  output_.facts.emplace_back(std::move(appended));
   if (entry.configuration) {
     put_in_force(entry.index, *entry.configuration);
     entry.configuration = configuration();  // the one that is shared

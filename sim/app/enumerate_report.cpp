@@ -219,7 +219,12 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
   for (const std::string& name : result.never_judged) {
     verdict += "; " + name + " had nothing to judge in any schedule";
   }
-  const char* const word = result.failed() ? "FAIL" : result.exhausted ? "PASS" : "INCOMPLETE";
+  if (!result.never_served.empty()) verdict += "; " + result.never_served + " in any schedule";
+  const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();
+  const char* const word = is_vacuous         ? "VACUOUS"
+                           : result.failed()  ? "FAIL"
+                           : result.exhausted ? "PASS"
+                                              : "INCOMPLETE";
   const Paint paint = result.failed() ? Paint::bad : result.exhausted ? Paint::good : Paint::warn;
   page.paragraph(fmt::format("{}: {} ({:.1f} s).", word, verdict, result.seconds), 0, 0, paint);
   if (result.resumed_at != 0) {

@@ -27,6 +27,7 @@ Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
   RunRecord record = run(schedule, options);
   Outcome out;
   out.trial.judged = std::move(record.judged);
+  out.trial.served = std::move(record.served);
   out.trial.signatures = signatures_of(record);
   for (const Signature& signature : out.trial.signatures) {
     out.trial.broke.push_back(sentence_of(signature, record));
@@ -60,6 +61,7 @@ class Enumerator {
     if (progress_.ran == space_.size()) {
       out_.stopped.clear();
       out_.exhausted = progress_.diverged == 0 && space_.sizes().unsurveyed == 0;
+      out_.never_served = never_served(progress_.served);
       for (const auto& [name, count] : progress_.judged) {
         if (count == 0) out_.never_judged.push_back(name);
       }
@@ -126,6 +128,9 @@ class Enumerator {
       const bool is_due = std::ranges::count(file.check, name) != 0 && !file.expect.nothing &&
                           std::ranges::count(file.expect.vacuous, name) == 0;
       if (is_due) progress_.judged[name] += count;
+    }
+    for (const auto& [kind, count] : trial.served) {
+      if (!file.expect.nothing) progress_.served[kind] += count;
     }
     for (const std::string& name : file.expect.violates) {
       const bool broke = std::ranges::count(trial.signatures, name, &Signature::what) != 0;

@@ -38,8 +38,9 @@ struct EnumerationProgress {
   // Invariants that the file expects to break and that its own schedule does break: these are no
   // failures. In how many schedules each broke.
   std::map<std::string, std::uint64_t> expected;
-  std::map<std::string, std::uint64_t> judged;  // of `check`, unless expected to be vacuous
-  REJOIN_FIELDS(fingerprint, ran, failed, diverged, groups, expected, judged)
+  std::map<std::string, std::uint64_t> judged;    // of `check`, unless expected to be vacuous
+  std::map<std::string, std::uint64_t> served{};  // as in RunRecord
+  REJOIN_FIELDS(fingerprint, ran, failed, diverged, groups, expected, judged, served)
 };
 
 [[nodiscard]] std::string progress_file_in(const std::string& folder);
@@ -58,10 +59,13 @@ struct Enumeration {
   bool exhausted = false;  // every schedule was counted, run, and struck by all its faults
   std::string stopped;     // why before the last schedule
   std::vector<std::string> never_judged;  // in a space that was run to its end
+  std::string never_served;               // likewise: `no write was acknowledged`
   double seconds = 0;                     // real, without counting and shrinking
   std::optional<std::string> trouble;     // a failure of our own, as a sentence
 
-  [[nodiscard]] bool failed() const { return progress.failed != 0 || !never_judged.empty(); }
+  [[nodiscard]] bool failed() const {
+    return progress.failed != 0 || !never_judged.empty() || !never_served.empty();
+  }
 };
 
 // Goes on from `progress`. The options mean what they mean to `fuzz`; seeds are ignored.

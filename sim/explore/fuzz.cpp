@@ -146,6 +146,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   }
   void interrupt() {
     result_.interrupted = true;
+    result_.record.interrupted = true;
     result_.record.stopped = "interrupted";
   }
   [[nodiscard]] double seconds_max() const {

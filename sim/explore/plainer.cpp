@@ -269,6 +269,9 @@ class Plainer {
     if (inject.may_miss) {
       offer_inject([](action::Inject& candidate) { candidate.may_miss = false; });
     }
+    if (inject.if_tolerated) {
+      offer_inject([](action::Inject& candidate) { candidate.if_tolerated = false; });
+    }
     if (inject.lasts) {
       offer_inject([](action::Inject& candidate) { candidate.lasts.reset(); });
       for (const Duration lasts : shorter(*inject.lasts)) {

@@ -29,6 +29,8 @@ void sum_into_tally(const Part& part, SeedTally& tally) {
   sum_by_name(part.judged, tally.judged);
   tally.unjudged.insert(part.unjudged.begin(), part.unjudged.end());
   sum_by_name(part.injected, tally.injected);
+  sum_by_name(part.served, tally.served);
+  sum_by_name(part.missed, tally.missed);
   for (const auto& [fault, phases] : part.injected_in) {
     if (!phases.empty()) sum_by_name(phases, tally.injected_in[fault]);
   }
@@ -91,6 +93,8 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.struck_in = struck_in;
   record.phases_entered = phases_entered;
   record.mutations = mutations;
+  record.served = served;
+  record.missed = missed;
 }
 
 }  // namespace rejoin::sim

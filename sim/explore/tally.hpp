@@ -39,6 +39,8 @@ struct SeedTally {
   std::map<std::string, Counts> struck_in;
   Counts phases_entered;
   Counts mutations;
+  Counts served;
+  Counts missed;
 
   // Each takes what comes after all that was added so far.
   void add(const Trial& trial);
@@ -50,7 +52,7 @@ struct SeedTally {
 
   friend bool operator==(const SeedTally&, const SeedTally&) = default;
   REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
-                reached, messages_sent, struck_in, phases_entered, mutations)
+                reached, messages_sent, struck_in, phases_entered, mutations, served, missed)
 };
 
 }  // namespace rejoin::sim

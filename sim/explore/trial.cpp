@@ -204,7 +204,9 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
             .began = {},
             .reached = std::move(reached.phases),
             .messages_sent = std::move(reached.messages),
-            .strikes = std::move(counting.sightings->strikes)};
+            .strikes = std::move(counting.sightings->strikes),
+            .served = std::move(record.served),
+            .missed = std::move(record.missed)};
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::erase_if(out.judged, [&schedule](const auto& each) {
     const auto& asked = schedule.check;

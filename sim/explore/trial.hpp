@@ -62,6 +62,9 @@ struct Trial {
   Bytes variation{};
   std::string mutation{};  // that made the variation: `aimed`, `branched`, `remixed`
   Leads leads{};           // from a worker to the guide; empty for everyone else
+  // As in RunRecord.
+  std::map<std::string, std::uint64_t> served{};
+  std::map<std::string, std::uint64_t> missed{};
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   [[nodiscard]] bool shows(const Signature& signature) const;
@@ -70,7 +73,7 @@ struct Trial {
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
-                variation, mutation, leads)
+                variation, mutation, leads, served, missed)
 };
 
 // Runs it here. `options.expectations` false: every violation is a failure.

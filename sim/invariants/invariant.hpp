@@ -78,6 +78,9 @@ class Invariant {
   [[nodiscard]] std::uint64_t judged() const { return judged_; }
   // Of one that never judged: what the run lacked, as a clause (`no leader lost a majority`).
   [[nodiscard]] virtual std::string why_vacuous() const { return {}; }
+  // Whether only a leader can bring about what at_end checks. It is then not called if the voters
+  // have lost their majority for good.
+  [[nodiscard]] virtual bool needs_leader() const { return false; }
   // Before at_end.
   void know(const Aftermath& aftermath) { aftermath_ = aftermath; }
   // `invariant` is left empty: the name is the registry's.

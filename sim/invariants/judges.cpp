@@ -70,7 +70,9 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
 void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath) {
   CHECK_THAT(!ended_);
   ended_ = true;
+  const bool can_elect = world_.voters().lost_majority().empty();
   for (const Judge& judge : judges_) {
+    if (!can_elect && judge.invariant->needs_leader()) continue;
     judge.invariant->know(aftermath);
     judge.invariant->at_end(world_, at, event);
     judge.invariant->note_roles(world_);
@@ -108,6 +110,11 @@ std::map<std::string, std::string> Judges::unjudged() const {
   std::map<std::string, std::string> out;
   for (const Judge& judge : judges_) {
     if (judge.invariant->judged() != 0) continue;
+    std::string lost = judge.invariant->needs_leader() ? world_.voters().lost_majority() : "";
+    if (!lost.empty()) {
+      out[judge.name] = std::move(lost);
+      continue;
+    }
     // All that these go by is the state of the cluster in the end.
     const bool is_blind = judge.invariant->interests() == 0 && !world_.shows_stores();
     out[judge.name] = is_blind ? "the system shows nothing of what its nodes store"

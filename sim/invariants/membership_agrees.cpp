@@ -48,6 +48,7 @@ class MembershipAgrees final : public Invariant {
     }
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override {
     return "fewer than two members were up at the end";
   }

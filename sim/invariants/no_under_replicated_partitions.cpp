@@ -55,6 +55,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
     if (lacking != 0) tell(world, at, event, {lacking, wanted}, worst);
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override { return lacked_; }
 
  private:

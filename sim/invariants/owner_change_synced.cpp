@@ -59,6 +59,7 @@ class OwnerChangeSynced final : public Invariant {
     }
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override {
     return "no repair was completed, and nobody gained a partition";
   }

@@ -50,6 +50,7 @@ class RaftFollowersCatchUp final : public Invariant {
     }
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override { return lacked_; }
 
  private:

@@ -45,6 +45,7 @@ class RaftLeaderExists final : public Invariant {
     }
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override {
     return "no majority of the members was up at the end";
   }

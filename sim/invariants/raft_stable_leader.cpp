@@ -52,6 +52,7 @@ class RaftStableLeader final : public Invariant {
     if (watch_) close();
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override { return lacked_; }
 
  private:

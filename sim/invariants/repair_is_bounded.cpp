@@ -72,6 +72,7 @@ class RepairIsBounded final : public Invariant {
     for (const auto& [where, moved] : moved_) judge(at, event, where, moved);
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override { return "no node started a repair"; }
 
  private:

@@ -79,6 +79,7 @@ class ReplicasConverge final : public Invariant {
     }
   }
 
+  [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override {
     return "no partition had two live owners at the end";
   }

@@ -37,6 +37,7 @@
 #include "model/history.hpp"
 #include "model/partition_map.hpp"
 #include "model/run_record.hpp"
+#include "sim/invariants/voters.hpp"
 
 namespace rejoin::sim {
 
@@ -213,6 +214,7 @@ class World {
   [[nodiscard]] std::vector<NodeId> live_owners(PartitionId partition) const;
   // The node that leads the cluster group in the highest term; none when no node does.
   [[nodiscard]] NodeId leader() const;
+  [[nodiscard]] const Voters& voters() const { return voters_; }
 
   // ---- History ----
   [[nodiscard]] const std::map<Key, KeyHistory>& keys() const { return keys_; }
@@ -359,6 +361,7 @@ class World {
   std::shared_ptr<const PartitionMap> map_;
   std::vector<fact::MemberInfo> members_;
   LogIndex members_index_;
+  Voters voters_;
   std::map<Key, KeyHistory> keys_;
   std::vector<const KeyHistory*> histories_;
   FlatMap<std::unique_ptr<ShadowKey>, std::string_view> stored_;

@@ -83,7 +83,7 @@ CANONICAL(trigger::Quiet, length)
 // the bytes that it had before steps could.
 CANONICAL_BUT(action::Operate, client, kind, keys, level, via, direct, clients, every, background,
               expect, settings, value)
-CANONICAL(action::Inject, fault, params, lasts, may_miss)
+CANONICAL(action::Inject, fault, params, lasts, may_miss, if_tolerated)
 CANONICAL(action::End, label)
 CANONICAL_EMPTY(action::Wait)
 CANONICAL(action::Workload::Popularity, kind, exponent_ppm, share, of)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network.hpp"
 #include "sim/run/targets.hpp"
@@ -132,8 +133,28 @@ bool LastPhase::is_whole(NodeId node) const {
   return shadow.up && shadow.member && !repairs(node);
 }
 
+// A node outside the cluster serves nothing, so no invariant notices it.
+void LastPhase::warn_of_outsiders(RunRecord& record, bool must_recover) const {
+  std::vector<NodeId> outside;
+  for (const auto& [id, node] : world_.nodes()) {
+    const bool fails_anyway = must_recover && std::ranges::binary_search(core_, id);
+    if (node.up && !node.member && !fails_anyway) outside.push_back(id);
+  }
+  if (outside.empty()) return;
+  record.warnings.push_back(list_text(outside) + (outside.size() == 1 ? " is" : " are") +
+                            " up, but not in the cluster at the end of the run");
+}
+
 void LastPhase::finish(RunRecord& record) const {
-  if (!begun_ || core_.empty()) return;
+  if (!begun_) return;
+  const std::string lost = world_.voters().lost_majority();
+  if (!lost.empty()) {
+    record.warnings.push_back(lost +
+                              ": no leader can be elected again, so recovery is not checked");
+  }
+  const bool must_recover = schedule_.limits.promises && lost.empty();
+  warn_of_outsiders(record, must_recover);
+  if (core_.empty()) return;
   Transition& row = record.transitions.emplace_back();
   row.at = began_;
   row.completed = kernel_.now();
@@ -143,7 +164,7 @@ void LastPhase::finish(RunRecord& record) const {
     row.what += "; " + joined(started_) + (started_.size() == 1 ? " starts" : " start");
   }
   row.nodes = world_.snapshots();
-  if (!schedule_.limits.promises) return;
+  if (!must_recover) return;
   for (const NodeId node : core_) {
     if (is_whole(node)) continue;
     const ShadowNode& shadow = world_.node(node);

@@ -9,6 +9,7 @@
 // 3. With a core, quiet means besides that each node of it is up, a member, and has no repair left.
 // 4. Where faults end, nobody who is up lags behind the leader's log when it is over, unless its
 //    time was up.
+// 5. The core need not recover if the voters have lost their majority (sim/invariants/voters.hpp).
 #pragma once
 
 #include <cstdint>
@@ -57,6 +58,7 @@ class LastPhase {
   };
 
   bool revive();
+  void warn_of_outsiders(RunRecord& record, bool must_recover) const;
   [[nodiscard]] bool somebody_lags() const;
   [[nodiscard]] bool is_whole(NodeId node) const;
   [[nodiscard]] bool repairs(NodeId node) const;

@@ -11,6 +11,7 @@
 #include "sim/run/cluster.hpp"
 #include "sim/run/own_replica.hpp"
 #include "sim/run/system.hpp"
+#include "sim/run/targets.hpp"
 
 namespace rejoin::sim {
 
@@ -116,6 +117,14 @@ class OwnSystem final : public System {
 
   [[nodiscard]] std::vector<std::string> always_checked() const override {
     return {"programs-behave"};
+  }
+
+  [[nodiscard]] std::vector<std::string> doubts() const override {
+    const bool is_program = spec_ != nullptr && spec_->is_program;
+    const Step* const step = is_program ? first_step_at_leader(schedule_) : nullptr;
+    if (step == nullptr) return {};
+    return {"step " + step->label +
+            " targets `leader`, which matches no node: rejoin cannot tell which program leads"};
   }
 
   [[nodiscard]] std::vector<Complaint> complaints() const override {

@@ -6,6 +6,7 @@
 
 #include "sim/invariants/judges.hpp"
 #include "sim/kernel/network.hpp"
+#include "sim/run/activity.hpp"
 #include "sim/run/cluster.hpp"
 #include "sim/run/coverage.hpp"
 #include "sim/run/event_recorder.hpp"
@@ -89,7 +90,8 @@ class Runner final : public KernelListener, public TimelineListener {
                    .verdict_only = options.verdict_only &&
                                    (!options.expectations || schedule.expect.metrics.empty())}),
         timeline_(schedule, kernel_, judges_.world(), *this),
-        last_phase_(schedule, kernel_, judges_.world(), timeline_) {
+        last_phase_(schedule, kernel_, judges_.world(), timeline_),
+        activity_(schedule, record_) {
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
     if (events_ != nullptr) {
       events_->attach(kernel_, judges_.world(), schedule.cluster.clients);
@@ -123,6 +125,7 @@ class Runner final : public KernelListener, public TimelineListener {
     if (coverage_) coverage_->watch(at, source, fact, judges_.world());
     if (watch_) watch_->watch(at, source, fact, judges_.world());
     last_phase_.on_fact(source, fact);
+    activity_.on_fact(at, fact);
     timeline_.on_fact(at, source, fact);
   }
   void on_control(std::uint64_t id) override { timeline_.on_control(id); }
@@ -137,8 +140,9 @@ class Runner final : public KernelListener, public TimelineListener {
   void on_completed(std::size_t step) override { recorder_.on_step_completed(step, kernel_.now()); }
   void on_injected(std::size_t step, const std::string& says, const Injection& injection) override {
     recorder_.on_step_injected(step, says, injection);
-    if (injection.touched == 0) return;
     const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
+    activity_.on_injected(kernel_.now(), inject, injection);
+    if (injection.touched == 0) return;
     if (watch_) watch_->after_strike(inject, kernel_.now());
     if (options_.phases != nullptr) ++(*options_.phases)[inject.fault][std::string(phase_)];
   }
@@ -205,6 +209,7 @@ class Runner final : public KernelListener, public TimelineListener {
   void finish(End end) {
     note_unfired();
     last_phase_.finish(record_);
+    activity_.finish();
     judges_.at_end(kernel_.now(), kernel_.events(),
                    {.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); },
                     .rebalance_delay = schedule_.node.partitioning.rebalance_delay});
@@ -273,6 +278,7 @@ class Runner final : public KernelListener, public TimelineListener {
   Recorder recorder_;
   Timeline timeline_;
   LastPhase last_phase_;
+  Activity activity_;
   std::string_view phase_;  // in which the step that strikes fired
 };
 

@@ -36,9 +36,9 @@ std::vector<ClientId> all_clients(const Moment& moment) {
 std::vector<NodeId> members(const Moment& moment, bool and_leader) {
   std::vector<NodeId> out;
   const NodeId leader = moment.world.leader();
-  for (const fact::MemberInfo& member : moment.world.members()) {
-    if (and_leader || member.node != leader) out.push_back(member.node);
-  }
+  if (moment.world.is_fixed()) out = all_nodes(moment);
+  for (const fact::MemberInfo& member : moment.world.members()) out.push_back(member.node);
+  if (!and_leader) std::erase(out, leader);
   return out;
 }
 
@@ -286,6 +286,36 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
     }
   }
   return out;
+}
+
+bool withhold_unless_tolerated(Targets& targets, const Moment& moment) {
+  const auto is_needed = [&](NodeId node) {
+    const Address host = moment.kernel.address_of(node);
+    const auto has_it = [host](const auto& each) {
+      return std::ranges::count(each.second, host) != 0;
+    };
+    return std::ranges::any_of(targets.hosts, has_it) && !moment.world.voters().can_spare(node);
+  };
+  if (std::ranges::none_of(all_nodes(moment), is_needed)) return false;
+  for (auto& [name, hosts] : targets.hosts) hosts.clear();
+  return true;
+}
+
+const Step* first_step_at_leader(const Schedule& schedule) {
+  const auto has_leader = [](const Selectors& set) {
+    return std::ranges::count(set, Kind::leader, &Selector::kind) != 0;
+  };
+  for (const Step& step : schedule.timeline) {
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    if (inject == nullptr) continue;
+    for (const auto& [name, value] : inject->params.all()) {
+      const auto* const set = std::get_if<Selectors>(&value);
+      const auto* const sets = std::get_if<std::vector<Selectors>>(&value);
+      if (set != nullptr && has_leader(*set)) return &step;
+      if (sets != nullptr && std::ranges::any_of(*sets, has_leader)) return &step;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace rejoin::sim

@@ -42,6 +42,12 @@ struct Targets {
 [[nodiscard]] Targets find_targets(const FaultSpec& fault, const Params& params,
                                    const Moment& moment);
 
+// Empties the targets if the voters cannot spare the log of one of them, and returns whether it
+// did.
+bool withhold_unless_tolerated(Targets& targets, const Moment& moment);
+// The first step whose fault targets `leader`. Null if there is none.
+[[nodiscard]] const Step* first_step_at_leader(const Schedule& schedule);
+
 // Of one parameter of type hosts.
 [[nodiscard]] std::vector<Address> resolve(const Selectors& selectors, const Moment& moment);
 // The nodes among them, without twins.

@@ -187,10 +187,12 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   const FaultSpec* const fault = Faults::find(inject.fault);
   CHECK_THAT(fault != nullptr);
   const std::string& label = schedule_.timeline[step].label;
-  Targets targets =
-      find_targets(*fault, inject.params,
-                   {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = label});
-  const std::string says = fault->says(targets.said);
+  const Moment moment{.schedule = schedule_, .kernel = kernel_, .world = world_, .label = label};
+  Targets targets = find_targets(*fault, inject.params, moment);
+  std::string says = fault->says(targets.said);
+  if (inject.if_tolerated && withhold_unless_tolerated(targets, moment)) {
+    says = "withheld, to keep a majority of the voters: " + says;
+  }
   kernel_.publish({}, fact::FaultInjected{.fault = inject.fault, .target = says});
   FaultSite site{.kernel = kernel_,
                  .params = inject.params,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -95,6 +96,9 @@ std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& reco
     const std::vector<std::string>& names = schedule.expect.vacuous;
     return std::find(names.begin(), names.end(), name) != names.end();
   };
+  if (std::string never = never_served(record.served); !never.empty()) {
+    out.push_back(std::move(never));
+  }
   for (const std::string& name : schedule.check) {
     if (!schedule.limits.promises && Invariants::find(name)->liveness) continue;  // not asked for
     const auto judged = record.judged.find(name);

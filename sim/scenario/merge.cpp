@@ -247,7 +247,7 @@ bool is_action(std::string_view key) {
 }
 
 bool is_option(std::string_view key) {
-  return is_one_of(key, {"for", "may_miss", "expect", "background", "client"});
+  return is_one_of(key, {"for", "may_miss", "if_tolerated", "expect", "background", "client"});
 }
 
 Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Problems& problems) {

@@ -8,6 +8,7 @@
 
 #include "model/distribution.hpp"
 #include "model/params.hpp"
+#include "model/system.hpp"
 #include "sim/scenario/nemesis_hosts.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/yaml.hpp"
@@ -62,6 +63,10 @@ void remark(Tree& tree, const Mark& mark) {
   tree.mark = mark;
   for (Tree& item : tree.items) remark(item, mark);
   for (Entry& entry : tree.entries) remark(entry.value, mark);
+}
+
+bool names_leader(const Tree& tree) {
+  return tree.text == "leader" || std::ranges::any_of(tree.items, names_leader);
 }
 
 // What a preset means: a class of faults, or a property.
@@ -181,6 +186,11 @@ class Reader {
   }
 
   [[nodiscard]] bool is_own() const { return !schedule_.cluster.system.name.empty(); }
+  // Nothing tells which program leads.
+  [[nodiscard]] bool is_program() const {
+    const SystemSpec* const spec = spec_of(schedule_.cluster.system);
+    return spec != nullptr && spec->is_program;
+  }
 
   static bool takes_out(const Vocabulary::Plugin& plugin) {
     return !plugin.nemesis.out.empty() || plugin.nemesis.alone || plugin.destroys ||
@@ -209,6 +219,7 @@ class Reader {
           is_own() && !value.of_others.empty() ? value.of_others : value.draw;
       auto tree = parse_override({std::string(value.param), std::string(draw)}, problems_);
       if (!tree) return false;
+      if (is_pick(*tree) && is_program()) std::erase_if(tree->entries[0].value.items, names_leader);
       remark(*tree, fault.mark);
       set_value(fault, std::string(value.param), *tree);
     }

@@ -474,6 +474,12 @@ class Drawer {
     }
     const std::string label = "nemesis-" + fault.name + "-" + strike.number;
     Tree step = step_of(label, fault.mark, strike.at, fault.plugin->name, std::move(params), lasts);
+    // Epochs count the founding voters; only the run knows whether one was removed since. A fault
+    // that is followed by a wipe is not withheld, because that wipe would strike all the same.
+    if (nemesis_.mode == Nemesis::Mode::bounded && schedule_.cluster.system.name.empty() &&
+        spec.after != NemesisSpec::After::wipe && destroys(fault, values)) {
+      step.set("if-tolerated", make_scalar("true", fault.mark));
+    }
     if (!fault.when) {
       put(label, strike.at, std::move(step));
     } else {

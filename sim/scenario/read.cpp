@@ -214,6 +214,8 @@ std::vector<std::string> ScheduleReader::read_invariants(const Tree& list, std::
     }
     if (plugin != nullptr) {
       out.push_back(plugin->name);
+    } else if (key == "vacuous" && (item.text == "reads" || item.text == "writes")) {
+      out.push_back(item.text);
     } else if (item.is_scalar()) {
       problems_.add(item.mark, "unknown invariant `" + item.text + "`",
                     known_hint(item.text, names_of(vocabulary_.invariants)));

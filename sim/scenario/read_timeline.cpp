@@ -59,6 +59,8 @@ const Form<Step> ScheduleReader::kStep = {
     {"background", "flag", nullptr, "the next step does not wait for its operations"},
     {"for", "duration", nullptr, "how long the fault lasts"},
     {"may-miss", "flag", nullptr, "a fault that touches nothing proves nothing wrong"},
+    {"if-tolerated", "flag", nullptr,
+     "withhold the fault if the current voters need the target's log for a majority"},
     {"remove", "true", nullptr, "drops the inherited step with that label"},
 };
 
@@ -168,8 +170,9 @@ void ScheduleReader::read_step_option(const Entry& entry, Step& step) {
                   key == "for" ? "to wait after an operation, give the next step an `after`" : "");
     return;
   }
-  if (key == "may_miss") {
-    inject->may_miss = read_as<bool>(value, entry.key, ParamType::flag).value_or(false);
+  if (key == "may_miss" || key == "if_tolerated") {
+    (key == "may_miss" ? inject->may_miss : inject->if_tolerated) =
+        read_as<bool>(value, entry.key, ParamType::flag).value_or(false);
     return;
   }
   const Vocabulary::Plugin* const fault = find_plugin(vocabulary_.faults, inject->fault);

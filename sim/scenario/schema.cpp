@@ -223,6 +223,7 @@ Json expect(const Vocabulary& vocabulary, Types& types) {
   Properties metrics;
   for (const auto& name : vocabulary.metrics) metrics.emplace_back(written_name(name), bound);
   std::vector<std::string> vacuous = names_of(vocabulary.invariants);
+  vacuous.insert(vacuous.end(), {"reads", "writes"});
   for (const auto& fault : vocabulary.faults) vacuous.push_back(fault.name);
   types["invariants"] = one_or_list(one_of(names_of(vocabulary.invariants)));
   types["invariants-or-faults"] = one_or_list(one_of(std::move(vacuous)));
@@ -309,6 +310,7 @@ Json step(const Vocabulary& vocabulary, Types& types) {
   out["allOf"] = {at_most_one(actions), at_most_one({"at", "after", "when"})};
   out["dependencies"] = {{"for", {{"not", required_any(not_lasting)}}},
                          {"may-miss", {{"not", required_any(not_faults)}}},
+                         {"if-tolerated", {{"not", required_any(not_faults)}}},
                          {"expect", {{"not", required_any(not_alike)}}},
                          {"client", {{"not", required_any(not_alike)}}},
                          {"background", {{"not", required_any(not_asking)}}}};

@@ -269,6 +269,7 @@ Tree step_tree(const Step& step, const Vocabulary* vocabulary) {
                                              : short_tree_of(inject->params, *plugin, true));
     if (inject->lasts) out.set("for", tree_of(*inject->lasts));
     if (inject->may_miss) out.set("may-miss", make_scalar("true"));
+    if (inject->if_tolerated) out.set("if-tolerated", make_scalar("true"));
   } else if (const auto* end = std::get_if<action::End>(&step.action)) {
     out.set("end", make_scalar(end->label));
   } else if (std::holds_alternative<trigger::Next>(step.trigger)) {

@@ -1,5 +1,4 @@
-# node-3, of the core, is no member 19.796s after all faults have ended.
-# As it was found.
+# Message loss makes the leader remove node-3. Then node-2, one of the two remaining voters, loses its log.
 format: 1
 name: deletes
 seed: 85

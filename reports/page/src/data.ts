@@ -373,8 +373,9 @@ export interface CampaignData {
   per_second: number;
   /** Why it ended before its last seed; empty: it did not. */
   stopped?: string;
-  /** It broke off, or ran no seed: that nothing failed means nothing. */
+  /** It did not pass, even if no seed failed. */
   inconclusive?: boolean;
+  why_inconclusive?: string;
   /** Failures that were fixed and have returned. */
   regressions?: { signature: string; story: string }[];
   failures: {

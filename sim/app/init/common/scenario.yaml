@@ -1,15 +1,23 @@
 # Nodes crash and are cut off while clients read and write: is anything lost, or old?
 format: 1
 name: store
-cluster: { nodes: 3, clients: 2, system: @SYSTEM@ }
+cluster: { nodes: 3, clients: 4, system: @SYSTEM@ }
+# Uneven delays keep a write on some replicas long before it reaches the others.
+network: { latency: 1ms..10ms }
+disk: { sync: 1ms..50ms }
+client: { try-timeout: 200ms }
 timeline:
-  - { label: load, workload: { keys: key-1..key-3, for: 12s, clients: 2, think: 20ms..200ms } }
+  # Few keys and short pauses, so that operations on one key overlap.
+  - label: load
+    workload: { keys: key-1..key-2, for: 8s, clients: 4, think: 1ms..50ms, mix: { read: 70%, write: 30% } }
 # Each seed draws other outages.
 nemesis:
-  from: 1s
-  until: 10s
+  from: 500ms
+  until: 7s
   mode: outages
   faults:
-    crash: { every: 1s..4s, for: 2s..4s }
-    isolate: { every: 1s..4s, for: 2s..4s }
+    crash: { every: 500ms..2s, for: 200ms..2s, target: { pick: [random, nodes] } }
+    isolate: { every: 500ms..2s, for: 200ms..2s, target: random }
+    slow-disk: { every: 500ms..2s, for: 500ms..2s, target: random, factor: 2..5 }
+    loss: { every: 200ms..1s, for: 500ms..2s, share: 5%..30% }
 check: [linearizable, acknowledged-writes-survive]
