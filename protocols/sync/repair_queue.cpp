@@ -197,6 +197,9 @@ void RepairQueue::start(Wanted wanted) {
       repair.least = majority(own_counts);
       break;
   }
+  repair.needed = needed_without_owners(wanted.request);
+  repair.least = std::max(repair.least, std::min(repair.needed, repair.next.size()));
+  repair.target = std::max(repair.target, repair.least);
   const bool probe = wanted.request.rule == SourceRule::freshest && repair.next.size() > 1;
   repair.phase = probe ? Phase::probing : Phase::copying;
   repair.wanted = std::move(wanted);
@@ -206,6 +209,17 @@ void RepairQueue::start(Wanted wanted) {
   Repair& active = active_.emplace(partition, std::move(repair)).first->second;
   if (active.next.empty()) return settle(active);
   ask(active);
+}
+
+// Invariant 7. Removed owners that have not heard of it go on acknowledging writes, so a majority
+// of the owners that are left need not meet a write quorum, which is a majority of all copies.
+std::size_t RepairQueue::needed_without_owners(const RepairRequest& request) const {
+  if (request.rule != SourceRule::quorum && request.rule != SourceRule::all) return 0;
+  const std::size_t copies =
+      std::min<std::size_t>(context_.replication, context_.cluster.state().incarnations.size());
+  if (context_.map().owners_of(request.partition).size() >= copies) return 0;
+  const std::size_t own = vouches_(request.partition) && !context_.may_be_replaced() ? 1 : 0;
+  return copies - std::min<std::size_t>(copies, context_.replication / 2 + own);
 }
 
 // The sources that are members. When none is, or a try has failed, the replicas of today are asked
@@ -431,6 +445,7 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
 void RepairQueue::settle(Repair& repair) {
   CHECK_THAT(repair.in_flight == 0);
   repair.phase = Phase::settling;
+  repair.is_short |= repair.copied.size() < repair.needed;
   if (may_wipe(repair)) wipe(repair);
   merge(repair, std::exchange(repair.buffer, {}));
   if (repair.seq <= context_.store.durable_sequence()) complete(repair.question.partition);

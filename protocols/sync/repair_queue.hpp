@@ -23,6 +23,7 @@
 // 6. A repair claims to be one when enough others who had held the partition whole were copied. One
 //    that all have answered, but too few of those, is short: it keeps what it got, claims nothing,
 //    and is asked for again, of all members: at once if that asks anyone new, else when one joins.
+// 7. While owners are missing, a repair by quorum is also short unless it met every write quorum.
 //
 // Not here: when a partition needs repair, and what a repaired one means for its gate.
 #pragma once
@@ -111,6 +112,7 @@ class RepairQueue final : public SourceListener {
     std::vector<Record> buffer;  // of a request to wipe: what the sources answered
     std::size_t target = 0;      // sources to copy: complete at once when reached
     std::size_t least = 0;       // complete with these when there is nobody left to ask
+    std::size_t needed = 0;      // short with fewer, however few can be asked
     bool any_incomplete = false;
     std::uint64_t joins = 0;   // of members, before it began
     bool is_short = false;     // all that could be asked have answered, too few of them whole
@@ -129,6 +131,7 @@ class RepairQueue final : public SourceListener {
   void remember_store(Wanted& wanted) const;
   void schedule(MonotonicTime when);
   void start(Wanted wanted);
+  [[nodiscard]] std::size_t needed_without_owners(const RepairRequest& request) const;
   [[nodiscard]] std::vector<NodeId> candidates(const Wanted& wanted) const;
   [[nodiscard]] bool gives(const Repair& repair, NodeId source) const;
   void ask(Repair& repair);
