@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 misses overwrites behind a cut too short to be noticed. Of the two that have them, node-1 dies and is removed, and node-3 loses its data: a majority is away, and node-3 repairs itself from node-2, the only other owner that is left in the map, and answers without what was acknowledged. Node-1 has it still, and brings it back.
+# Node-2 misses overwrites behind a cut too short to be noticed. Of the two nodes that have them, node-1 dies and is removed, and node-3 loses them without knowing, because its disk ignored their syncs. Node-3 repairs itself from node-2 and answers with the old values. Node-1 still has the writes.
 format: 1
 name: promise-no-stale-read-after-repair-without-majority
 extends: base.yaml
 timeline:
+  - { label: lies, at: 3s, lost-sync: node-3, for: 20s }
   - { label: cut-2, at: 4s, isolate: node-2, for: 1s }
   - { label: missed, overwrite: { keys: key-1..key-40, via: node-3, clients: 4 } }
   - { label: crash-1, at: 8s, crash: node-1 }
   - { label: removed, when: { removed: node-1 } }
-  - { label: wipe-3, after: 1s, restart: { target: node-3, wipe: data } }
+  - { label: restart-3, after: 1s, restart: node-3 }
   - { label: read-3, after: 10s, read: { keys: key-1..key-40, via: node-3, direct: true, clients: 4 } }
   - { label: return-1, restart: node-1 }
   - { label: joined, when: { joined: node-1 } }
