@@ -22,6 +22,10 @@ void add_missing(std::vector<NodeId>& nodes, const std::vector<NodeId>& more) {
   }
 }
 
+bool is_by_majority(const RepairRequest& request) {
+  return request.rule == SourceRule::quorum || request.rule == SourceRule::all;
+}
+
 }  // namespace
 
 void RepairQueue::add(RepairRequest request) {
@@ -200,6 +204,9 @@ void RepairQueue::start(Wanted wanted) {
   repair.needed = needed_without_owners(wanted.request);
   repair.least = std::max(repair.least, std::min(repair.needed, repair.next.size()));
   repair.target = std::max(repair.target, repair.least);
+  if (wanted.accept_unrepaired && wanted.request.claims && is_by_majority(wanted.request)) {
+    ask_every_former_owner(repair);
+  }
   const bool probe = wanted.request.rule == SourceRule::freshest && repair.next.size() > 1;
   repair.phase = probe ? Phase::probing : Phase::copying;
   repair.wanted = std::move(wanted);
@@ -214,12 +221,21 @@ void RepairQueue::start(Wanted wanted) {
 // Invariant 7. Removed owners that have not heard of it go on acknowledging writes, so a majority
 // of the owners that are left need not meet a write quorum, which is a majority of all copies.
 std::size_t RepairQueue::needed_without_owners(const RepairRequest& request) const {
-  if (request.rule != SourceRule::quorum && request.rule != SourceRule::all) return 0;
+  if (!is_by_majority(request)) return 0;
   const std::size_t copies =
       std::min<std::size_t>(context_.replication, context_.cluster.state().incarnations.size());
   if (context_.map().owners_of(request.partition).size() >= copies) return 0;
   const std::size_t own = vouches_(request.partition) && !context_.may_be_replaced() ? 1 : 0;
   return copies - std::min<std::size_t>(copies, context_.replication / 2 + own);
+}
+
+// Invariant 8. An unrepaired source has what it acknowledged itself. Once owners have changed, a
+// write quorum may have consisted of any other nodes, and no node remembers which.
+void RepairQueue::ask_every_former_owner(Repair& repair) const {
+  if (!context_.may_be_replaced() || context_.map().epoch.value <= 1) return;
+  add_missing(repair.next, context_.others());
+  repair.target = repair.next.size();
+  repair.to_hear = context_.cluster.state().incarnations.size() - 1 - context_.replication / 2;
 }
 
 // The sources that are members. When none is, or a try has failed, the replicas of today are asked
@@ -285,7 +301,8 @@ void RepairQueue::end_round(Repair& repair) {
     return;
   }
   const bool all_heard = repair.refused.empty() && !repair.any_unheard;
-  if (repair.phase == Phase::copying && (all_heard || repair.copied.size() >= repair.least)) {
+  const bool is_enough = repair.copied.size() >= repair.least && repair.to_hear == 0;
+  if (repair.phase == Phase::copying && (all_heard || is_enough)) {
     repair.is_short = repair.copied.size() < repair.least;
     return settle(repair);
   }
@@ -300,9 +317,8 @@ void RepairQueue::end_round(Repair& repair) {
 // majority holds is whole, repaired or not; one source, or a wipe, may be better off later.
 bool RepairQueue::all_wait_for_each_other(const Repair& repair) const {
   const RepairRequest& request = repair.wanted.request;
-  const bool by_majority = request.rule == SourceRule::quorum || request.rule == SourceRule::all;
   const std::size_t owners = context_.map().owners_of(repair.question.partition).size();
-  return by_majority && !request.wipe && repair.unrepaired + 1 >= owners;
+  return is_by_majority(request) && !request.wipe && repair.unrepaired + 1 >= owners;
 }
 
 void RepairQueue::on_pause_timer(PartitionId partition) {
@@ -416,6 +432,7 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
   CHECK_THAT(repair != nullptr && repair->phase == Phase::copying && repair->in_flight > 0);
   --repair->in_flight;
   const bool met = outcome == Outcome::answered || outcome == Outcome::incomplete;
+  if (met && repair->to_hear != 0) --repair->to_hear;
   if (met && gives(*repair, source)) {
     met_(repair->question.partition, source, repair->started);
   }
@@ -445,7 +462,7 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
 void RepairQueue::settle(Repair& repair) {
   CHECK_THAT(repair.in_flight == 0);
   repair.phase = Phase::settling;
-  repair.is_short |= repair.copied.size() < repair.needed;
+  repair.is_short |= repair.copied.size() < repair.needed || repair.to_hear != 0;
   if (may_wipe(repair)) wipe(repair);
   merge(repair, std::exchange(repair.buffer, {}));
   if (repair.seq <= context_.store.durable_sequence()) complete(repair.question.partition);

@@ -24,6 +24,9 @@
 //    that all have answered, but too few of those, is short: it keeps what it got, claims nothing,
 //    and is asked for again, of all members: at once if that asks anyone new, else when one joins.
 // 7. While owners are missing, a repair by quorum is also short unless it met every write quorum.
+// 8. After owners have changed, a repair by quorum that accepts unrepaired sources asks every
+// member,
+//    and is short unless the nodes that did not answer are too few for a write quorum.
 //
 // Not here: when a partition needs repair, and what a repaired one means for its gate.
 #pragma once
@@ -113,6 +116,7 @@ class RepairQueue final : public SourceListener {
     std::size_t target = 0;      // sources to copy: complete at once when reached
     std::size_t least = 0;       // complete with these when there is nobody left to ask
     std::size_t needed = 0;      // short with fewer, however few can be asked
+    std::size_t to_hear = 0;     // answers still needed for invariant 8, whole or not
     bool any_incomplete = false;
     std::uint64_t joins = 0;   // of members, before it began
     bool is_short = false;     // all that could be asked have answered, too few of them whole
@@ -132,6 +136,7 @@ class RepairQueue final : public SourceListener {
   void schedule(MonotonicTime when);
   void start(Wanted wanted);
   [[nodiscard]] std::size_t needed_without_owners(const RepairRequest& request) const;
+  void ask_every_former_owner(Repair& repair) const;
   [[nodiscard]] std::vector<NodeId> candidates(const Wanted& wanted) const;
   [[nodiscard]] bool gives(const Repair& repair, NodeId source) const;
   void ask(Repair& repair);
