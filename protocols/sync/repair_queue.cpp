@@ -26,6 +26,11 @@ bool is_by_majority(const RepairRequest& request) {
   return request.rule == SourceRule::quorum || request.rule == SourceRule::all;
 }
 
+// A copy that overwrites cannot keep the newest of several answers, so more sources do not help it.
+bool must_meet_write_quorums(const RepairRequest& request) {
+  return request.claims && request.merge != MergeRule::overwrite && is_by_majority(request);
+}
+
 }  // namespace
 
 void RepairQueue::add(RepairRequest request) {
@@ -204,7 +209,7 @@ void RepairQueue::start(Wanted wanted) {
   repair.needed = needed_without_owners(wanted.request);
   repair.least = std::max(repair.least, std::min(repair.needed, repair.next.size()));
   repair.target = std::max(repair.target, repair.least);
-  if (wanted.accept_unrepaired && wanted.request.claims && is_by_majority(wanted.request)) {
+  if (wanted.accept_unrepaired && must_meet_write_quorums(wanted.request)) {
     ask_every_former_owner(repair);
   }
   const bool probe = wanted.request.rule == SourceRule::freshest && repair.next.size() > 1;
@@ -218,13 +223,14 @@ void RepairQueue::start(Wanted wanted) {
   ask(active);
 }
 
-// Invariant 7. Removed owners that have not heard of it go on acknowledging writes, so a majority
-// of the owners that are left need not meet a write quorum, which is a majority of all copies.
+// Invariant 7. A write quorum is a majority of all copies, so a majority of the owners that are
+// left need not meet it: removed owners may hold the write, and go on acknowledging until they hear
+// of it.
 std::size_t RepairQueue::needed_without_owners(const RepairRequest& request) const {
-  if (!is_by_majority(request)) return 0;
-  const std::size_t copies =
-      std::min<std::size_t>(context_.replication, context_.cluster.state().incarnations.size());
-  if (context_.map().owners_of(request.partition).size() >= copies) return 0;
+  const ClusterState& state = context_.cluster.state();
+  if (!must_meet_write_quorums(request)) return 0;
+  if (state.members.size() >= state.incarnations.size()) return 0;
+  const std::size_t copies = std::min<std::size_t>(context_.replication, state.incarnations.size());
   const std::size_t own = vouches_(request.partition) && !context_.may_be_replaced() ? 1 : 0;
   return copies - std::min<std::size_t>(copies, context_.replication / 2 + own);
 }

@@ -23,7 +23,7 @@
 // 6. A repair claims to be one when enough others who had held the partition whole were copied. One
 //    that all have answered, but too few of those, is short: it keeps what it got, claims nothing,
 //    and is asked for again, of all members: at once if that asks anyone new, else when one joins.
-// 7. While owners are missing, a repair by quorum is also short unless it met every write quorum.
+// 7. While nodes are removed, a repair by quorum is also short unless it met every write quorum.
 // 8. After owners have changed, a repair by quorum that accepts unrepaired sources asks every
 // member,
 //    and is short unless the nodes that did not answer are too few for a write quorum.
