@@ -48,7 +48,9 @@ Recorder::Recorder(const Schedule& schedule, const World& world, RunRecord& reco
       unexplained_(wanted.unexplained),
       verdict_only_(wanted.verdict_only),
       keeps_history_(!verdict_only_),
-      stale_time_(world) {
+      stale_time_(world),
+      convergence_(schedule),
+      fewest_copies_(world) {
   std::size_t operations = 0;
   for (const Step& step : schedule.timeline) {
     const auto* operate = std::get_if<action::Operate>(&step.action);
@@ -98,6 +100,7 @@ void Recorder::on_step_injected(std::size_t step, const std::string& says,
                             .unit = std::string(spec.touches),
                             .of = std::string(momentary ? spec.touches : spec.does)});
   if (injection.touched != 0) ++record_.injected[inject.fault];
+  if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(what);
   // A fault that may miss makes no entry by missing.
   if (injection.touched != 0 || inject.may_miss) return;
   record_.injected.try_emplace(inject.fault, 0);
@@ -131,7 +134,6 @@ void Recorder::add_answers() {
 
 const std::vector<NodeSnapshot>& Recorder::row() {
   if (std::exchange(is_row_current_, true)) return row_;
-  count_copies();
   return row_ = world_.snapshots();
 }
 
@@ -204,12 +206,12 @@ void Recorder::follow(MonotonicTime at, const FactSource& source, const Fact& fa
   is_row_current_ = false;
   count(source, fact);
   note(at, source, fact);
+  stale_time_.on_fact(at, source, fact);
   // What a twin suffers is not its node's.
   if (source.twin) return;
-  stale_time_.on_fact(at, source, fact);
-  if (std::holds_alternative<fact::FaultInjected>(fact)) last_fault_ = at;
+  convergence_.on_fact(at, fact);
+  fewest_copies_.on_fact(fact);
   if (const auto* f = std::get_if<fact::RecordWritten>(&fact)) {
-    if (f->stored && f->cause == fact::WriteCause::repair) last_repair_write_ = at;
     note_overruled(*f);
   } else if (const auto* lost = std::get_if<fact::ConflictLost>(&fact)) {
     // One that was acknowledged before the other began has no claim; a later one has, whatever
@@ -261,9 +263,13 @@ void Recorder::count(const FactSource& source, const Fact& fact) {
   } else if (std::holds_alternative<fact::RebalanceRefused>(fact)) {
     add("rebalances_refused");
   } else if (const auto* removed = std::get_if<fact::MemberRemoved>(&fact)) {
-    if (removed->on_leader) add("members_removed");
+    if (!removed->on_leader) return;
+    const LogIndex index = world_.node(source.node).applied;
+    if (removals_.emplace(index, removed->node, removed->incarnation).second)
+      add("members_removed");
   } else if (const auto* map = std::get_if<fact::MapApplied>(&fact)) {
-    if (map->on_leader) add("maps_applied");
+    if (map->on_leader && maps_.emplace(map->map->epoch, map->fingerprint).second)
+      add("maps_applied");
   } else if (std::holds_alternative<fact::OperationAbandoned>(fact)) {
     add("abandoned_operations");
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
@@ -288,9 +294,13 @@ void Recorder::on_read(const Operation& read) {
       unexplained_->push_back({.read = read.id, .missed = missed->id, .key = read.key});
     }
     const bool gone = missed->kind == OperationKind::remove;
-    if (gone && resurrected_.insert(read.key).second) ++counts_["resurrections"];
-    if (gone) ++counts_["phantom_reads"];
-    ++counts_[read.result == ResultKind::not_found ? "missing_reads" : "stale_reads"];
+    if (read.result == ResultKind::value) {
+      ++counts_["stale_reads"];
+      if (gone) ++counts_["phantom_reads"];
+      if (gone && resurrected_.insert(read.key).second) ++counts_["resurrections"];
+    } else if (!gone) {  // An older tombstone gives the same answer as the newest one.
+      ++counts_["missing_reads"];
+    }
     const Staleness behind = world_.staleness(read);
     const auto raise = [this](const char* metric, std::uint64_t value) {
       std::uint64_t& most = counts_[metric];
@@ -328,16 +338,6 @@ std::string Recorder::why_if_plain(const Operation& read, const Operation& misse
 }
 
 // ---- Metrics -------------------------------------------------------------------------------
-
-void Recorder::count_copies() {
-  for (const KeyHistory* history : world_.histories()) {
-    for (const std::size_t newest : history->newest) {
-      if (history->writes[newest].kind == OperationKind::remove) continue;
-      const std::uint64_t copies = world_.copies(*history, history->writes[newest]);
-      copies_min_ = std::min(copies_min_.value_or(copies), copies);
-    }
-  }
-}
 
 void Recorder::set_metric(const std::string& name, std::uint64_t value) {
   record_.metrics[name] = static_cast<std::int64_t>(value);
@@ -443,6 +443,7 @@ void Recorder::finish(const Kernel& kernel) {
   }
   set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel.now()).count()));
   set_metric("stale_key_ns", static_cast<std::uint64_t>(stale_time_.copies(kernel.now()).count()));
+  set_metric("stale_copies_max", stale_time_.peak());
   record_.staleness = stale_time_.curve(kernel.now());
   set_metric("messages", traffic.messages);
   set_metric("bytes", traffic.bytes);
@@ -451,12 +452,9 @@ void Recorder::finish(const Kernel& kernel) {
   set_metric("corrupted_messages", traffic.corrupted);
   set_metric("retransmitted_messages", traffic.retransmitted);
   set_metric("disk_bytes", kernel.disk_bytes_written());
-  record_.metrics["min_copies"] =
-      copies_min_ ? std::optional(static_cast<std::int64_t>(*copies_min_)) : std::nullopt;
+  record_.metrics["min_copies"] = fewest_copies_.fewest();
   record_.metrics["converged_after_ns"] =
-      converged
-          ? std::optional(std::max<std::int64_t>(0, (last_repair_write_ - last_fault_).count()))
-          : std::nullopt;
+      converged ? std::optional<std::int64_t>(convergence_.time().count()) : std::nullopt;
   if (record_.system.empty()) return;
   record_.shows_keys = world_.shows_stores();
   for (const MetricSpec& metric : metric_specs()) {

@@ -7,6 +7,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
+#include <utility>
 #include <vector>
 
 #include "model/facts.hpp"
@@ -15,6 +17,8 @@
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
+#include "sim/run/convergence.hpp"
+#include "sim/run/fewest_copies.hpp"
 #include "sim/run/journeys.hpp"
 #include "sim/run/stale_time.hpp"
 
@@ -64,7 +68,6 @@ class Recorder {
   void note(MonotonicTime at, const FactSource& source, const Fact& fact);
   void keep_history(const Fact& fact);
   void follow(MonotonicTime at, const FactSource& source, const Fact& fact);
-  void count_copies();
   void warn(const std::string& warning);
   void count_lost();
   void count_unread();
@@ -98,10 +101,12 @@ class Recorder {
   FlatMap<std::uint64_t, std::string_view> counts_;  // by metric
   std::vector<NodeSnapshot> row_;                    // the last that was taken
   bool is_row_current_ = false;                      // no fact since then can have changed it
-  MonotonicTime last_fault_{};
-  MonotonicTime last_repair_write_{};
-  std::optional<std::uint64_t> copies_min_;
   StaleTime stale_time_;
+  Convergence convergence_;
+  FewestCopies fewest_copies_;
+  // A leader that replays its log after a restart applies these again.
+  std::set<std::tuple<LogIndex, NodeId, Incarnation>> removals_;
+  std::set<std::pair<Epoch, std::uint64_t>> maps_;  // with their fingerprints
   std::set<Key> resurrected_;  // read after their delete
   // Writes that a concurrent one replaced at some replica, or kept from it; and those that a rule
   // hides behind a concurrent one, wherever they are.

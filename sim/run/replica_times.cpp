@@ -57,8 +57,11 @@ void ReplicaTimes::on_fact(MonotonicTime at, const FactSource& source, const Fac
                               fact::RepairFailed, fact::GateOpened, fact::GateClosed>(fact);
   const bool is_new_view = is_any<fact::MembersApplied, fact::MapApplied>(fact) &&
                            std::exchange(view_, world_.view()) != world_.view();
-  if (is_new_view || is_any<fact::BecameLeader, fact::LostLeadership, fact::OperationReturned,
-                            fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
+  const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact);
+  const bool is_delete = invoked != nullptr && invoked->operation.kind == OperationKind::remove;
+  if (is_new_view || is_delete ||
+      is_any<fact::BecameLeader, fact::LostLeadership, fact::OperationReturned,
+             fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
     for (const auto& [id, keys] : keys_) take_span(at, id);
   } else if (of_node && !source.node.is_none()) {
     take_span(at, source.node);

@@ -6,12 +6,22 @@ namespace rejoin::sim {
 
 void StaleCopies::on_fact(const FactSource& source, const Fact& fact) {
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
+    // No copy counts as missing until an external system has shown its first record.
+    if (!shows_stores_ && world_.shows_stores()) {
+      shows_stores_ = true;
+      return look_at_all();
+    }
     const KeyHistory* const history = written->stored ? world_.history_of(written->key) : nullptr;
     if (history != nullptr) look_at(source.node, *history);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
     const Operation& operation = returned->operation;
     if (operation.result != ResultKind::ok || !changes_key(operation.kind)) return;
     if (const KeyHistory* const history = world_.history_of(operation.key))
+      look_at_owners(*history);
+  } else if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    // A delete may take effect before it is acknowledged, so it excuses a missing copy at once.
+    if (invoked->operation.kind != OperationKind::remove) return;
+    if (const KeyHistory* const history = world_.history_of(invoked->operation.key))
       look_at_owners(*history);
   } else if (changes_process(fact) && !source.node.is_none()) {
     for (const KeyHistory* history : world_.histories()) look_at(source.node, *history);

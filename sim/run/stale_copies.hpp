@@ -23,7 +23,7 @@ class StaleCopies {
     std::uint64_t missing = 0;
   };
 
-  explicit StaleCopies(const World& world) : world_(world) {}
+  explicit StaleCopies(const World& world) : world_(world), shows_stores_(world.shows_stores()) {}
 
   // After the world has absorbed the fact.
   void on_fact(const FactSource& source, const Fact& fact);
@@ -38,6 +38,7 @@ class StaleCopies {
   std::uint64_t& count(NodeId node, Copy copy);
 
   const World& world_;
+  bool shows_stores_;       // World::shows_stores, after the last write
   std::uint64_t view_ = 0;  // World::view, when all were looked at
   std::vector<std::vector<std::pair<NodeId, Copy>>> by_key_;  // by KeyHistory::number
   NodeMap<Counts> counts_;

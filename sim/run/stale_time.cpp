@@ -40,6 +40,7 @@ void StaleTime::on_fact(MonotonicTime at, const FactSource& source, const Fact& 
   add(curve_, last_, at, counted_);
   last_ = at;
   counted_ = static_cast<std::size_t>(behind_.copies());
+  peak_ = std::max(peak_, behind_.copies());
 }
 
 Duration StaleTime::any(MonotonicTime end) const {

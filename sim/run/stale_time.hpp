@@ -23,7 +23,9 @@ class StaleTime {
   // missing; and that time summed over all such copies.
   [[nodiscard]] Duration any(MonotonicTime end) const;
   [[nodiscard]] Duration copies(MonotonicTime end) const;
-  // The same sum, slot by slot: at most kSlots of them.
+  // The most copies that were stale or missing at one moment.
+  [[nodiscard]] std::uint64_t peak() const { return peak_; }
+  // The sum of `copies`, slot by slot: at most kSlots of them.
   [[nodiscard]] StaleCurve curve(MonotonicTime end) const;
   static constexpr std::size_t kSlots = 128;
 
@@ -33,6 +35,7 @@ class StaleTime {
   MonotonicTime last_{};     // when the two below were counted up to
   Duration any_{};
   Duration copies_{};
+  std::uint64_t peak_ = 0;
   StaleCurve curve_;
 };
 
