@@ -70,8 +70,12 @@ struct ComparedRun {
   std::map<std::string, std::optional<std::int64_t>> metrics;
   std::vector<StepLag> lags;  // in the order in which the steps fired
   StaleCurve staleness;       // of a whole run
+  Duration length{};          // in virtual time
+  std::uint64_t promises = 0;          // invariants that were promised, with their conditions met
+  std::uint64_t promises_checked = 0;  // those of them that checked something
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
-  REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness)
+  REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
+                promises_checked)
 };
 
 // A value of the scenario that was varied.
@@ -97,6 +101,8 @@ struct ComparisonBaseline {
   std::vector<std::string> strategies;
   std::vector<std::string> cells;  // `path=value, path=value`; empty text where nothing was varied
   std::vector<ComparedRun> runs;   // metrics alone; in the order of a ComparisonRecord's
+  // Saved by a version that measured some metrics differently.
+  bool older_metrics = false;
 };
 
 struct ComparisonRecord {

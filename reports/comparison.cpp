@@ -31,6 +31,7 @@ constexpr std::string_view kLessIsBetter[] = {"abandoned_operations",
                                               "messages",
                                               "missing_keys",
                                               "repairs_failed",
+                                              "stale_copies_max",
                                               "stale_keys",
                                               "stale_ns",
                                               "staleness_max_ns",
@@ -128,6 +129,10 @@ Outcome outcome_of(const ComparisonRecord& record, std::size_t strategy,
       const ComparedRun& run = record.run(strategy, cell, i);
       ++out.runs;
       if (run.end != RunEnd::whole) ++out.failed[run.end];
+      out.promising += run.promises != 0 ? 1U : 0U;
+      out.checked += run.promises_checked != 0 ? 1U : 0U;
+      const std::int64_t peak = metric_of(run, "stale_copies_max").value_or(0);
+      out.peak = std::max(out.peak, static_cast<std::uint64_t>(peak));
       count_broken(run, record.first_seed + i, cell, broken);
     }
   }
@@ -241,8 +246,16 @@ std::vector<Paired> differences_of(const MetricValues& values, const MetricValue
 }
 
 bool Outcome::kept_its_word() const {
-  return failed.empty() && std::none_of(broken.begin(), broken.end(),
-                                        [](const auto& each) { return each.promised != 0; });
+  return failed.empty() && promises() != Promises::broken;
+}
+
+Promises Outcome::promises() const {
+  if (std::ranges::any_of(broken, [](const auto& each) { return each.promised != 0; })) {
+    return Promises::broken;
+  }
+  if (!failed.empty()) return Promises::unknown;
+  if (promising == 0) return Promises::none;
+  return checked == 0 ? Promises::unchecked : Promises::kept;
 }
 
 Better better_of(std::string_view metric) {
@@ -284,6 +297,9 @@ Analysis analyse(const ComparisonRecord& record) {
   out.metrics = worth_showing(record);
   std::set<std::string> shown(out.metrics.begin(), out.metrics.end());
   shown.insert(std::begin(kFrontMetrics), std::end(kFrontMetrics));
+  if (record.subject == "system") {
+    shown.insert(std::begin(kServiceMetrics), std::end(kServiceMetrics));
+  }
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     StrategySummary& strategy = out.strategies.emplace_back();
     strategy.name = record.strategies[s];
@@ -293,7 +309,7 @@ Analysis analyse(const ComparisonRecord& record) {
       strategy.cells.push_back(outcome_of(record, s, cell, shown));
     }
   }
-  put_in_order(record, out);
+  mark_fronts(record, out);
   add_curves(record, out);
   add_fits(record, out);
   judge_thresholds(record, out);

@@ -2,9 +2,10 @@
 //
 // Invariants:
 // 1. What is said of a strategy depends on its own runs and those of the reference alone; only the
-//    front and the order depend on all.
+//    front depends on all.
 // 2. Only whole runs count. One that is not fails the comparison, and is told.
 // 3. A metric that never came about (it never converged) is kNever: more than any other value.
+// 4. Each cell of what is varied is ranked and judged on its own.
 #pragma once
 
 #include <cstdint>
@@ -56,32 +57,46 @@ struct BrokenSummary {
   std::size_t first_cell = 0;
 };
 
+enum class Promises : std::uint8_t {
+  none,       // it promises nothing, or the conditions of its promises are not met
+  unchecked,  // no run gave its promises anything to check
+  kept,
+  broken,
+  unknown,  // none broke, but some run was not whole
+};
+
 // What a strategy came to, over all cells or in one.
 struct Outcome {
   std::uint64_t runs = 0;
   std::map<RunEnd, std::uint64_t> failed;  // runs that were not whole
   std::vector<BrokenSummary> broken;       // by invariant
   std::map<std::string, MetricSummary> metrics;
-  bool front = false;         // nobody beats it in kFrontMetrics, of those that kept their promises
+  std::uint64_t promising = 0;  // runs with a promise
+  std::uint64_t checked = 0;    // runs in which a promise checked something
+  // Nobody beats it in kFrontMetrics, of those that broke no promise. Over all cells: in each one.
+  bool front = false;
+  std::uint64_t peak = 0;     // the most stale or missing copies at one moment of any run
   std::vector<StepLag> lags;  // medians over its runs, of the steps that all of them had
-  // How many copies were behind in each slot of time (Analysis::slot), on average, in thousandths:
-  // medians over its whole runs.
+  // How many copies were behind in each slot of time (Analysis::slot), on average, in thousandths,
+  // rounded up: medians over its whole runs. A run that has ended keeps its last count.
+  // Empty over several cells.
   std::vector<std::uint64_t> curve;
 
   // Every run was whole, and kept what its mechanisms promise.
   [[nodiscard]] bool kept_its_word() const;
+  [[nodiscard]] Promises promises() const;
 };
 
 struct StrategySummary {
   std::string name;
   Outcome all;
   std::vector<Outcome> cells;  // of each; empty when it is one
-};
 
-// Strategy against strategy, by metric a row for each: '<' where the one of the row has less than
-// the one of the column beyond doubt, '>' where more, '=' where that cannot be told. By the sign
-// test at 95%; where there are too few seeds for it, by the medians of differences.
-using Order = std::map<std::string, std::vector<std::string>>;
+  [[nodiscard]] const Outcome& in(std::size_t cell) const {
+    return cells.empty() ? all : cells[cell];
+  }
+  [[nodiscard]] Outcome& in(std::size_t cell) { return cells.empty() ? all : cells[cell]; }
+};
 
 struct FitSummary {
   std::string strategy;
@@ -98,7 +113,7 @@ struct ThresholdSummary {
   bool held = false;
 };
 
-// Against the baseline: the metric of a strategy now less then, paired by cell and seed.
+// Against the baseline: the metric of a strategy in a cell now less then, paired by seed.
 //
 // Better and worse are told of the metrics that are shown alone, by 1% at least, and only where
 // chance would make any one of all that changed in fewer than 5 of 100 comparisons (Holm 1979).
@@ -106,6 +121,7 @@ enum class Change : std::uint8_t { same, better, worse, inconclusive, slight, di
 struct BaselineSummary {
   std::string strategy;
   std::string metric;
+  std::size_t cell = 0;
   std::optional<std::int64_t> before{};  // medians of the pairs
   std::optional<std::int64_t> after{};
   std::size_t pairs = 0;
@@ -119,13 +135,13 @@ struct BaselineSummary {
 struct Analysis {
   std::vector<StrategySummary> strategies;  // in the order of the record
   std::vector<std::string> metrics;         // that are worth a table
-  std::vector<Order> order;                 // over all cells; then of each, where there are several
   Duration slot{};                          // of the curves
   std::vector<FitSummary> fits;
   std::vector<ThresholdSummary> thresholds;
   std::vector<std::string> idle_thresholds;  // that named no strategy which was compared
   std::vector<BaselineSummary> baseline;     // all that are not the same, and not
   std::vector<std::string> baseline_lacks;   // strategies that it does not have
+  std::vector<std::string> baseline_notes;   // sentences on what else could not be compared
   // A promise broke, a run was not whole, a threshold was missed, or it is worse.
   bool failed = false;
 };

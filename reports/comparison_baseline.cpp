@@ -1,6 +1,8 @@
 // What has changed since a comparison that was kept.
 #include <algorithm>
 #include <cstdlib>
+#include <set>
+#include <string>
 
 #include "model/check.hpp"
 #include "model/params.hpp"
@@ -25,25 +27,26 @@ struct InBaseline {
   }
 };
 
+// Of the seeds that have the metric in both.
 BaselineSummary against(const ComparisonRecord& record, std::size_t strategy,
-                        const InBaseline& before, const std::string& metric) {
+                        const InBaseline& before, const std::string& metric, std::size_t cell) {
   MetricValues now;
   MetricValues then;
-  std::size_t seeds = 0;  // that both have: as many in each cell
-  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-    const std::size_t before_cell = now.size();
-    for (std::uint64_t i = 0; i < record.seeds; ++i) {
-      const ComparedRun* const other = before.run(cell, record.first_seed + i);
-      if (other == nullptr) continue;
-      now.push_back(metric_of(record.run(strategy, cell, i), metric));
-      then.push_back(metric_of(*other, metric));
-    }
-    seeds = std::max(seeds, now.size() - before_cell);
+  for (std::uint64_t i = 0; i < record.seeds; ++i) {
+    const ComparedRun& run = record.run(strategy, cell, i);
+    const ComparedRun* const other = before.run(cell, record.first_seed + i);
+    if (other == nullptr || !metric_of(run, metric) || !metric_of(*other, metric)) continue;
+    // Equal digests mean the same run: only the way of measuring it can have changed.
+    const bool remeasured = before.baseline.older_metrics && other->digest == run.digest;
+    now.push_back(metric_of(run, metric));
+    then.push_back(metric_of(remeasured ? run : *other, metric));
   }
   BaselineSummary out;
   out.strategy = record.strategies[strategy];
   out.metric = metric;
+  out.cell = cell;
   if (now.empty()) return out;
+  const std::size_t seeds = now.size();
   const MetricSummary found = summarise(now, then, seeds);
   out.before = summarise(then, {}, seeds).median;
   out.after = found.median;
@@ -58,7 +61,7 @@ BaselineSummary against(const ComparisonRecord& record, std::size_t strategy,
   }
   std::sort(changed.begin(), changed.end());
   if (!changed.empty()) out.by = nearest_rank(changed, 50);
-  out.change = found.pairs == 0 || found.all_equal ? Change::same : Change::different;
+  out.change = found.all_equal ? Change::same : Change::different;
   return out;
 }
 
@@ -105,6 +108,26 @@ void judge(const std::vector<std::string>& shown, std::vector<BaselineSummary>& 
   }
 }
 
+void note_gaps(const ComparisonRecord& record, const std::set<std::string>& metrics,
+               Analysis& analysis) {
+  const ComparisonBaseline& baseline = *record.baseline;
+  std::vector<std::string>& notes = analysis.baseline_notes;
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    const std::string name = record.name_of(cell);
+    if (std::ranges::find(baseline.cells, name) != baseline.cells.end()) continue;
+    notes.push_back("The baseline has no runs with " + name + ".");
+  }
+  for (const std::string& metric : metrics) {
+    const auto has = [&metric](const ComparedRun& run) { return run.metrics.contains(metric); };
+    if (std::ranges::any_of(baseline.runs, has)) continue;
+    notes.push_back("The baseline does not have the metric " + metric + ".");
+  }
+  if (!baseline.older_metrics) return;
+  notes.emplace_back(
+      "An older version saved the baseline, and measured converged_after_ns and min_copies "
+      "differently. Runs with the same digest count as unchanged. Save the baseline again.");
+}
+
 }  // namespace
 
 void compare_with_baseline(const ComparisonRecord& record, const std::set<std::string>& metrics,
@@ -129,9 +152,13 @@ void compare_with_baseline(const ComparisonRecord& record, const std::set<std::s
                                  : static_cast<std::size_t>(same - baseline.cells.begin()));
     }
     for (const std::string& metric : metrics) {
-      analysis.baseline.push_back(against(record, s, before, metric));
+      for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+        const BaselineSummary figure = against(record, s, before, metric, cell);
+        if (figure.pairs != 0) analysis.baseline.push_back(figure);
+      }
     }
   }
+  note_gaps(record, metrics, analysis);
   judge(analysis.metrics, analysis.baseline);
 }
 

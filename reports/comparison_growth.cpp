@@ -46,31 +46,42 @@ bool is_sized(const VariedPath& varied) {
                      [](const auto& size) { return size && *size > 0; });
 }
 
-// Copies behind, on average over each slot, in thousandths. Slots of runs are powers of two, so
-// they fit each other.
-std::vector<std::int64_t> curve_of(const StaleCurve& staleness, Duration slot) {
+// Copies behind, on average over each of `slots` slots, in thousandths. Slots of runs are powers of
+// two, so they fit each other. A run that has ended keeps its last count.
+std::vector<std::int64_t> curve_of(const ComparedRun& run, Duration slot, std::size_t slots) {
+  const StaleCurve& staleness = run.staleness;
   const auto joined = static_cast<std::size_t>(slot / staleness.slot);
-  std::vector<std::int64_t> out;
-  for (std::size_t i = 0; i < staleness.copies_ns.size(); i += joined) {
-    const std::size_t end = std::min(i + joined, staleness.copies_ns.size());
-    std::uint64_t sum = 0;
-    for (std::size_t k = i; k < end; ++k) sum += staleness.copies_ns[k];
-    const auto time = static_cast<std::uint64_t>(staleness.slot.count()) * (end - i);
-    out.push_back(static_cast<std::int64_t>(sum / (time / 1'000)));
+  std::vector<std::uint64_t> sums(slots);
+  for (std::size_t i = 0; i < staleness.copies_ns.size() && i / joined < slots; ++i) {
+    sums[i / joined] += staleness.copies_ns[i];
   }
-  // The end of the run cuts the last one off.
-  if (out.size() > 1) out.pop_back();
+  const std::int64_t left =
+      metric_of(run, "stale_keys").value_or(0) + metric_of(run, "missing_keys").value_or(0);
+  const auto thousandth = static_cast<std::uint64_t>(slot.count() / 1'000);
+  std::vector<std::int64_t> out;
+  Duration end{};
+  for (const std::uint64_t during : sums) {
+    end += slot;
+    const Duration after = std::clamp(end - run.length, Duration(), slot);
+    const std::uint64_t sum = during + static_cast<std::uint64_t>(left * after.count());
+    out.push_back(static_cast<std::int64_t>((sum + thousandth - 1) / thousandth));
+  }
   return out;
 }
 
-std::vector<std::uint64_t> median_curve(const std::vector<std::vector<std::int64_t>>& curves) {
-  std::size_t longest = 0;
-  for (const auto& curve : curves) longest = std::max(longest, curve.size());
+// As long as the longest of the runs.
+std::vector<std::uint64_t> median_curve(const std::vector<const ComparedRun*>& runs,
+                                        Duration slot) {
+  Duration longest{};
+  for (const ComparedRun* run : runs) longest = std::max(longest, run->length);
+  if (longest == Duration()) return {};
+  const auto slots = static_cast<std::size_t>((longest + slot - Duration(1)) / slot);
+  std::vector<std::vector<std::int64_t>> curves;
+  for (const ComparedRun* run : runs) curves.push_back(curve_of(*run, slot, slots));
   std::vector<std::uint64_t> out;
-  for (std::size_t i = 0; i < longest; ++i) {
+  for (std::size_t i = 0; i < slots; ++i) {
     std::vector<std::int64_t> at;
-    // A run that has ended stays as it was.
-    for (const auto& curve : curves) at.push_back(curve[std::min(i, curve.size() - 1)]);
+    for (const auto& curve : curves) at.push_back(curve[i]);
     std::sort(at.begin(), at.end());
     out.push_back(static_cast<std::uint64_t>(nearest_rank(at, 50)));
   }
@@ -105,18 +116,14 @@ void add_curves(const ComparisonRecord& record, Analysis& analysis) {
     }
   }
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-    StrategySummary& strategy = analysis.strategies[s];
-    std::vector<std::vector<std::int64_t>> all;
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-      std::vector<std::vector<std::int64_t>> curves;
+      std::vector<const ComparedRun*> runs;
       for (std::uint64_t i = 0; i < record.seeds; ++i) {
-        const StaleCurve& staleness = record.run(s, cell, i).staleness;
-        if (!staleness.copies_ns.empty()) curves.push_back(curve_of(staleness, analysis.slot));
+        const ComparedRun& run = record.run(s, cell, i);
+        if (!run.staleness.copies_ns.empty()) runs.push_back(&run);
       }
-      if (!strategy.cells.empty()) strategy.cells[cell].curve = median_curve(curves);
-      all.insert(all.end(), curves.begin(), curves.end());
+      analysis.strategies[s].in(cell).curve = median_curve(runs, analysis.slot);
     }
-    strategy.all.curve = median_curve(all);
   }
 }
 

@@ -71,13 +71,22 @@ Json strategies_json(const ComparisonRecord& record, const Analysis& analysis) {
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     const StrategySummary& strategy = analysis.strategies[s];
     Json cells = Json::array();
-    for (const Outcome& cell : strategy.cells) cells.push_back(summaries_json(cell.metrics));
+    Json fronts = Json::array();
+    Json promises = Json::array();
+    for (const Outcome& cell : strategy.cells) {
+      cells.push_back(summaries_json(cell.metrics));
+      fronts.push_back(cell.front);
+      promises.push_back(to_name(cell.promises()));
+    }
     const auto failed = [&strategy](RunEnd end) {
       const auto found = strategy.all.failed.find(end);
       return found == strategy.all.failed.end() ? 0 : found->second;
     };
     out.push_back({{"name", strategy.name},
                    {"front", strategy.all.front},
+                   {"front_by_cell", std::move(fronts)},
+                   {"promises", to_name(strategy.all.promises())},
+                   {"promises_by_cell", std::move(promises)},
                    {"died", failed(RunEnd::died)},
                    {"unbounded", failed(RunEnd::unbounded)},
                    {"cut_short", failed(RunEnd::cut_short)},
@@ -111,6 +120,7 @@ Json baseline_comparison_json(const ComparisonRecord& record, const Analysis& an
   for (const BaselineSummary& each : analysis.baseline) {
     figures.push_back({{"strategy", each.strategy},
                        {"metric", each.metric},
+                       {"cell", each.cell},
                        {"before", number(each.before)},
                        {"after", number(each.after)},
                        {"pairs", each.pairs},
@@ -122,6 +132,7 @@ Json baseline_comparison_json(const ComparisonRecord& record, const Analysis& an
   return {{"name", record.baseline->name},
           {"commit", record.baseline->commit},
           {"lacks", analysis.baseline_lacks},
+          {"notes", analysis.baseline_notes},
           {"figures", std::move(figures)}};
 }
 
@@ -154,6 +165,8 @@ std::string comparison_json(const ComparisonRecord& record, const Analysis& anal
 namespace {
 
 constexpr int kBaselineFormat = 1;
+// Raise it when a metric is measured differently. Files without the key have version 1.
+constexpr int kMetricsVersion = 2;
 
 }  // namespace
 
@@ -166,6 +179,7 @@ std::string baseline_json(const ComparisonRecord& record) {
   }
   return dump({{"kind", "rejoin-baseline"},
                {"format", kBaselineFormat},
+               {"metrics_version", kMetricsVersion},
                {"scenario", record.scenario},
                {"fingerprint", record.fingerprint},
                {"commit", record.commit},
@@ -188,6 +202,7 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
       return tl::unexpected(std::string("is of another format; save it anew"));
     }
     ComparisonBaseline& baseline = out.baseline;
+    baseline.older_metrics = file.value("metrics_version", 1) < kMetricsVersion;
     file.at("scenario").get_to(out.scenario);
     file.at("fingerprint").get_to(out.fingerprint);
     file.at("commit").get_to(baseline.commit);

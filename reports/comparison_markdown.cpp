@@ -49,11 +49,10 @@ std::string costs(const ComparisonRecord& record, const Analysis& analysis) {
     titles.push_back(markdown_cell(metric_words(metric)));
   std::string out = head(titles, left);
   for (const OutcomeRow& each : rows_of(record, analysis)) {
-    const std::string promised = broken_promises(*each.outcome);
     std::vector<std::string> cells = {markdown_cell(each.strategy->name)};
-    if (!varied.empty()) cells.push_back(each.cell.empty() ? "any" : markdown_cell(each.cell));
+    if (!varied.empty()) cells.push_back(markdown_cell(each.cell));
     if (!systems) cells.push_back(each.outcome->front ? "yes" : "");
-    cells.push_back(promised.empty() ? systems ? "held" : "kept" : markdown_cell(promised));
+    cells.push_back(markdown_cell(promises_cell(record, *each.outcome).text));
     if (!systems) cells.push_back(markdown_cell(broken_besides(*each.outcome)));
     for (const std::string& metric : analysis.metrics) {
       const auto found = each.outcome->metrics.find(metric);
@@ -74,8 +73,7 @@ std::string thresholds(const ComparisonRecord& record, const Analysis& analysis)
   if (analysis.thresholds.empty()) return {};
   std::string out = "\n" + head({"threshold", record.subject, "", "actual"}, 3);
   for (const ThresholdSummary& each : analysis.thresholds) {
-    std::string who = each.strategy;
-    if (record.cells() > 1) who += " (" + cell_words(record, each.cell) + ")";
+    const std::string who = name_in_cell(record, each.strategy, each.cell);
     out += row({markdown_cell(threshold_text(*each.threshold)), markdown_cell(who),
                 each.held ? "held" : "MISSED",
                 markdown_cell(value_text(each.threshold->metric, each.actual))});
@@ -101,14 +99,18 @@ std::string baseline(const ComparisonRecord& record, const Analysis& analysis) {
   std::string rows;
   for (const BaselineSummary& each : analysis.baseline) {
     if (each.change == Change::same) continue;
-    rows += row({markdown_cell(each.strategy), markdown_cell(metric_words(each.metric)),
-                 change_cell(each.change).text, markdown_cell(value_text(each.metric, each.before)),
+    rows += row({markdown_cell(name_in_cell(record, each.strategy, each.cell)),
+                 markdown_cell(metric_words(each.metric)), change_cell(each.change).text,
+                 markdown_cell(value_text(each.metric, each.before)),
                  markdown_cell(value_text(each.metric, each.after))});
   }
   const std::string name = markdown_cell(record.baseline->name);
-  if (rows.empty()) return "\nAgainst the baseline " + name + ": nothing has changed.\n";
+  std::string notes;
+  for (const std::string& note : analysis.baseline_notes)
+    notes += "\n" + markdown_cell(note) + "\n";
+  if (rows.empty()) return "\nAgainst the baseline " + name + ": nothing has changed.\n" + notes;
   return "\nAgainst the baseline " + name + ":\n\n" +
-         head({record.subject, "metric", "", "before", "now"}, 3) + rows;
+         head({record.subject, "metric", "", "before", "now"}, 3) + rows + notes;
 }
 
 }  // namespace

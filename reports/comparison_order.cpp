@@ -1,6 +1,5 @@
 // Who has less than whom, and who is beaten by nobody.
 #include <algorithm>
-#include <utility>
 
 #include "reports/comparison_parts.hpp"
 
@@ -10,6 +9,8 @@ namespace {
 
 constexpr double kDoubt = 0.05;
 
+// '<' or '>' where the sign test tells a difference at 95%, else '='. With too few seeds for the
+// test, the median difference decides.
 char sign_of(const std::vector<Paired>& differences) {
   const Signs signs = signs_of(differences);
   if (signs.less + signs.more + signs.same < kPairsForInterval) {
@@ -23,37 +24,12 @@ char sign_of(const std::vector<Paired>& differences) {
   return signs.less > signs.more ? '<' : '>';
 }
 
-std::vector<std::string> rows_of(const ComparisonRecord& record, const std::string& metric,
-                                 std::optional<std::size_t> cell) {
-  const std::size_t count = record.strategies.size();
-  std::vector<MetricValues> values;
-  for (std::size_t s = 0; s < count; ++s) values.push_back(values_of(record, s, metric, cell));
-  std::vector<std::string> out(count, std::string(count, '='));
-  for (std::size_t a = 0; a < count; ++a) {
-    for (std::size_t b = a + 1; b < count; ++b) {
-      const char sign = sign_of(differences_of(values[a], values[b], record.seeds));
-      out[a][b] = sign;
-      out[b][a] = sign == '<' ? '>' : sign == '>' ? '<' : '=';
-    }
-  }
-  return out;
-}
-
-Order order_of(const ComparisonRecord& record, const std::vector<std::string>& shown,
-               std::optional<std::size_t> cell) {
-  Order out;
-  for (const std::string& metric : shown) out.emplace(metric, rows_of(record, metric, cell));
-  for (const char* const metric : kFrontMetrics) {
-    if (!out.contains(metric)) out.emplace(metric, rows_of(record, metric, cell));
-  }
-  return out;
-}
-
 // Less in one, and more in none.
-bool beats(const Order& order, std::size_t a, std::size_t b) {
+bool beats(const ComparisonRecord& record, std::size_t cell, std::size_t a, std::size_t b) {
   bool less = false;
   for (const char* const metric : kFrontMetrics) {
-    const char sign = order.at(metric)[a][b];
+    const char sign = sign_of(differences_of(values_of(record, a, metric, cell),
+                                             values_of(record, b, metric, cell), record.seeds));
     if (sign == '>') return false;
     less = less || sign == '<';
   }
@@ -61,28 +37,26 @@ bool beats(const Order& order, std::size_t a, std::size_t b) {
 }
 
 // What never ran to an end costs nothing that is known, and what breaks its word is no bargain.
-void mark_front(const Order& order, const std::vector<Outcome*>& outcomes) {
+void mark_front(const ComparisonRecord& record, std::size_t cell, Analysis& analysis) {
   std::vector<std::size_t> able;
-  for (std::size_t s = 0; s < outcomes.size(); ++s) {
-    if (outcomes[s]->kept_its_word()) able.push_back(s);
+  for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
+    if (analysis.strategies[s].in(cell).kept_its_word()) able.push_back(s);
   }
-  const std::vector<bool> front = unbeaten(
-      able.size(), [&](std::size_t a, std::size_t b) { return beats(order, able[a], able[b]); });
-  for (std::size_t i = 0; i < able.size(); ++i) outcomes[able[i]]->front = front[i];
+  const std::vector<bool> front = unbeaten(able.size(), [&](std::size_t a, std::size_t b) {
+    return beats(record, cell, able[a], able[b]);
+  });
+  for (std::size_t i = 0; i < able.size(); ++i) {
+    analysis.strategies[able[i]].in(cell).front = front[i];
+  }
 }
 
 }  // namespace
 
-void put_in_order(const ComparisonRecord& record, Analysis& analysis) {
-  const std::size_t cells = record.cells() == 1 ? 0 : record.cells();
-  for (std::size_t at = 0; at <= cells; ++at) {
-    const std::optional<std::size_t> cell = at == 0 ? std::nullopt : std::optional(at - 1);
-    analysis.order.push_back(order_of(record, analysis.metrics, cell));
-    std::vector<Outcome*> outcomes;
-    for (StrategySummary& strategy : analysis.strategies) {
-      outcomes.push_back(cell ? &strategy.cells[*cell] : &strategy.all);
-    }
-    mark_front(analysis.order.back(), outcomes);
+void mark_fronts(const ComparisonRecord& record, Analysis& analysis) {
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) mark_front(record, cell, analysis);
+  if (record.cells() == 1) return;
+  for (StrategySummary& strategy : analysis.strategies) {
+    strategy.all.front = std::ranges::all_of(strategy.cells, &Outcome::front);
   }
 }
 

@@ -67,6 +67,8 @@ Json outcome_json(const Outcome& outcome, const Analysis& analysis) {
   return {{"invalid", invalid},
           {"broken", std::move(broken)},
           {"front", outcome.front},
+          {"promises", to_name(outcome.promises())},
+          {"peak", outcome.peak},
           {"summary", summaries_json(metrics)},
           {"curve", {{"slot_ns", analysis.slot.count()}, {"copies", std::move(copies)}}}};
 }
@@ -74,10 +76,9 @@ Json outcome_json(const Outcome& outcome, const Analysis& analysis) {
 Json strategy_json(const ComparisonRecord& record, const Analysis& analysis, std::size_t at) {
   const StrategySummary& strategy = analysis.strategies[at];
   Json out = {{"name", strategy.name}};
-  out.update(outcome_json(strategy.all, analysis));
   out["cells"] = Json::array();
-  for (const Outcome& cell : strategy.cells) {
-    out["cells"].push_back(outcome_json(cell, analysis));
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    out["cells"].push_back(outcome_json(strategy.in(cell), analysis));
   }
   out["points"] = points_json(record, analysis, at);
   return out;
@@ -116,6 +117,7 @@ Json baseline_of(const ComparisonRecord& record, const Analysis& analysis) {
     if (std::find(shown.begin(), shown.end(), each.metric) == shown.end()) continue;
     figures.push_back({{"strategy", each.strategy},
                        {"metric", each.metric},
+                       {"cell", each.cell},
                        {"before", number(each.before)},
                        {"after", number(each.after)},
                        {"difference", differs(each.difference)},
@@ -126,6 +128,7 @@ Json baseline_of(const ComparisonRecord& record, const Analysis& analysis) {
   return {{"name", record.baseline->name},
           {"commit", record.baseline->commit},
           {"lacks", analysis.baseline_lacks},
+          {"notes", analysis.baseline_notes},
           {"figures", std::move(figures)}};
 }
 
@@ -157,8 +160,7 @@ std::string comparison_page(const ComparisonRecord& record, const Analysis& anal
                {"fits", fits_json(analysis)},
                {"metrics", std::move(metrics)},
                {"thresholds", thresholds_of(analysis)},
-               {"baseline", baseline_of(record, analysis)},
-               {"order", analysis.order}},
+               {"baseline", baseline_of(record, analysis)}},
               -1);
 }
 

@@ -19,7 +19,7 @@ namespace rejoin::reports {
 [[nodiscard]] std::vector<Paired> differences_of(const MetricValues& values,
                                                  const MetricValues& reference, std::size_t seeds);
 
-void put_in_order(const ComparisonRecord& record, Analysis& analysis);  // and marks the front
+void mark_fronts(const ComparisonRecord& record, Analysis& analysis);
 void add_fits(const ComparisonRecord& record, Analysis& analysis);
 void add_curves(const ComparisonRecord& record, Analysis& analysis);
 void compare_with_baseline(const ComparisonRecord& record, const std::set<std::string>& metrics,

@@ -52,10 +52,6 @@ std::string mark_at(std::size_t which, double x, double y, bool filled) {
   return out;
 }
 
-bool is_filled(const StrategySummary& strategy) {
-  return strategy.all.kept_its_word();
-}
-
 // Room for the longest name, and what follows it.
 double names_width(const Analysis& analysis, double more) {
   std::size_t longest = 0;
@@ -127,14 +123,14 @@ std::int64_t end_of(const MetricSummary& summary, const std::optional<std::int64
 }
 
 // What each strategy costs by what it leaves stale, with p10 to p90 in both.
-std::string scatter(const Analysis& analysis, double top) {
+std::string scatter(const Analysis& analysis, std::size_t cell, double top) {
   const std::string cost = kFrontMetrics[0];
   const std::string stale = kFrontMetrics[1];
   std::vector<std::int64_t> costs;
   std::vector<std::int64_t> stales;
   for (const StrategySummary& strategy : analysis.strategies) {
-    const MetricSummary* const x = summary_of(strategy.all, cost);
-    const MetricSummary* const y = summary_of(strategy.all, stale);
+    const MetricSummary* const x = summary_of(strategy.in(cell), cost);
+    const MetricSummary* const y = summary_of(strategy.in(cell), stale);
     if (x == nullptr || y == nullptr) continue;
     for (const auto& value : {x->p10, x->median, x->p90}) costs.push_back(end_of(*x, value));
     for (const auto& value : {y->p10, y->median, y->p90}) stales.push_back(end_of(*y, value));
@@ -162,18 +158,18 @@ std::string scatter(const Analysis& analysis, double top) {
   double legend = top + kTitle + 8;
   for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
     const StrategySummary& strategy = analysis.strategies[s];
-    out += mark_at(s, kPlot + 30, legend - 4, is_filled(strategy));
-    out += text_at(kPlot + 44, legend, strategy.name + (strategy.all.front ? " *" : ""));
+    out += mark_at(s, kPlot + 30, legend - 4, strategy.in(cell).kept_its_word());
+    out += text_at(kPlot + 44, legend, strategy.name + (strategy.in(cell).front ? " *" : ""));
     legend += kRow;
-    const MetricSummary* const x = summary_of(strategy.all, cost);
-    const MetricSummary* const y = summary_of(strategy.all, stale);
+    const MetricSummary* const x = summary_of(strategy.in(cell), cost);
+    const MetricSummary* const y = summary_of(strategy.in(cell), stale);
     if (x == nullptr || y == nullptr) continue;
     const double cx = across.at(*x->median);
     const double cy = up.at(*y->median);
     out +=
         line_between(across.at(end_of(*x, x->p10)), cy, across.at(end_of(*x, x->p90)), cy, "#777");
     out += line_between(cx, up.at(end_of(*y, y->p10)), cx, up.at(end_of(*y, y->p90)), "#777");
-    out += mark_at(s, cx, cy, is_filled(strategy));
+    out += mark_at(s, cx, cy, strategy.in(cell).kept_its_word());
   }
   out += text_at(kPlot + 24, legend + 4, "* on the Pareto front");
   return out + text_at(kPlot + 24, legend + 4 + kRow, "hollow: broke a promise");
@@ -181,13 +177,13 @@ std::string scatter(const Analysis& analysis, double top) {
 
 // Paired differences with their intervals, a row a strategy. One that is endless, since only one of
 // the two ever converged, has no place on the line: its name says so.
-std::string forest(const ComparisonRecord& record, const Analysis& analysis,
+std::string forest(const ComparisonRecord& record, const Analysis& analysis, std::size_t cell,
                    const std::string& metric, double top, double* height) {
   *height = 0;
   std::int64_t reach = 0;
   std::vector<std::size_t> rows;
   for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
-    const MetricSummary* const of = summary_of(analysis.strategies[s].all, metric);
+    const MetricSummary* const of = summary_of(analysis.strategies[s].in(cell), metric);
     if (of == nullptr || !of->interval) continue;
     const Interval& interval = *of->interval;
     if (interval.low == -kNever || interval.high == kNever) continue;
@@ -211,11 +207,11 @@ std::string forest(const ComparisonRecord& record, const Analysis& analysis,
   out += line_between(at(0), y - 4, at(0), bottom, "#777");
   for (const std::size_t s : rows) {
     const StrategySummary& strategy = analysis.strategies[s];
-    const MetricSummary& of = *summary_of(strategy.all, metric);
+    const MetricSummary& of = *summary_of(strategy.in(cell), metric);
     const double row = y + kRow / 2;
     out += text_at(10, row + 4, strategy.name);
     out += line_between(at(of.interval->low), row, at(of.interval->high), row, "#000");
-    out += mark_at(s, at(*of.difference), row, is_filled(strategy));
+    out += mark_at(s, at(*of.difference), row, strategy.in(cell).kept_its_word());
     y += kRow;
   }
   for (const std::int64_t tick : {-reach, std::int64_t{0}, reach}) {
@@ -280,7 +276,7 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
       if (of == nullptr) continue;
       const double y = up.at(*of->median);
       path += fmt::format("{}{:.1f} {:.1f}", path.empty() ? "M" : "L", across[cell], y);
-      marks += mark_at(s, across[cell], y, is_filled(strategy));
+      marks += mark_at(s, across[cell], y, strategy.in(cell).kept_its_word());
     }
     if (!path.empty()) out += "<path d=\"" + path + "\" fill=\"none\" stroke=\"#777\"/>\n";
     out += marks;
@@ -289,7 +285,7 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
       if (fit.strategy != strategy.name || fit.metric != metric || !fit.fit) continue;
       name += fmt::format(": n^{:.2f}", fit.fit->exponent);
     }
-    out += mark_at(s, kPlot + 30, legend - 4, is_filled(strategy));
+    out += mark_at(s, kPlot + 30, legend - 4, strategy.all.kept_its_word());
     out += text_at(kPlot + 44, legend, name);
     legend += kRow;
   }
@@ -306,13 +302,19 @@ std::string comparison_svg(const ComparisonRecord& record, const Analysis& analy
                               record.first_seed),
                   "font-size=\"15\" font-weight=\"bold\"");
   top += 30;
-  body += scatter(analysis, top);
   const double legend = kTitle + 16 + kRow * static_cast<double>(analysis.strategies.size() + 2);
-  top += std::max(kTitle + kChart + 50, legend);
-  for (const std::string& metric : {std::string(kFrontMetrics[0]), std::string(kFrontMetrics[1])}) {
-    double height = 0;
-    body += forest(record, analysis, metric, top, &height);
-    top += height;
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    if (record.cells() > 1) {
+      body += text_at(10, top + 14, "with " + record.name_of(cell), "font-size=\"14\"");
+      top += kRow;
+    }
+    body += scatter(analysis, cell, top);
+    top += std::max(kTitle + kChart + 50, legend);
+    for (const char* const metric : {kFrontMetrics[0], kFrontMetrics[1]}) {
+      double height = 0;
+      body += forest(record, analysis, cell, metric, top, &height);
+      top += height;
+    }
   }
   for (const std::string& metric : {std::string(kFrontMetrics[0]), std::string(kFrontMetrics[2])}) {
     double height = 0;

@@ -53,7 +53,7 @@ Table table_of(const Paper& paper) {
 }
 std::vector<Cell> cells_of(const Paper& paper, const OutcomeRow& row) {
   std::vector<Cell> out = {{row.strategy->name, Paint::strong}};
-  if (paper.record.cells() > 1) out.push_back({row.cell.empty() ? "any" : row.cell});
+  if (paper.record.cells() > 1) out.push_back({row.cell});
   return out;
 }
 
@@ -68,10 +68,8 @@ void put_broken(const Paper& paper) {
   table.columns.push_back({systems ? "checks" : "promises"});
   if (!systems) table.columns.push_back({"broken, but not promised"});
   for (const OutcomeRow& each : rows_of(paper.record, paper.analysis)) {
-    const std::string promised = broken_promises(*each.outcome);
     std::vector<Cell> row = cells_of(paper, each);
-    row.push_back(promised.empty() ? Cell{systems ? "held" : "kept", Paint::good}
-                                   : Cell{promised, Paint::bad});
+    row.push_back(promises_cell(paper.record, *each.outcome));
     if (!systems) row.push_back({broken_besides(*each.outcome), Paint::warn});
     table.rows.push_back(std::move(row));
   }
@@ -122,7 +120,7 @@ void put_overview(const Paper& paper) {
   paper.page.section("What it costs (medians)");
   paper.page.table(table);
   paper.page.paragraph(
-      fmt::format("*: on the Pareto front{}: among the strategies that kept their promises, no "
+      fmt::format("*: on the Pareto front{}: among the strategies that broke no promise, no "
                   "other is significantly better in one of these four columns and worse in none.",
                   paper.record.cells() > 1 ? " of its cell" : ""),
       2, 2, Paint::dim);
@@ -132,11 +130,11 @@ void put_overview(const Paper& paper) {
   }
 }
 
-std::vector<std::int64_t> figures_of(const Analysis& analysis, const std::string& metric) {
+std::vector<std::int64_t> figures_of(const Paper& paper, const std::string& metric) {
   std::vector<std::int64_t> out;
-  for (const StrategySummary& strategy : analysis.strategies) {
-    const auto found = strategy.all.metrics.find(metric);
-    if (found == strategy.all.metrics.end()) continue;
+  for (const OutcomeRow& row : rows_of(paper.record, paper.analysis)) {
+    const auto found = row.outcome->metrics.find(metric);
+    if (found == row.outcome->metrics.end()) continue;
     for (const auto& value : {found->second.median, found->second.difference}) {
       if (value) out.push_back(*value);
     }
@@ -166,7 +164,7 @@ void put_row(const ComparisonRecord& record, const Unit& unit, const MetricSumma
 void put_metric(const Paper& paper, const std::string& metric) {
   const ComparisonRecord& record = paper.record;
   const auto help = record.help.find(metric);
-  const Unit unit = unit_for(metric, figures_of(paper.analysis, metric));
+  const Unit unit = unit_for(metric, figures_of(paper, metric));
   paper.page.section(metric_words(metric) + (unit.name.empty() ? "" : ", " + unit.name));
   if (help != record.help.end()) paper.page.paragraph(help->second, 2, 2, Paint::dim);
   Table table{{{record.subject + (record.cells() == 1 ? "" : ", cell")},
@@ -179,7 +177,11 @@ void put_metric(const Paper& paper, const std::string& metric) {
   for (const StrategySummary& strategy : paper.analysis.strategies) {
     const auto all = strategy.all.metrics.find(metric);
     if (all == strategy.all.metrics.end()) continue;
-    put_row(record, unit, all->second, {strategy.name, Paint::strong}, table);
+    if (strategy.cells.empty()) {
+      put_row(record, unit, all->second, {strategy.name, Paint::strong}, table);
+      continue;
+    }
+    table.rows.emplace_back(table.columns.size()).front() = {strategy.name, Paint::strong};
     for (std::size_t cell = 0; cell < strategy.cells.size(); ++cell) {
       const auto found = strategy.cells[cell].metrics.find(metric);
       if (found == strategy.cells[cell].metrics.end()) continue;
@@ -192,10 +194,10 @@ void put_metric(const Paper& paper, const std::string& metric) {
 void put_legend(const Paper& paper) {
   const ComparisonRecord& record = paper.record;
   std::string text = fmt::format(
-      "difference: the median difference from {}, paired by {}, with its 95% bootstrap interval. "
+      "difference: the median difference from {}, paired by seed, with its 95% bootstrap interval. "
       "never: it did not happen, which counts as more than any value; \u221e: only one of the two "
       "happened.",
-      record.strategies[record.reference], record.cells() > 1 ? "seed and cell" : "seed");
+      record.strategies[record.reference]);
   if (record.vary.size() > 1) {
     std::string paths;
     for (const VariedPath& each : record.vary) paths += (paths.empty() ? "" : ", ") + each.path;
@@ -224,24 +226,27 @@ void put_curves(const Paper& paper) {
     lines.push_back(joined(row.outcome->curve, slots_a_sign));
     for (const std::uint64_t value : lines.back()) most = std::max(most, value);
   }
-  if (most == 0) return;
+  if (std::ranges::all_of(rows, [](const OutcomeRow& row) { return row.outcome->peak == 0; })) {
+    return;
+  }
   Table table = table_of(paper);
   table.columns.push_back({""});
   table.columns.push_back({"at most", Align::right});
   for (std::size_t i = 0; i < rows.size(); ++i) {
     std::string line;
     for (const std::uint64_t value : lines[i]) line += spark(value, most);
-    const std::uint64_t peak = lines[i].empty() ? 0 : *std::ranges::max_element(lines[i]);
     std::vector<Cell> row = cells_of(paper, rows[i]);
     row.push_back({line});
-    row.push_back({grouped((peak + 999) / 1'000)});
+    row.push_back({grouped(rows[i].outcome->peak)});
     table.rows.push_back(std::move(row));
   }
   paper.page.section("Copies that are stale or missing, over time (medians)");
   paper.page.table(table);
   paper.page.paragraph(
-      fmt::format("one character: {}, from the start on",
-                  to_seconds_text(MonotonicTime(analysis.slot * static_cast<int>(slots_a_sign)))),
+      fmt::format(
+          "one character: {}, from the start on; its height is an average, which flattens a "
+          "short peak. at most: the most at any moment of any run.",
+          to_seconds_text(MonotonicTime(analysis.slot * static_cast<int>(slots_a_sign)))),
       2, 2, Paint::dim);
 }
 
@@ -315,10 +320,8 @@ void put_thresholds(const Paper& paper) {
   if (analysis.thresholds.empty() && analysis.idle_thresholds.empty()) return;
   Table table{{{"threshold"}, {paper.record.subject}, {"actual", Align::right}, {""}}, {}};
   for (const ThresholdSummary& each : analysis.thresholds) {
-    std::string who = each.strategy;
-    if (paper.record.cells() > 1) who += " (" + cell_words(paper.record, each.cell) + ")";
     table.rows.push_back({{threshold_text(*each.threshold)},
-                          {who},
+                          {name_in_cell(paper.record, each.strategy, each.cell)},
                           {value_text(each.threshold->metric, each.actual)},
                           {each.held ? "held" : "MISSED", each.held ? Paint::good : Paint::bad}});
   }
@@ -354,7 +357,7 @@ void put_baseline(const Paper& paper) {
     if (each.change == Change::inconclusive) {
       verdict.text += " at " + counted(each.pairs, "pair");
     }
-    table.rows.push_back({{each.strategy, Paint::strong},
+    table.rows.push_back({{name_in_cell(paper.record, each.strategy, each.cell), Paint::strong},
                           {metric_words(each.metric)},
                           {value_text(each.metric, each.before)},
                           {value_text(each.metric, each.after)},
@@ -375,6 +378,9 @@ void put_baseline(const Paper& paper) {
   paper.page.paragraph(rest, 2);
   for (const std::string& name : paper.analysis.baseline_lacks) {
     paper.page.paragraph("- " + name + " is not in it", 2, 4, Paint::warn);
+  }
+  for (const std::string& note : paper.analysis.baseline_notes) {
+    paper.page.paragraph("- " + note, 2, 4, Paint::warn);
   }
 }
 

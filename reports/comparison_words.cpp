@@ -110,6 +110,38 @@ std::string broken_promises(const Outcome& outcome) {
   return with_commas(out);
 }
 
+Cell promises_cell(const ComparisonRecord& record, const Outcome& outcome) {
+  const bool systems = record.subject == "system";
+  switch (outcome.promises()) {
+    case Promises::none:
+      return {systems ? "none" : "none made", Paint::dim};
+    case Promises::unchecked:
+      return {"not checked", Paint::warn};
+    case Promises::kept:
+      return {systems ? "held" : "kept", Paint::good};
+    case Promises::broken:
+    case Promises::unknown:
+      break;
+  }
+  return {broken_promises(outcome), Paint::bad};
+}
+
+std::string_view to_name(Promises promises) {
+  switch (promises) {
+    case Promises::none:
+      return "none";
+    case Promises::unchecked:
+      return "unchecked";
+    case Promises::kept:
+      return "kept";
+    case Promises::broken:
+      return "broken";
+    case Promises::unknown:
+      return "unknown";
+  }
+  return {};
+}
+
 std::string broken_besides(const Outcome& outcome) {
   std::vector<std::string> out;
   for (const BrokenSummary& each : outcome.broken) {
@@ -134,16 +166,17 @@ std::string cell_words(const ComparisonRecord& record, std::size_t cell) {
   return record.vary.front().values[cell];
 }
 
+std::string name_in_cell(const ComparisonRecord& record, const std::string& strategy,
+                         std::size_t cell) {
+  return record.cells() == 1 ? strategy : strategy + " (" + cell_words(record, cell) + ")";
+}
+
 std::vector<OutcomeRow> rows_of(const ComparisonRecord& record, const Analysis& analysis) {
   std::vector<OutcomeRow> out;
-  for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
-    const StrategySummary& strategy = analysis.strategies[s];
-    const bool varies =
-        !strategy.cells.empty() && std::any_of(record.vary.begin(), record.vary.end(),
-                                               [s](const auto& path) { return path.is_had_by(s); });
-    if (!varies) out.push_back({&strategy, &strategy.all, ""});
-    for (std::size_t cell = 0; varies && cell < strategy.cells.size(); ++cell) {
-      out.push_back({&strategy, &strategy.cells[cell], cell_words(record, cell)});
+  for (const StrategySummary& strategy : analysis.strategies) {
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      out.push_back(
+          {&strategy, &strategy.in(cell), record.cells() == 1 ? "" : cell_words(record, cell)});
     }
   }
   return out;
@@ -283,9 +316,10 @@ std::vector<std::string> reasons_of(const ComparisonRecord& record, const Analys
     const std::string where =
         in_most ? "by median"
                 : "in the " + counted(each.signs.less + each.signs.more, "seed") + " that changed";
-    out.push_back(fmt::format(
-        "{} is worse than the baseline in {}: {} {}", each.strategy, metric_words(each.metric),
-        signed_text(each.metric, in_most ? *each.difference : each.by), where));
+    out.push_back(
+        fmt::format("{} is worse than the baseline in {}: {} {}",
+                    name_in_cell(record, each.strategy, each.cell), metric_words(each.metric),
+                    signed_text(each.metric, in_most ? *each.difference : each.by), where));
   }
   return out;
 }

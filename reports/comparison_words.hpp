@@ -34,16 +34,21 @@ struct Unit {
 // `no-stale-read x30, replicas-converge always`: what its mechanisms promise, under conditions that
 // were met, and in how many runs it did not hold; empty when all did.
 [[nodiscard]] std::string broken_promises(const Outcome& outcome);
+// The same, or else `kept` (of systems: `held`), `none made` or `not checked`.
+[[nodiscard]] Cell promises_cell(const ComparisonRecord& record, const Outcome& outcome);
+[[nodiscard]] std::string_view to_name(Promises promises);
 // What did not hold, and nobody had promised.
 [[nodiscard]] std::string broken_besides(const Outcome& outcome);
 // Only the values, where one path was varied.
 [[nodiscard]] std::string cell_words(const ComparisonRecord& record, std::size_t cell);
-// A row of a table in which values that were varied are not mixed: a strategy in one cell, or in
-// all where nothing was varied that it has.
+// `merkle (10s)`; the name alone where nothing was varied.
+[[nodiscard]] std::string name_in_cell(const ComparisonRecord& record, const std::string& strategy,
+                                       std::size_t cell);
+// A row of a table in which values that were varied are not mixed: a strategy in one cell.
 struct OutcomeRow {
   const StrategySummary* strategy = nullptr;
   const Outcome* outcome = nullptr;
-  std::string cell;  // `10s`; empty: all
+  std::string cell;  // `10s`; empty: nothing was varied
 };
 [[nodiscard]] std::vector<OutcomeRow> rows_of(const ComparisonRecord& record,
                                               const Analysis& analysis);

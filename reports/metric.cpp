@@ -12,6 +12,7 @@ namespace rejoin::reports {
 
 std::string metric_words(const std::string& metric) {
   static const std::map<std::string, std::string> kNames = {
+      {"stale_copies_max", "most stale copies"},
       {"stale_ns", "time stale"},
       {"stale_key_ns", "stale copies x time"},
       {"staleness_max_ns", "longest staleness"},

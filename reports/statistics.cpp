@@ -33,8 +33,13 @@ double t_quantile(std::size_t freedom) {
                                2.262,  2.228, 2.201, 2.179, 2.160, 2.145, 2.131, 2.120,
                                2.110,  2.101, 2.093, 2.086, 2.080, 2.074, 2.069, 2.064,
                                2.060,  2.056, 2.052, 2.048, 2.045, 2.042};
-  constexpr double kNormal = 1.96;
-  return freedom <= std::size(kTable) ? kTable[freedom - 1] : kNormal;
+  if (freedom <= std::size(kTable)) return kTable[freedom - 1];
+  // The Cornish-Fisher expansion around the quantile of the normal distribution.
+  constexpr double kNormal = 1.959964;
+  constexpr double kSquare = kNormal * kNormal;
+  const auto n = static_cast<double>(freedom);
+  return kNormal *
+         (1 + (kSquare + 1) / (4 * n) + ((5 * kSquare + 16) * kSquare + 3) / (96 * n * n));
 }
 
 // Resamples on either side of the interval. As many as 2.5% of them make it too narrow for few

@@ -104,6 +104,11 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
       for (const std::string& name : invariants_to_check(schedule)) promised.insert(name);
     }
   }
+  out.length = record.virtual_end.time_since_epoch();
+  out.promises = promised.size();
+  for (const auto& [name, times] : record.judged) {
+    if (times != 0 && promised.contains(name)) ++out.promises_checked;
+  }
   std::set<std::string> broken;
   for (const Violation& violation : record.violations) broken.insert(violation.invariant);
   for (const std::string& name : broken) out.broken.push_back({name, promised.contains(name)});

@@ -124,6 +124,24 @@ TEST_CASE("compare: strategies may stand apart, as people type them") {
   }
 }
 
+TEST_CASE("compare: a short peak of stale copies is exact, and only a promise can be kept") {
+  const Scratch scratch;
+  const std::string file = scratch.write("peak.yaml", R"(format: 1
+extends: builtin:compare/base.yaml
+timeline:
+  - { label: down, at: 20s, crash: node-3, for: 1m }
+  - { label: missed, after: 10s, overwrite: { keys: key-1..key-50, clients: 4 } }
+  - { label: settled, at: 90s, wait: true }
+)");
+  const Finished done = rejoin({"compare", file, "--sync", "merkle,hook-copy", "--seeds", "1"});
+  const std::string text = in_one_line(done.out);
+  INFO(done.out);
+  CHECK(has(text, "merkle kept hook-copy none made"));
+  const std::size_t curves = text.find("at most merkle ");
+  REQUIRE(curves != std::string::npos);
+  CHECK(text.find(" 50 hook-copy ", curves) < text.find("one character", curves));
+}
+
 TEST_CASE("compare: wrong words are said, with what is allowed" * doctest::test_suite("extended")) {
   check_refused({}, {"needs --sync", "--sync none,rejoin-sync"});
   check_refused({"--sync", "none,merkel"},

@@ -155,6 +155,7 @@ TEST_CASE("what is promised and broken is told apart from what is only broken") 
   const std::vector<ComparedRun> runs = runs_of(grid_of({"none"}), 1);
   REQUIRE(!runs[0].broken.empty());
   for (const BrokenInvariant& each : runs[0].broken) CHECK_FALSE(each.promised);
+  CHECK(runs[0].promises == 0);
   REQUIRE(!runs[0].lags.empty());
   CHECK(runs[0].lags.back().label == "settled");
   CHECK(runs[0].lags.back().copies == 50);

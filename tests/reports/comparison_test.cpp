@@ -27,7 +27,9 @@ ComparedRun run_of(std::int64_t bytes, std::int64_t stale_ns) {
   out.metrics = {{"repair_bytes", bytes},
                  {"stale_key_ns", stale_ns},
                  {"converged_after_ns", 1'000'000'000},
+                 {"stale_copies_max", 8},
                  {"unavailable_ns", 0}};
+  out.length = std::chrono::milliseconds(4);
   out.lags = {{"down", 0}, {"back", 8}, {"settled", 0}};
   out.staleness = {.slot = std::chrono::milliseconds(1), .copies_ns = {0, 8'000'000, 1'000'000, 0}};
   return out;
@@ -153,7 +155,6 @@ TEST_CASE("what was varied has a row a value, and is not pooled") {
 
 TEST_CASE("the front is of those whom nobody beats beyond doubt") {
   const Analysis analysis = analyse(hand_comparison());
-  CHECK(analysis.order[0].at("repair_bytes") == std::vector<std::string>{"=>=", "<=<", "=>="});
   CHECK(analysis.strategies[0].all.front);        // less stale than the others
   CHECK(analysis.strategies[1].all.front);        // it costs nothing
   CHECK_FALSE(analysis.strategies[2].all.front);  // copy is less stale, and costs no more
@@ -177,11 +178,12 @@ TEST_CASE("curves are medians over time, of slots that fit the longest run") {
   ComparisonRecord record = hand_comparison();
   record.runs[0].staleness = {.slot = std::chrono::milliseconds(2),
                               .copies_ns = {8'000'000, 1'000'000, 0}};
+  record.runs[0].length = std::chrono::milliseconds(6);
   const Analysis analysis = analyse(record);
   CHECK(analysis.slot == std::chrono::milliseconds(2));
-  // Half of a slot with 8 copies; the last slot is cut off by the end.
-  CHECK(analysis.strategies[1].all.curve == std::vector<std::uint64_t>{4'000});
-  CHECK(analysis.strategies[0].all.curve == std::vector<std::uint64_t>{4'000, 4'000});
+  // Half of a slot with 8 copies, then half of one with 1.
+  CHECK(analysis.strategies[1].all.curve == std::vector<std::uint64_t>{4'000, 500});
+  CHECK(analysis.strategies[0].all.curve == std::vector<std::uint64_t>{4'000, 500, 0});
   CHECK(has(comparison_text(record, analysis, {}), "over time"));
 }
 
@@ -327,6 +329,36 @@ TEST_CASE("against a baseline: chance raises an alarm in few comparisons, howeve
     alarms += analyse(record).failed ? 1U : 0U;
   }
   CHECK(alarms <= 8);
+}
+
+TEST_CASE("a baseline of an older version opens, and a corrected metric is no regression") {
+  ComparisonRecord record = hand_comparison();
+  for (ComparedRun& run : record.runs) run.digest = "1234";
+  json file = json::parse(baseline_json(record));
+  file.erase("metrics_version");
+  for (json& run : file["runs"]) {
+    run["metrics"].erase("stale_copies_max");
+    run["metrics"]["converged_after_ns"] = 0;
+  }
+  record.baseline = read_baseline(file.dump()).value().baseline;
+  const Analysis same = analyse(record);
+  CHECK_FALSE(same.failed);
+  const std::string text = comparison_text(record, same, {.width = 400});
+  CHECK(has(text, "12 figures of 12 are the same"));
+  CHECK(has(text, "does not have the metric stale_copies_max"));
+  CHECK(has(text, "Save the baseline again"));
+  for (std::size_t i = 0; i < 8; ++i) record.runs[i].digest = "5678";
+  CHECK(figure(analyse(record), "copy", "converged_after_ns").change == Change::worse);
+}
+
+TEST_CASE("the interval of an exponent follows Student's t beyond 30 degrees of freedom") {
+  // 41 seeds whose exponents have a mean of 2 and a standard deviation of 1.
+  std::vector<std::vector<Sample>> seeds;
+  for (int i = 0; i <= 40; ++i) {
+    const std::int64_t factor = i == 40 ? 100 : i % 2 == 0 ? 10 : 1'000;
+    seeds.push_back({{1, 1}, {10, factor}, {100, factor * factor}});
+  }
+  CHECK(fit_growth(seeds).value().high == doctest::Approx(2.316));  // 2 + 2.021 / sqrt(41)
 }
 
 TEST_CASE("a damaged baseline is refused, whatever is wrong with it") {
@@ -480,15 +512,14 @@ TEST_CASE("the page gets all that its document asks for, and no number where the
   CHECK(page.at("reasons").size() == 1);
   CHECK(page.at("thresholds").size() == 3);
   CHECK(page.at("baseline").at("name") == "before");
-  CHECK(page.at("order").size() == 1);
   CHECK(page.at("strategies").size() == 3);
   for (const json& strategy : page.at("strategies")) {
     CHECK(strategy.at("points").size() == 8);
     CHECK(strategy.at("points")[0].at("command").get<std::string>().ends_with(" --open"));
-    CHECK(strategy.at("curve").at("copies").size() == 3);
+    CHECK(strategy.at("cells").at(0).at("curve").at("copies").size() == 4);
   }
-  const json& copy = page.at("strategies")[0].at("summary");
-  const json& none = page.at("strategies")[1].at("summary");
+  const json& copy = page.at("strategies")[0].at("cells").at(0).at("summary");
+  const json& none = page.at("strategies")[1].at("cells").at(0).at("summary");
   CHECK(copy.at("repair_bytes").at("difference").is_null());
   CHECK(none.at("repair_bytes").at("difference") == -10'003);
   CHECK(none.at("converged_after_ns").at("median").is_null());
