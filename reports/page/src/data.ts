@@ -266,9 +266,12 @@ export interface ComparisonData {
     commit: string;
     /** Strategies that it does not have. */
     lacks: string[];
+    /** What else could not be compared, a sentence each. */
+    notes: string[];
     figures: {
       strategy: string;
       metric: string;
+      cell: number;
       before: number | null;
       after: number | null;
       difference: Difference;
@@ -277,13 +280,7 @@ export interface ComparisonData {
       change: 'same' | 'better' | 'worse' | 'inconclusive' | 'slight' | 'different';
     }[];
   };
-  /** Over all cells first; then, where there are several, of each. */
-  order: Order[];
 }
-
-/** By metric a row a strategy, in it a sign for each strategy: `<`, the one of the row has less than
- *  that one, beyond doubt (95%); `>`, more; `=`, neither. */
-export type Order = Record<string, string[]>;
 
 /** `inf`: the one has no value (it never converged), and the other has; `-inf`: the other way round. */
 export type Difference = number | 'inf' | '-inf' | null;
@@ -298,15 +295,20 @@ export interface Metric {
   better: 'less' | 'more' | null;
 }
 
-/** What a strategy came to, over all cells or in one. */
+/** What a strategy came to in one cell. */
 export interface Outcome {
   /** Runs that say nothing: their process died, a step never fired, or they reached their bound. */
   invalid: number;
   /** In how many runs it did not hold, and in how many of these it was promised. */
   broken: { invariant: string; runs: number; promised: number }[];
-  /** Of the strategies that kept their promises none beats it: has less repair bytes, stale copies x
+  /** Of the strategies that broke no promise none beats it: has less repair bytes, stale copies x
    *  time, time to converge or time unavailable beyond doubt, and more of none. */
   front: boolean;
+  /** `none`: it promises nothing here. `unchecked`: no run gave its promises anything to check.
+   *  `unknown`: none broke, but some run is invalid. */
+  promises: 'none' | 'unchecked' | 'kept' | 'broken' | 'unknown';
+  /** The most copies that were stale or missing at one moment of any run. */
+  peak: number;
   /** By metric. */
   summary: Record<string, Summary>;
   /** How many copies were stale or missing, on average over each slot of time from the start on;
@@ -314,9 +316,9 @@ export interface Outcome {
   curve: { slot_ns: number; copies: number[] };
 }
 
-export interface Strategy extends Outcome {
+export interface Strategy {
   name: string;
-  /** Of each cell; empty where nothing is varied. */
+  /** Of each cell; one where nothing is varied. Results are never pooled over cells. */
   cells: Outcome[];
   points: Point[];
 }

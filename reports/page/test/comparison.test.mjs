@@ -7,7 +7,7 @@ const data = fixture('comparison.json');
 const names = data.strategies.map((s) => s.name);
 const of_name = (name) => data.strategies.find((s) => s.name === name);
 const other = data.strategies.find(
-  (s) => s.name !== data.reference && s.summary.repair_bytes.median,
+  (s) => s.name !== data.reference && s.cells[0].summary.repair_bytes.median,
 );
 const text = (page, selector) => page.locator(selector).first().textContent();
 const param = (page, name) =>
@@ -40,11 +40,12 @@ test('its head says pass or fail, why, and that it was stopped; thresholds and b
     { ...limit, strategy: a, actual: 2048, held: true },
     { ...limit, strategy: b, actual: 8192, held: false },
   ];
-  const figure = { metric: 'repair_bytes', before: 1024, after: 2048, difference: 1024 };
+  const figure = { metric: 'repair_bytes', cell: 1, before: 1024, after: 2048, difference: 1024 };
   judged.baseline = {
     name: 'last-week',
     commit: 'abc1234',
     lacks: [b],
+    notes: ['It lacks a metric.'],
     figures: [
       { ...figure, strategy: a, low: 1000, high: 1100, change: 'worse' },
       { ...figure, strategy: a, metric: 'stale_reads', low: 1, high: 2, change: 'slight' },
@@ -62,6 +63,8 @@ test('its head says pass or fail, why, and that it was stopped; thresholds and b
   assert.deepEqual(thresholds[1].slice(0, 4), ['✓ met', a, limit.says, '2 KiB']);
   const changes = await rows_of(page, 'baseline');
   assert.equal(changes.length, 2);
+  assert.equal(changes[0].at(-1), data.cells[1]);
+  assert.match(await text(page, 'section[aria-labelledby=baseline]'), /It lacks a metric/);
   assert.match(changes[1].join('|'), /less than 1%/);
   assert.match(changes[0].join('|'), /worse\|.*\|1 KiB\|2 KiB\|\+1.KiB \(\+1,?000.B to /);
   assert.match(await text(page, 'section[aria-labelledby=baseline]'), /1 figure did not change/);
@@ -88,28 +91,41 @@ test('every strategy has a mark of its own, and its promises show in it', async 
   assert.deepEqual(marks.map((m) => m.name).sort(), [...names].sort());
   assert.equal(new Set(marks.map((m) => m.look)).size, names.length);
   for (const { name, standing } of marks) {
-    const { broken } = of_name(name);
-    const want = broken.some((b) => b.promised) ? 'broken' : broken.length ? 'beside' : 'kept';
+    const { broken, promises } = of_name(name).cells[0];
+    const clean = promises === 'kept' ? 'kept' : 'unproven';
+    const want = promises === 'broken' ? 'broken' : broken.length ? 'beside' : clean;
     assert.equal(standing, want, name);
   }
   assert.deepEqual(seen.errors, []);
   await close();
 });
 
-test('everything follows the chosen cell', async () => {
+test('the table has one row for each strategy and cell, and calls no missing promise kept', async () => {
+  const { page, seen, close } = await open(browser, `${url}#pick=hook-copy`);
+  const rows = await rows_of(page, 'figures');
+  assert.equal(rows.length, names.length * data.cells.length);
+  for (const { name, cells } of data.strategies)
+    cells.forEach(({ promises, front, summary }, cell) => {
+      const row = rows.find((r) => r[0] === name + data.cells[cell]);
+      assert.equal(row[1] === 'kept', promises === 'kept', name);
+      assert.equal(row[1] === 'none made', promises === 'none', name);
+      assert.equal(row[3], front ? 'yes' : '', name);
+      const medians = data.metrics.map((m) => format.metric(m.name, summary[m.name].median));
+      assert.deepEqual(row.slice(4), medians, name);
+    });
+  assert.match(await text(page, '.details'), /Promises nothing/);
+  assert.deepEqual(seen.errors, []);
+  await close();
+});
+
+test('the map and the chosen strategy follow the chosen cell', async () => {
   for (const cell of [0, data.cells.length - 1]) {
     const { page, seen, close } = await open(browser, `${url}#pick=${other.name}`);
-    // From all cells, as many steps as it takes.
-    for (let i = 0; i <= cell; ++i) await page.keyboard.press(']');
+    // It opens with the first cell.
+    for (let i = 0; i < cell; ++i) await page.keyboard.press(']');
     await settle(page);
-    assert.equal(await param(page, 'cell'), String(cell));
+    assert.equal(Number(await param(page, 'cell')), cell);
     const outcome = other.cells[cell];
-    const row = (await rows_of(page, 'figures')).find((r) => r[0] === other.name);
-    const first = 4; // after the strategy, its promises, other checks, and the front
-    assert.equal(row[3], outcome.front ? 'yes' : '');
-    data.metrics.forEach(({ name }, i) =>
-      assert.equal(row[first + i], format.metric(name, outcome.summary[name].median), name),
-    );
     const panel = await text(page, '.details');
     assert.ok(panel.includes(`with ${data.cells[cell]}`));
     const difference = outcome.summary.repair_bytes.difference;
@@ -127,8 +143,6 @@ test('everything follows the chosen cell', async () => {
       s.points.filter((p) => p.cell === cell && !p.invalid),
     );
     assert.equal(await page.locator('.seeds circle').count(), valid.length);
-    const judged = data.thresholds.filter((t) => t.cell === cell).length;
-    assert.equal((await rows_of(page, 'thresholds')).length, judged);
     assert.deepEqual(seen.errors, []);
     await close();
   }
@@ -136,7 +150,7 @@ test('everything follows the chosen cell', async () => {
 
 test('who never got there stands in a band, with how many of its runs did', async () => {
   const late = structuredClone(data);
-  const sum = late.strategies[0].summary.converged_after_ns;
+  const sum = late.strategies[0].cells[0].summary.converged_after_ns;
   Object.assign(sum, { median: null, p10: 5e6, p90: null, p99: null, n: 3, absent: 7 });
   const { page, seen, close } = await open(
     browser,
@@ -149,7 +163,11 @@ test('who never got there stands in a band, with how many of its runs did', asyn
     const box = await page.locator(`[data-strategy="${strategy.name}"] .glyph`).boundingBox();
     const middle = box.y + box.height / 2;
     const inside = middle > band.y && middle < band.y + band.height;
-    assert.equal(inside, strategy.summary.converged_after_ns.median === null, strategy.name);
+    assert.equal(
+      inside,
+      strategy.cells[0].summary.converged_after_ns.median === null,
+      strategy.name,
+    );
   }
   assert.match(await text(page, `[data-strategy="${names[0]}"] text`), /3 of 10 runs did/);
   assert.deepEqual(seen.errors, []);
@@ -212,24 +230,21 @@ test('each seed of the chosen strategy can be clicked, and a link shows the same
   await again.close();
 });
 
-test('the stepped line joins those that nobody beats beyond doubt', async () => {
-  const plain = structuredClone(data);
-  const n = names.length;
-  // The first has less of one than all others, and as much of the other.
-  const signs = (first) =>
-    names.map((_, i) => (i ? '>' + '='.repeat(n - 1) : '=' + first.repeat(n - 1)));
-  plain.order[0] = { ...plain.order[0], repair_bytes: signs('<') };
-  plain.order[0].stale_key_ns = names.map(() => '='.repeat(n));
-  for (const s of plain.strategies) s.broken = [];
-  const alone = await open(browser, write_page('alone', plain).url);
-  assert.equal(await alone.page.locator('.map .front').count(), 0);
-  await alone.close();
-  // One that is not beaten any more: it has less of the other.
-  plain.order[0].stale_key_ns[1] = '<' + '='.repeat(n - 1);
-  plain.order[0].stale_key_ns[0] = '=>' + '='.repeat(n - 2);
-  const two = await open(browser, write_page('two', plain).url);
-  assert.equal(await two.page.locator('.map .front').count(), 1);
-  await two.close();
+test('the map rings the strategies that the table has on the front, whatever its axes', async () => {
+  const { page, close } = await open(browser, url);
+  const rows = await rows_of(page, 'figures');
+  for (const [cell, name] of data.cells.entries()) {
+    const axes = cell === 1 ? '&x=messages&y=stale_reads' : '';
+    await page.evaluate((to) => (location.hash = to), `cell=${cell}${axes}`);
+    await page.waitForSelector(`.where [data-value="${cell}"][aria-pressed=true]`);
+    const ringed = await page
+      .locator('.strategy:has(.front)')
+      .evaluateAll((all) => all.map((g) => g.dataset.strategy));
+    const listed = names.filter((n) => rows.find((r) => r[0] === n + name)[3] === 'yes');
+    assert.ok(listed.length > 0);
+    assert.deepEqual(ringed, listed, name);
+  }
+  await close();
 });
 
 test('the map is looked at closer with keys and with a rectangle, and the address keeps it', async () => {
@@ -265,7 +280,7 @@ test('the map is looked at closer with keys and with a rectangle, and the addres
 test('with few seeds there are differences, and it says why there is no interval', async () => {
   const few = structuredClone(data);
   for (const strategy of few.strategies)
-    for (const sum of Object.values(strategy.summary))
+    for (const sum of Object.values(strategy.cells[0].summary))
       Object.assign(sum, { low: null, high: null, inconclusive: false, pairs: sum.pairs && 3 });
   const { page, close } = await open(browser, `${write_page('few', few).url}#pick=${other.name}`);
   assert.match(
@@ -273,7 +288,8 @@ test('with few seeds there are differences, and it says why there is no interval
     /they need 6 pairs of runs, and there are 3/,
   );
   const shown = await page.locator('.differences tbody tr').count();
-  assert.equal(shown, Object.values(other.summary).filter((s) => s.difference !== null).length);
+  const { summary } = other.cells[0];
+  assert.equal(shown, Object.values(summary).filter((s) => s.difference !== null).length);
   await close();
 });
 
@@ -299,7 +315,7 @@ test('growth is drawn for each strategy, and where no slope was fitted it says w
 });
 
 test('each strategy has a strip of its stale copies, read at the cursor', async () => {
-  const worst = data.strategies.map((s) => s.curve).find((c) => Math.max(...c.copies) > 0);
+  const worst = data.strategies.map((s) => s.cells[0].curve).find((c) => Math.max(...c.copies) > 0);
   const peak = worst.copies.indexOf(Math.max(...worst.copies)) * worst.slot_ns;
   const { page, close } = await open(browser, `${url}#cursor=${peak - worst.slot_ns}`);
   assert.equal(await page.locator('.strips li').count(), names.length);
@@ -307,7 +323,8 @@ test('each strategy has a strip of its stale copies, read at the cursor', async 
   await page.keyboard.press('ArrowRight');
   await page.waitForFunction((t) => location.hash.includes(`cursor=${t}`), peak);
   const at = Number(await param(page, 'cursor'));
-  for (const { name, curve } of data.strategies) {
+  for (const { name, cells } of data.strategies) {
+    const { curve } = cells[0];
     const row = page.locator('.strips li').filter({ has: page.getByText(name, { exact: true }) });
     const copies = curve.copies[Math.floor(at / curve.slot_ns)];
     const shown = format.count(copies >= 10 ? Math.round(copies) : Math.round(copies * 10) / 10);
@@ -316,13 +333,12 @@ test('each strategy has a strip of its stale copies, read at the cursor', async 
   await close();
 });
 
-test('the strips are of the cell that is chosen', async () => {
+test('the strips are of the chosen cell, and give its peak, not its highest average', async () => {
   const cell = data.cells.length - 1;
   const { page, close } = await open(browser, `${url}#cell=${cell}`);
   for (const { name, cells } of data.strategies) {
     const row = page.locator('.strips li').filter({ has: page.getByText(name, { exact: true }) });
-    const most = Math.max(...cells[cell].curve.copies);
-    const shown = format.count(most >= 10 ? Math.round(most) : Math.round(most * 10) / 10);
+    const shown = format.count(cells[cell].peak);
     assert.equal(await row.locator('.value').textContent(), `up to ${shown}`, name);
   }
   const note = page.locator('section[aria-labelledby="curves"] .note');

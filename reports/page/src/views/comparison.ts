@@ -1,5 +1,6 @@
 // The page of a comparison: what it came to, the map with the chosen strategy beside it, then time,
-// growth and all numbers. Where something was varied, one choice of a cell is for all of them.
+// growth and all numbers. Where something was varied, one cell is chosen for the charts, and
+// the tables have a row for each cell.
 
 import type { ComparisonData } from '../data';
 import type { Make } from '../view';
@@ -82,10 +83,8 @@ export const comparison: Make<ComparisonData> = (data, store) => {
     return true;
   }
 
-  function next_cell(way: number): number | null {
-    const places = data.cells.length + 1; // all of them come before the first
-    const at = ((scope.cell ?? -1) + 1 + way + places) % places;
-    return at === 0 ? null : at - 1;
+  function next_cell(way: number): number {
+    return (scope.cell + way + data.cells.length) % data.cells.length;
   }
 
   function zoom_buttons(): HTMLElement {
@@ -123,17 +122,13 @@ function metric_control(scope: Scope, label: string, side: 'x' | 'y'): Control {
 /** Buttons for a few values of one thing, else a list of all combinations. */
 function cell_control(scope: Scope): Control {
   const { data, store } = scope;
-  const set = (cell: string): void =>
-    store.set({ cell: cell === '' ? null : Number(cell), seed: null }, true);
-  const get = (): string => (scope.cell === null ? '' : String(scope.cell));
+  const set = (cell: string): void => store.set({ cell: Number(cell), seed: null }, true);
+  const get = (): string => String(scope.cell);
   const [{ path, values }] = data.vary;
   if (data.vary.length === 1 && values.join('').length < 56)
     return segmented<string>(
       path,
-      [
-        ['', 'all', 'all values together'],
-        ...values.map((value, i): [string, string, string] => [String(i), value, data.cells[i]]),
-      ],
+      values.map((value, i): [string, string, string] => [String(i), value, data.cells[i]]),
       get,
       set,
       store,
@@ -141,7 +136,6 @@ function cell_control(scope: Scope): Control {
   const select = h(
     'select',
     { 'aria-label': 'configuration' },
-    h('option', { value: '' }, `all ${data.cells.length}`),
     ...data.cells.map((name, i) => h('option', { value: i }, name)),
   );
   select.addEventListener('change', () => set(select.value));

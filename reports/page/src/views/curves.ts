@@ -21,16 +21,16 @@ export interface Curves {
 
 export function curves(scope: Scope): Curves | null {
   const { data, store } = scope;
-  const sum = ({ curve }: Strategy): number =>
-    curve.copies.reduce((a, b) => a + b, 0) * curve.slot_ns;
+  const sum = ({ cells }: Strategy): number =>
+    cells.flatMap(({ curve }) => curve.copies).reduce((a, b) => a + b, 0);
   const list = data.strategies
-    .filter((strategy) => strategy.curve.copies.length > 0)
+    .filter(({ cells }) => cells.some(({ curve }) => curve.copies.length > 0))
     .sort((a, b) => sum(a) - sum(b));
   if (list.length === 0) return null;
   // One scale for all cells, so that they can be compared.
-  const all = list.flatMap((strategy) => [strategy, ...strategy.cells]);
-  const most = Math.max(1, ...all.flatMap(({ curve }) => curve.copies));
-  const slot = Math.min(...list.map(({ curve }) => curve.slot_ns));
+  const all = list.flatMap((strategy) => strategy.cells);
+  const most = Math.max(...all.map(({ curve }) => Math.max(0, ...curve.copies))) || 1;
+  const slot = Math.min(...all.map(({ curve }) => curve.slot_ns));
   const [start, end] = eventful(all);
 
   const rows = list.map((strategy) => {
@@ -105,18 +105,20 @@ export function curves(scope: Scope): Curves | null {
 
   function tell(at: number | null): void {
     for (const { strategy, index, mark, value, element } of rows) {
-      const { copies, slot_ns } = scope.outcome(strategy).curve;
-      const now =
+      const { curve, peak } = scope.outcome(strategy);
+      value.textContent =
         at === null
-          ? Math.max(0, ...copies)
-          : (copies[Math.floor(at / slot_ns)] ?? copies.at(-1) ?? 0);
-      value.textContent = `${at === null ? 'up to ' : ''}${count(now >= 10 ? Math.round(now) : Math.round(now * 10) / 10)}`;
+          ? `up to ${count(peak)}`
+          : average(curve.copies[Math.floor(at / curve.slot_ns)]);
       mark.replaceChildren(inline_glyph(index, scope.standing(strategy)));
       element.classList.toggle('picked', scope.picked === strategy);
     }
     const text = [
       at === null ? '' : `At ${moment(at, slot)}.`,
-      `Medians over all runs${scope.cell === null ? '' : scope.where()}, on a square-root scale.`,
+      `Medians over the runs${scope.where()} of averages over ${duration(slot)}, on a square-root scale.`,
+      at === null
+        ? 'Averages flatten a short peak: “up to” is the most at any moment of any run.'
+        : '',
       at === null ? 'Hover, or click and press ← or →, to read a moment.' : '',
     ].join(' ');
     if (note.textContent !== text.trim()) note.textContent = text.trim();
@@ -152,6 +154,13 @@ export function curves(scope: Scope): Curves | null {
     },
     update: draw,
   };
+}
+
+/** undefined: the runs have ended. */
+function average(copies: number | undefined): string {
+  if (copies === undefined) return 'ended';
+  if (copies > 0 && copies < 0.1) return '< 0.1';
+  return count(copies >= 10 ? Math.round(copies) : Math.round(copies * 10) / 10);
 }
 
 /** From just before the first copy was stale until nothing changes any more. */

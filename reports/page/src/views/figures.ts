@@ -1,12 +1,12 @@
-// Every metric of every strategy as a table: medians, percentiles, or differences to the reference.
+// Every metric of every strategy in every cell as a table: medians, percentiles, or differences to the reference.
 
-import type { Strategy, Summary } from '../data';
+import type { Outcome, Strategy, Summary } from '../data';
 import type { Scope } from '../scope';
 import { segmented } from '../controls';
 import { interval_words, signed } from '../differences';
 import { breakable, h } from '../dom';
 import { metric, plural } from '../format';
-import { inline_glyph } from '../glyph';
+import { FRONT_WORDS, inline_glyph } from '../glyph';
 import { sheet, type Column } from '../table';
 
 type Figure = 'median' | 'p10' | 'p90' | 'p99' | 'difference';
@@ -17,6 +17,18 @@ const TITLES: Record<Figure, string> = {
   p90: '90th percentiles',
   p99: '99th percentiles',
   difference: 'Median differences of runs with the same seed, with 95% intervals,',
+};
+
+interface Row {
+  strategy: Strategy;
+  cell: number;
+}
+
+const PROMISES: Record<Exclude<Outcome['promises'], 'broken'>, string> = {
+  none: 'none made',
+  unchecked: 'not checked',
+  kept: 'kept',
+  unknown: 'unknown',
 };
 
 export function figures(scope: Scope): { element: HTMLElement; update(): void } {
@@ -43,8 +55,8 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
     const value = sum?.[figure()] ?? null;
     return value === 'inf' ? Infinity : value === '-inf' ? -Infinity : value;
   };
-  function show(strategy: Strategy, name: string): string | Node {
-    const sum = scope.summary(strategy, name);
+  function show({ strategy, cell }: Row, name: string): string | Node {
+    const sum = scope.summary(strategy, name, cell);
     if (!sum) return '';
     if (figure() !== 'difference') return metric(name, sum[figure()] as number | null);
     if (sum.difference === null) return strategy.name === data.reference ? '·' : '';
@@ -53,48 +65,58 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
   }
   const held = (n: number, yes: string, tone: string | null): string | Node =>
     n === 0 ? yes : h('span', { class: tone }, `failed in ${plural(n, 'run')}`);
-  const columns: Column<Strategy>[] = [
+  const broken = ({ strategy, cell }: Row) => scope.runs_broken(strategy, cell);
+  const columns: Column<Row>[] = [
     {
       name: data.subject,
-      value: (st) => st.name,
-      show: (st) =>
+      value: (row) => row.strategy.name,
+      show: ({ strategy, cell }) =>
         h(
           'span',
           {},
-          inline_glyph(data.strategies.indexOf(st), scope.standing(st)),
-          breakable(st.name),
+          inline_glyph(data.strategies.indexOf(strategy), scope.standing(strategy, cell)),
+          breakable(strategy.name),
+          data.cells.length > 1 ? h('div', { class: 'sub' }, breakable(data.cells[cell])) : null,
         ),
     },
     {
       name: data.subject === 'system' ? 'checks' : 'promises',
       help: 'in how many runs a check failed that the strategy promises to pass',
-      value: (st) => scope.runs_broken(st).promised,
-      show: (st) => held(scope.runs_broken(st).promised, 'kept', 'bad'),
+      value: (row) => broken(row).promised,
+      show(row) {
+        const { promises } = scope.outcome(row.strategy, row.cell);
+        return held(broken(row).promised, promises === 'broken' ? '' : PROMISES[promises], 'bad');
+      },
     },
     {
       name: 'other checks',
-      help: 'in how many other runs a check failed that it does not promise to pass',
-      value: (st) => scope.runs_broken(st).beside,
-      show: (st) => held(scope.runs_broken(st).beside, 'passed', null),
+      help: 'in how many runs a check failed that it does not promise to pass',
+      value: (row) => broken(row).beside,
+      show: (row) =>
+        held(
+          broken(row).beside,
+          scope.outcome(row.strategy, row.cell).invalid ? 'unknown' : 'passed',
+          null,
+        ),
     },
     {
       name: 'front',
-      help: 'Pareto front: kept its promises, and no other strategy that did is significantly better on one of repair bytes, stale copies x time, time to converge and time unavailable, and worse on none',
-      value: (st) => (scope.outcome(st).front ? 'yes' : ''),
+      help: FRONT_WORDS,
+      value: (row) => (scope.on_front(row.strategy, row.cell) ? 'yes' : ''),
     },
-    ...data.metrics.map(({ name, help }): Column<Strategy> => ({
+    ...data.metrics.map(({ name, help }): Column<Row> => ({
       name: scope.words(name),
       help,
       number: true,
-      value: (st) => sort_by(scope.summary(st, name)),
-      show: (st) => show(st, name),
+      value: (row) => sort_by(scope.summary(row.strategy, name, row.cell)),
+      show: (row) => show(row, name),
     })),
   ];
   // Systems of others promise what the file checks, and no more.
   const of_strategies = ['other checks', 'front'];
   const rows = sheet(
     columns.filter((each) => data.subject === 'strategy' || !of_strategies.includes(each.name)),
-    () => data.strategies,
+    () => data.strategies.flatMap((strategy) => data.cells.map((_, cell) => ({ strategy, cell }))),
   );
   return {
     element: h(
@@ -105,7 +127,9 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
     ),
     update() {
       pick.update();
-      rows.update(`${TITLES[figure()]} over ${plural(data.seeds, 'seed')}${scope.where()}`);
+      rows.update(
+        `${TITLES[figure()]} over ${plural(data.seeds, 'seed')}${data.cells.length > 1 ? ', for each configuration' : ''}`,
+      );
     },
   };
 }

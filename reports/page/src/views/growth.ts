@@ -84,7 +84,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
       const x = X.at(size);
       const room = values[i].length * 6.4;
       const left = Math.min(x - room / 2, plot.right + 8 - room);
-      if (scope.cell !== null && place_in(data, scope.cell, by()) === i)
+      if (place_in(data, scope.cell, by()) === i)
         picture.append(s('line', { class: 'here', x1: x, x2: x, y1: plot.top, y2: bottom }));
       if (left < free) continue;
       free = left + room + 8;
@@ -213,8 +213,8 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
     update() {
       metric_pick.value = name();
       path_pick.value = data.vary[by()].path;
-      const others = scope.cell !== null && data.vary.length > 1;
-      note.textContent = `Marks are medians, vertical lines span the 10th to the 90th percentile, and sloped lines are fits.${others ? ` Other settings as in ${data.cells[scope.cell!]}.` : ''}`;
+      const others = data.vary.length > 1;
+      note.textContent = `Marks are medians, vertical lines span the 10th to the 90th percentile, and sloped lines are fits.${others ? ` Other settings as in ${data.cells[scope.cell]}.` : ''}`;
       draw();
       rows.update(`${scope.words(name())} by ${data.vary[by()].path}, over all runs`);
     },

@@ -1,7 +1,7 @@
 // The strategy that is chosen: what became of its promises, how it differs from the reference seed by
 // seed, and its runs, with the command that shows each.
 
-import type { Point, Strategy } from '../data';
+import type { Outcome, Point, Strategy } from '../data';
 import type { Scope } from '../scope';
 import { command, h, redraw } from '../dom';
 import { PAIRS, interval, interval_words, signed, tone } from '../differences';
@@ -10,12 +10,20 @@ import { inline_glyph } from '../glyph';
 
 const LISTED = 500; // runs to choose from; the map has them all
 
+const PROMISES: Record<Outcome['promises'], string> = {
+  none: 'Promises nothing in this scenario',
+  unchecked: 'No run gave its promises anything to check',
+  kept: 'Kept its promises',
+  broken: '',
+  unknown: '',
+};
+
 export function strategy_panel(scope: Scope): { element: HTMLElement; update(): void } {
   const { data, store } = scope;
   const element = h('section', { class: 'details', 'aria-label': 'the chosen strategy' });
 
   function promises(strategy: Strategy): HTMLElement {
-    const { broken, invalid } = scope.outcome(strategy);
+    const { broken, invalid, promises: status } = scope.outcome(strategy);
     const runs = scope.points(strategy).length - invalid;
     const items = broken.map((b) => {
       const times =
@@ -40,12 +48,11 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
         h('li', { class: 'silent' }, `${plural(n, 'run')} without a valid result: ${why}`),
       );
     }
+    const says = status === 'kept' && !broken.length ? 'Passed every check' : PROMISES[status];
     return h(
       'div',
       {},
-      broken.some((b) => b.promised)
-        ? ''
-        : h('p', { class: 'good' }, broken.length ? 'Kept its promises' : 'Passed every check'),
+      says ? h('p', { class: status === 'kept' ? 'good' : 'sub' }, says) : '',
       items.length ? h('ul', { class: 'broken' }, ...items) : '',
     );
   }
@@ -88,7 +95,6 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
   function runs(strategy: Strategy): HTMLElement {
     const points = scope.points(strategy);
     const { run } = scope;
-    const cells = scope.cell === null && data.cells.length > 1;
     const select = h(
       'select',
       { 'aria-label': 'seed', 'data-focus': 'seed' },
@@ -98,12 +104,12 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
         .map((p) =>
           h(
             'option',
-            { value: scope.name_of(p) },
-            `seed ${p.seed}${cells ? `, ${data.cells[p.cell]}` : ''}: ${p.invalid ? 'no valid result' : p.verdict}`,
+            { value: p.seed },
+            `seed ${p.seed}: ${p.invalid ? 'no valid result' : p.verdict}`,
           ),
         ),
     );
-    select.value = run ? scope.name_of(run) : '';
+    select.value = run ? String(run.seed) : '';
     select.addEventListener('change', () => store.set({ seed: select.value || null }, true));
     return h('div', {}, h('h4', {}, 'One of its runs'), select, run ? about(run) : '');
   }
@@ -139,7 +145,7 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
     const index = data.strategies.indexOf(strategy);
     element.replaceChildren(
       h('h3', {}, inline_glyph(index, scope.standing(strategy)), strategy.name),
-      scope.cell === null ? '' : h('p', { class: 'sub' }, `with ${data.cells[scope.cell]}`),
+      data.cells.length > 1 ? h('p', { class: 'sub' }, `with ${data.cells[scope.cell]}`) : '',
       promises(strategy),
       strategy.name === data.reference
         ? h('p', { class: 'sub' }, 'This is the reference: the others are compared with it.')
