@@ -89,7 +89,7 @@ Schedule with_steps(const std::vector<std::string>& steps, const std::string& se
 
 RunRecord checked_run(const Schedule& schedule) {
   TracedMetrics trace(schedule);
-  RunRecord record = run(schedule, {.expectations = false, .trace = &trace});
+  RunRecord record = run(schedule, {.trace = &trace});
   const TracedMetrics::Values expected = trace.finish(record);
   for (const auto& metric : record.metrics) {
     INFO(metric.first);
@@ -156,10 +156,16 @@ TEST_CASE("metrics: they agree with the trace in the shipped scenarios, and none
   for (const std::string folder : {"cases", "clusterkit", "faults", "regressions"}) {
     for (const auto& entry :
          std::filesystem::directory_iterator(REJOIN_SOURCE_DIR "/scenarios/" + folder)) {
+      // That one writes a key more often than TracedKey::kWritesMax.
+      if (entry.path().stem() == "torn-behind-snapshot") continue;
       if (entry.path().extension() != ".yaml") continue;
       const std::string file = folder + "/" + entry.path().filename().string();
       CAPTURE(file);
-      for (const auto& [name, value] : checked_run(shipped(file)).metrics) {
+      const RunRecord record = checked_run(shipped(file));
+      for (const std::string& unmet : record.unmet) {
+        CHECK_MESSAGE(!unmet.starts_with("metric "), unmet);
+      }
+      for (const auto& [name, value] : record.metrics) {
         if (value.value_or(0) != 0) exercised.insert(name);
       }
     }

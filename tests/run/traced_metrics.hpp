@@ -26,12 +26,26 @@ class TracedMetrics final : public sim::TraceSink {
   explicit TracedMetrics(const Schedule& schedule)
       : schedule_(schedule),
         cluster_(!schedule.cluster.system.name.empty(), schedule.node.partitioning.partitions) {
-    for (const char* const name :
-         {"bytes", "messages", "consensus_bytes", "consensus_messages", "foreground_bytes",
-          "foreground_messages", "membership_bytes", "membership_messages", "repair_bytes",
-          "repair_messages", "dropped_messages", "duplicated_messages", "corrupted_messages",
-          "retransmitted_messages", "stale_reads", "missing_reads", "phantom_reads",
-          "staleness_versions_max", "staleness_max_ns"}) {
+    for (const char* const name : {"bytes",
+                                   "messages",
+                                   "consensus_bytes",
+                                   "consensus_messages",
+                                   "foreground_bytes",
+                                   "foreground_messages",
+                                   "membership_bytes",
+                                   "membership_messages",
+                                   "repair_bytes",
+                                   "repair_messages",
+                                   "dropped_messages",
+                                   "duplicated_messages",
+                                   "corrupted_messages",
+                                   "retransmitted_messages",
+                                   "stale_reads",
+                                   "missing_reads",
+                                   "phantom_reads",
+                                   "staleness_versions_max",
+                                   "staleness_max_ns",
+                                   "disk_bytes"}) {
       values_[name] = 0;
     }
   }
@@ -202,6 +216,10 @@ class TracedMetrics final : public sim::TraceSink {
   }
 
   void replay(const Row& row) {
+    const auto* const durable = std::get_if<fact::StoreDurable>(&row.fact);
+    if (durable != nullptr && !row.source.twin) {
+      count_durable(cluster_.nodes[row.source.node], *durable);
+    }
     const bool showed_stores = cluster_.shows_stores;
     cluster_.absorb(row.source, row.fact);
     if (const auto* invoked = std::get_if<fact::OperationInvoked>(&row.fact)) {
@@ -300,14 +318,15 @@ class TracedMetrics final : public sim::TraceSink {
     values_["resurrections"] = std::ssize(resurrected_);
     values_["members_removed"] = std::ssize(removals_);
     values_["maps_applied"] = std::ssize(epochs_);
-    values_["disk_bytes"] = 0;
-    for (const auto& [id, node] : cluster_.nodes) {
-      for (const TracedNode::Entry& entry : node.log) {
-        if (entry.seq > node.durable || !entry.record || entry.record->deleted) continue;
-        const auto write = history_.find(entry.record->origins.back());
-        if (write == history_.end() || write->second->kind != OperationKind::write) continue;
-        add("disk_bytes", std::ssize(entry.key) + std::ssize(write->second->value));
-      }
+  }
+
+  // Call before the node has absorbed the fact.
+  void count_durable(const TracedNode& node, const fact::StoreDurable& durable) {
+    for (const TracedNode::Entry& entry : node.log) {
+      if (entry.seq <= node.durable || entry.seq > durable.up_to || !entry.record) continue;
+      const auto write = history_.find(entry.record->origins.back());
+      if (write == history_.end() || write->second->kind != OperationKind::write) continue;
+      add("disk_bytes", std::ssize(entry.key) + std::ssize(write->second->value));
     }
   }
 
