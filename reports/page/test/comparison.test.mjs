@@ -327,7 +327,8 @@ test('each strategy has a strip of its stale copies, read at the cursor', async 
     const { curve } = cells[0];
     const row = page.locator('.strips li').filter({ has: page.getByText(name, { exact: true }) });
     const copies = curve.copies[Math.floor(at / curve.slot_ns)];
-    const shown = format.count(copies >= 10 ? Math.round(copies) : Math.round(copies * 10) / 10);
+    const rounded = copies >= 10 ? Math.round(copies) : Math.round(copies * 10) / 10;
+    const shown = copies > 0 && rounded === 0 ? '< 0.1' : format.count(rounded);
     assert.equal(await row.locator('.value').textContent(), shown, name);
   }
   await close();

@@ -159,7 +159,7 @@ export function curves(scope: Scope): Curves | null {
 /** undefined: the runs have ended. */
 function average(copies: number | undefined): string {
   if (copies === undefined) return 'ended';
-  if (copies > 0 && copies < 0.1) return '< 0.1';
+  if (copies > 0 && copies < 0.05) return '< 0.1';
   return count(copies >= 10 ? Math.round(copies) : Math.round(copies * 10) / 10);
 }
 
