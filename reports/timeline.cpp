@@ -171,7 +171,8 @@ std::string legend(const RunRecord& record) {
 }
 
 // Nothing where no copy was ever behind for as long as a character stands for.
-void put_staleness(Page& page, const StaleCurve& curve) {
+void put_staleness(Page& page, const RunRecord& record) {
+  const StaleCurve& curve = record.staleness;
   constexpr std::size_t kSigns = 64;
   std::vector<std::uint64_t> copies;
   for (const std::uint64_t time : curve.copies_ns) {
@@ -184,8 +185,11 @@ void put_staleness(Page& page, const StaleCurve& curve) {
   if (most == 0) return;
   std::string line;
   for (const std::uint64_t value : signs) line += spark(value, most);
+  // The curve has averages, which flatten a short peak.
+  const auto metric = record.metrics.find("stale_copies_max");
+  const std::int64_t peak = metric == record.metrics.end() ? 0 : metric->second.value_or(0);
   page.paragraph(fmt::format("Copies that were stale or missing, up to {}; one character is {}:",
-                             grouped(most),
+                             grouped(std::max(most, static_cast<std::uint64_t>(peak))),
                              to_seconds_text(MonotonicTime(curve.slot * static_cast<int>(slots)))),
                  2);
   page.verbatim(line, 2, Paint::bad);
@@ -200,7 +204,7 @@ void put_timeline(Page& page, const RunRecord& record) {
   page.section("Timeline");
   page.table(nodes > kNodeColumnsMax ? large_table(record) : small_table(record));
   page.paragraph(legend(record), 2, 2, Paint::dim);
-  put_staleness(page, record.staleness);
+  put_staleness(page, record);
 }
 
 }  // namespace rejoin::reports

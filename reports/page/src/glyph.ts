@@ -17,9 +17,13 @@ const SHAPES = [symbolCircle, symbolSquare, symbolTriangle, symbolDiamond, symbo
 
 const STANDING: Record<Standing, string> = {
   kept: 'kept its promises and passed every other check',
-  beside: 'kept its promises, but failed a check that it does not promise to pass',
+  unproven: 'failed no check, but made no promise or was not seen to keep one',
+  beside: 'broke no promise, but failed a check that it does not promise to pass',
   broken: 'broke a promise',
 };
+export const FRONT_WORDS =
+  'Pareto front: among the strategies that broke no promise, no other is significantly better in repair bytes, stale copies x time, time to converge or time unavailable, and worse in none of the four';
+
 export const standing_words = (standing: Standing): string => STANDING[standing];
 
 /** `size` is its width in pixels, around 0, 0. */

@@ -36,10 +36,9 @@ export function growth_of(scope: Scope, metric: string, path: number): Growth[] 
   const place = (point: Point): number => place_in(data, point.cell, path);
   const counts = (point: Point): boolean =>
     !point.invalid &&
-    (cell === null ||
-      data.vary.every(
-        (_, i) => i === path || place_in(data, point.cell, i) === place_in(data, cell, i),
-      ));
+    data.vary.every(
+      (_, i) => i === path || place_in(data, point.cell, i) === place_in(data, cell, i),
+    );
   return data.strategies.map((strategy, index) => {
     const points = strategy.points.filter(counts);
     const levels = sizes.map((size, i) => ({

@@ -1,11 +1,12 @@
-// What of a comparison is looked at: all cells or one, and the two metrics of the map. Every part of the
+// What of a comparison is looked at: one cell, and the two metrics of the map. Every part of the
 // page asks here, so that all of them follow one choice.
 
-import type { ComparisonData, Metric, Order, Outcome, Point, Strategy, Summary } from './data';
+import type { ComparisonData, Metric, Outcome, Point, Strategy, Summary } from './data';
 import type { Store } from './state';
 
-/** `beside`: something did not hold that was checked, but that the strategy does not promise. */
-export type Standing = 'kept' | 'beside' | 'broken';
+/** `beside`: something did not hold that was checked, but that the strategy does not promise.
+ *  `unproven`: nothing failed, but there is no promise that it was seen to keep. */
+export type Standing = 'kept' | 'unproven' | 'beside' | 'broken';
 
 export class Scope {
   private readonly of_name: Map<string, Metric>;
@@ -17,10 +18,10 @@ export class Scope {
     this.of_name = new Map(data.metrics.map((metric) => [metric.name, metric]));
   }
 
-  /** null: all of them. A link may name one that does not exist. */
-  get cell(): number | null {
+  /** The first, unless another is chosen. A link may name one that does not exist. */
+  get cell(): number {
     const { cell } = this.store.state;
-    return cell !== null && this.data.cells.length > 1 && cell in this.data.cells ? cell : null;
+    return cell !== null && cell in this.data.cells ? cell : 0;
   }
 
   get x(): string {
@@ -41,60 +42,52 @@ export class Scope {
   }
 
   words = (name: string): string => this.of_name.get(name)?.words ?? name;
-  better = (name: string): Metric['better'] => this.of_name.get(name)?.better ?? null;
 
   get picked(): Strategy | undefined {
     return this.data.strategies.find((strategy) => strategy.name === this.store.state.pick);
   }
 
-  outcome(strategy: Strategy): Outcome {
-    return this.cell === null ? strategy : (strategy.cells[this.cell] ?? strategy);
+  outcome(strategy: Strategy, cell = this.cell): Outcome {
+    return strategy.cells[cell];
   }
 
-  summary(strategy: Strategy, metric: string): Summary | undefined {
-    return this.outcome(strategy).summary[metric];
+  summary(strategy: Strategy, metric: string, cell = this.cell): Summary | undefined {
+    return this.outcome(strategy, cell).summary[metric];
   }
 
   /** With those that say nothing. */
-  points(strategy: Strategy): Point[] {
-    const { cell } = this;
-    return cell === null ? strategy.points : strategy.points.filter((p) => p.cell === cell);
+  points(strategy: Strategy, cell = this.cell): Point[] {
+    return strategy.points.filter((p) => p.cell === cell);
   }
 
-  order(): Order {
-    return this.data.order[this.cell === null ? 0 : 1 + this.cell] ?? {};
+  /** The one Pareto front that all views show. Systems have none. */
+  on_front(strategy: Strategy, cell = this.cell): boolean {
+    return this.data.subject === 'strategy' && this.outcome(strategy, cell).front;
   }
 
-  standing(strategy: Strategy): Standing {
-    const { broken } = this.outcome(strategy);
-    return broken.some((b) => b.promised) ? 'broken' : broken.length ? 'beside' : 'kept';
+  standing(strategy: Strategy, cell = this.cell): Standing {
+    const { broken, promises } = this.outcome(strategy, cell);
+    if (promises === 'broken') return 'broken';
+    return broken.length ? 'beside' : promises === 'kept' ? 'kept' : 'unproven';
   }
 
-  /** How many runs broke a promise, and how many only what nobody promised. */
-  runs_broken(strategy: Strategy): { promised: number; beside: number } {
-    const points = this.points(strategy);
-    const promised = points.filter((p) => p.broken.some((name) => name.endsWith('!'))).length;
-    return { promised, beside: points.filter((p) => p.broken.length).length - promised };
+  /** How many runs broke a promise, and how many broke something that nobody promised. */
+  runs_broken(strategy: Strategy, cell: number): { promised: number; beside: number } {
+    const runs = (promised: boolean): number =>
+      this.points(strategy, cell).filter((p) =>
+        p.broken.some((name) => name.endsWith('!') === promised),
+      ).length;
+    return { promised: runs(true), beside: runs(false) };
   }
 
-  /** ` with PATH=VALUE`, for a caption; of all cells, how many they are. */
+  /** ` with PATH=VALUE`, for a caption; empty where nothing is varied. */
   where(): string {
-    if (this.cell !== null) return ` with ${this.data.cells[this.cell]}`;
-    const { length } = this.data.cells;
-    return length > 1 ? ` in each of ${length} configurations` : '';
+    return this.data.cells.length > 1 ? ` with ${this.data.cells[this.cell]}` : '';
   }
 
-  /** The run that is chosen: `SEED`, or `SEED.CELL` while all cells are shown. */
+  /** The run that is chosen. */
   get run(): Point | undefined {
-    const [seed, cell] = this.store.state.seed?.split('.') ?? [];
-    if (!seed || !this.picked) return undefined;
-    const at = this.cell ?? Number(cell ?? 0);
-    return this.picked.points.find((p) => String(p.seed) === seed && p.cell === at);
-  }
-
-  name_of(point: Point): string {
-    return this.cell === null && this.data.cells.length > 1
-      ? `${point.seed}.${point.cell}`
-      : String(point.seed);
+    const { seed } = this.store.state;
+    return this.picked && this.points(this.picked).find((p) => String(p.seed) === seed);
   }
 }

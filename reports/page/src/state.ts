@@ -25,7 +25,7 @@ export interface State {
   cell: number | null;
   x: string | null;
   y: string | null;
-  /** A run of the strategy: `SEED`, or `SEED.CELL` while all cells are shown. */
+  /** The seed of a run of the strategy, in the chosen cell. */
   seed: string | null;
   /** What of the map is shown: left-right-bottom-top, as shares of it. */
   zoom: string | null;

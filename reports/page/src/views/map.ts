@@ -2,13 +2,12 @@
 // with their spread, dots are seeds. Who is chosen comes to the front with all of its seeds, so that each
 // of them can be reached.
 
-import { line as path_of, curveStepAfter } from 'd3-shape';
 import type { Point, Strategy, Summary } from '../data';
 import type { Scope } from '../scope';
 import { Boxes } from '../boxes';
 import { h, redraw, s } from '../dom';
 import { count, metric, plural } from '../format';
-import { glyph, inline_glyph, standing_words } from '../glyph';
+import { FRONT_WORDS, glyph, inline_glyph, standing_words } from '../glyph';
 import { make_ruler, type Ruler } from '../ruler';
 import { hue } from '../theme';
 import { Zoom, type Plot } from '../zoom';
@@ -69,22 +68,11 @@ export function decision_map(scope: Scope): DecisionMap {
     const inside = s('g', { 'clip-path': 'url(#map-plot)' });
     picture.append(inside);
     for (const mark of marks) inside.append(spread(mark, X, Y));
-    const front = front_of(marks, scope).filter((mark) => zoom.whole || seen(mark.at));
-    if (front.length > 1)
-      inside.append(
-        s('path', {
-          class: 'front',
-          d: path_of<Mark>(
-            (d) => d.middle[0],
-            (d) => d.middle[1],
-          ).curve(curveStepAfter)(front),
-        }),
-      );
     const mine = (dot: Dot): boolean => dot.strategy === scope.picked;
     inside.append(draw_dots(dots.filter((dot) => !mine(dot))));
     draw_marks(width);
     picture.append(draw_dots(dots.filter((dot) => mine(dot) && seen(dot.at))));
-    tell(front.length > 1, [X, Y]);
+    tell([X, Y]);
   }
 
   function rulers(narrow: boolean): [Ruler, Ruler] {
@@ -209,7 +197,7 @@ export function decision_map(scope: Scope): DecisionMap {
             r: chosen ? 5.5 : strategy === scope.picked ? 3.4 : 2.6,
             fill: hue(index),
             class: chosen ? 'lit chosen' : strategy === scope.picked ? 'lit' : null,
-            'data-seed': scope.name_of(point),
+            'data-seed': point.seed,
           },
           s('title', {}, says),
         ),
@@ -230,7 +218,8 @@ export function decision_map(scope: Scope): DecisionMap {
       const { strategy, index, at } = mark;
       const standing = scope.standing(strategy);
       const picked = strategy === scope.picked;
-      const says = `${strategy.name}: ${metric(scope.x, mark.x.median)} ${scope.words(scope.x)}, ${metric(scope.y, mark.y.median)} ${scope.words(scope.y)}; ${standing_words(standing)}`;
+      const front = scope.on_front(strategy);
+      const says = `${strategy.name}: ${metric(scope.x, mark.x.median)} ${scope.words(scope.x)}, ${metric(scope.y, mark.y.median)} ${scope.words(scope.y)}; ${standing_words(standing)}${front ? '; on the Pareto front' : ''}`;
       const shape = glyph(index, standing, picked ? 18 : 14);
       shape.setAttribute('transform', `translate(${at[0]} ${at[1]})`);
       group.append(
@@ -247,6 +236,7 @@ export function decision_map(scope: Scope): DecisionMap {
           },
           s('title', {}, says),
           ...name_beside(mark, boxes, width),
+          front ? s('circle', { class: 'front', cx: at[0], cy: at[1], r: picked ? 15 : 12 }) : null,
           shape,
         ),
       );
@@ -295,20 +285,24 @@ export function decision_map(scope: Scope): DecisionMap {
     return null;
   }
 
-  function tell(front: boolean, rulers: Ruler[]): void {
-    const standings = (['kept', 'beside', 'broken'] as const).filter((standing) =>
+  function tell(rulers: Ruler[]): void {
+    const standings = (['kept', 'unproven', 'beside', 'broken'] as const).filter((standing) =>
       marks.some((mark) => scope.standing(mark.strategy) === standing),
     );
     legend.replaceChildren(
       ...standings.map((st) =>
         h('li', {}, inline_glyph(0, st, 'var(--muted)'), standing_words(st)),
       ),
-      front
+      marks.some((mark) => scope.on_front(mark.strategy))
         ? h(
             'li',
             {},
-            s('svg', { width: 22, height: 10 }, s('path', { class: 'front', d: 'M0 5H22' })),
-            `Pareto front: no other ${data.subject} that kept its promises is significantly better on one axis and worse on neither`,
+            s(
+              'svg',
+              { width: 18, height: 18 },
+              s('circle', { class: 'front', cx: 9, cy: 9, r: 7 }),
+            ),
+            FRONT_WORDS,
           )
         : '',
     );
@@ -350,7 +344,7 @@ export function decision_map(scope: Scope): DecisionMap {
       (best, dot) => (far(dot) < (best ? far(best) : REACH) ? dot : best),
       null,
     );
-    if (near) store.set({ pick: near.strategy.name, seed: scope.name_of(near.point) }, true);
+    if (near) store.set({ pick: near.strategy.name, seed: String(near.point.seed) }, true);
   }
   picture.addEventListener('click', choose);
   zoom.listen(picture, () => plot);
@@ -385,23 +379,4 @@ function part(marks: Mark[]): void {
       each.at = [each.middle[0] + (i - (near.length - 1) / 2) * (NEAR + 5), each.middle[1]];
     });
   }
-}
-
-/** Those that kept their promises and that no other such beats: has less of one, and more of none. */
-function front_of(marks: Mark[], scope: Scope): Mark[] {
-  const order = scope.order();
-  const names = [scope.x, scope.y];
-  if (names.some((name) => !scope.better(name) || !order[name])) return [];
-  const good = (name: string): string => (scope.better(name) === 'less' ? '<' : '>');
-  const beats = (a: Mark, b: Mark): boolean => {
-    const signs = names.map((name) => {
-      const sign = order[name][a.index][b.index];
-      return sign === '=' ? 0 : sign === good(name) ? 1 : -1;
-    });
-    return signs.some((sign) => sign > 0) && !signs.some((sign) => sign < 0);
-  };
-  const kept = marks.filter((mark) => scope.standing(mark.strategy) !== 'broken');
-  return kept
-    .filter((mark) => !kept.some((other) => beats(other, mark)))
-    .sort((a, b) => a.at[0] - b.at[0]);
 }

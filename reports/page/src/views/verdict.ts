@@ -73,9 +73,7 @@ export function thresholds(scope: Scope): Part | null {
       value: (t) => t.cell,
       show: (t) => breakable(data.cells[t.cell] ?? ''),
     });
-  const here = (): Threshold[] =>
-    data.thresholds.filter((t) => scope.cell === null || t.cell === scope.cell);
-  const rows = sheet(columns, here);
+  const rows = sheet(columns, () => data.thresholds);
   return {
     element: h(
       'section',
@@ -84,10 +82,9 @@ export function thresholds(scope: Scope): Part | null {
       rows.element,
     ),
     update() {
-      const missed = here().filter((t) => !t.held).length;
-      rows.update(
-        `${missed ? `${count(missed)} of ${plural(here().length, 'threshold')} missed` : `${plural(here().length, 'threshold')}, none missed`}${scope.cell === null ? '' : scope.where()}`,
-      );
+      const missed = data.thresholds.filter((t) => !t.held).length;
+      const all = plural(data.thresholds.length, 'threshold');
+      rows.update(missed ? `${count(missed)} of ${all} missed` : `${all}, none missed`);
     },
   };
 }
@@ -133,9 +130,16 @@ export function baseline(scope: Scope): Part | null {
         `${signed(f.metric, f.difference)}${f.low === null ? '' : ` (${signed(f.metric, f.low)} to ${signed(f.metric, f.high)})`}`,
     },
   ];
+  const { cells } = scope.data;
+  if (cells.length > 1)
+    columns.push({
+      name: 'configuration',
+      value: (f) => f.cell,
+      show: (f) => breakable(cells[f.cell] ?? ''),
+    });
   const rows = sheet(columns, () => changed);
   rows.update(
-    `Medians over all runs; ${same ? `${plural(same, 'figure')} did not change` : 'every figure changed'}`,
+    `Medians over the seeds; ${same ? `${plural(same, 'figure')} did not change` : 'every figure changed'}`,
   );
   return {
     element: h(
@@ -147,6 +151,7 @@ export function baseline(scope: Scope): Part | null {
         { class: 'note' },
         `Saved${before.commit ? ` at commit ${before.commit}` : ' earlier'}.${before.lacks.length ? ` Not in it: ${before.lacks.join(', ')}.` : ''}`,
       ),
+      ...before.notes.map((note) => h('p', { class: 'note' }, note)),
       changed.length
         ? rows.element
         : h('p', { class: 'good' }, `✓ None of ${plural(same, 'figure')} changed.`),
