@@ -186,6 +186,11 @@ ExplanationWords explanation_words(const Explanation& explanation,
   const Explanation::Chain& chain = explanation.chain;
   if (!chain.summary.empty())
     out.chain.push_back("In short: " + chain.summary + (chain.summary.ends_with('.') ? "" : "."));
+  if (chain.summary.empty() && !chain.links.empty()) {
+    out.chain.emplace_back(
+        "The exact cause is unknown. The lines below are the events that involve what the failure "
+        "names.");
+  }
   if (std::ranges::count(chain.links, "client", &Explanation::Link::kind) != 0) {
     out.chain.emplace_back(
         "A name like client-1/7 stands for request 7 of client-1, and for the value that it "

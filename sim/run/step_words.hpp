@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "model/history.hpp"
 #include "model/schedule.hpp"
@@ -12,6 +13,12 @@ namespace rejoin::sim {
 
 // `write key-1..key-100 (100 keys)`, `node-3 is removed`.
 [[nodiscard]] std::string words_of(const Step& step);
+
+// The label of the row in which the `for:` of that step ends.
+inline constexpr std::string_view kEndSuffix = " ends";
+[[nodiscard]] inline std::string end_label(const std::string& step) {
+  return step + std::string(kEndSuffix);
+}
 
 // The results of a step's operations.
 class Answers {

@@ -1,29 +1,65 @@
-// Why reads were wrong: the first link that broke between a write and the replica that should have
-// shown it, in words.
+// Why a read missed a write, or a node lacks one: the first link that broke between the write and
+// the copy. This is the only analysis of causes; `rejoin run` and `rejoin explain` both print it.
 //
 // Invariants:
-// 1. What is said was observed in a replay of the run: see journeys.hpp.
-// 2. The replay changes nothing of the run.
+// 1. Every statement follows from the causal log (causal_log.hpp). If the log does not show a
+//    cause, the text says that it is unknown.
+// 2. The result depends only on events up to the moment in question, so a replay that stops there
+//    gives the same text as a whole run.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
-#include "sim/run/journeys.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::sim {
 
-// Replays the schedule as far as the last of these reads and fills in the `why` that they lack in
-// the record, and in `events` if there are any. `options`: of the run that the record is of.
+class CausalLog;
+class World;
+
+struct Span {
+  MonotonicTime from{};
+  std::optional<MonotonicTime> until;  // none: it has not ended
+};
+
+// A stale read, and the write that it should have returned.
+struct WrongRead {
+  RequestId read;
+  RequestId missed;
+  Key key;
+};
+
+struct Diagnosis {
+  struct Cause {
+    MonotonicTime at{};
+    std::string says;
+  };
+  std::string summary{};        // sentences, without the final full stop
+  std::vector<Cause> causes{};  // one for each node that the summary blames
+};
+
+// `read` has returned, and `missed` is a write of its key.
+[[nodiscard]] Diagnosis why_read_missed(const CausalLog& log, const Operation& read,
+                                        const Operation& missed);
+// Why the violation's node, or else the owners, lacked the write at the time of the violation.
+// Empty if they had it, or if the system does not show what its nodes store.
+[[nodiscard]] Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
+                                       const Violation& violation);
+
+// The summary of why_read_missed, for the one case that needs no log: the node was down long enough
+// to miss the only write of the key, and nothing repairs. Empty in every other case. `down` is the
+// last time that the node that answered was down.
+[[nodiscard]] std::string why_without_log(const Schedule& schedule, const World& world,
+                                          const Span& down, const Operation& read);
+
+// Fills in the `why` of these reads in the record, and in the events of `options` if there are any,
+// by replaying the schedule with a causal log. `options` are those of the recorded run.
 void explain(const Schedule& schedule, const RunOptions& options,
              const std::vector<WrongRead>& wrong, RunRecord& record);
-
-// `client-1 wrote key-7 in step T3, acknowledged at 46.028s`: how each explanation begins.
-[[nodiscard]] std::string told_of(const Operation& missed);
-// `node-3 was down from 30s to 57s, so the write never reached it`.
-[[nodiscard]] std::string told_of(NodeId node, const Span& down);
 
 }  // namespace rejoin::sim

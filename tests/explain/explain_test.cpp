@@ -124,7 +124,7 @@ TEST_CASE("T0-T5 needs the crash and the restart, and no luck") {
   CHECK(it["last_chance"].is_null());
   CHECK(it["decisive_step"]["label"] == "T4");
   check_says(it["chain"], {"node-3 crashes", "removes node-3", "node-1 stores write client-1/125",
-                           "nobody sends", "node-3 restarts", "NOT FOUND"});
+                           "the write never reached it", "node-3 restarts", "NOT FOUND"});
   check_says(it["twin"]["partings"], {"on node-3", "NOT FOUND", "client-1/125"});
 }
 
@@ -167,8 +167,84 @@ TEST_CASE("a failure may need no fault, and a file may not fail") {
 
 TEST_CASE("a write that was not synced is lost in the crash") {
   const Json it = explained({"why-not-synced", "--weathers", "0", "--without", "crash"});
-  check_says(it["chain"], {"node-3 stores write client-1/2", "node-3 crashes", "had not synced"});
+  check_says(it["chain"], {"node-3 stores write client-1/2", "node-3 crashes",
+                           "before it was safe on its disk"});
   CHECK(it["twin"]["without"].get<Labels>() == Labels{"crash"});
+}
+
+TEST_CASE("a write that a node reads back from its disk after a crash is not said to be lost") {
+  const test::Scratch scratch;
+  const Json it = explained({"--weathers", "0", scratch.write("back.yaml", R"(format: 1
+versions: timestamp
+timeline:
+  - { label: slow, at: 5s, slow-disk: { target: node-2, extra: 2s }, for: 500ms }
+  - { label: cut, isolate: node-3, for: 1s }
+  - { label: put, write: { key: key-1, via: node-1 } }
+  - { label: kill, after: 100ms, crash: { target: node-2, of: process }, for: 3s }
+  - { label: kept, at: 12s, read: { key: key-1, via: node-2, direct: true }, expect: value }
+  - { label: ask, read: { key: key-1, via: node-3, direct: true } }
+check: [no-stale-read]
+)")});
+  CHECK(it["failures"].size() == 1);
+  for (const Json& link : it["chain"]) {
+    if (link["kind"] == "lost") check_says(link, {"to node-3"});
+  }
+}
+
+TEST_CASE("an external system that reads its data back after a restart has lost nothing") {
+  const test::Scratch scratch;
+  const std::string file = scratch.write("own.yaml", R"(format: 1
+cluster: { nodes: 3, system: { primary-backup: { acks: 1 } } }
+timeline:
+  - { label: cut, at: 2s, partition: [[node-3], [node-1, node-2]], for: 4s }
+  - { label: put, write: { key: key-1, via: node-1 } }
+  - { label: again, at: 3s, restart: node-2 }
+  - { label: ask, at: 5s, read: { key: key-1, via: node-3, direct: true } }
+check: [no-stale-read]
+)");
+  const Json it = explained({"--weathers", "0", file});
+  for (const Json& link : it["chain"]) {
+    if (link["kind"] == "lost") check_says(link, {"node-3"});
+  }
+  const Labels why{"node-3 has not stored it; the cause is unknown"};
+  check_says(it["says"]["chain"], why);
+  check_says(Json::parse(test::rejoin({"run", file, "--format", "json"}).out)["reads"], why);
+}
+
+TEST_CASE("run and explain give the same cause" * doctest::test_suite("extended")) {
+  for (const std::string name :
+       {"t0-t5", "why-clock-behind", "why-coordinated", "why-cut-off", "why-lost-message",
+        "why-not-synced", "why-old-identity", "why-removed", "why-wiped-data", "why-wiped-disk"}) {
+    CAPTURE(name);
+    const std::string summary = explained({name, "--weathers", "0", "-j", "1"})["says"]["chain"][0];
+    const Json report = Json::parse(test::rejoin({"run", name, "--format", "json"}).out);
+    std::size_t same = 0;
+    for (const Json& read : report["reads"])
+      same += read["why"].is_string() && "In short: " + std::string(read["why"]) + "." == summary;
+    CHECK(same != 0);
+  }
+}
+
+TEST_CASE("a failure without a read has a cause too, or says that it has none") {
+  const test::Scratch scratch;
+  const Json it = explained({"--weathers", "0", scratch.write("half.yaml", R"(format: 1
+client: { write: all, tries: 1 }
+timeline:
+  - { label: down, at: 2s, crash: node-3, for: 4s }
+  - { label: put, at: 3s, write: { key: key-1, via: node-1 } }
+check: [replicas-converge]
+)")});
+  check_says(it["failure"], {"1 of unacknowledged writes"});
+  check_says(it["says"]["chain"], {"got no acknowledgement", "node-3 was down from 2.000s"});
+  // The twin lacks the fault, and so its end.
+  check_says(it["twin"]["steps"], {"down ends", "(removed)"});
+  const Json unknown = explained({"--weathers", "0", scratch.write("alone.yaml", R"(format: 1
+timeline:
+  - { label: down, at: 2s, crash: [node-1, node-2] }
+  - { label: put, set: { colour: blue }, expect: ok }
+)"),
+                                  "--failure", "expect-put"});
+  check_says(unknown["says"]["chain"], {"The exact cause is unknown"});
 }
 
 TEST_CASE("a node that never returns to its cluster is a failure to explain" *

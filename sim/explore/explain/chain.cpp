@@ -1,7 +1,9 @@
 // The chain from cause to violation. The causal past of a violation is nearly the whole run, since
 // heartbeats connect everything. So this starts from what the invariant names (operations, keys,
 // nodes, terms, entries), gathers what touched those, and keeps the links that matter most.
+// It only selects events; every statement about a cause comes from sim/run/why.hpp.
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <set>
 #include <tuple>
@@ -9,6 +11,7 @@
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/why.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -62,6 +65,7 @@ class ChainMaker {
   ChainMaker(const Recording& run, const Explanation::Failure& failure, const Labels& causes)
       : run_(run),
         all_(run.pictured),
+        facts_(run.log->facts()),
         failure_(failure),
         causes_(causes),
         operations_(operations_in(run, failure)),
@@ -69,8 +73,8 @@ class ChainMaker {
     for (const std::string& line : evidence_of(run, failure.name)) named_ += "\n" + line;
     for (const Operation* operation : operations_) {
       ids_.insert(operation->id);
-      const auto store = all_.stores.find(operation->key);
-      if (store != all_.stores.end()) partitions_[store->second.partition] = operation->key;
+      if (!run.log->copies(operation->key).empty())
+        partitions_[run.log->world().partition_of_key(operation->key)] = operation->key;
     }
   }
 
@@ -79,8 +83,11 @@ class ChainMaker {
     add_evidence();
     for (const Operation* operation : operations_) {
       add_messages(*operation);
-      add_losses(*operation);
+      if (!run_.record.shows_keys) add_missing_sync(*operation);
     }
+    const Diagnosis diagnosis = diagnose();
+    for (const Diagnosis::Cause& cause : diagnosis.causes)
+      remark(Rank::essential, cause.at, "lost", cause.says);
     add_facts();
     if (operations_.empty()) {
       add_lost_messages();
@@ -88,7 +95,7 @@ class ChainMaker {
       if (is_beyond || failure_.event < run_.record.events)
         add_way_to(failure_.event - (is_beyond ? 1 : 0));
     }
-    return finish();
+    return finish(diagnosis.summary);
   }
 
  private:
@@ -120,22 +127,19 @@ class ChainMaker {
   }
 
   void add_faults() {
-    for (const auto& [label, step] : run_.summary.fired) {
-      if (!has(causes_, label)) continue;
-      add(Rank::essential, Place::fault,
-          {step.at, step.event, "fault", "step " + label + ": " + step.what});
-      since_ = std::min(since_, step.at);
-      named_ += "\n" + step.what;
-    }
     // Messages in the chain may suffer from faults that the failure does not need.
     Labels others;
     for (const FaultRecord& fault : run_.record.faults) {
       if (fault.did != 0 && !has(causes_, fault.label)) others.push_back(fault.label);
     }
-    for (const std::string& label : latest_faults(run_, others, failure_.at)) {
-      const auto& step = run_.summary.fired.at(label);
-      add(Rank::context, Place::fault,
+    others = latest_faults(run_, others, failure_.at);
+    for (const auto& [label, step] : run_.summary.fired) {
+      if (!has(causes_, label) && !has(others, label)) continue;
+      add(has(others, label) ? Rank::context : Rank::essential, Place::fault,
           {step.at, step.event, "fault", "step " + label + ": " + step.what});
+      if (has(others, label)) continue;
+      since_ = std::min(since_, step.at);
+      named_ += "\n" + step.what;
     }
     if (since_ == kForever)
       since_ = operations_.empty() ? MonotonicTime{} : operations_.front()->invoked;
@@ -159,7 +163,7 @@ class ChainMaker {
       const std::string says = line.substr(time.size() + 1);
       MonotonicTime at =
           time == to_seconds_text(failure_.at) ? failure_.at : MonotonicTime(*parsed);
-      for (const Recording::Noted& noted : run_.facts) {
+      for (const Recording::Noted& noted : facts_) {
         if (noted.who != who || noted.at < at || noted.at >= MonotonicTime(*parsed + 1ms)) continue;
         at = noted.at;
         if (operations_.empty()) add_way_to(noted.event);
@@ -218,36 +222,32 @@ class ChainMaker {
     }
   }
 
-  // Where a write never went, and where it did not last.
-  void add_losses(const Operation& write) {
-    if (!changes_key(write.kind)) return;
-    for (const RunEvents::Ghost& ghost : all_.ghosts) {
-      if (all_.keys[ghost.key] != write.key || ghost.at != write.returned) continue;
-      remark(Rank::essential, ghost.at, "lost",
-             "nobody sends " + to_name(write.id) + " to " + all_.hosts[ghost.to]);
+  // Of the last stale read that the failure names. If it names no read, of a write that is lacking.
+  [[nodiscard]] Diagnosis diagnose() const {
+    std::vector<const Operation*> latest(operations_.rbegin(), operations_.rend());
+    for (const Operation* read : latest) {
+      const auto stale = all_.stale_reads.find(read->id);
+      if (stale != all_.stale_reads.end())
+        return why_read_missed(*run_.log, *read, *run_.operation(stale->second.missed));
     }
-    const auto store = all_.stores.find(write.key);
-    if (store == all_.stores.end() || !run_.record.shows_keys) return add_missing_sync(write);
-    for (const auto& [node, spans] : store->second.replicas) {
-      for (std::size_t i = 1; i < spans.size(); ++i) {
-        const bool is_lost = spans[i].cause == RunEvents::HeldCause::crash &&
-                             spans[i - 1].origin == write.id && spans[i].origin != write.id;
-        // A system of others shows its store anew at each start.
-        const bool is_back = i + 1 < spans.size() && spans[i + 1].origin == write.id &&
-                             spans[i + 1].from == spans[i].from;
-        if (!is_lost || is_back) continue;
-        remark(Rank::essential, spans[i].from, "lost",
-               to_name(node) + " loses " + to_name(write.id) + " of " + write.key +
-                   (spans[i - 1].durable_from ? "" : ", which it had not synced"));
-      }
+    const Violation* const violation = run_.violation(failure_.name);
+    if (violation == nullptr || std::ranges::count(latest, OperationKind::read, &Operation::kind))
+      return {};
+    std::ranges::stable_partition(latest, [this](const Operation* each) {
+      return mentions(failure_.says, to_name(each->id));
+    });
+    for (const Operation* write : latest) {
+      Diagnosis out = why_nodes_lack(*run_.log, *write, *violation);
+      if (!out.summary.empty()) return out;
     }
+    return {};
   }
 
   // Of a program that does not show its store, the disk still shows its syncs.
   void add_missing_sync(const Operation& write) {
-    if (!write.returned) return;
+    if (!changes_key(write.kind) || !write.returned) return;
     const std::string node = to_name(write.served_by);
-    for (const Recording::Noted& noted : run_.facts) {
+    for (const Recording::Noted& noted : facts_) {
       if (noted.who != node || noted.at < write.invoked) continue;
       if (is_any<fact::SyncCompleted>(noted.fact)) return add(Rank::detail, "write", noted);
       if (!is_any<fact::ProcessCrashed>(noted.fact) || noted.at < *write.returned) continue;
@@ -314,16 +314,28 @@ class ChainMaker {
     return run_.summary.fired.at(label).at;
   }
 
+  // An external system shows its store anew after each start.
+  [[nodiscard]] bool is_shown_again(const Recording::Noted& noted) const {
+    const auto* const written = std::get_if<fact::RecordWritten>(&noted.fact);
+    if (written == nullptr || run_.record.system.empty()) return false;
+    const CausalLog::Copies& copies = run_.log->copies(written->key);
+    return copies.contains(noted.node) &&
+           std::ranges::any_of(copies.at(noted.node), [&](auto& copy) {
+             return copy.cause.event < noted.event && copy.writes == std::vector{written->origin};
+           });
+  }
+
   // From the last to the first, so that of what repeats the latest is told.
   void add_facts() {
     std::set<std::pair<std::string, std::string>> said;
-    for (auto each = run_.facts.rbegin(); each != run_.facts.rend(); ++each) {
+    for (auto each = facts_.rbegin(); each != facts_.rend(); ++each) {
       const Fact& fact = each->fact;
       if (const auto origin = std::visit(kOriginOf, fact)) {
-        if (!ids_.contains(*origin) || !said.emplace(to_name(*origin), told(*each)).second)
-          continue;
+        if (!ids_.contains(*origin)) continue;
+        const std::string again = is_shown_again(*each) ? " again" : "";
+        if (!said.emplace(to_name(*origin), told(*each) + again).second) continue;
         const bool of_client = each->who.starts_with("client-");
-        add(of_client ? Rank::essential : Rank::data, of_client ? "client" : "write", *each);
+        add(of_client ? Rank::essential : Rank::data, of_client ? "client" : "write", *each, again);
       } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
         if (has(causes_, ended->label) && !was_healed(*ended, each->at))
           add(Rank::essential, "fault", *each);
@@ -369,8 +381,8 @@ class ChainMaker {
     }
   }
 
-  Explanation::Chain finish() {
-    Explanation::Chain out;
+  Explanation::Chain finish(const std::string& summary) {
+    Explanation::Chain out{.summary = summary};
     std::ranges::reverse(found_);  // Facts were gathered backwards.
     std::ranges::stable_sort(
         found_, {}, [](const Candidate& each) { return std::pair(each.rank, ~each.link.event); });
@@ -382,17 +394,12 @@ class ChainMaker {
     for (Candidate& each : found_) out.links.push_back(std::move(each.link));
     out.links.push_back(
         {failure_.at, failure_.event, "violation", "the run fails: " + failure_.name});
-    for (const Operation* read : operations_) {
-      const auto stale = all_.stale_reads.find(read->id);
-      // Of other systems it would only repeat which write was missed.
-      if (stale != all_.stale_reads.end() && run_.record.system.empty())
-        out.summary = stale->second.why;
-    }
     return out;
   }
 
   const Recording& run_;
   const RunEvents& all_;
+  const std::deque<Recording::Noted>& facts_;
   const Explanation::Failure& failure_;
   const Labels& causes_;
   const std::vector<const Operation*> operations_;

@@ -5,6 +5,7 @@
 #include "model/listing.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/step_words.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -67,6 +68,7 @@ std::optional<Pair> first_answer_apart(const Twins& runs) {
 }
 
 std::string state_of(const NodeSnapshot& node, bool shows_keys) {
+  if (node.state == NodeState::unstarted) return "not started";
   if (node.state == NodeState::dead) return "down";
   if (node.state == NodeState::offline) return "down, not a member";
   std::string out = node.state == NodeState::evicted ? "up, not a member" : "up";
@@ -87,7 +89,9 @@ Pair step_pair(const Transition& ours, const Recording& twin, const Labels& with
   if (theirs == twin.record.transitions.end()) return out;
   out.twin = {to_seconds_text(theirs->at) + " " + theirs->what};
   if (has(twin.summary.pinned, ours.label)) out.twin.front() += " (pinned to this time)";
-  if (has(without, ours.label)) out.twin = {"(removed)"};
+  for (const std::string& label : without) {
+    if (ours.label == label || ours.label == end_label(label)) out.twin = {"(removed)"};
+  }
   std::size_t apart = 0;
   for (std::size_t n = 0; n < std::min(ours.nodes.size(), theirs->nodes.size()); ++n) {
     const std::string here = state_of(ours.nodes[n], twin.record.shows_keys);
@@ -104,18 +108,19 @@ Pair step_pair(const Transition& ours, const Recording& twin, const Labels& with
 
 Lines fate_of(const Recording& run, const Operation& operation) {
   Lines out{answer_line(operation)};
-  const auto store = run.pictured.stores.find(operation.key);
-  if (!changes_key(operation.kind) || !run.record.shows_keys || store == run.pictured.stores.end())
-    return out;
   std::vector<NodeId> ever;
   std::vector<NodeId> last;
   RequestId successor;
-  for (const auto& [node, spans] : store->second.replicas) {
-    if (std::ranges::find(spans, operation.id, &RunEvents::Held::origin) == spans.end()) continue;
+  const auto holds_it = [&operation](const CausalLog::Copy& copy) {
+    return !copy.erased && std::ranges::count(copy.writes, operation.id) != 0;
+  };
+  for (const auto& [node, copies] : run.log->copies(operation.key)) {
+    if (std::ranges::none_of(copies, holds_it)) continue;
     ever.push_back(node);
-    if (spans.back().origin == operation.id) last.push_back(node);
-    const RunEvents::Held& now = spans.back();
-    if (now.cause != RunEvents::HeldCause::crash && !now.origin.is_none()) successor = now.origin;
+    if (holds_it(copies.back())) last.push_back(node);
+    for (const RequestId id : copies.back().writes) {
+      if (id != operation.id && !run.log->world().older(id, operation.id)) successor = id;
+    }
   }
   if (!ever.empty()) out.push_back("stored on " + list_text(ever));
   if (last == ever) return out;

@@ -3,27 +3,21 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "model/facts.hpp"
 #include "model/run_events.hpp"
 #include "sim/explore/explain/variant.hpp"
+#include "sim/run/causal_log.hpp"
 
 namespace rejoin::sim::explaining {
 
 struct Recording {
-  // Of facts, the last so many are kept; of events, the first so many.
-  static constexpr std::size_t kFactsMax = 500'000;
+  // Only the first so many events are kept.
   static constexpr std::size_t kEventsMax = 10'000'000;
 
-  struct Noted {
-    MonotonicTime at{};
-    std::uint64_t event = 0;
-    std::string who;  // `node-3`, `client-1`; empty: the world
-    Fact fact;
-  };
+  using Noted = CausalLog::Noted;
   struct Event {
     MonotonicTime at{};
     EventKind kind{};
@@ -34,8 +28,8 @@ struct Recording {
   RunRecord record;
   Summary summary;
   RunEvents pictured;
-  std::deque<Noted> facts;
-  std::vector<Event> events;  // event 1 is the first
+  std::unique_ptr<CausalLog> log;  // never null
+  std::vector<Event> events;       // event 1 is the first
 
   // When that event happened; of event 0, the start.
   [[nodiscard]] MonotonicTime time_of(std::uint64_t event) const;

@@ -5,6 +5,7 @@
 #include "model/random.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/step_words.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -105,7 +106,7 @@ Schedule schedule_of(const Schedule& schedule, const Variant& variant, const Sum
       }
       // A run lasts until its faults are over. The variant must not pass by ending early.
       if (did_fire && inject->lasts && *inject->lasts <= original.end - fired->second.at) {
-        ends.push_back({.label = step.label + "\nis over",
+        ends.push_back({.label = end_label(step.label),
                         .trigger = trigger::At{fired->second.at + *inject->lasts},
                         .action = action::Wait{},
                         .where = step.where});

@@ -220,7 +220,7 @@ std::string told_event(const Recording& run, std::uint64_t event) {
     ++more;
   };
   add(occasion_of(run, event), kPartsShown);
-  for (const Recording::Noted& noted : run.facts) {
+  for (const Recording::Noted& noted : run.log->facts()) {
     if (noted.event == event) add(told(noted), kFactsShown);
   }
   for (const RunEvents::Message& message : run.pictured.messages) {
