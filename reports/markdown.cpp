@@ -37,6 +37,7 @@ class Rows {
 };
 
 std::string says_of(const NodeSnapshot& node, bool shows_keys) {
+  if (node.state == NodeState::unstarted) return "not started";
   const bool down = node.state == NodeState::dead || node.state == NodeState::offline;
   std::string out(down ? "down" : !shows_keys ? "up" : counted(node.keys, "key"));
   if (node.missing_keys != 0) out += fmt::format(", {} missing", node.missing_keys);

@@ -24,7 +24,7 @@ std::uint64_t behind(const NodeSnapshot& node) {
   return node.stale_keys + node.missing_keys;
 }
 bool is_down(NodeState state) {
-  return state == NodeState::dead || state == NodeState::offline;
+  return state == NodeState::dead || state == NodeState::offline || state == NodeState::unstarted;
 }
 
 class Strip {
@@ -149,7 +149,7 @@ class Strip {
   }
 
   static std::string says_of(const NodeSnapshot& node) {
-    if (is_down(node.state)) return "down";
+    if (is_down(node.state)) return node.state == NodeState::unstarted ? "not started" : "down";
     if (behind(node) == 0) return std::to_string(node.keys) + " keys";
     return std::to_string(behind(node)) + " behind";
   }

@@ -23,6 +23,7 @@ bool is_behind(const NodeSnapshot& node) {
 std::string node_text(const NodeSnapshot& node, bool shows_keys) {
   const std::string keys = grouped(node.keys);
   std::string out;
+  if (node.state == NodeState::unstarted) return "not started";
   if (!shows_keys) return (serves(node) ? "up" : "down") + std::string(node.leader ? " *" : "");
   switch (node.state) {
     case NodeState::alive:

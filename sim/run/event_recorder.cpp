@@ -347,28 +347,18 @@ void EventRecorder::add_ghost(NodeId lacks, const Operation& write) {
 }
 
 std::string EventRecorder::why_never(NodeId lacks, const Operation& write) const {
-  std::string out = "no message with " + write.key + " was sent to " + to_name(lacks) + " after " +
-                    to_name(write.id) + " had been " +
-                    (write.kind == OperationKind::remove ? "deleted" : "written");
+  const std::string out = "no message with " + write.key + " was sent to " + to_name(lacks) +
+                          " after " + to_name(write.id) + " began; at its acknowledgement " +
+                          to_name(lacks) + " was ";
   const auto& spans = times_->spans()[lacks.value - 1];
   const MonotonicTime acknowledged = write.returned.value_or(write.invoked);
   const auto during =
       std::find_if(spans.rbegin(), spans.rend(),
                    [&](const RunEvents::NodeSpan& span) { return span.from <= acknowledged; });
-  if (during == spans.rend()) return out;
-  switch (during->what.state) {
-    case NodeState::alive:
-    case NodeState::syncing:
-      return out + ", although it was up";
-    case NodeState::dead:
-      return out + ": it was down, and nothing has brought it since";
-    case NodeState::offline:
-    case NodeState::unstarted:
-      return out + ": it was down and no member, and nothing has brought it since";
-    case NodeState::evicted:
-      return out + ": it was no member, and nothing has brought it since";
-  }
-  return out;
+  const NodeState state = during == spans.rend() ? NodeState::unstarted : during->what.state;
+  if (state == NodeState::unstarted) return out + "not started";
+  if (state == NodeState::dead || state == NodeState::offline) return out + "down";
+  return out + (state == NodeState::evicted ? "not a member" : "up");
 }
 
 void EventRecorder::add_ghosts() {

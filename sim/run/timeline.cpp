@@ -214,7 +214,13 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   ++awaited_;
   const MonotonicTime now = kernel_.now();
   const MonotonicTime over = *inject.lasts > kForever - now ? kForever : now + *inject.lasts;
-  plan(step, over, {.run = [this, step] { take_back(step); }}, state.acts.size() + 1);
+  plan(step, over, {.run = [this, step] { expire(step); }}, state.acts.size() + 1);
+}
+
+void Timeline::expire(std::size_t step) {
+  if (!steps_[step].injection.end) return;  // An `end` step came first.
+  take_back(step);
+  listener_.on_expired(step);
 }
 
 void Timeline::take_back(std::size_t step) {

@@ -42,6 +42,8 @@ class TimelineListener {
   // `says` names whom it hit: `the leader (node-2) pauses`. The injection outlives the call.
   virtual void on_injected(std::size_t step, const std::string& says,
                            const Injection& injection) = 0;
+  // After the step's fault was reverted because its `for:` is over.
+  virtual void on_expired(std::size_t step) = 0;
 };
 
 class Timeline final : public Agenda {
@@ -113,6 +115,7 @@ class Timeline final : public Agenda {
   void plan_next(std::size_t step, ClientId client, MonotonicTime ended);
   void arrive(std::size_t step, ClientId client, const Load::Next& next);
   void strike(std::size_t step, const action::Inject& inject);
+  void expire(std::size_t step);
   void take_back(std::size_t step);
   void plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t key);
   // The event of a step, or (from 1) of an act of its fault. Among those of its instant its place

@@ -5,6 +5,7 @@
 #include "reports/page.hpp"
 #include "reports/report.hpp"
 #include "reports/spark.hpp"
+#include "reports/tables.hpp"
 #include "tests/reports/hand_record.hpp"
 #include "tests/support/golden.hpp"
 
@@ -110,6 +111,16 @@ TEST_CASE("reads without an answer are neither right nor wrong") {
   read.operation.result = ResultKind::unavailable;
   text = text_report(record, {});
   CHECK(has(text, "refused to answer for key-125"));
+}
+
+TEST_CASE("a node that has not been started is shown as that") {
+  RunRecord record = test::t0_t5();
+  record.transitions.front().nodes[2] = test::in_state(3, NodeState::unstarted, 0);
+  for (const bool shows_keys : {true, false}) {
+    record.shows_keys = shows_keys;
+    CHECK(has(unwrapped(text_report(record, {})), "not started"));
+    CHECK(has(markdown_report({{record}}), "| not started |"));
+  }
 }
 
 TEST_CASE("a node outside the cluster is not said to have been in it") {

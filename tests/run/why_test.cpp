@@ -42,7 +42,139 @@ RunRecord explained(const Schedule& schedule) {
   return record;
 }
 
+Schedule schedule_of(const std::string& yaml) {
+  const auto scenario = read_scenario("t.yaml", "format: 1\n" + yaml, linked_vocabulary());
+  REQUIRE(scenario.has_value());
+  return scenario->materialise(1).value();
+}
+
+// Checks that the first stale read of that step is explained with these words, in this order.
+void check_why(const RunRecord& record, const std::string& label,
+               const std::vector<std::string>& in_order) {
+  const auto read = std::ranges::find_if(record.reads, [&label](const ReadRecord& each) {
+    return each.stale && each.operation.label == label;
+  });
+  REQUIRE(read != record.reads.end());
+  std::size_t at = 0;
+  for (const std::string& words : in_order) {
+    INFO(words << " in: " << read->why);
+    at = read->why.find(words, at);
+    REQUIRE(at != std::string::npos);
+  }
+}
+
+// `down=dead delete=dead`: the state of node-3 in each row.
+std::string states_of_node_3(const std::string& yaml) {
+  std::string out;
+  for (const Transition& row : run(schedule_of(yaml)).transitions)
+    out += (out.empty() ? "" : ", ") + row.label + "=" + std::string(to_name(row.nodes[2].state));
+  return out;
+}
+
+constexpr const char* kMissedDelete = R"(versions: timestamp
+membership: { detector: none }
+timeline:
+  - { label: load, write: { key: key-1, level: all } }
+  - { label: down, at: 2s, crash: node-3 }
+  - { label: delete, after: 1s, delete: { key: key-1, via: node-1, level: quorum } }
+  - { label: back, after: 20s, restart: node-3 }
+  - { label: there, after: 2s, read: { key: key-1, via: node-3, direct: true } }
+  - { label: all, read: { key: key-1, level: all } }
+  - { label: again, after: 1s, read: { key: key-1, via: node-1, direct: true } }
+)";
+
 }  // namespace
+
+TEST_CASE("a key that returns for want of a tombstone is not blamed on the conflict rule") {
+  const std::vector<std::pair<std::string, std::string>> rules = {
+      {"{ rule: none }", "kept no tombstone"},
+      {"{ rule: grace, grace: 5s }", "discarded the tombstone at "}};
+  for (const auto& [rule, words] : rules) {
+    const RunRecord record =
+        explained(schedule_of("sync: read-repair\ntombstones: " + rule + "\n" + kMissedDelete));
+    check_why(record, "all",
+              {"node-1 had applied the delete but " + words, "nothing there opposed",
+               "node-3 was down from 2.000s", "the delete never reached it"});
+    check_why(record, "again", {words, "nothing opposed the value of 0.000s", "a repair"});
+  }
+}
+
+TEST_CASE("a repair that cannot bring a delete says that its source kept no tombstone") {
+  const RunRecord record = explained(
+      schedule_of(std::string("sync: rejoin-sync\ntombstones: { rule: none }\n") + kMissedDelete));
+  check_why(record, "there", {"never reached it; the repair from", "kept no tombstone"});
+}
+
+TEST_CASE("a replica that had the write is not left unexplained") {
+  check_why(explained(schedule_of(R"(timeline:
+  - { label: first, write: { key: key-1, level: all } }
+  - { label: cut, at: 2s, isolate: node-3, for: 1s }
+  - { label: second, write: { key: key-1, via: node-1 } }
+  - { label: ask, at: 5s, read: { key: key-1, via: node-3, level: all } }
+)")),
+            "ask", {"node-1 had the write", "without versions", "network between them was cut"});
+  check_why(explained(schedule_of(R"(versions: dvv
+conflict: lww
+cluster: { clients: 2 }
+timeline:
+  - { label: slow, at: 2s, clock-offset: { target: node-2, by: -3s } }
+  - { label: first, at: 5s, write: { key: key-1, via: node-1 } }
+  - { label: second, after: 1s, write: { key: key-1, via: node-2 }, client: client-2 }
+  - { label: ask, after: 1s, read: { key: key-1, via: node-3, direct: true } }
+)")),
+            "ask", {"node-3 had it", "(step first)", "the conflict rule `lww`"});
+}
+
+TEST_CASE("a node that had not been started is not said to have gone down or been removed") {
+  check_why(explained(schedule_of(R"(cluster: { nodes: 3, founders: 2 }
+timeline:
+  - { label: put, at: 2s, write: key-1 }
+  - { label: start, at: 4s, restart: node-3 }
+  - { label: ask, at: 15s, read: { key: key-1, via: node-3, direct: true } }
+)")),
+            "ask", {"node-3 was not running until 4.000s"});
+}
+
+TEST_CASE("a row shows a node as down until its outage ends, and that end has a row") {
+  CHECK(states_of_node_3(R"(timeline:
+  - { label: down, at: 2s, crash: node-3, for: 3s }
+  - { label: put, at: 3s, write: key-1 }
+  - { label: late, at: 4900ms, write: key-2 }
+  - { label: look, at: 9s, read: key-1 }
+)") == "down=dead, put=dead, late=dead, down ends=alive, look=alive");
+  // An `end` step has its own row.
+  CHECK(states_of_node_3(R"(timeline:
+  - { label: down, at: 2s, crash: node-3, for: 3s }
+  - { label: stop, at: 3s, end: down }
+  - { label: look, at: 9s, read: key-1 }
+)") == "down=dead, stop=alive, look=alive");
+}
+
+TEST_CASE("the row of a write does not show what happens long after it") {
+  CHECK(states_of_node_3(R"(timeline:
+  - { label: down, at: 2s, crash: node-3 }
+  - { label: put, at: 3s, write: key-1 }
+  - { label: look, at: 40s, read: key-1 }
+)") == "down=dead, put=dead, look=offline");
+  // The fault restarts the node without a step or a `for:`.
+  CHECK(states_of_node_3(R"(timeline:
+  - label: trap
+    at: 2s
+    crash-at: { target: node-3, boundary: before-receive, message: ReplicaWrite, down: 500ms }
+  - { label: spring, at: 3s, write: { key: key-1, via: node-1 } }
+  - { label: put, at: 3200ms, write: { key: key-2, via: node-1 } }
+  - { label: look, at: 9s, read: key-1 }
+)")
+            .find("put=dead, look=alive") != std::string::npos);
+}
+
+TEST_CASE("a row shows a node as not started until the step that starts it") {
+  CHECK(states_of_node_3(R"(cluster: { nodes: 3, founders: 1 }
+timeline:
+  - { label: second, at: 2s, restart: node-2 }
+  - { label: third, at: 4s, restart: node-3 }
+)") == "second=unstarted, third=alive");
+}
 
 TEST_CASE("each cause of a wrong read is told as it was") {
   std::string text;

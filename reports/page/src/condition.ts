@@ -8,7 +8,7 @@ export type Condition = Pick<NodeSpan, 'state' | 'keys' | 'stale' | 'missing'>;
 
 export const by_end = bisector((span: NodeSpan) => span.to).right;
 export const is_up = (span: Condition): boolean =>
-  span.state !== 'dead' && span.state !== 'offline';
+  span.state !== 'dead' && span.state !== 'offline' && span.state !== 'unstarted';
 /** How many of its keys are stale or missing. */
 export const behind = (span: Condition): number => span.stale + span.missing;
 
@@ -25,6 +25,7 @@ export function describe(least: Condition, most = least): string {
       : `${count(least[name])} to ${count(most[name])}`;
   const keys = `${range('keys')} ${most.keys === 1 ? 'key' : 'keys'}`;
   const { state } = least;
+  if (state === 'unstarted') return 'not started';
   if (most.keys < 0) return is_up(least) ? 'up' : 'down';
   if (state === 'dead') return `down, ${keys} on disk`;
   if (state === 'offline') return `down, not a member${most.keys ? `, ${keys} on disk` : ''}`;
