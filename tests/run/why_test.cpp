@@ -118,6 +118,7 @@ conflict: lww
 cluster: { clients: 2 }
 timeline:
   - { label: slow, at: 2s, clock-offset: { target: node-2, by: -3s } }
+  - { label: cut, at: 4s, partition: [[node-2], [node-1, node-3]], for: 1500ms }
   - { label: first, at: 5s, write: { key: key-1, via: node-1 } }
   - { label: second, after: 1s, write: { key: key-1, via: node-2 }, client: client-2 }
   - { label: ask, after: 1s, read: { key: key-1, via: node-3, direct: true } }
@@ -139,14 +140,14 @@ TEST_CASE("a row shows a node as down until its outage ends, and that end has a 
   CHECK(states_of_node_3(R"(timeline:
   - { label: down, at: 2s, crash: node-3, for: 3s }
   - { label: put, at: 3s, write: key-1 }
-  - { label: late, at: 4900ms, write: key-2 }
+  - { label: late, at: 4900ms, write: { key: key-2, via: node-1 } }
   - { label: look, at: 9s, read: key-1 }
 )") == "down=dead, put=dead, late=dead, down ends=alive, look=alive");
   // An `end` step has its own row.
   CHECK(states_of_node_3(R"(timeline:
   - { label: down, at: 2s, crash: node-3, for: 3s }
   - { label: stop, at: 3s, end: down }
-  - { label: look, at: 9s, read: key-1 }
+  - { label: look, at: 9s, wait: true }
 )") == "down=dead, stop=alive, look=alive");
 }
 
