@@ -112,6 +112,10 @@ std::string summary_of(const RunRecord& record) {
             ? "No traffic for repair."
             : "Repair took " + readable_bytes(record.bytes_by_purpose[repair]) + ".";
   const auto converged = record.metrics.find("converged_after_ns");
+  // The metric counts only acknowledged writes.
+  if (converged != record.metrics.end() && converged->second &&
+      std::ranges::count(record.violations, "replicas-converge", &Violation::invariant) != 0)
+    return out + " The replicas have every acknowledged write, but they still differ.";
   if (converged != record.metrics.end()) {
     out += converged->second
                ? " The replicas converged " + metric_text(converged->first, converged->second) +

@@ -6,6 +6,7 @@
 
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/run/step_words.hpp"
 
 namespace rejoin::app {
 
@@ -36,6 +37,7 @@ Told told(const sim::Signature& signature, const RunRecord& record) {
 int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
   const Transition* last = nullptr;
   for (const Transition& each : record.transitions) {
+    if (each.label.ends_with(sim::kEndSuffix)) continue;
     if (each.at <= at && (last == nullptr || last->at <= each.at)) last = &each;
   }
   if (last == nullptr) return 0;

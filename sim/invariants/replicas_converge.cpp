@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -31,6 +32,7 @@ struct Differences {
   std::uint64_t missing = 0;
   std::uint64_t stale = 0;
   std::uint64_t diverged = 0;
+  std::uint64_t concurrent = 0;  // of `diverged`
   std::vector<Difference> examples;
 };
 
@@ -139,6 +141,20 @@ class ReplicasConverge final : public Invariant {
     return copies;
   }
 
+  // Otherwise two current copies differ because of a write or delete that was never acknowledged.
+  static bool hold_concurrent_writes(const World& world, const Key& key,
+                                     const std::vector<NodeId>& nodes) {
+    std::vector<RequestId> held;
+    for (const NodeId node : nodes) {
+      const ShadowRecord* const record = world.remembered(node, key);
+      if (record != nullptr) std::ranges::copy(record->origins(), std::back_inserter(held));
+    }
+    return std::ranges::any_of(held, [&](RequestId a) {
+      return std::ranges::any_of(
+          held, [&](RequestId b) { return a != b && !world.older(a, b) && !world.older(b, a); });
+    });
+  }
+
   // What should be held is what most owners hold that miss no acknowledged write; ties go to the
   // owner named first in the map. Who holds something else differs; when all miss one, none does.
   static void compare(const World& world, const std::vector<NodeId>& owners, const Key& key,
@@ -164,6 +180,8 @@ class ReplicasConverge final : public Invariant {
       ++(copy.missed == nullptr ? differences.diverged
          : copy.live.empty()    ? differences.missing
                                 : differences.stale);
+      if (copy.missed == nullptr && hold_concurrent_writes(world, key, {copy.node, right->node}))
+        ++differences.concurrent;
       if (differences.examples.size() >= kExamplesMax) continue;
       Difference& example = differences.examples.emplace_back();
       example.key = key;
@@ -187,7 +205,8 @@ class ReplicasConverge final : public Invariant {
     };
     count(differences.missing, " missing");
     count(differences.stale, " stale");
-    count(differences.diverged, " of concurrent writes");
+    count(differences.concurrent, " of concurrent writes");
+    count(differences.diverged - differences.concurrent, " of unacknowledged writes");
     Evidence evidence;
     for (const Difference& each : differences.examples) {
       evidence.add(at, to_name(node), difference_text(world, each));

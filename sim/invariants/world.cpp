@@ -61,6 +61,7 @@ void count_copy(NodeSnapshot& snapshot, Copy copy) {
 }  // namespace
 
 NodeState ShadowNode::state() const {
+  if (starts == 0) return NodeState::unstarted;
   if (!up) return member ? NodeState::dead : NodeState::offline;
   if (!member) return NodeState::evicted;
   return repairing.empty() ? NodeState::alive : NodeState::syncing;

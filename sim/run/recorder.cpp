@@ -23,18 +23,10 @@ bool changes_data(const Step& step) {
   return operate != nullptr && operate->kind != OperationKind::read;
 }
 
-// The nodes that a step brings back: those that it names, and whoever is down.
-std::set<NodeId> restarted_nodes(const Step& step, const World& world) {
-  std::set<NodeId> out;
+bool may_start_nodes(const Step& step) {
   const auto* inject = std::get_if<action::Inject>(&step.action);
-  if (inject == nullptr || inject->fault != "restart") return out;
-  for (const Selector& each : inject->params.get<Selectors>("target")) {
-    if (each.kind == Selector::Kind::node) out.insert(each.node);
-  }
-  for (const auto& [id, node] : world.nodes()) {
-    if (!node.up) out.insert(id);
-  }
-  return out;
+  if (inject == nullptr) return std::holds_alternative<action::End>(step.action);
+  return std::ranges::count(Faults::find(inject->fault)->claims, Hold::renews, &Claim::hold) != 0;
 }
 
 }  // namespace
@@ -77,11 +69,37 @@ void Recorder::on_step_completed(std::size_t step, MonotonicTime at) {
   const std::size_t row = row_of_step_.at(step);
   record_.transitions[row].completed = at;
   if (verdict_only_) return;
-  take_row(row);
-  std::set<NodeId> awaited = restarted_nodes(schedule_.timeline[step], world_);
-  if (changes_data(schedule_.timeline[step]) || !awaited.empty()) {
-    late_rows_[row] = {.awaited = std::move(awaited)};
+  const Step& what = schedule_.timeline[step];
+  complete_row(row, changes_data(what), may_start_nodes(what));
+}
+
+void Recorder::on_step_expired(std::size_t step, MonotonicTime at) {
+  if (verdict_only_) return;
+  take_late_rows();
+  const Transition& began = record_.transitions[row_of_step_.at(step)];
+  record_.transitions.push_back({.at = at,
+                                 .completed = at,
+                                 .label = end_label(began.label),
+                                 .what = "end of: " + began.what,
+                                 .nodes = {}});
+  complete_row(record_.transitions.size() - 1, false, true);
+}
+
+void Recorder::complete_row(std::size_t transition, bool writes, bool starts_nodes) {
+  take_row(transition);
+  std::set<NodeId> awaited;
+  for (const NodeSnapshot& cell : record_.transitions[transition].nodes) {
+    if (starts_nodes && !world_.node(cell.node).up) awaited.insert(cell.node);
   }
+  if (!writes && awaited.empty()) return;
+  late_rows_[transition] = {.awaited = std::move(awaited), .taken = !writes};
+  rows_due_ = std::min(rows_due_, record_.transitions[transition].completed + 1s);
+}
+
+void Recorder::close_rows(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  // A step starts a process in another event of the same instant.
+  const bool by_step = is_any<fact::ProcessStarted>(fact) && at == record_.transitions.back().at;
+  if (at > rows_due_ || (!by_step && !source.twin && !source.node.is_none())) take_late_rows();
 }
 
 void Recorder::on_step_injected(std::size_t step, const std::string& says,
@@ -142,10 +160,12 @@ void Recorder::take_row(std::size_t transition) {
 }
 
 void Recorder::take_late_rows() {
+  rows_due_ = kForever;
   for (auto& [row, late] : late_rows_) {
     if (!late.taken && !late.over) take_row(row);
     late.over = true;
     std::erase_if(late.awaited, [this](NodeId node) { return world_.node(node).up; });
+    if (record_.transitions[row].at < record_.transitions.back().at) late.awaited.clear();
   }
   std::erase_if(late_rows_, [](const auto& each) { return each.second.awaited.empty(); });
 }
@@ -160,7 +180,8 @@ void Recorder::take_rows_of(NodeId returned) {
 
 void Recorder::take_cells_of(NodeId started, MonotonicTime at) {
   for (auto& [row, late] : late_rows_) {
-    if (!late.over || late.awaited.erase(started) == 0) continue;
+    if (at != record_.transitions[row].at || !late.awaited.contains(started)) continue;
+    if (!late.over) late.taken = false;
     for (NodeSnapshot& cell : record_.transitions[row].nodes) {
       if (cell.node == started) cell = world_.snapshot(started, at);
     }
@@ -287,7 +308,9 @@ void Recorder::on_read(const Operation& read) {
     out.stale = true;
     out.expected_value =
         missed->kind == OperationKind::remove ? "not-found (deleted)" : missed->value;
-    out.why = why_if_plain(read, *missed);
+    if (const auto down = absences_.find(read.served_by);
+        down != absences_.end() && !down->second.empty())
+      out.why = why_without_log(schedule_, world_, down->second.back(), read);
     if (events_ != nullptr) events_->on_stale(read, *missed, out.why);
     const bool shown = events_ != nullptr || read_steps_.contains(read.label);
     if (out.why.empty() && shown && unexplained_ != nullptr) {
@@ -316,25 +339,6 @@ void Recorder::note_unanswered(const Operation& operation) {
   if (operation.kind != OperationKind::read || !read_steps_.contains(operation.label)) return;
   record_.reads.push_back(
       {.operation = operation, .stale = false, .expected_value = {}, .why = {}});
-}
-
-// The answer of most runs, without a replay: the node was down while the write was acknowledged and
-// long after, is a member again, and no mechanism could have brought the write later.
-std::string Recorder::why_if_plain(const Operation& read, const Operation& missed) const {
-  constexpr Duration kAnyDelay = 10s;  // a message that was sent before has arrived, or will not
-  if (!read.direct || !schedule_.node.sync.mechanisms.empty()) return {};
-  if (!world_.node(read.served_by).member) return {};
-  if (!world_.map().owns(read.served_by, world_.partition_of_key(read.key))) return {};
-  const auto absences = absences_.find(read.served_by);
-  if (absences == absences_.end()) return {};
-  for (const Span& down : absences->second) {
-    const bool throughout =
-        down.from <= missed.invoked && down.until && *down.until - *missed.returned >= kAnyDelay;
-    if (!throughout) continue;
-    return told_of(missed) + "; " + told_of(read.served_by, down) +
-           ", and nothing has brought it since";
-  }
-  return {};
 }
 
 // ---- Metrics -------------------------------------------------------------------------------

@@ -19,8 +19,8 @@
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/convergence.hpp"
 #include "sim/run/fewest_copies.hpp"
-#include "sim/run/journeys.hpp"
 #include "sim/run/stale_time.hpp"
+#include "sim/run/why.hpp"
 
 namespace rejoin::sim {
 
@@ -36,6 +36,13 @@ class Recorder {
   };
   Recorder(const Schedule& schedule, const World& world, RunRecord& record, const Wanted& wanted);
 
+  // Before the world absorbs the fact.
+  void before_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+    if (rows_due_ == kForever) return;
+    if (at > rows_due_ ||
+        is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact))
+      close_rows(at, source, fact);
+  }
   // After the world has absorbed the fact.
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
     // The most frequent ones are nothing to it.
@@ -49,6 +56,7 @@ class Recorder {
   void on_step_fired(std::size_t step, MonotonicTime at);
   void on_step_completed(std::size_t step, MonotonicTime at);
   void on_step_injected(std::size_t step, const std::string& says, const Injection& injection);
+  void on_step_expired(std::size_t step, MonotonicTime at);
   // Once, when the run has ended, for each of those.
   void on_step_did(std::size_t step, std::uint64_t did);
   // Once, when the run has ended: metrics and traffic.
@@ -57,13 +65,14 @@ class Recorder {
  private:
   const std::vector<NodeSnapshot>& row();
   void take_row(std::size_t transition);
+  void complete_row(std::size_t transition, bool writes, bool starts_nodes);
+  void close_rows(MonotonicTime at, const FactSource& source, const Fact& fact);
   void take_late_rows();
   void take_rows_of(NodeId returned);
   void take_cells_of(NodeId started, MonotonicTime at);
   void on_read(const Operation& read);
   void note_unanswered(const Operation& operation);
   void add_answers();
-  [[nodiscard]] std::string why_if_plain(const Operation& read, const Operation& missed) const;
   void count(const FactSource& source, const Fact& fact);
   void note(MonotonicTime at, const FactSource& source, const Fact& fact);
   void keep_history(const Fact& fact);
@@ -87,13 +96,15 @@ class Recorder {
   // Rows that are taken later than their step completes, but before the next step fires: a write
   // that one replica has acknowledged is still on its way to the others; nodes that restart are
   // shown when they are back in the cluster, or, where the next step does not wait for that, as
-  // they are when their process runs.
+  // they are when their process runs. A row is never taken more than a second late, or after a
+  // process has started or stopped for another reason.
   struct LateRow {
     std::set<NodeId> awaited;
     bool taken = false;  // when one of them was back
     bool over = false;   // the next step has fired
   };
   std::map<std::size_t, LateRow> late_rows_;
+  MonotonicTime rows_due_ = kForever;                // of the first late row that is not over
   FlatMap<std::size_t, RequestId> operations_;       // index into record_.history
   std::map<RequestId, MonotonicTime> given_up_;      // operations that were abandoned
   std::set<std::string> read_steps_;                 // labels

@@ -118,6 +118,7 @@ class Runner final : public KernelListener, public TimelineListener {
 
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& told) override {
+    recorder_.before_fact(at, source, told);
     // The history that is kept is the one that is judged.
     const Fact& fact = judges_.on_fact(at, event, source, told);
     if (events_ != nullptr) events_->after_fact(at, source, fact);
@@ -138,6 +139,7 @@ class Runner final : public KernelListener, public TimelineListener {
     recorder_.on_step_fired(step, kernel_.now());
   }
   void on_completed(std::size_t step) override { recorder_.on_step_completed(step, kernel_.now()); }
+  void on_expired(std::size_t step) override { recorder_.on_step_expired(step, kernel_.now()); }
   void on_injected(std::size_t step, const std::string& says, const Injection& injection) override {
     recorder_.on_step_injected(step, says, injection);
     const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);

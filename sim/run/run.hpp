@@ -17,7 +17,7 @@ struct RunEvents;  // model/run_events.hpp
 
 namespace rejoin::sim {
 
-struct WrongRead;  // sim/run/journeys.hpp
+struct WrongRead;  // sim/run/why.hpp
 
 struct Reached;
 struct Sightings;

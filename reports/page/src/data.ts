@@ -81,8 +81,11 @@ export interface Label {
   nodes: Pick<NodeSpan, 'state' | 'leader' | 'keys' | 'stale' | 'missing'>[];
 }
 
-/** `dead`: down, still a member. `offline`: down, no member. `evicted`: up, no member. */
-export type NodeState = 'alive' | 'dead' | 'offline' | 'syncing' | 'evicted';
+/**
+ * `dead`: down, still a member. `offline`: down, no member. `evicted`: up, no member.
+ * `unstarted`: it has never run.
+ */
+export type NodeState = 'alive' | 'dead' | 'offline' | 'syncing' | 'evicted' | 'unstarted';
 
 export interface NodeLife {
   name: string;

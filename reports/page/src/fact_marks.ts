@@ -6,6 +6,7 @@ import type { RunData } from './data';
 import type { Shown } from './shown';
 import type { Boxes } from './boxes';
 import { within } from './axis';
+import { is_up } from './condition';
 import { grave, short_name, weight } from './facts';
 import { colour } from './theme';
 import { font, type Scale } from './timeline';
@@ -135,5 +136,5 @@ export function name_facts(
 
 function is_down(run: RunData, host: number, at: number): boolean {
   const span = run.nodes[host]?.spans.find((each) => each.from <= at && at < each.to);
-  return span?.state === 'dead' || span?.state === 'offline';
+  return span !== undefined && !is_up(span);
 }

@@ -7,6 +7,7 @@ import type { Make } from '../view';
 import { median } from 'd3-array';
 import { linear, make_axis, within, type Axis } from '../axis';
 import { Boxes } from '../boxes';
+import { is_up } from '../condition';
 import { axis_control, segmented, zoom_control } from '../controls';
 import { h } from '../dom';
 import { count, plural } from '../format';
@@ -90,7 +91,7 @@ export const spacetime: Make<RunData> = (run, store) => {
         if (span.to < scale.from || span.from > scale.to) continue;
         const x = Math.max(scale.left, scale.x(span.from));
         const end = Math.min(scale.right, scale.x(span.to));
-        if (span.state === 'dead' || span.state === 'offline') hatch(ctx, x, y, end - x, height);
+        if (!is_up(span)) hatch(ctx, x, y, end - x, height);
         if (span.leader) {
           ctx.fillStyle = colour('leader');
           ctx.fillRect(x, y, end - x, 2);
