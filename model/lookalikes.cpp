@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
 #include <utility>
 
 #include "model/utf8.hpp"
@@ -83,15 +82,6 @@ std::string digit_of(char32_t code) {
     if (zero <= code && code < zero + 10) return {static_cast<char>('0' + (code - zero))};
   }
   return {};
-}
-
-// Of one whole sequence.
-char32_t code_point(std::string_view sequence) {
-  const auto byte = [&](std::size_t at) { return static_cast<std::uint8_t>(sequence[at]); };
-  if (sequence.size() == 1) return byte(0);
-  char32_t out = byte(0) & (0xFFU >> (sequence.size() + 1));
-  for (std::size_t at = 1; at < sequence.size(); ++at) out = (out << 6U) | (byte(at) & 0x3FU);
-  return out;
 }
 
 std::string in_hex(char32_t code) {

@@ -23,6 +23,21 @@ std::size_t utf8_length(std::string_view text) {
   return length;
 }
 
+char32_t code_point(std::string_view sequence) {
+  const auto byte = [&](std::size_t at) { return static_cast<std::uint8_t>(sequence[at]); };
+  if (sequence.size() == 1) return byte(0);
+  char32_t out = byte(0) & (0xFFU >> (sequence.size() + 1));
+  for (std::size_t at = 1; at < sequence.size(); ++at) out = (out << 6U) | (byte(at) & 0x3FU);
+  return out;
+}
+
+std::string_view utf8_prefix(std::string_view text, std::size_t bytes) {
+  for (std::size_t back = 1; back <= 3 && back <= bytes && bytes < text.size(); ++back) {
+    if (utf8_length(text.substr(bytes - back)) > back) return text.substr(0, bytes - back);
+  }
+  return text.substr(0, bytes);
+}
+
 std::string as_utf8(std::string_view text, std::string_view replacement) {
   std::string out;
   for (std::size_t at = 0; at < text.size();) {

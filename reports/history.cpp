@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/utf8.hpp"
 #include "reports/page.hpp"
 #include "reports/values.hpp"
 
@@ -81,7 +82,7 @@ std::vector<std::string> elements_of(const std::string& text) {
 std::string edn_text(const std::string& text) {
   constexpr std::string_view kDigits = "0123456789abcdef";
   std::string out = "\"";
-  for (const char c : text) {
+  for (const char c : as_utf8(text, "\uFFFD")) {  // EDN is UTF-8, and has no escape for a byte
     const auto byte = static_cast<unsigned char>(c);
     if (c == '"' || c == '\\') {
       out += '\\';

@@ -1,6 +1,7 @@
 #include "reports/html.hpp"
 
 #include "model/check.hpp"
+#include "model/printable.hpp"
 #include "reports/markup.hpp"
 
 namespace rejoin::reports {
@@ -28,7 +29,7 @@ void append_part(std::string& out, std::string_view name, std::string_view title
     out += page_script();
   } else {
     CHECK_THAT(name == "data");
-    append_data(out, json);
+    append_data(out, json_for_display(json));
   }
 }
 
@@ -63,9 +64,9 @@ std::string live_page(std::string_view title, std::string_view setup, std::strin
   leave_out_text_after("<title>");
   out += xml_text(title);
   leave_out_text_after("id=\"rejoin-setup\">");
-  append_data(out, setup);
+  append_data(out, escape_controls(setup));
   leave_out_text_after("id=\"rejoin-data\">");
-  append_data(out, json);
+  append_data(out, json_for_display(json));
   return out.append(rest);
 }
 

@@ -2,17 +2,24 @@
 
 #include <algorithm>
 
+#include "model/printable.hpp"
 #include "model/utf8.hpp"
 
 namespace rejoin::reports {
 
+std::string one_line(std::string_view text) {
+  std::string out(text);
+  std::replace_if(
+      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  return escape_line(out);
+}
+
 std::string xml_text(std::string_view given) {
-  const std::string text = as_utf8(given, "\uFFFD");
+  const std::string text = escape_controls(as_utf8(given, "\uFFFD"));
   std::string out;
   for (std::size_t at = 0; at < text.size();) {
     const std::string_view one = std::string_view(text).substr(at, utf8_length(text.substr(at, 4)));
     at += one.size();
-    const auto code = static_cast<unsigned char>(one.front());
     if (one == "&") {
       out += "&amp;";
     } else if (one == "<") {
@@ -21,8 +28,6 @@ std::string xml_text(std::string_view given) {
       out += "&gt;";
     } else if (one == "\"") {
       out += "&quot;";
-    } else if (code < 0x20 && one != "\n" && one != "\t") {
-      out += '?';
     } else if (one == "\uFFFE" || one == "\uFFFF") {
       out += '?';
     } else {
@@ -47,7 +52,8 @@ bool begins_reference(std::string_view text, std::size_t at) {
 
 }  // namespace
 
-std::string markdown_cell(std::string_view text) {
+std::string markdown_cell(std::string_view given) {
+  const std::string text = one_line(given);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
@@ -61,7 +67,7 @@ std::string markdown_cell(std::string_view text) {
     } else if (c == '&') {
       out += "&amp;";
     } else {
-      out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
+      out += c;
       if (begins_reference(text, i)) out += "&#8203;";  // a space of no width
     }
   }
@@ -70,11 +76,11 @@ std::string markdown_cell(std::string_view text) {
 
 std::string markdown_code(std::string_view text) {
   std::string out = "<code>";
-  for (const char c : text) {
+  for (const char c : one_line(text)) {
     if (kMarkdown.find(c) != std::string_view::npos || c == '<' || c == '>' || c == '&') {
       out += "&#" + std::to_string(static_cast<int>(c)) + ";";
     } else {
-      out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
+      out += c;
     }
   }
   return out + "</code>";
@@ -88,7 +94,7 @@ std::string markdown_block(std::string_view text) {
     longest = std::max(longest, run);
   }
   const std::string fence(longest + 1, '`');
-  return fence + "\n" + std::string(text) + "\n" + fence + "\n";
+  return fence + "\n" + escape_controls(text) + "\n" + fence + "\n";
 }
 
 }  // namespace rejoin::reports

@@ -6,9 +6,12 @@
 
 namespace rejoin::reports {
 
+/// Line breaks and tabs become spaces, and other control characters are escaped.
+[[nodiscard]] std::string one_line(std::string_view text);
+
 /// For content and for attributes in double quotes, of HTML, too. A byte that is no UTF-8 becomes
-/// U+FFFD, and what XML cannot hold at all a question mark. Source: XML 1.0 (fifth edition),
-/// sections 2.2 and 2.4.
+/// U+FFFD, control characters are escaped, and U+FFFE and U+FFFF become question marks. Source:
+/// XML 1.0 (fifth edition), sections 2.2 and 2.4.
 [[nodiscard]] std::string xml_text(std::string_view text);
 
 /// For a line or a cell of a table as GitHub shows it: nothing ends the cell or the row, is markup,

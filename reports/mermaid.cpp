@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "reports/markup.hpp"
 #include "reports/pictures.hpp"
 
 namespace rejoin::reports {
@@ -12,17 +13,16 @@ namespace {
 
 // What ends a message, begins a comment or an entity, or is markup is written as an entity. So is
 // the first letter of `end`, which would close a block.
-std::string escaped(std::string_view text) {
+std::string escaped(std::string_view given) {
+  const std::string text = one_line(given);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     const bool word_before = i > 0 && (std::isalnum(static_cast<unsigned char>(text[i - 1])) != 0);
     const bool word_after =
         i + 3 < text.size() && (std::isalnum(static_cast<unsigned char>(text[i + 3])) != 0);
-    if (static_cast<unsigned char>(c) < 0x20) {
-      out += ' ';
-    } else if (c == '#' || c == ';' || c == '<' || c == '>' || c == '&' || c == '%' || c == '{' ||
-               c == '}' || c == '"' || c == '`') {
+    if (c == '#' || c == ';' || c == '<' || c == '>' || c == '&' || c == '%' || c == '{' ||
+        c == '}' || c == '"' || c == '`') {
       out += fmt::format("#{};", static_cast<int>(c));
     } else if (!word_before && !word_after && text.substr(i, 3) == "end") {
       out += "#101;";

@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "model/check.hpp"
+#include "model/printable.hpp"
 
 namespace rejoin::reports {
 
@@ -34,19 +35,10 @@ std::string_view ansi(Paint paint) {
 
 // Invariant 2. Line breaks of a text are spaces to us, who wrap it anew.
 std::string clean(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '\n' || c == '\t') {
-      out += ' ';
-    } else if (byte < 0x20 || byte == 0x7f) {
-      out += fmt::format("\\x{:02x}", byte);
-    } else {
-      out += c;
-    }
-  }
-  return out;
+  std::string out(text);
+  std::replace_if(
+      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\t'; }, ' ');
+  return escape_line(out);
 }
 
 struct CodeRange {
@@ -217,6 +209,26 @@ void Page::table(const Table& raw) {
   const std::vector<std::size_t> widths = column_widths(table, width_);
   if (titled) row(titles, table, widths);
   for (const auto& cells : table.rows) row(cells, table, widths);
+}
+
+std::string escape_around_colours(std::string_view text) {
+  constexpr std::string_view kReset = "\x1b[0m";
+  std::string out;
+  for (std::size_t at = text.find('\x1b'); at != text.npos; at = text.find('\x1b')) {
+    out += escape_controls(text.substr(0, at));
+    text.remove_prefix(at);
+    const std::size_t end = std::min(text.find_first_of("\x1b\n", 1), text.size());
+    std::string_view colour;
+    for (const Paint paint : {Paint::strong, Paint::good, Paint::bad, Paint::warn, Paint::dim}) {
+      if (text.starts_with(ansi(paint)) && text.substr(end).starts_with(kReset))
+        colour = ansi(paint);
+    }
+    out += colour;
+    out += escape_controls(text.substr(colour.size(), end - colour.size()));
+    if (!colour.empty()) out += kReset;
+    text.remove_prefix(end + (colour.empty() ? 0 : kReset.size()));
+  }
+  return out + escape_controls(text);
 }
 
 std::string counted(std::uint64_t number, std::string_view noun) {

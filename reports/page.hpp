@@ -65,6 +65,10 @@ class Page {
 // Lines of at most `width` columns, broken at spaces; never empty.
 [[nodiscard]] std::vector<std::string> wrap(std::string_view text, std::size_t width);
 
+// escape_controls for output that may hold coloured pages. Only the sequences that a Page writes
+// stay: one of its colours, reset on the same line.
+[[nodiscard]] std::string escape_around_colours(std::string_view text);
+
 // `1 read`, `2 reads`.
 [[nodiscard]] std::string counted(std::uint64_t number, std::string_view noun);
 // `1 message lost`, `20 messages lost`, `2 crashes`: the first word is counted.

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "reports/markup.hpp"
 #include "reports/pictures.hpp"
 #include "reports/run_page.hpp"
 
@@ -28,13 +29,6 @@ std::string host_name(const std::string& name) {
   std::string out = name;
   std::replace(out.begin(), out.end(), ' ', '-');
   return out;
-}
-
-std::string one_line(std::string text) {
-  for (char& c : text) {
-    if (static_cast<unsigned char>(c) < 0x20) c = ' ';
-  }
-  return text;
 }
 
 class Log {

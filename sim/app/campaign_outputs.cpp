@@ -9,6 +9,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
+#include "model/printable.hpp"
 #include "reports/campaign.hpp"
 #include "reports/campaign_page.hpp"
 #include "reports/html.hpp"
@@ -132,7 +133,9 @@ void CampaignOutputs::finish(const std::vector<CampaignRecord>& records) {
   }
 }
 
-void CampaignOutputs::put(const Target& target, std::string_view text) {
+void CampaignOutputs::put(const Target& target, std::string_view given) {
+  const std::string safe = escape_controls(given);
+  std::string_view text = safe;
   while (!text.empty() && !failure_) {
     const ::ssize_t n = ::write(target.file, text.data(), text.size());
     if (n < 0 && errno == EINTR) continue;

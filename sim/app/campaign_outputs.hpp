@@ -42,7 +42,7 @@ class CampaignOutputs {
     int file = -1;
   };
 
-  void put(const Target& target, std::string_view text);
+  void put(const Target& target, std::string_view given);
   void write_summary(const std::string& text);
 
   std::vector<Target> targets_;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "model/check.hpp"
+#include "model/printable.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/app/sync_words.hpp"
 #include "sim/run/check.hpp"
@@ -32,7 +33,7 @@ std::string text_of(const sim::Diagnostics& diagnostics) {
 // Once: `compare` loads a file for every strategy and value.
 void print_note(const std::string& note) {
   static std::set<std::string> told;
-  if (told.insert(note).second) print_error("note: " + note + "\n");
+  if (told.insert(note).second) print_error("note: " + escape_line(with_excerpts(note)) + "\n");
 }
 
 tl::expected<Job, std::string> load_file(const std::string& typed, const Selection& selection,

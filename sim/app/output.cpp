@@ -5,6 +5,8 @@
 
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "model/printable.hpp"
+#include "reports/page.hpp"
 #include "sim/app/commands.hpp"
 
 namespace rejoin::app {
@@ -19,8 +21,8 @@ bool is_set(const char* variable) {
 }  // namespace
 
 std::string error_text(std::string_view what, std::string_view hint) {
-  std::string out = "error: " + std::string(what) + "\n";
-  if (!hint.empty()) out += "  hint: " + std::string(hint) + "\n";
+  std::string out = "error: " + with_excerpts(what) + "\n";
+  if (!hint.empty()) out += "  hint: " + with_excerpts(hint) + "\n";
   return out;
 }
 
@@ -35,12 +37,16 @@ std::string hint_of(std::string_view name, const std::vector<std::string>& known
 }
 
 void print(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
+  const bool is_coloured = text.find('\x1b') != std::string_view::npos && wants_colour();
+  const std::string safe =
+      is_coloured ? reports::escape_around_colours(text) : escape_controls(text);
+  std::fwrite(safe.data(), 1, safe.size(), stdout);
 }
 
 void print_error(std::string_view text) {
   std::fflush(stdout);  // in the order in which they were said
-  std::fwrite(text.data(), 1, text.size(), stderr);
+  const std::string safe = escape_controls(text);
+  std::fwrite(safe.data(), 1, safe.size(), stderr);
 }
 
 bool wants_colour() {

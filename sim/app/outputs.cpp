@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "model/printable.hpp"
 #include "reports/history.hpp"
 #include "reports/html.hpp"
 #include "reports/pictures.hpp"
@@ -373,7 +374,7 @@ std::optional<std::string> Outputs::write(const std::vector<Finished>& all) {
   for (const Target& target : targets_) {
     if (is_picture(target.kind)) continue;  // drawn when its run ended
     if (target.path == "-") {
-      print(together(target.kind, all));
+      print(escape_controls(together(target.kind, all)));  // these never have colours
     } else if (target.file != nullptr) {
       if (!replace_content(target.file->descriptor, together(target.kind, all))) {
         return cannot_text("write", target.path, errno);

@@ -8,6 +8,8 @@
 #include <cstdio>
 
 #include "model/listing.hpp"
+#include "model/printable.hpp"
+#include "model/utf8.hpp"
 
 namespace rejoin::app {
 
@@ -81,7 +83,8 @@ void ProgressLine::show(std::string line) {
   if (!on_) return;
   // The last column stays free: a terminal may wrap a line that fills it.
   const std::size_t width = std::max<std::size_t>(width_of(STDERR_FILENO), 20) - 1;
-  if (line.size() > width) line = line.substr(0, width - 3) + "...";
+  line = escape_line(line);
+  if (line.size() > width) line = std::string(utf8_prefix(line, width - 3)) + "...";
   std::fprintf(stderr, "\r\033[K%s", line.c_str());
   std::fflush(stderr);
   shown_ = true;

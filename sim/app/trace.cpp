@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "model/printable.hpp"
 #include "protocols/node/component.hpp"
 #include "sim/app/commands.hpp"
 
@@ -100,7 +101,7 @@ std::vector<std::string> kind_names() {
 std::string to_text(const TraceLine& line) {
   const std::int64_t us = line.at.time_since_epoch().count() / 1000;
   return fmt::format("{:>5}.{:06}s {:>7}  {:<9} {}", us / 1'000'000, us % 1'000'000, line.event,
-                     line.host, line.what);
+                     line.host, escape_line(line.what));
 }
 
 tl::expected<TraceFilter, std::string> TraceFilter::parse(std::string_view text) {

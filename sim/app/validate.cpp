@@ -1,6 +1,7 @@
 // `rejoin validate`: is a scenario file right?
 #include <algorithm>
 
+#include "model/printable.hpp"
 #include "reports/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"
@@ -25,7 +26,7 @@ ExitStatus execute(const ValidateCommand& command) {
       continue;
     }
     const Schedule schedule = job.schedule(job.first_seed);
-    print(job.file + ": valid. " + schedule.name + ": " +
+    print(escape_line(job.file + ": valid. " + schedule.name) + ": " +
           reports::counted(schedule.timeline.size(), "step") + ", " +
           reports::counted(schedule.cluster.nodes, "node") + ", seed " +
           std::to_string(job.first_seed) + ", " + reports::counted(job.trials, "trial") + "\n");

@@ -1,18 +1,17 @@
 // How a complaint is printed: as compilers do, so that editors find the place.
 #include <algorithm>
 
+#include "model/printable.hpp"
+#include "model/utf8.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
 
 namespace {
 
-bool continues_character(char c) {
-  return (static_cast<unsigned char>(c) & 0xc0U) == 0x80U;
-}
-
 // The part of a line around a column (in characters), at most kWidth characters, and where the
-// column is in that part. Control characters become spaces: the caret must stay below its place.
+// column is in that part. Tabs become spaces, and the column moves with the escapes of other
+// control characters: the caret must stay below its place.
 struct Excerpt {
   static constexpr int kWidth = 120;
   std::string text;
@@ -23,12 +22,14 @@ Excerpt excerpt(const std::string& line, int column) {
   const int first = std::max(1, column - (2 * Excerpt::kWidth) / 3);
   Excerpt out{.text = {}, .column = column - first + 1};
   int character = 0;
-  for (const char c : line) {
-    if (!continues_character(c)) ++character;
-    if (character < first) continue;
+  for (std::string_view rest = line; !rest.empty();) {
+    const std::string_view one = rest.substr(0, std::max<std::size_t>(utf8_length(rest), 1));
+    rest.remove_prefix(one.size());
+    if (++character < first) continue;
     if (character >= first + Excerpt::kWidth) break;
-    const auto byte = static_cast<unsigned char>(c);
-    out.text += byte < 0x20 || byte == 0x7f ? ' ' : c;
+    const std::string shown = one == "\t" ? " " : escape_line(one);
+    if (shown != one && character < column) out.column += static_cast<int>(shown.size()) - 1;
+    out.text += shown;
   }
   return out;
 }
@@ -36,11 +37,12 @@ Excerpt excerpt(const std::string& line, int column) {
 }  // namespace
 
 std::string to_text(const Diagnostic& diagnostic) {
-  std::string out = diagnostic.file;
+  const auto shown = [](const std::string& text) { return escape_line(with_excerpts(text)); };
+  std::string out = shown(diagnostic.file);
   if (diagnostic.line > 0) {
     out += ":" + std::to_string(diagnostic.line) + ":" + std::to_string(diagnostic.column);
   }
-  out += (out.empty() ? "error: " : ": error: ") + diagnostic.message + "\n";
+  out += (out.empty() ? "error: " : ": error: ") + shown(diagnostic.message) + "\n";
   if (diagnostic.line > 0 && !diagnostic.source_line.empty()) {
     const Excerpt part = excerpt(diagnostic.source_line, diagnostic.column);
     const std::string number = std::to_string(diagnostic.line);
@@ -48,7 +50,7 @@ std::string to_text(const Diagnostic& diagnostic) {
     out += "  " + number + " | " + part.text + "\n";
     out += margin + " | " + std::string(static_cast<std::size_t>(part.column - 1), ' ') + "^\n";
   }
-  if (!diagnostic.hint.empty()) out += "  hint: " + diagnostic.hint + "\n";
+  if (!diagnostic.hint.empty()) out += "  hint: " + shown(diagnostic.hint) + "\n";
   return out;
 }
 

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "model/params.hpp"
+#include "model/printable.hpp"
+#include "model/utf8.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/keys.hpp"
 
@@ -75,7 +77,8 @@ std::string scalar_text(const std::string& text, bool quoted = false) {
       out += c;
     }
   }
-  return out + "\"";
+  // `\xNN` would be a character in YAML, so bytes that are not UTF-8 are replaced.
+  return escape_controls(as_utf8(out, "\uFFFD")) + "\"";
 }
 
 std::string flow(const Tree& tree) {

@@ -7,6 +7,8 @@
 
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "model/printable.hpp"
+#include "model/utf8.hpp"
 
 namespace rejoin::sim {
 
@@ -91,7 +93,8 @@ std::string found(const Tree& tree) {
     case Tree::Kind::null:
       return "nothing";
     case Tree::Kind::scalar:
-      if (tree.text.size() > shown) return "`" + tree.text.substr(0, shown) + "...`";
+      if (tree.text.size() > shown)
+        return "`" + std::string(utf8_prefix(tree.text, shown)) + "...`";
       return "`" + tree.text + "`";
     case Tree::Kind::list:
       return "a list";
@@ -156,8 +159,8 @@ void Problems::add(const Mark& mark, std::string message, std::string hint) {
       out.column = column_in_characters(out.source_line, mark.column);
     }
   }
-  out.message = std::move(message);
-  out.hint = std::move(hint);
+  out.message = escape_line(with_excerpts(message));
+  out.hint = escape_line(with_excerpts(hint));
   if (const std::string odd = told_apart(mark); !odd.empty()) {
     out.hint = odd + (out.hint.empty() ? "" : "; ") + out.hint;  // it is the cause
   }

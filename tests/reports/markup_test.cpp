@@ -10,7 +10,7 @@ namespace {
 TEST_CASE("in XML nothing of a text is markup, and what XML cannot hold is told") {
   CHECK(xml_text("a<b> & \"c\"") == "a&lt;b&gt; &amp; &quot;c&quot;");
   CHECK(xml_text("one\ntwo\tthree") == "one\ntwo\tthree");
-  CHECK(xml_text(std::string("a\0b\x1b", 4)) == "a?b?");
+  CHECK(xml_text(std::string("a\0b\x1b", 4)) == "a\\x00b\\x1b");
   CHECK(xml_text("\uFFFE \u00e9") == "? \u00e9");
   CHECK(xml_text("cut \xc3") == "cut \uFFFD");
 }
