@@ -1,14 +1,18 @@
 // The program `rejoin`, and, with the planted bugs compiled in, `rejoin-hunt`.
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <filesystem>
+#include <new>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "model/input_error.hpp"
 #include "model/mutant.hpp"
 #include "sim/app/command_line.hpp"
 #include "sim/app/commands.hpp"
@@ -23,6 +27,8 @@ using rejoin::app::ExitStatus;
 // run").
 bool bisecting = false;
 
+bool replaying = false;  // this is the second process of --verify
+
 int code_of(ExitStatus status) {
   constexpr int kSkip = 125;
   const bool judged = status < ExitStatus::bad_input || status == ExitStatus::interrupted;
@@ -32,6 +38,37 @@ int code_of(ExitStatus status) {
 // A CHECK that failed, having said so, ends the process by abort: that is a failure of our own.
 extern "C" void on_abort(int /*signal*/) {
   ::_exit(code_of(ExitStatus::own_failure));
+}
+
+// Reports the exception that is being handled, and returns the exit status for it.
+int report_exception() {
+  try {
+    throw;
+  } catch (const std::bad_alloc&) {
+    if (replaying) return rejoin::app::kReplayOutOfMemory;
+    rejoin::app::report_out_of_memory();
+  } catch (const rejoin::InputError& error) {
+    rejoin::app::print_error(rejoin::app::error_text(error.what()));
+    return code_of(ExitStatus::bad_input);
+  } catch (const std::exception& failure) {
+    rejoin::app::print_error(
+        rejoin::app::error_text("a failure of rejoin itself: " + std::string(failure.what())));
+  }
+  return code_of(ExitStatus::own_failure);
+}
+
+// An allocation that fails in a destructor or a noexcept function never reaches main.
+std::terminate_handler default_terminate = nullptr;
+[[noreturn]] void on_terminate() {
+  try {
+    if (std::current_exception()) throw;
+  } catch (const std::bad_alloc&) {
+    ::_exit(report_exception());
+  } catch (...) {
+    default_terminate();
+  }
+  default_terminate();
+  std::abort();
 }
 
 #ifdef REJOIN_HUNT
@@ -63,7 +100,12 @@ ExitStatus act(std::vector<std::string> words) {
     rejoin::app::print_error(command.error());
     return ExitStatus::bad_input;
   }
-  return std::visit([](const auto& chosen) { return rejoin::app::execute(chosen); }, *command);
+  replaying = std::holds_alternative<rejoin::app::ReplayCommand>(*command);
+  const ExitStatus status =
+      std::visit([](const auto& chosen) { return rejoin::app::execute(chosen); }, *command);
+  // A run that had too little memory says nothing about the system, so neither 0 nor 1 is true.
+  const bool lacked_memory = rejoin::app::report_workers_out_of_memory();
+  return lacked_memory ? std::max(status, ExitStatus::own_failure) : status;
 }
 
 }  // namespace
@@ -71,7 +113,8 @@ ExitStatus act(std::vector<std::string> words) {
 int main(int argc, char** argv) {
   std::signal(SIGABRT, on_abort);
   std::signal(SIGXFSZ, SIG_IGN);  // a write beyond the limit fails, and whoever wrote says so
-  ExitStatus status = ExitStatus::own_failure;
+  default_terminate = std::set_terminate(on_terminate);
+  int code = 0;
   try {
 #ifndef REJOIN_HUNT
     // A project that adds plugins has a program of another name, in a folder where no shell looks.
@@ -79,18 +122,14 @@ int main(int argc, char** argv) {
     const bool is_other = typed.filename() != "rejoin";
     rejoin::app::set_program_words(is_other ? rejoin::app::shell_word(typed.string()) : "rejoin");
 #endif
-    status = act({argv + (argc > 0 ? 1 : 0), argv + argc});
-  } catch (const std::bad_alloc&) {
-    rejoin::app::print_error(
-        rejoin::app::error_text("out of memory: " + to_clause(rejoin::app::memory_limit())));
-  } catch (const std::exception& failure) {
-    rejoin::app::print_error(
-        rejoin::app::error_text("a failure of rejoin itself: " + std::string(failure.what())));
+    code = code_of(act({argv + (argc > 0 ? 1 : 0), argv + argc}));
+  } catch (const std::exception&) {
+    code = report_exception();
   }
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
     rejoin::app::print_error(
         rejoin::app::error_text("standard output cannot be written", "is its disk full?"));
-    status = ExitStatus::own_failure;
+    code = code_of(ExitStatus::own_failure);
   }
-  return code_of(status);
+  return code;
 }

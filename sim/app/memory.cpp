@@ -3,8 +3,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <cstdio>
 #include <fstream>
+#include <new>
 
+#include "reports/page.hpp"
+#include "sim/app/commands.hpp"
 #include "sim/explore/workers.hpp"
 
 namespace rejoin::app {
@@ -24,6 +28,23 @@ sim::MemoryLimit memory_limit(bool of_worker) {
   if (::getrlimit(RLIMIT_DATA, &limit) == 0) lower(limit.rlim_cur, "one run may take");
   if (of_worker) lower(sim::WorkerOptions().memory_max_bytes, "one run may take");
   return least;
+}
+
+void report_out_of_memory() noexcept {
+  try {
+    print_error(error_text("out of memory: " + to_clause(memory_limit())));
+  } catch (const std::bad_alloc&) {
+    std::fputs("error: out of memory\n", stderr);
+  }
+}
+
+bool report_workers_out_of_memory() {
+  const std::uint64_t runs = sim::Workers::out_of_memory_count();
+  if (runs == 0) return false;
+  print_error(error_text(
+      "out of memory in " + reports::counted(runs, "run") + ": " + to_clause(memory_limit(true)),
+      "such a run has no verdict; allow more memory, lower -j, or make the scenario smaller"));
+  return true;
 }
 
 }  // namespace rejoin::app

@@ -17,9 +17,13 @@
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
+#include <exception>
+#include <fstream>
+#include <new>
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/input_error.hpp"
 
 namespace rejoin::sim {
 
@@ -106,7 +110,76 @@ std::chrono::nanoseconds time_of(::pid_t process) {
   return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
 }
 
+// Exit statuses by which a worker says why it ends. A library under test may exit with any status,
+// so each counts only together with its last line on standard error.
+constexpr int kInputErrorStatus = 2;
+constexpr int kOutOfMemoryStatus = 12;
+constexpr const char* kInputErrorLine = "input error: ";
+constexpr const char* kOutOfMemoryLine = "out of memory (std::bad_alloc)";
+constexpr const char* kOutOfMemoryEnding = "out of memory";
+
+std::uint64_t tasks_out_of_memory = 0;
+std::terminate_handler inherited_terminate = nullptr;
+
+// In a worker. It allocates nothing.
+[[noreturn]] void exit_out_of_memory() {
+  ::rlimit data{};
+  ::rlimit space{};
+  ::getrlimit(RLIMIT_DATA, &data);
+  ::getrlimit(RLIMIT_AS, &space);
+  const ::rlim_t bytes = std::min(data.rlim_cur, space.rlim_cur);
+  std::fputs(kOutOfMemoryLine, stderr);
+  if (bytes != RLIM_INFINITY) {
+    std::fprintf(stderr, ": %s %llu MiB",
+                 bytes == data.rlim_cur ? "one run may take" : "`ulimit -v` allows",
+                 static_cast<unsigned long long>(bytes >> 20U));
+  }
+  std::fputs("\n", stderr);
+  ::_exit(kOutOfMemoryStatus);
+}
+
+// An allocation that fails in a destructor or a noexcept function cannot be caught.
+[[noreturn]] void on_worker_terminate() {
+  try {
+    if (std::current_exception()) throw;
+  } catch (const std::bad_alloc&) {
+    exit_out_of_memory();
+  } catch (...) {
+    inherited_terminate();
+  }
+  inherited_terminate();
+  std::abort();
+}
+
+// How many processes the kernel has killed for lack of memory, in any cgroup (Linux 4.13).
+std::uint64_t kernel_oom_kills() {
+  std::ifstream counters("/proc/vmstat");
+  std::uint64_t count = 0;
+  for (std::string name; counters >> name >> count;) {
+    if (name == "oom_kill") return count;
+  }
+  return 0;
+}
+
+// `status` is waitpid's. Throws the InputError that the worker reported, if any.
+Workers::Death death_of(int status, bool hung, std::string words) {
+  const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
+  const std::size_t error = words.rfind(kInputErrorLine);
+  if (code == kInputErrorStatus && error != std::string::npos) {
+    throw InputError(words.substr(error + std::strlen(kInputErrorLine)));
+  }
+  const bool lacked_memory =
+      code == kOutOfMemoryStatus && words.find(kOutOfMemoryLine) != std::string::npos;
+  return {.hung = hung,
+          .last_words = std::move(words),
+          .ending = lacked_memory ? kOutOfMemoryEnding : ending_of(status)};
+}
+
 }  // namespace
+
+std::uint64_t Workers::out_of_memory_count() {
+  return tasks_out_of_memory;
+}
 
 Workers::Workers(const WorkerOptions& options, Work work)
     : options_(options), work_(std::move(work)), workers_(options.count) {
@@ -146,11 +219,15 @@ void Workers::serve(int line, int words) const noexcept {
   // The parent decides what an interrupt of the terminal means.
   std::signal(SIGINT, SIG_IGN);
   std::signal(SIGTERM, SIG_IGN);
+  inherited_terminate = std::set_terminate(on_worker_terminate);
   const ::rlimit no_core{0, 0};
   ::setrlimit(RLIMIT_CORE, &no_core);
   if (options_.memory_max_bytes != 0 && !kSanitized) {
     // Of data, not of address space: what is mapped and never touched by a library costs nothing.
-    const ::rlimit memory{options_.memory_max_bytes, options_.memory_max_bytes};
+    ::rlimit memory{};
+    ::getrlimit(RLIMIT_DATA, &memory);
+    memory.rlim_cur = std::min<::rlim_t>(memory.rlim_cur, options_.memory_max_bytes);
+    memory.rlim_max = memory.rlim_cur;
     ::setrlimit(RLIMIT_DATA, &memory);
   }
   ::dup2(words, STDERR_FILENO);
@@ -159,17 +236,17 @@ void Workers::serve(int line, int words) const noexcept {
   ::dup2(nowhere, STDOUT_FILENO);
   std::array<std::uint8_t, kLengthBytes> length{};
   while (read_all(line, length)) {
-    Bytes task(static_cast<std::size_t>(length_of(length)));
-    if (!read_all(line, task)) break;
     // Of each task its own words.
     (void)::ftruncate(STDERR_FILENO, 0);
     ::lseek(STDERR_FILENO, 0, SEEK_SET);
     try {
-      if (!write_frame(line, work_(task))) break;
+      Bytes task(static_cast<std::size_t>(length_of(length)));
+      if (!read_all(line, task) || !write_frame(line, work_(task))) break;
     } catch (const std::bad_alloc&) {
-      std::fprintf(stderr, "out of memory (std::bad_alloc): one run may take %llu MiB\n",
-                   static_cast<unsigned long long>(options_.memory_max_bytes >> 20U));
-      std::abort();
+      exit_out_of_memory();
+    } catch (const InputError& error) {
+      std::fprintf(stderr, "%s%s", kInputErrorLine, error.what());
+      ::_exit(kInputErrorStatus);
     }
   }
   ::_exit(0);
@@ -277,12 +354,15 @@ std::optional<Workers::Answer> Workers::bury(Worker& worker, bool hung) {
   const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
   if (killed && !worker.again) {
     waiting_.push_front({.task = *worker.task, .what = std::move(worker.what), .again = true});
+    oom_kills_ = kernel_oom_kills();
   } else {
-    out = Answer{
-        .task = *worker.task,
-        .reply = {},
-        .death = Death{
-            .hung = hung, .last_words = last_words_of(worker.words), .ending = ending_of(status)}};
+    Death death = death_of(status, hung, last_words_of(worker.words));
+    if (killed && !hung && kernel_oom_kills() > oom_kills_) {
+      death.ending = kOutOfMemoryEnding;
+      death.last_words += "out of memory: the kernel killed the process\n";
+    }
+    if (death.ending == kOutOfMemoryEnding) ++tasks_out_of_memory;
+    out = Answer{.task = *worker.task, .reply = {}, .death = std::move(death)};
     --open_;
   }
   worker.task.reset();

@@ -8,6 +8,7 @@
 // 4. No worker outlives this process, however that ends.
 // 5. A death that the machine may be to blame for is none until it has happened twice: a task that
 //    hung, or whose process was killed from outside, is begun anew once.
+// 6. An InputError in a worker is thrown again by `next`: it ends the command, not one task.
 //
 // Time is the worker's own: a machine that sleeps, a terminal that was stopped and neighbours that
 // are busy make nobody hang.
@@ -54,7 +55,7 @@ class Workers {
   struct Death {
     bool hung = false;
     std::string last_words;  // on standard error, the last 64 KiB
-    std::string ending;      // `signal 6 (Aborted)`, `exit status 1`
+    std::string ending;      // `signal 6 (Aborted)`, `exit status 1`, `out of memory`
   };
   struct Answer {
     std::uint64_t task = 0;
@@ -80,6 +81,8 @@ class Workers {
   void abandon();
   // Processes that could not be made; then nothing works.
   [[nodiscard]] bool failed() const { return failed_; }
+  // How many tasks have died for lack of memory, in all workers that this process ever had.
+  [[nodiscard]] static std::uint64_t out_of_memory_count();
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -118,6 +121,7 @@ class Workers {
   std::deque<Waiting> waiting_;
   std::size_t open_ = 0;
   bool failed_ = false;
+  std::uint64_t oom_kills_ = 0;  // the kernel's count when a killed task was last begun anew
 };
 
 }  // namespace rejoin::sim

@@ -11,6 +11,7 @@
 #include "sim/run/contradictions.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/system.hpp"
+#include "sim/run/value_memory.hpp"
 #include "sim/run/workload.hpp"
 
 namespace rejoin::sim {
@@ -232,8 +233,23 @@ std::string to_clause(const MemoryLimit& limit) {
 }
 
 std::optional<Complaint> lack_of_memory(const Schedule& schedule, const MemoryLimit& limit) {
-  const std::uint64_t bytes = system_of(schedule)->memory_bytes();
-  if (bytes <= limit.bytes) return std::nullopt;
+  const std::unique_ptr<System> system = system_of(schedule);
+  const std::uint64_t bytes = system->memory_bytes();
+  if (bytes <= limit.bytes) {
+    // An external system, which has no estimate for its nodes, stores values in its own way.
+    const std::uint32_t copies =
+        bytes == 0 ? 0 : std::min(schedule.node.partitioning.replication, schedule.cluster.nodes);
+    const ValueMemory values = value_memory(schedule, copies, limit.bytes - bytes);
+    if (values.largest == nullptr || values.bytes <= limit.bytes - bytes) return std::nullopt;
+    return Complaint{
+        .where = values.largest->where,
+        .what = "the values of this scenario (" + memory_text(values.written_bytes) + " in " +
+                grouped(values.writes) + " writes) need about " +
+                memory_text(bytes + values.bytes) + " of memory, and " + to_clause(limit),
+        .allowed =
+            "lower `value-size`, or the number of operations or keys; the history keeps "
+            "each value that is written or read, and each replica stores its own copy"};
+  }
   return Complaint{.where = {},
                    .what = grouped(std::uint64_t{schedule.cluster.nodes}) + " nodes with " +
                            grouped(std::uint64_t{schedule.node.partitioning.partitions}) +

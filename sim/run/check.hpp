@@ -29,7 +29,8 @@ struct MemoryLimit {
 };
 // `this machine has 8.0 GiB`.
 [[nodiscard]] std::string to_clause(const MemoryLimit& limit);
-// With the estimate, when the nodes of a schedule without other complaints would take more.
+// With the estimate, when the nodes and values of a schedule without other complaints would take
+// more.
 [[nodiscard]] std::optional<Complaint> lack_of_memory(const Schedule& schedule,
                                                       const MemoryLimit& limit);
 

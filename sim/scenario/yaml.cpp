@@ -65,6 +65,7 @@ class Builder final : public YAML::EventHandler {
     if (known == anchors_.end()) {
       refuse(place, "an alias inside the very value that it names");
     }
+    check_copy(place, known->second.first, frames_.size());
     Tree copy = known->second.first;
     count(place, known->second.second - 1);
     copy.mark = place;
@@ -122,6 +123,19 @@ class Builder final : public YAML::EventHandler {
     if (values_ <= kValuesMax) return;
     refuse(at, "more than " + std::to_string(kValuesMax) + " values, aliases expanded");
   }
+  // A copy of `tree` inside `depth` lists or maps. Aliases must not get around the bounds.
+  void check_copy(const Mark& at, const Tree& tree, std::size_t depth) {
+    if (depth == kDepthMax && (tree.is_list() || tree.is_map())) {
+      refuse(at, "nested more than " + std::to_string(kDepthMax) + " deep, aliases expanded");
+    }
+    copied_bytes_ += tree.text.size();
+    for (const Tree& item : tree.items) check_copy(at, item, depth + 1);
+    for (const Entry& entry : tree.entries) {
+      copied_bytes_ += entry.key.size();
+      check_copy(at, entry.value, depth + 1);
+    }
+    if (copied_bytes_ > kCopiedBytesMax) refuse(at, "more than 50 MB of text, aliases expanded");
+  }
   void take_key(const Mark& at, const std::string& key) {
     count(at, 1);
     Frame& frame = frames_.back();
@@ -159,6 +173,7 @@ class Builder final : public YAML::EventHandler {
     if (frame.anchor != 0) {
       // The copy counts, too: nested anchors are as costly as aliases.
       count(frame.tree.mark, values);
+      check_copy(frame.tree.mark, frame.tree, 0);
       anchors_.insert_or_assign(frame.anchor, std::pair(frame.tree, values));
     }
     add(std::move(frame.tree), 0);
@@ -190,6 +205,7 @@ class Builder final : public YAML::EventHandler {
   std::vector<std::size_t> started_;                                // values before each open frame
   std::map<YAML::anchor_t, std::pair<Tree, std::size_t>> anchors_;  // and how many values
   std::size_t values_ = 0;
+  std::size_t copied_bytes_ = 0;
   int documents_ = 0;
 };
 

@@ -12,6 +12,7 @@ namespace rejoin::sim {
 
 inline constexpr std::size_t kFileBytesMax = 10'000'000;
 inline constexpr std::size_t kValuesMax = 200'000;
+inline constexpr std::size_t kCopiedBytesMax = 50'000'000;  // of text, by anchors and aliases
 inline constexpr std::size_t kDepthMax = 32;
 
 // None when the text is not one YAML document; `problems` then says why. Duplicate and merge
