@@ -2,6 +2,7 @@
 // like none of these is refused: it would be one key, and all the others would be missing.
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "model/lookalikes.hpp"
@@ -120,8 +121,8 @@ std::vector<std::string> items_of(const std::string& text) {
 
 // The right spelling of what looks like several keys. `loose`: as with range_meant().
 std::string keys_meant(std::string_view typed, bool loose) {
-  const std::string text = plain(typed);
-  loose = loose || text != typed;
+  loose = loose || plain(typed) != typed;
+  const std::string text = without_thousands(plain(typed));
   const auto one = [loose](const std::string& item) {
     return range_meant(item, loose).value_or(item);
   };
@@ -175,6 +176,30 @@ bool is_odd(std::string_view key) {
   return false;
 }
 
+// In a list, YAML reads `key-1..key-1,000` as the range `key-1..key-1` and the key `000`.
+std::set<std::string> notes_on_thousands(const std::vector<Tree>& items) {
+  const auto is_group = [](const Tree& item) {
+    return !item.quoted && item.text.size() == 3 &&
+           item.text.find_first_not_of("0123456789") == std::string::npos;
+  };
+  std::set<std::string> out;
+  for (std::size_t at = 0; at + 1 < items.size(); ++at) {
+    const Tree& head = items[at];
+    const auto key = numbered_key(head.text);
+    if (head.quoted || !key || key->prefix.empty() || key->number > 999) continue;
+    std::string typed = head.text;
+    while (at + 1 < items.size() && is_group(items[at + 1]) &&
+           items[at + 1].mark.line == head.mark.line) {
+      typed += "," + items[++at].text;
+    }
+    if (typed == head.text) continue;
+    out.insert(to_text(head.mark) + ": a comma ends an item of a list, so `" + items[at].text +
+               "` in `" + typed + "` is a key of its own. Did you mean `" +
+               without_thousands(typed) + "`? If not, put it in quotes");
+  }
+  return out;
+}
+
 }  // namespace
 
 bool looks_like_several(const std::string& key) {
@@ -198,6 +223,7 @@ std::vector<Key> ScheduleReader::read_keys(const Tree& keys) {
   }
   if (keys.is_list() && keys.items.empty()) wrong(keys, "keys", "at least one key");
   if (!written_here_ && out.size() == 1) note_one_key(keys, out.front());
+  if (!written_here_) notes_.merge(notes_on_thousands(keys.items));
   return out;
 }
 

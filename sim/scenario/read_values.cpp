@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/lookalikes.hpp"
+#include "sim/scenario/bit_units.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/respell.hpp"
 #include "sim/scenario/selectors.hpp"
@@ -129,6 +130,9 @@ std::string ScheduleReader::hint_for(const Tree& value, const ParamSpec& spec) {
   if ((is_time || is_size) && is_bare_number(text) && text.size() < 20) {
     return "the unit is missing: " + text + (is_time ? "s or " : "B or ") + text +
            (is_time ? "ms?" : "KiB?");
+  }
+  if (is_size && (spec.name.ends_with("bandwidth") || spec.name == "rate")) {
+    if (std::string bits = hint_for_bits(text, true); !bits.empty()) return bits;
   }
   std::string meant = did_you_mean(text, [&spec](const std::string& other) {
     return parse_param(spec, as_written(other)).has_value();

@@ -7,6 +7,7 @@
 
 #include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "sim/scenario/bit_units.hpp"
 #include "sim/scenario/form.hpp"
 
 namespace rejoin::sim {
@@ -323,9 +324,21 @@ std::string plain(std::string_view typed) {
   return text.substr(first, text.find_last_not_of(around) + 1 - first);
 }
 
+std::string without_thousands(const std::string& text) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const bool separates =
+        text[at] == ',' && at > 0 && is_digit(text[at - 1]) &&
+        std::min(text.find_first_not_of("0123456789", at + 1), text.size()) == at + 4;
+    if (!separates) out += text[at];
+  }
+  return out;
+}
+
 std::string did_you_mean(std::string_view typed, const Accepts& accepts) {
   constexpr std::size_t forms_max = 200;
   if (typed.size() > kTypedMax) return {};
+  if (std::string bits = hint_for_bits(typed); !bits.empty() && accepts("1B")) return bits;
   std::vector<std::string> forms = {plain(typed)};
   for (const auto& step :
        {without_end, without_spaces, with_times,     with_others,   as_number,          as_name,
@@ -377,6 +390,9 @@ std::string hint_for_stray(const Entry& entry) {
   const std::string value = bare(before.substr(from));
   const std::string key = bare(entry.key);
   if (std::string number = joined(value, key); !number.empty()) return number;
+  if (const std::string whole = without_thousands(value + "," + key); whole == value + key) {
+    return "did you mean `" + whole + "`? a comma ends a value here";
+  }
   if (letters_of(value).empty() || letters_of(value) != letters_of(key)) return {};
   return "several values stand in brackets: `[" + value + ", " + key + "]`";
 }

@@ -20,6 +20,9 @@ using Accepts = std::function<bool(const std::string& text)>;
 // Without spaces and quotes around it, and with plain characters.
 [[nodiscard]] std::string plain(std::string_view typed);
 
+// `key-1,000` as `key-1000`: without the commas between a digit and three more.
+[[nodiscard]] std::string without_thousands(const std::string& text);
+
 // Commas end a value within braces: of `{ after: 1,5s }` the value is `1`, and `5s` is another key.
 // What is meant by the two, of the value; empty: no comma splits it.
 [[nodiscard]] std::string split_by_comma(const Tree& value);
