@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "model/json_depth.hpp"
 #include "reports/comparison.hpp"
 #include "reports/comparison_json_parts.hpp"
 #include "reports/comparison_words.hpp"
@@ -192,6 +193,7 @@ std::string baseline_json(const ComparisonRecord& record) {
 }
 
 tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) {
+  if (find_deep_json(text)) return tl::unexpected("is " + std::string(kJsonTooDeep));
   SavedBaseline out;
   try {
     const Json file = Json::parse(text);

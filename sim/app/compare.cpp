@@ -5,6 +5,7 @@
 
 #include "model/hash.hpp"
 #include "model/params.hpp"
+#include "model/printable.hpp"
 #include "reports/comparison.hpp"
 #include "reports/page.hpp"
 #include "sim/app/browser.hpp"
@@ -56,7 +57,8 @@ class Complaints {
     for (std::size_t at = text.find(sync); at != std::string::npos; at = text.find(sync, at)) {
       text.replace(at, sync.size(), "--sync ");
     }
-    if (!vary.empty() && !text.starts_with("--vary ")) text = "with " + cell + ":\n" + text;
+    const std::string with = "with " + with_excerpts(cell) + ":\n";
+    if (!vary.empty() && !text.starts_with("--vary ")) text = with + text;
     if (seen_.insert(text).second) text_ += text;
   }
   [[nodiscard]] const std::string& text() const { return text_; }

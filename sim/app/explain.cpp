@@ -1,5 +1,6 @@
 // `rejoin explain FILE`: why a run fails.
 #include "sim/explore/explain.hpp"
+#include "model/printable.hpp"
 
 #include "reports/explanation.hpp"
 #include "reports/html.hpp"
@@ -101,7 +102,7 @@ bool report(const Explanation& explanation, const Destinations& to, const std::s
       text = reports::html_page(explanation.scenario + ", explained", text);
     if (path == "-") {
       print(text);
-    } else if (const auto problem = sim::write_file(path, text)) {
+    } else if (const auto problem = sim::write_file(path, escape_controls(text))) {
       errors += error_text("--out: " + *problem);
     } else {
       print_error("wrote " + path + "\n");

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "model/json_depth.hpp"
 #include "model/params.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/history_file.hpp"
@@ -80,6 +81,8 @@ class JsonHistory {
   }
 
   bool read_line(std::uint64_t line) {
+    const auto deep = find_deep_json(std::string_view(text_).substr(begin_, end_ - begin_));
+    if (deep) return fail(begin_ + *deep, std::string(kJsonTooDeep));
     JsonLine object;
     try {
       object = JsonLine::parse(text_.begin() + static_cast<std::ptrdiff_t>(begin_),
@@ -91,6 +94,8 @@ class JsonHistory {
                     "it was cut off, or is still being written");
       }
       return fail(at, "this is no JSON", "an operation a line: " + std::string(kExample));
+    } catch (const JsonLine::out_of_range&) {
+      return fail(begin_, "a number in this line is too large", "write it as a string");
     }
     if (!object.is_object()) {
       const bool is_array = object.is_array();

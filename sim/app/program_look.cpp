@@ -10,6 +10,7 @@
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"
 #include "sim/app/terminal.hpp"
+#include "sim/hosting/deep_json.hpp"
 #include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
 
@@ -159,6 +160,7 @@ Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
 
 // Where in `answer` one of the values is; empty: nowhere.
 std::string place_in_json(const std::string& answer, const std::set<std::string>& values) {
+  sim::reject_deep_json(answer, "the server");
   const auto json = nlohmann::json::parse(answer, nullptr, false);
   if (!json.is_structured()) return {};
   const auto all = json.flatten();

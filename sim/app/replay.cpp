@@ -7,6 +7,7 @@
 #include "model/hash.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/app/second_process.hpp"
 #include "sim/app/trace.hpp"
 #include "sim/run/canonical.hpp"
@@ -115,6 +116,9 @@ Verification run_verified(const Schedule& schedule, const sim::RunOptions& optio
   out.difference = comparer.difference();
   if (!second.was_found()) {
     out.failure = "there is no program `" + program + "`";
+    out.difference.reset();
+  } else if (ended == fmt::format("ended with status {}", kReplayOutOfMemory)) {
+    out.failure = "out of memory in the second process: " + to_clause(memory_limit());
     out.difference.reset();
   } else if (!comparer.took()) {
     out.failure =

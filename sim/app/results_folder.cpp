@@ -9,6 +9,7 @@
 #include <ctime>
 #include <filesystem>
 
+#include "model/printable.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/app/commands.hpp"
 
@@ -76,6 +77,8 @@ std::optional<std::string> point_latest_at(const std::string& path) {
 }
 
 bool replace_content(int descriptor, std::string_view text) {
+  const std::string safe = escape_controls(text);
+  text = safe;
   if (::ftruncate(descriptor, 0) != 0 && errno != EINVAL) return false;  // a pipe has no length
   while (!text.empty()) {
     const ::ssize_t written = ::write(descriptor, text.data(), text.size());

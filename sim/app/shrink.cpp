@@ -1,6 +1,7 @@
 // `rejoin shrink`: the smallest scenario file that still fails in the same way.
 #include <filesystem>
 
+#include "model/printable.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"
@@ -114,7 +115,7 @@ ExitStatus execute(const ShrinkCommand& command) {
   const std::string yaml = file_of(*shrunk, *signature, portrait, command, job);
   if (command.save.empty()) {
     print(yaml);
-  } else if (const auto problem = sim::write_file(command.save, yaml)) {
+  } else if (const auto problem = sim::write_file(command.save, escape_controls(yaml))) {
     // It could be written when this began: what it took long to find is not lost.
     print(yaml);
     print_error(error_text(*problem));

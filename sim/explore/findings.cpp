@@ -15,6 +15,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "model/printable.hpp"
 #include "model/utf8.hpp"
 #include "sim/explore/beside.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -86,7 +87,7 @@ bool is_special(const std::string& path) {
 }
 
 std::string dumped(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return escape_controls(json.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
 // What `found:` has below that key, as failure_file writes it.
@@ -271,7 +272,7 @@ std::optional<std::string> Findings::save_schedule(const Signature& signature,
                                                    const std::string& yaml) {
   std::error_code error;
   fs::create_directories(folder_of(signature), error);
-  return write_file(folder_of(signature) + "/schedule.yaml", yaml);
+  return write_file(folder_of(signature) + "/schedule.yaml", escape_controls(yaml));
 }
 
 std::optional<std::string> Findings::save_shrunk(const Signature& signature,
@@ -281,7 +282,7 @@ std::optional<std::string> Findings::save_shrunk(const Signature& signature,
   fs::create_directories(folder_of(signature), error);
   // The trace first: a file that says that it was shrunk has one.
   if (auto problem = write_file(folder_of(signature) + "/trace.txt", trace)) return problem;
-  return write_file(folder_of(signature) + "/shrunk.yaml", yaml);
+  return write_file(folder_of(signature) + "/shrunk.yaml", escape_controls(yaml));
 }
 
 void Findings::set_aside(const Signature& signature) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "model/hash.hpp"
+#include "sim/hosting/deep_json.hpp"
 
 namespace rejoin::sim {
 
@@ -257,6 +258,7 @@ std::string ticket_of(const SystemRequest& request) {
 
 tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& machine,
                                           JsonNames& names) {
+  reject_deep_json(answer, "the handler");
   const Json actions = Json::parse(answer, nullptr, false);
   if (!actions.is_array()) {
     return tl::unexpected(

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "model/params.hpp"
+#include "model/printable.hpp"
+#include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/json_text.hpp"
 #include "sim/hosting/program.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -81,6 +83,7 @@ class JudgedBy final : public Invariant {
     std::vector<Json> wrong;
     std::istringstream lines(answer->text);
     for (std::string line; std::getline(lines, line);) {
+      reject_deep_json(line, "the program of `judged-by`");
       const Json list = Json::parse(line, nullptr, false);
       if (!list.is_array()) {
         return no_verdict(at, event,
@@ -100,7 +103,7 @@ class JudgedBy final : public Invariant {
  private:
   void no_verdict(MonotonicTime at, std::uint64_t event, const std::string& why,
                   const Program& program) {
-    Finding finding{.says = "the judge gave no verdict: " + why};
+    Finding finding{.says = "the judge gave no verdict: " + with_excerpts(why)};
     if (std::string words = program.last_words(); !words.empty()) {
       finding.evidence.push_back(std::move(words));
     }

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/check.hpp"
+#include "model/printable.hpp"
 #include "model/release.hpp"
 #include "reports/run_page.hpp"
 #include "sim/explore/shrink.hpp"
@@ -167,7 +168,7 @@ std::string answer(std::string_view question, const Tell& tell) {
   const Setup setup = setup_of(asked.at("setup"));
   const auto loaded = load(setup);
   if (!loaded) return dumped(problems_json(setup, loaded.error()));
-  if (what == "run") return run(setup, *loaded, asked.at("messages"), tell);
+  if (what == "run") return json_for_display(run(setup, *loaded, asked.at("messages"), tell));
   if (what == "shrink") return dumped(shrink(*loaded, tell));
   CHECK_THAT(what == "trial");
   return dumped(trial_json(sim::run_trial(loaded->schedule, {.expectations = setup.expectations})));

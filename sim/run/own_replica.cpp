@@ -283,7 +283,7 @@ class OwnReplica final : public Process, public Machine {
     // What it said last stands behind a line of its own.
     const std::size_t end = std::min(what.find('\n'), what.size());
     publish(fact::ProgramFailed{
-        .how = std::string(what.substr(0, end)),
+        .how = with_excerpts(what.substr(0, end)),
         .last_words = std::string(what.substr(std::min(end + 1, what.size())))});
     env_.halt(what.substr(0, end));
   }

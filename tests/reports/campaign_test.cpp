@@ -211,7 +211,7 @@ TEST_CASE("campaign: JUnit groups the seeds that passed, and escapes what is no 
   CHECK(is_balanced(xml));
   CHECK(has(xml, "<testsuites tests=\"6\" failures=\"4\" errors=\"0\">"));
   CHECK(has(xml, "name=\"1996 seeds that passed\""));
-  CHECK(has(xml, "message=\"value &quot;&lt;a&amp;b&gt;&quot; ? is &gt; 3\""));
+  CHECK(has(xml, "message=\"value &quot;&lt;a&amp;b&gt;&quot; \\x01 is &gt; 3\""));
   CHECK(count(xml, "<testcase ") == 6);
   CHECK(has(xml, "reproduce  rejoin run results/fuzz/x/"));
 }

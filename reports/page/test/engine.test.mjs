@@ -145,7 +145,7 @@ test('a run that outgrows the memory says so, and the next one runs', { skip }, 
   assert.match(JSON.stringify(refused), /about 302 GiB of memory, and the page has 1.0 GiB/);
   const text = `format: 1
 name: heavy
-timeline: [{ workload: { operations: 2000, keys: key-1..key-2000, mix: { write: 100% }, value-size: 1MiB } }]`;
+timeline: [{ workload: { for: 2m, think: 1ms, keys: key-1..key-2000, mix: { write: 100% }, value-size: 1MiB } }]`;
   assert.throws(() => ask('run', { text }), /1 GiB of memory/);
   assert.equal(ask('trial')[0].digest, digest_of('rejoin run t0-t5'));
 });

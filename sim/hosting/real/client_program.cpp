@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/json_text.hpp"
 #include "sim/hosting/real/plain_files.hpp"
 
@@ -45,6 +46,7 @@ void ClientProgram::ask(const SystemRequest& request, Answer answer) {
 }
 
 void ClientProgram::read(std::string_view line) {
+  reject_deep_json(line, "the client program");
   const auto json = nlohmann::json::parse(line, nullptr, false);
   const auto fail = [&](std::string_view why) {
     failure_("the client program wrote " + json_text(line) + ", " + std::string(why));

@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "sim/hosting/deep_json.hpp"
+
 namespace rejoin::sim::real {
 
 namespace {
@@ -176,6 +178,7 @@ std::optional<std::string> RequestForm::value_of(std::string_view body) const {
     while (body.ends_with('\n') || body.ends_with('\r')) body.remove_suffix(1);
     return std::string(body);
   }
+  reject_deep_json(body, "the server");
   const auto json = nlohmann::json::parse(body, nullptr, false);
   try {
     const auto& found = json.at(nlohmann::json::json_pointer(value_at_));

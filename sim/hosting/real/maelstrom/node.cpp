@@ -9,7 +9,9 @@
 #include <string>
 #include <utility>
 
+#include "model/printable.hpp"
 #include "model/system.hpp"
+#include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/hosting/real/maelstrom/services.hpp"
 #include "sim/hosting/real/maelstrom/workloads.hpp"
@@ -148,6 +150,7 @@ class MaelstromNode final : public GuestNode {
 
   // ---- What the node says ----
   void read(std::string_view line) {
+    reject_deep_json(line, "a Maelstrom node");
     const Json message = Json::parse(line, nullptr, false);
     const bool is_whole = message.is_object() && message.contains("dest") &&
                           message["dest"].is_string() && message.contains("body") &&
@@ -156,7 +159,7 @@ class MaelstromNode final : public GuestNode {
       return on_failure(
           "it wrote a line to standard output that is no message with `src`, `dest` "
           "and `body`; what is for people goes to standard error:\n" +
-          std::string(line));
+          printable(line));
     }
     const auto to = message["dest"].get<std::string>();
     if (to == kHarness) return greet(message["body"]);
