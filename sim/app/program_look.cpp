@@ -84,8 +84,9 @@ class TrialRuns {
 
   // The error is text for standard error.
   tl::expected<RunRecord, std::string> run(const RequestForms& forms, const std::string& timeline,
-                                           Listening& listening) const {
-    std::string system = "program: " + quoted(command_);
+                                           Listening& listening,
+                                           const std::string& more = {}) const {
+    std::string system = "program: " + quoted(command_) + more;
     if (!forms.write.empty()) system += ", write: " + quoted(forms.write);
     if (!forms.read.empty()) system += ", read: " + quoted(forms.read);
     const std::string text = "format: 1\ncluster: { nodes: " + std::to_string(nodes_) +
@@ -146,7 +147,7 @@ Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
       trials.run({.write = "GET " + at + "/{key}?{value}", .read = "redis " + at + " GET {key}"},
                  "  - { label: http, at: 5s, write: key-1 }\n"
                  "  - { label: redis, after: 1s, read: key-1 }\n",
-                 ignored);
+                 ignored, ", definitely-failed: 300..599");
   if (!record) return Protocol::unknown;
   for (const Operation& each : record->history) {
     const bool is_answered =

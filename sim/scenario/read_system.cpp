@@ -9,6 +9,43 @@
 
 namespace rejoin::sim {
 
+namespace {
+
+// Text parameters that a file may also write as a list, or headers as a map.
+bool takes_lines(std::string_view system, std::string_view param) {
+  const std::string name = normal_name(param);
+  return system == "program" && (name == "headers" || name == "acknowledged" ||
+                                 name == "not_found" || name == "definitely_failed");
+}
+
+// One line for each item, or `key: value` for each entry.
+Tree as_lines(const Entry& param, Problems& problems) {
+  const Tree& value = param.value;
+  const bool is_headers = same_name(param.key, "headers");
+  if (!value.is_list() && !(is_headers && value.is_map() && !is_pick(value))) return value;
+  Tree out = make_scalar("", value.mark);
+  out.quoted = true;
+  const auto add = [&](const std::string& prefix, const Tree& item) {
+    if (!item.is_scalar() || item.text.find('\n') != std::string::npos) {
+      problems.add(item.mark, "each item of `" + param.key + "` must be one line of text",
+                   is_headers ? "put it in quotes" : "");
+    }
+    out.text += (out.text.empty() ? "" : "\n") + prefix + item.text;
+  };
+  for (const Tree& item : value.items) add("", item);
+  for (const Entry& entry : value.entries) {
+    if (is_ignored(entry.key)) {
+      problems.add(entry.mark, "a key that starts with `x-` is a comment, and would not be sent",
+                   "start the name of the header with `X-`");
+    }
+    add(entry.key + ": ", entry.value);
+  }
+  if (out.text.empty()) out.text = "none";
+  return out;
+}
+
+}  // namespace
+
 void ScheduleReader::read_system(const Tree& value) {
   const Tree system = flat_system(value, vocabulary_);
   const std::vector<std::string> known = names_of(vocabulary_.systems);
@@ -41,6 +78,8 @@ void ScheduleReader::read_system(const Tree& value) {
     if (&entry == &named) continue;
     if (plugin->takes_settings && normal_name(entry.key) == "settings") {
       settings = &entry.value;
+    } else if (takes_lines(plugin->name, entry.key)) {
+      params.entries.push_back({entry.key, entry.mark, as_lines(entry, problems_)});
     } else {
       params.entries.push_back(entry);
     }

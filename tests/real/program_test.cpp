@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "model/system.hpp"
 #include "tests/real/rig.hpp"
 
 namespace rejoin::sim::real::program_test {
@@ -39,6 +40,9 @@ TEST_CASE("a guest is answered as by the real kernel") {
   REQUIRE(expected.back() == "done");
   Written written;
   (void)folder.run("{ program: \"" REJOIN_CONFORM " {data}\" }", kLong, 1, &written);
+  // One of its children aborts.
+  CHECK(std::erase_if(written.lines,
+                      [](const std::string& line) { return line.starts_with(kWarningLine); }) == 1);
   for (std::size_t n = 0; n < std::min(expected.size(), written.lines.size()); ++n) {
     CHECK(written.lines[n] == expected[n]);
   }
@@ -227,6 +231,37 @@ TEST_CASE("a program that cannot be what a node is says why") {
   says("patience: 1s", "`patience` is 3s or more");
   CHECK(refused("{ program: sleep 1000, needs: ./text }").empty());  // beside the scenario
   says("settings: { fsync: no }", "no command has {fsync}");
+}
+
+TEST_CASE("a child process that dies of a fault is reported, unless another process killed it") {
+  SKIP_WITHOUT_TRACING
+  const ScenarioFolder folder("child");
+  const auto warnings = [&folder](const std::string& script) {
+    folder.write("program.sh", script + "\nsleep 1000\n");
+    const RunRecord record = folder.run("{ program: sh program.sh }", kLong);
+    CHECK(failure_of(record).empty());
+    return record.warnings;
+  };
+  // With a parent that waits for it, and as an orphan.
+  for (const char* const script : {"sh -c 'kill -SEGV $$'", "(sh -c 'sleep 1; kill -SEGV $$' &)",
+                                   "/usr/bin/python3 -S -c 'import ctypes; ctypes.string_at(0)'"}) {
+    CAPTURE(script);
+    const std::vector<std::string> found = warnings(script);
+    REQUIRE(found.size() == 1);
+    CHECK(found.front().starts_with("node-1: a child process (/"));
+    CHECK(found.front().ends_with(") died of signal 11, Segmentation fault"));
+  }
+  CHECK(warnings("sh -c 'exit 1'; sh -c 'kill -TERM $$'").empty());
+  CHECK(warnings("sleep 9 & sleep 1; kill -ABRT $!; sleep 9 & kill -KILL $!; wait").empty());
+}
+
+TEST_CASE("the verdict names a program that ended, and not the step that waited for it") {
+  SKIP_WITHOUT_TRACING
+  const ScenarioFolder folder("ended");
+  const RunRecord record =
+      folder.run("{ program: \"sh -c 'exit 1'\" }", "timeline: [{ when: { logged: ready } }]");
+  CHECK(record.verdict == Verdict::fail);
+  CHECK(record.verdict_says.starts_with("broke programs-behave: node-1: it ended (exit status 1)"));
 }
 
 TEST_CASE("settings fill commands, and another version than the one tried is told of") {

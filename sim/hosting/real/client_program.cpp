@@ -42,6 +42,7 @@ void ClientProgram::ask(const SystemRequest& request, Answer answer) {
   std::string line = "{\"id\":" + std::to_string(id) + ",\"op\":" + json_text(op_of(request.kind)) +
                      ",\"key\":" + json_text(request.key);
   if (request.kind != OperationKind::read) line += ",\"value\":" + json_text(request.value);
+  if (request.direct) line += ",\"direct\":true";
   input_->push(line + "}\n");
 }
 

@@ -11,6 +11,7 @@
 #include <sstream>
 #include <utility>
 
+#include "model/printable.hpp"
 #include "sim/hosting/program.hpp"
 #include "sim/hosting/real/command_words.hpp"
 #include "sim/hosting/real/life.hpp"
@@ -287,6 +288,15 @@ void GuestNode::on_exit(int process, int status) {
   if (log_.has_failed()) return machine_.halt("the program ended (" + how + ")");
   on_failure("it ended (" + how + ")" +
              (status == 0 ? ": a server has to stay, and in the foreground" : ""));
+}
+
+void GuestNode::on_crash(const GuestProcess& process, int signal) {
+  // A supervisor may restart the process, so the node goes on.
+  const std::string line = std::string(kWarningLine) + to_name(machine_.node()) +
+                           ": a child process (" + printable(process.program) +
+                           ") died of signal " + std::to_string(signal) + ", " +
+                           ::strsignal(signal);
+  if (crashes_.insert(line).second) machine_.log(line);
 }
 
 void GuestNode::on_failure(std::string_view what) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,7 @@ class GuestNode : public Replica, public LinuxListener {
   // ---- LinuxListener ----
   void on_line(std::string_view line) final;
   void on_exit(int process, int status) final;
+  void on_crash(const GuestProcess& process, int signal) final;
   void on_failure(std::string_view what) final;
   void on_inexact(std::string_view why) final;
 
@@ -73,6 +75,8 @@ class GuestNode : public Replica, public LinuxListener {
   [[nodiscard]] Machine& machine() const { return machine_; }
   [[nodiscard]] const SystemOptions& options() const { return options_; }
   [[nodiscard]] Linux& os() { return *os_; }
+  // False from the moment that a crash or the end of the run starts to destroy them.
+  [[nodiscard]] bool has_programs() const { return os_ != nullptr; }
   [[nodiscard]] Network& network() { return network_; }
   [[nodiscard]] const Network& network() const { return network_; }
   [[nodiscard]] Nanoseconds now() const { return machine_.now().time_since_epoch().count(); }
@@ -96,6 +100,7 @@ class GuestNode : public Replica, public LinuxListener {
   Network network_;
   std::unique_ptr<Linux> os_;
   std::deque<std::string> last_lines_;
+  std::set<std::string> crashes_;  // that have been reported
   bool is_write_back_armed_ = false;
   bool is_inexact_ = false;
 };

@@ -61,6 +61,9 @@ class LinuxListener {
   // A program that was started here has ended; `status` as waitpid has it. With the first one,
   // whose id is 1, all ends.
   virtual void on_exit(int process, int status) = 0;
+  // A process that a program started has died of a fault signal, such as SIGSEGV, which no other
+  // process had sent to it.
+  virtual void on_crash(const GuestProcess& process, int signal) = 0;
   virtual void on_failure(std::string_view what) = 0;
   // From now on a replay may differ.
   virtual void on_inexact(std::string_view why) = 0;

@@ -20,6 +20,18 @@ namespace {
 
 constexpr int kThreadsMax = 2'000;  // at one time, of all processes
 
+// The bit of a signal that reports a bug in the process that gets it. 0 for other signals.
+std::uint64_t fault_bit(int signal) {
+  const bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL ||
+                        signal == SIGFPE || signal == SIGABRT || signal == SIGSYS ||
+                        signal == SIGTRAP;
+  return is_fault ? std::uint64_t{1} << static_cast<unsigned>(signal) : 0;
+}
+
+void note_sender(GuestProcess& process, int signal, const ::siginfo_t* about) {
+  if (about != nullptr && about->si_pid != process.id) process.sent_faults |= fault_bit(signal);
+}
+
 }  // namespace
 
 GuestThread& Linux::make_thread(GuestProcess& process, ::pid_t real) {
@@ -195,6 +207,10 @@ void Linux::end_process(GuestProcess& process) {
 
 void Linux::close_process(GuestProcess& process, int status) {
   process.status = status;
+  if (process.parent_id != 0 && !is_over_ && WIFSIGNALED(status) &&
+      (fault_bit(WTERMSIG(status)) & ~process.sent_faults) != 0) {
+    listener_.on_crash(process, WTERMSIG(status));
+  }
   for (auto& [id, timer] : process.timers) cancel_alarm(timer.alarm);
   for (const auto& [number, entry] : process.files->all()) entry.file->leave(process);
   process.files.reset();
@@ -245,6 +261,7 @@ long Linux::send_signal(GuestThread& thread, int signal, ::siginfo_t* about) {
     return 0;
   }
   if (signal == 0) return 0;
+  note_sender(*thread.process, signal, about);
   const bool is_handled = takes(thread, signal);
   ::siginfo_t plain = plain_signal(signal, 0);
   if (::syscall(SYS_rt_tgsigqueueinfo, thread.process->real, thread.real, signal,
@@ -265,6 +282,7 @@ long Linux::send_signal(GuestProcess& process, int signal, ::siginfo_t* about) {
   for (GuestThread* const each : process.threads) {
     if (takes(*each, signal)) return send_signal(*each, signal, about);
   }
+  note_sender(process, signal, about);
   // Nobody takes it now: it stays with the process, or does nothing.
   ::siginfo_t plain = plain_signal(signal, 0);
   if (::syscall(SYS_rt_sigqueueinfo, process.real, signal, about == nullptr ? &plain : about) !=

@@ -3,65 +3,32 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "model/check.hpp"
 #include "model/system.hpp"
 #include "sim/hosting/real/client_program.hpp"
+#include "sim/hosting/real/clients/caller.hpp"
+#include "sim/hosting/real/clients/scenario_forms.hpp"
 #include "sim/hosting/real/guest_node.hpp"
-#include "sim/hosting/real/request_forms.hpp"
-#include "sim/hosting/real/sockets.hpp"
 
 namespace rejoin::sim::real::program {
 
 namespace {
 
-constexpr std::pair<OperationKind, const char*> kForms[] = {{OperationKind::read, "read"},
-                                                            {OperationKind::write, "write"},
-                                                            {OperationKind::remove, "remove"}};
 constexpr Duration kAskReadyEvery = 100ms;
-
-// A client of the cluster, as the program sees it: one connection for one request.
-class Caller final : public FarEnd {
- public:
-  using Done = std::function<void(const RequestForm::Answer&)>;
-  Caller(const RequestForm& form, OperationKind kind, Done done)
-      : form_(form), kind_(kind), done_(std::move(done)) {}
-
-  void send(std::string data) override {
-    received_ += data;
-    look(false);
-  }
-  void finish() override { look(true); }
-  void reset() override { look(true); }
-  void taken(std::size_t /*bytes*/) override {}
-  [[nodiscard]] std::size_t room() const override { return std::size_t{1} << 20U; }
-
- private:
-  void look(bool has_ended) {
-    if (!done_) return;
-    const RequestForm::Answer answer = form_.read(kind_, received_, has_ended);
-    if (answer.is_whole) std::exchange(done_, {})(answer);
-  }
-  const RequestForm& form_;
-  const OperationKind kind_;
-  Done done_;
-  std::string received_;
-};
 
 class ProgramNode final : public GuestNode {
  public:
   ProgramNode(Machine& machine, const SystemOptions& options)
-      : GuestNode(machine, options, {"command", "client"}), tried_(text_param(options, "tried")) {
-    for (const auto& [kind, name] : kForms) {
-      const std::string text = text_param(options, name);
-      if (text.empty()) continue;
-      auto form = RequestForm::parse(text, text_param(options, "value"));
-      if (form) forms_.emplace(kind, std::move(*form));
-    }
+      : GuestNode(machine, options, {"command", "client"}),
+        tried_(text_param(options, "tried")),
+        caller_(machine, network(), [this] { return has_programs(); }) {
+    auto requests = ScenarioForms::of(options);
+    CHECK_THAT(requests.has_value());  // problem() has accepted them
+    requests_ = *std::move(requests);
   }
   ~ProgramNode() override { end_programs(); }
   ProgramNode(const ProgramNode&) = delete;
@@ -82,15 +49,18 @@ class ProgramNode final : public GuestNode {
       if (!problem.empty()) problem = "the client program: " + problem;
     }
     if (!problem.empty()) return on_failure(problem);
+    if (requests_.dollars_disagree()) {
+      machine().log(std::string(kSuspectLine) + requests_.dollar_notes().front());
+    }
     launched_ = now();
     ask_ready();
   }
   void on_own_timer() override { ask_ready(); }
   [[nodiscard]] bool is_ready() const override { return is_ready_; }
   void ask(const SystemRequest& request) override {
-    const auto form = forms_.find(request.kind);
-    if (form != forms_.end()) {
-      ask(request, form->second);
+    const auto form = requests_.forms.find(request.kind);
+    if (form != requests_.forms.end()) {
+      caller_.ask(*form->second, request);
     } else if (client_) {
       client_->ask(request, [this, request](const SystemAnswer& answer) {
         machine().answer(request, answer);
@@ -114,42 +84,11 @@ class ProgramNode final : public GuestNode {
                     kWarningLine, found, tried));
   }
 
-  // Null: nobody listens there.
-  std::shared_ptr<Stream> call(const RequestForm& form, const SystemRequest& request,
-                               Caller::Done done) {
-    const Endpoint at{.host = host_of(machine().node()), .port = form.port()};
-    const Endpoint from{.host = host_of(request.id.client), .port = network().free_port()};
-    Stream* const listener = network().listener_at(at, from.port);
-    if (listener == nullptr) return nullptr;
-    auto stream =
-        listener->offer(std::make_unique<Caller>(form, request.kind, std::move(done)), at, from);
-    if (stream) stream->on_bytes(form.bytes_for(request, to_name(machine().node())));
-    return stream;
-  }
-
-  void ask(const SystemRequest& request, const RequestForm& form) {
-    const auto answer = [this, request](const RequestForm::Answer& heard) {
-      if (!heard.refusal.empty()) note_refusal(heard.refusal);
-      if (heard.answer) machine().answer(request, *heard.answer);
-    };
-    if (call(form, request, answer)) return;
-    note_refusal("nobody listens on port " + std::to_string(form.port()));
-    machine().answer(request, {.result = ResultKind::unavailable});
-  }
-
-  // A line for each reason: reports show it beside what the program has written.
-  void note_refusal(const std::string& why) {
-    constexpr std::size_t kReasons = 10;
-    if (refusals_.size() < kReasons && refusals_.insert(why).second) {
-      machine().log("rejoin: a client was refused: " + why);
-    }
-  }
-
   void refuse(const SystemRequest& request) override {
-    note_refusal(has_listened_ ? "`ready` has not been answered yet"
-                               : "nobody listens on port " + std::to_string(ready_port_) +
-                                     "; open are " + network().open_ports());
-    GuestNode::refuse(request);
+    caller_.refuse(request, has_listened_
+                                ? "`ready` has not been answered yet"
+                                : "nobody listens on port " + std::to_string(ready_port_) +
+                                      "; open are " + network().open_ports());
   }
 
   [[nodiscard]] bool is_open(std::uint16_t port) const {
@@ -160,17 +99,10 @@ class ProgramNode final : public GuestNode {
   // Again and again, until the program is as the scenario says.
   void ask_ready() {
     if (is_ready_) return;
-    const std::string text = text_param(options(), "ready");
-    const bool asks = text.find(' ') != std::string::npos;
-    if (asks && !ready_form_) ready_form_ = RequestForm::parse(text, {}).value_or(RequestForm{});
-    const std::uint16_t port = asks ? ready_form_->port()
-                               : !text.empty()
-                                   ? static_cast<std::uint16_t>(std::stoi(text.substr(1)))
-                               : forms_.empty() ? 0
-                                                : forms_.begin()->second.port();
+    const std::uint16_t port = requests_.ready_port;
     ready_port_ = port;
     has_listened_ = has_listened_ || port == 0 || is_open(port);
-    if (asks) {
+    if (requests_.probe) {
       ask_for_ready();
     } else {
       is_ready_ = port == 0 || is_open(port);
@@ -189,21 +121,17 @@ class ProgramNode final : public GuestNode {
     constexpr Nanoseconds kAnswerWithin = 5'000'000'000;
     if (is_asking_ && now() - asked_ < kAnswerWithin) return;
     asked_ = now();
-    SystemRequest request;
-    request.id = {ClientId(1), 0};
-    request.kind = OperationKind::write;
-    const auto stream = call(*ready_form_, request, [this](const RequestForm::Answer& heard) {
+    is_asking_ = true;
+    caller_.probe(*requests_.probe, [this](bool is_ready) {
       is_asking_ = false;
-      if (heard.answer && heard.answer->result == ResultKind::ok) is_ready_ = true;
+      is_ready_ = is_ready_ || is_ready;
     });
-    is_asking_ = stream != nullptr;
   }
 
   std::string tried_;  // the version; empty: it has been compared, or need not be
-  std::map<OperationKind, RequestForm> forms_;
-  std::optional<RequestForm> ready_form_;
+  ScenarioForms requests_;
+  Caller caller_;
   std::unique_ptr<ClientProgram> client_;
-  std::set<std::string> refusals_;
   std::uint16_t ready_port_ = 0;
   Nanoseconds launched_ = 0;
   bool has_listened_ = false;
@@ -211,21 +139,6 @@ class ProgramNode final : public GuestNode {
   Nanoseconds asked_ = 0;
   bool is_ready_ = false;
 };
-
-std::string problem_of_request(const SystemOptions& options, const char* name,
-                               std::optional<OperationKind> kind) {
-  const std::string text = text_param(options, name);
-  if (text.empty()) return {};
-  if (std::string_view(name) == "ready" && text.find(' ') == std::string::npos) {
-    const bool is_port = text.size() > 1 && text.front() == ':' &&
-                         text.find_first_not_of("0123456789", 1) == std::string::npos;
-    return is_port ? "" : "`ready` is a port, `:8080`, or a request, `GET :8080/ready`";
-  }
-  const auto form = RequestForm::parse(text, {});
-  if (!form) return form.error();
-  const std::string lacks = kind ? form->lacks(*kind) : std::string();
-  return lacks.empty() ? "" : '`' + std::string(name) + "` " + lacks;
-}
 
 // `etcd, of Debian's package etcd-server`: the program, and words for whoever lacks it.
 std::string problem_of_needs(const SystemOptions& options) {
@@ -248,23 +161,28 @@ std::string problem(const SystemOptions& options) {
     wrong = problem_of_executable(options, "client");
     if (!wrong.empty()) return "for `client`, " + wrong;
   }
-  if (wrong.empty()) wrong = problem_of_request(options, "ready", std::nullopt);
-  for (const auto& [kind, name] : kForms) {
-    if (wrong.empty()) wrong = problem_of_request(options, name, kind);
+  if (!wrong.empty()) return wrong;
+  const auto requests = ScenarioForms::of(options);
+  return requests ? "" : requests.error();
+}
+
+std::vector<std::string> doubts(const SystemOptions& options) {
+  const auto requests = ScenarioForms::of(options);
+  if (!requests) return {};
+  std::vector<std::string> out = requests->dollar_notes();
+  if (!text_param(options, "value").empty() && !requests->forms.contains(OperationKind::read)) {
+    out.emplace_back("`value` has no effect without `read`");
   }
-  return wrong;
+  return out;
 }
 
 // What a scenario has to say before clients can do this.
 std::string lacks(const SystemOptions& options, OperationKind kind) {
   if (!text_param(options, "client").empty()) return {};
-  for (const auto& [form, name] : kForms) {
-    if (form != kind || !text_param(options, name).empty()) continue;
-    return '`' + std::string(name) + "`, how clients ask for it: " + name +
-           (kind == OperationKind::write ? ": \"PUT :8080/{key} {value}\""
-                                         : ": \"GET :8080/{key}\"");
-  }
-  return {};
+  const std::string name(form_param(kind));
+  if (name.empty() || !text_param(options, name).empty()) return {};
+  return '`' + name + "`, how clients ask for it: " + name +
+         (kind == OperationKind::write ? ": \"PUT :8080/{key} {value}\"" : ": \"GET :8080/{key}\"");
 }
 
 std::vector<ParamSpec> params() {
@@ -297,6 +215,7 @@ std::vector<ParamSpec> params() {
        .fallback = "false",
        .help = "a write that comes again takes effect once: clients try again",
        .choices = {}}};
+  for (ParamSpec& each : http_params()) out.push_back(std::move(each));
   for (ParamSpec& each : machine_params()) out.push_back(std::move(each));
   return out;
 }
@@ -313,7 +232,8 @@ std::vector<ParamSpec> params() {
      .lacks = lacks,
      .make = [](Machine& machine, const SystemOptions& options) -> std::unique_ptr<Replica> {
        return std::make_unique<ProgramNode>(machine, options);
-     }});
+     },
+     .doubts = doubts});
 
 }  // namespace
 

@@ -130,6 +130,7 @@ struct GuestProcess {
   std::map<int, ::rlimit> limits{};  // that it has changed
   std::optional<int> status{};       // when it has ended, as waitpid has it
   bool is_reaped = false;
+  std::uint64_t sent_faults = 0;     // fault signals that other processes have sent it, as bits
   std::vector<Waiter> awaited_by{};  // wait4 and its like, of a parent
   std::map<int, IntervalTimer> timers{};
   int last_timer = 0;

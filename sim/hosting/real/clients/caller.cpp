@@ -1,0 +1,176 @@
+#include "sim/hosting/real/clients/caller.hpp"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+
+#include <cstring>
+#include <memory>
+#include <sstream>
+#include <utility>
+
+#include "model/excerpt.hpp"
+#include "sim/hosting/real/sockets.hpp"
+
+namespace rejoin::sim::real {
+
+namespace {
+
+// The client follows no more than this in one try (protocols/client/client.cpp).
+constexpr unsigned kRedirectsBetweenNodesMax = 3;
+constexpr unsigned kRedirectsWithinNodeMax = 10;
+
+// The client's end of a connection.
+class ClientEnd final : public FarEnd {
+ public:
+  ClientEnd(Exchange exchange, std::function<bool()> is_running,
+            std::function<void(const Reply&)> done)
+      : exchange_(std::move(exchange)),
+        is_running_(std::move(is_running)),
+        done_(std::move(done)) {}
+
+  void send(std::string data) override { receive(data, StreamState::open); }
+  // A crash closes connections too, and must not complete a reply that has no length.
+  void finish() override { receive({}, is_running_() ? StreamState::closed : StreamState::reset); }
+  void reset() override { receive({}, StreamState::reset); }
+  void taken(std::size_t /*bytes*/) override {}
+  [[nodiscard]] std::size_t room() const override { return std::size_t{1} << 20U; }
+
+ private:
+  void receive(std::string_view data, StreamState state) {
+    if (!done_) return;
+    if (const auto reply = exchange_.receive(data, state)) std::exchange(done_, {})(*reply);
+  }
+  const Exchange exchange_;
+  const std::function<bool()> is_running_;
+  std::function<void(const Reply&)> done_;
+};
+
+// The content of SystemRequest::redirect.
+struct Referral {
+  unsigned count = 0;  // of the redirects between nodes in this try
+  Route route{};
+
+  [[nodiscard]] std::string encode() const {
+    return std::to_string(count) + ' ' + route.host + ' ' + std::to_string(route.port) +
+           (route.asking ? " 1 " : " 0 ") + route.target;
+  }
+  [[nodiscard]] static Referral decode(const std::string& text) {
+    Referral out;
+    std::istringstream(text) >> out.count >> out.route.host >> out.route.port >> out.route.asking >>
+        out.route.target;
+    return out;
+  }
+};
+
+}  // namespace
+
+void Caller::ask(const RequestForm& form, const SystemRequest& request) {
+  send({.form = &form,
+        .intent = intent_of(request.kind),
+        .request = request,
+        .route = request.redirect.empty()
+                     ? Route{.host = to_name(machine_.node()), .port = form.port()}
+                     : Referral::decode(request.redirect).route,
+        .done = [this, request](const Reply& reply) {
+          reply.redirect ? redirect(request, reply) : conclude(request, reply);
+        }});
+}
+
+void Caller::refuse(const SystemRequest& request, const std::string& why) {
+  conclude(request, Reply::of(ResultKind::unavailable, why));
+}
+
+void Caller::probe(const RequestForm& form, const std::function<void(bool)>& done) {
+  SystemRequest request;
+  request.id = {ClientId(1), 0};
+  send({.form = &form,
+        .intent = Intent::probe,
+        .request = request,
+        .route = {.host = to_name(machine_.node()), .port = form.port()},
+        .done = [done](const Reply& reply) {
+          done(reply.answer && reply.answer->result == ResultKind::ok);
+        }});
+}
+
+void Caller::send(const Call& call) {
+  const bool is_ipv6 = call.route.host.find(':') != std::string::npos;
+  const Endpoint at{.host = is_ipv6 ? six_of(machine_.node()) : host_of(machine_.node()),
+                    .port = call.route.port};
+  const Endpoint from{.host = host_of(call.request.id.client), .port = network_.free_port()};
+  const auto on_reply = [this, call](const Reply& reply) {
+    if (!reply.redirect || node_named(reply.redirect->host) != machine_.node()) {
+      return call.done(reply);
+    }
+    if (call.redirects == kRedirectsWithinNodeMax) {
+      return call.done(Reply::of(ResultKind::unavailable, "too many redirects: " + reply.why));
+    }
+    Call next = call;
+    next.route = *reply.redirect;
+    ++next.redirects;
+    send(next);
+  };
+  if (Stream* const listener = network_.listener_at(at, from.port)) {
+    Exchange exchange = call.form->begin(call.intent, call.request, call.route);
+    const std::string bytes = std::move(exchange.request);
+    const auto stream = listener->offer(
+        std::make_unique<ClientEnd>(std::move(exchange), is_running_, on_reply), at, from);
+    if (stream) return stream->on_bytes(bytes);
+  }
+  call.done(
+      Reply::of(ResultKind::unavailable, "nobody listens on port " + std::to_string(at.port)));
+}
+
+void Caller::redirect(const SystemRequest& request, const Reply& reply) {
+  const Referral next{.count = Referral::decode(request.redirect).count + 1,
+                      .route = *reply.redirect};
+  const NodeId node = node_named(next.route.host);
+  if (node.is_none()) {
+    return refuse(request, "redirected to " + excerpt(next.route.host) +
+                               ", which is not a node of the cluster");
+  }
+  if (request.direct) return refuse(request, "a direct read was redirected to " + to_name(node));
+  if (next.count > kRedirectsBetweenNodesMax) {
+    return refuse(request, "too many redirects: " + reply.why);
+  }
+  machine_.answer(request,
+                  {.result = ResultKind::none, .instead = node, .redirect = next.encode()});
+}
+
+void Caller::conclude(const SystemRequest& request, const Reply& reply) {
+  if (!is_running_() && !reply.answer) return;
+  if (!reply.answer) return note("the outcome of a write is unknown: " + reply.why);
+  const ResultKind result = reply.answer->result;
+  has_found_value_ = has_found_value_ || result == ResultKind::value;
+  // Replies for missing keys are alike, so a few suffice to show one for a key that exists.
+  constexpr std::size_t kMismatchesMax = 10;
+  if (!reply.mismatch.empty() && !has_found_value_ && mismatches_.size() < kMismatchesMax &&
+      mismatches_.insert(reply.mismatch).second) {
+    machine_.log(std::string(kSuspectLine) + reply.mismatch);
+  }
+  if (result == ResultKind::unavailable) {
+    if (is_running_()) note("a client was refused: " + reply.why);
+    // With `retries`, an earlier try of the same write may have taken effect.
+    const bool is_retry = request.attempt > Referral::decode(request.redirect).count + 1;
+    if (is_retry && request.kind != OperationKind::read) return;
+  }
+  machine_.answer(request, *reply.answer);
+}
+
+NodeId Caller::node_named(const std::string& host) const {
+  for (const NodeId node : machine_.nodes()) {
+    if (host == to_name(node) || host == to_text(host_of(node))) return node;
+  }
+  ::sockaddr_in6 ipv6{};
+  ipv6.sin6_family = AF_INET6;
+  if (::inet_pton(AF_INET6, host.c_str(), &ipv6.sin6_addr) != 1) return {};
+  ::sockaddr_storage address{};
+  std::memcpy(&address, &ipv6, sizeof ipv6);
+  return network_.node_at(endpoint_of(address).host);
+}
+
+void Caller::note(const std::string& line) {
+  constexpr std::size_t kNotesMax = 10;
+  if (notes_.size() < kNotesMax && notes_.insert(line).second) machine_.log("rejoin: " + line);
+}
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,60 @@
+// Sends the requests of clients to the program on one node, each on a new connection, and follows
+// redirects.
+//
+// Invariants:
+// 1. A redirect to another node goes back to the client, which then asks that node. It therefore
+//    crosses the simulated network, and faults affect it.
+// 2. A redirect had no effect, so a request whose redirect is not followed is refused.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+
+#include "model/system.hpp"
+#include "sim/hosting/real/clients/request_forms.hpp"
+#include "sim/hosting/real/network.hpp"
+
+namespace rejoin::sim::real {
+
+class Caller {
+ public:
+  // `is_running`: false while the programs of the node are being destroyed.
+  Caller(Machine& machine, Network& network, std::function<bool()> is_running)
+      : machine_(machine), network_(network), is_running_(std::move(is_running)) {}
+
+  // Answers the client, unless the outcome is unknown. The form must outlive the programs.
+  void ask(const RequestForm& form, const SystemRequest& request);
+  // Answers a request that was not sent to the program.
+  void refuse(const SystemRequest& request, const std::string& why);
+  void probe(const RequestForm& form, const std::function<void(bool is_ready)>& done);
+
+ private:
+  using Done = std::function<void(const Reply&)>;
+  struct Call {
+    const RequestForm* form = nullptr;
+    Intent intent{};
+    SystemRequest request{};
+    Route route{};
+    Done done{};
+    unsigned redirects = 0;  // within this node
+  };
+  // Follows redirects within this node. `done` gets those to other hosts.
+  void send(const Call& call);
+  void conclude(const SystemRequest& request, const Reply& reply);
+  void redirect(const SystemRequest& request, const Reply& reply);
+  // None: the host is not a node of the cluster.
+  [[nodiscard]] NodeId node_named(const std::string& host) const;
+  // Logs each distinct line once, up to a limit. Reports show it with the program's output.
+  void note(const std::string& line);
+
+  Machine& machine_;
+  Network& network_;
+  const std::function<bool()> is_running_;
+  std::set<std::string> notes_;
+  bool has_found_value_ = false;
+  std::set<std::string> mismatches_;
+};
+
+}  // namespace rejoin::sim::real

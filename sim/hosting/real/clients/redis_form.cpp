@@ -1,0 +1,229 @@
+// Commands in the Redis protocol (RESP2), and what their replies mean.
+#include <algorithm>
+#include <charconv>
+#include <initializer_list>
+#include <memory>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/excerpt.hpp"
+#include "sim/hosting/real/clients/request_forms.hpp"
+#include "sim/hosting/real/clients/templates.hpp"
+
+namespace rejoin::sim::real {
+
+namespace redis_form {
+namespace {
+
+// One reply. The elements of an array follow it as items of their own.
+struct Item {
+  char type = 0;            // one of `+-:$*`
+  std::int64_t number = 0;  // the integer, or the length of a bulk string or an array
+  std::string_view text{};  // the rest of the line, or the bulk string
+  [[nodiscard]] bool is_nil() const { return (type == '$' || type == '*') && number < 0; }
+};
+
+class Scan {
+ public:
+  explicit Scan(std::string_view bytes) : rest_(bytes) {}
+  [[nodiscard]] bool is_malformed() const { return is_malformed_; }
+
+  // None: the item is incomplete or malformed.
+  [[nodiscard]] std::optional<Item> next() {
+    constexpr std::size_t kLineMax = 65'536;
+    if (rest_.empty()) return std::nullopt;
+    Item out{.type = rest_.front()};
+    if (std::string_view("+-:$*").find(out.type) == std::string_view::npos) return malformed();
+    const std::size_t end = rest_.substr(0, kLineMax).find("\r\n");
+    if (end == std::string_view::npos) return rest_.size() < kLineMax ? std::nullopt : malformed();
+    out.text = rest_.substr(1, end - 1);
+    rest_.remove_prefix(end + 2);
+    if (out.type == '+' || out.type == '-') return out;
+    const char* const last = out.text.data() + out.text.size();
+    const auto [stop, error] = std::from_chars(out.text.data(), last, out.number);
+    if (error != std::errc{} || stop != last) return malformed();
+    if (out.type != ':' && out.number < -1) return malformed();
+    if (out.type != '$' || out.is_nil()) return out;
+    const auto size = static_cast<std::size_t>(out.number);
+    if (rest_.size() < size + 2) return std::nullopt;
+    if (rest_.substr(size, 2) != "\r\n") return malformed();
+    out.text = rest_.substr(0, size);
+    rest_.remove_prefix(size + 2);
+    return out;
+  }
+
+ private:
+  std::optional<Item> malformed() {
+    is_malformed_ = true;
+    return std::nullopt;
+  }
+  std::string_view rest_;
+  bool is_malformed_ = false;
+};
+
+bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::find(words, word) != words.end();
+}
+
+std::string shown(const Item& item) {
+  if (item.is_nil()) return "nil";
+  return item.type == '-' ? '-' + std::string(item.text) : item.type + excerpt(item.text);
+}
+
+// `MOVED 3999 10.0.0.2:6379`, or the same with ASK (Redis cluster specification, "Redirection and
+// resharding"). An empty host is that of the node that replied.
+std::optional<Route> redirect_in(std::string_view error, const Route& sent) {
+  std::istringstream words{std::string(error)};
+  std::string code;
+  std::string slot;
+  std::string endpoint;
+  words >> code >> slot >> endpoint;
+  const std::size_t colon = endpoint.rfind(':');
+  if ((code != "MOVED" && code != "ASK") || colon == std::string::npos) return std::nullopt;
+  const auto port = parse_port(endpoint.substr(colon + 1));
+  if (!port) return std::nullopt;
+  std::string host = endpoint.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  return Route{
+      .host = host.empty() ? sent.host : ascii_lower(host), .port = *port, .asking = code == "ASK"};
+}
+
+class RedisForm final : public RequestForm {
+ public:
+  RedisForm(std::uint16_t port, std::vector<std::string> words, const FormOptions& shared)
+      : RequestForm(port, templates_of(words), shared),
+        words_(std::move(words)),
+        command_(ascii_lower(words_.front())) {}
+
+  [[nodiscard]] bool is_http() const override { return false; }
+
+  [[nodiscard]] Exchange begin(Intent intent, const SystemRequest& request,
+                               const Route& route) const override {
+    std::string bytes = route.asking ? "*1\r\n$6\r\nASKING\r\n" : "";
+    bytes += '*' + std::to_string(words_.size()) + "\r\n";
+    for (const std::string& each : words_) {
+      // A hash tag, as in `{{key}}`, starts like a JSON object and is none.
+      const bool is_json = syntax_of_body(each) == Syntax::json && each.find('"') != each.npos;
+      const std::string word = fill_template(each, is_json ? Syntax::json : Syntax::raw, request);
+      bytes += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    }
+    return {.request = std::move(bytes),
+            .receive = [this, intent, route, received = std::string()](std::string_view data,
+                                                                       StreamState state) mutable {
+              received += data;
+              return read(intent, route, received, state);
+            }};
+  }
+
+ private:
+  static std::string templates_of(const std::vector<std::string>& words) {
+    std::string out;
+    for (const std::string& word : words) out += word + ' ';
+    return out;
+  }
+
+  [[nodiscard]] std::optional<Reply> read(Intent intent, const Route& sent,
+                                          std::string_view received, StreamState state) const {
+    Scan scan(received);
+    std::optional<Item> item = scan.next();
+    if (item && sent.asking) item = scan.next();
+    // MGET, HMGET and LRANGE wrap the value of one key in an array.
+    if (item && intent == Intent::read && item->type == '*' && item->number == 1) {
+      item = scan.next();
+    }
+    if (item) return interpret(intent, *item, sent);
+    if (scan.is_malformed() || received.size() > kReplyBytesMax) {
+      return Reply::inconclusive(intent, "the reply is not in the Redis protocol");
+    }
+    if (state == StreamState::open) return std::nullopt;
+    return Reply::inconclusive(intent, "the connection ended without a complete reply");
+  }
+
+  [[nodiscard]] Reply interpret(Intent intent, const Item& item, const Route& sent) const {
+    if (item.type == '-') {
+      if (auto next = redirect_in(item.text, sent)) return {.redirect = next, .why = shown(item)};
+      return had_no_effect(item.text) ? Reply::of(ResultKind::unavailable, shown(item))
+                                      : Reply::inconclusive(intent, shown(item));
+    }
+    if (intent == Intent::probe) return Reply::of(ResultKind::ok);
+    if (intent == Intent::read) {
+      if (item.is_nil() || (item.type == '*' && item.number == 0)) {
+        return Reply::of(ResultKind::not_found);
+      }
+      if (item.type == '$' || item.type == '+') return value_in(item.text);
+      return Reply::inconclusive(intent, "the reply " + shown(item) + " is not a single value");
+    }
+    const std::optional<bool> written = was_written(item);
+    if (written == true) return Reply::of(ResultKind::ok);
+    const std::string why = "the reply " + shown(item) + " to " + excerpt(words_.front());
+    if (written == false) return Reply::of(ResultKind::unavailable, why + " means not written");
+    return Reply::inconclusive(intent, why + " is not known to be an acknowledgement");
+  }
+
+  // Redis sends these errors before it executes a command (processCommand in server.c,
+  // clusterRedirectClient in cluster.c), or when the command has only checked its arguments.
+  [[nodiscard]] bool had_no_effect(std::string_view error) const {
+    const std::string_view code = error.substr(0, error.find(' '));
+    if (is_any_of(code, {"ASK", "BUSY", "CROSSSLOT", "DENIED", "LOADING", "MOVED", "NOAUTH",
+                         "NOSCRIPT", "TRYAGAIN"}) ||
+        error.starts_with("ERR max number of clients")) {
+      return true;
+    }
+    // A script passes on the error of any command in it, and earlier writes are not rolled back.
+    if (is_any_of(command_, {"eval", "evalsha", "fcall"})) return false;
+    return is_any_of(code, {"CLUSTERDOWN", "MASTERDOWN", "MISCONF", "NOPERM", "NOREPLICAS", "OOM",
+                            "READONLY", "WRONGTYPE"}) ||
+           error.starts_with("ERR unknown command") || error.starts_with("ERR syntax error") ||
+           error.starts_with("ERR wrong number of arguments");
+  }
+
+  // Of `SET key value [options]`.
+  [[nodiscard]] bool has_option(std::string_view option) const {
+    for (std::size_t n = 3; n < words_.size(); ++n) {
+      if (ascii_lower(words_[n]) == option) return true;
+    }
+    return false;
+  }
+
+  // For a reply that is not an error. None: it does not tell.
+  [[nodiscard]] std::optional<bool> was_written(const Item& item) const {
+    if (command_ == "set" && item.type == '$' && has_option("get")) {
+      // The reply is the previous value, from which a condition on it can be evaluated.
+      if (has_option("nx")) return item.is_nil();
+      if (has_option("xx")) return !item.is_nil();
+      for (const std::string_view condition : {"ifeq", "ifne", "ifdeq", "ifdne"}) {
+        if (has_option(condition)) return std::nullopt;
+      }
+      return true;
+    }
+    if (item.is_nil() || (item.type == ':' && item.number == 0)) {
+      if (is_any_of(command_,
+                    {"set", "setnx", "msetnx", "hsetnx", "lpushx", "rpushx", "json.set"})) {
+        return false;
+      }
+      // These report that a field was replaced, or that there was no previous value.
+      if (is_any_of(command_, {"hset", "getset", "del", "unlink", "hdel", "getdel", "json.del"})) {
+        return true;
+      }
+      return std::nullopt;
+    }
+    if (item.type == '$' || (item.type == ':' && item.number > 0)) return true;
+    if (item.type == '+' && item.text == "OK") return true;
+    return std::nullopt;
+  }
+
+  const std::vector<std::string> words_;
+  const std::string command_;  // in lower case
+};
+
+}  // namespace
+}  // namespace redis_form
+
+std::unique_ptr<RequestForm> make_redis_form(std::uint16_t port, std::vector<std::string> words,
+                                             const FormOptions& options) {
+  return std::make_unique<redis_form::RedisForm>(port, std::move(words), options);
+}
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,143 @@
+#include "sim/hosting/real/clients/scenario_forms.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/excerpt.hpp"
+#include "sim/hosting/real/guest_node.hpp"
+
+namespace rejoin::sim::real {
+
+namespace {
+
+constexpr std::pair<OperationKind, std::string_view> kFormParams[] = {
+    {OperationKind::read, "read"},
+    {OperationKind::write, "write"},
+    {OperationKind::remove, "remove"}};
+
+struct StatusParam {
+  std::string_view name;
+  std::string_view fallback;
+  std::string_view help;
+  StatusSet FormOptions::*statuses;
+};
+constexpr StatusParam kStatusParams[] = {
+    {"acknowledged", kAcknowledgedStatuses, "HTTP statuses that acknowledge a write",
+     &FormOptions::acknowledged},
+    {"not_found", kNotFoundStatuses, "HTTP statuses of a read that mean that the key is missing",
+     &FormOptions::not_found},
+    {"definitely_failed", kFailedStatuses,
+     "HTTP statuses that guarantee that a write had no effect", &FormOptions::failed}};
+
+std::string as_written(std::string_view param) {
+  std::string out = '`' + std::string(param) + '`';
+  std::ranges::replace(out, '_', '-');
+  return out;
+}
+
+tl::expected<FormOptions, std::string> form_options_of(const SystemOptions& options) {
+  FormOptions out{.value_at = text_param(options, "value")};
+  if (!is_json_pointer(out.value_at)) {
+    return tl::unexpected("`value` is " + excerpt(out.value_at, "`") +
+                          "; expected a JSON pointer such as /node/value");
+  }
+  auto headers = parse_headers(text_param(options, "headers"));
+  if (!headers) return tl::unexpected("`headers` " + headers.error());
+  out.headers = *std::move(headers);
+  for (const StatusParam& param : kStatusParams) {
+    const auto statuses = parse_statuses(text_param(options, param.name), param.fallback);
+    if (!statuses) return tl::unexpected(as_written(param.name) + ' ' + statuses.error());
+    out.*param.statuses = *statuses;
+  }
+  return out;
+}
+
+// Empty: every HTTP parameter that the scenario sets applies to some request.
+std::string unused_http_param(const SystemOptions& options, const ScenarioForms& all) {
+  if (std::ranges::any_of(all.forms, [](const auto& each) { return each.second->is_http(); })) {
+    return {};
+  }
+  for (const ParamSpec& param : http_params()) {
+    if (param.name == "headers" && all.probe && all.probe->is_http()) continue;
+    if (options.params.get<std::string>(param.name) == param.fallback) continue;
+    return as_written(param.name) + " is for HTTP, which `read`, `write` and `remove` do not use";
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string_view form_param(OperationKind kind) {
+  for (const auto& [each, name] : kFormParams) {
+    if (each == kind) return name;
+  }
+  return {};
+}
+
+std::vector<ParamSpec> http_params() {
+  std::vector<ParamSpec> out = {
+      optional_text("headers", "of every HTTP request: Authorization: Bearer secret")};
+  for (const StatusParam& param : kStatusParams) {
+    out.push_back(optional_text(param.name, param.help));
+    out.back().fallback = param.fallback;
+  }
+  return out;
+}
+
+tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& options) {
+  const auto shared = form_options_of(options);
+  if (!shared) return tl::unexpected(shared.error());
+  ScenarioForms out;
+  if (const std::string ready = text_param(options, "ready"); ready.find(' ') != ready.npos) {
+    auto probe = RequestForm::parse(ready, *shared);
+    if (!probe) return tl::unexpected(probe.error());
+    out.probe = *std::move(probe);
+    out.ready_port = out.probe->port();
+  } else if (!ready.empty()) {
+    out.ready_port = ready.starts_with(':') ? parse_port(ready.substr(1)).value_or(0) : 0;
+    // `:0` waits for no port.
+    if (out.ready_port == 0 && ready != ":0") {
+      return tl::unexpected(
+          std::string("`ready` is a port, `:8080`, or a request, `GET :8080/ready`"));
+    }
+  }
+  for (const auto& [kind, name] : kFormParams) {
+    const std::string text = text_param(options, name);
+    if (text.empty()) continue;
+    auto form = RequestForm::parse(text, *shared);
+    if (!form) return tl::unexpected(form.error());
+    if (const std::string lacks = (*form)->lacks(kind); !lacks.empty()) {
+      return tl::unexpected(as_written(name) + ' ' + lacks);
+    }
+    out.forms.emplace(kind, *std::move(form));
+  }
+  if (text_param(options, "ready").empty() && !out.forms.empty()) {
+    out.ready_port = out.forms.begin()->second->port();
+  }
+  if (std::string unused = unused_http_param(options, out); !unused.empty()) {
+    return tl::unexpected(std::move(unused));
+  }
+  return out;
+}
+
+std::vector<std::string> ScenarioForms::dollar_notes() const {
+  std::vector<std::string> out;
+  for (const auto& [kind, form] : forms) {
+    for (const std::string placeholder : {"{key}", "{value}"}) {
+      if (!form->has_dollar_before(placeholder)) continue;
+      out.push_back("`$" + placeholder + "` in " + as_written(form_param(kind)) +
+                    " sends a `$`: the placeholder is `" + placeholder + '`');
+    }
+  }
+  return out;
+}
+
+bool ScenarioForms::dollars_disagree() const {
+  const auto read = forms.find(OperationKind::read);
+  const auto write = forms.find(OperationKind::write);
+  if (read == forms.end() || write == forms.end()) return false;
+  return write->second->has_dollar_before("{value}") ||
+         write->second->has_dollar_before("{key}") != read->second->has_dollar_before("{key}");
+}
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,35 @@
+// The parameters of the system `program` that say how clients reach it.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "model/system.hpp"
+#include "sim/hosting/real/clients/request_forms.hpp"
+
+namespace rejoin::sim::real {
+
+struct ScenarioForms {
+  std::map<OperationKind, std::unique_ptr<RequestForm>> forms{};
+  std::unique_ptr<RequestForm> probe{};  // null: `ready` is at most a port
+  std::uint16_t ready_port = 0;          // 0: there is no port to wait for
+
+  // The error is a sentence.
+  [[nodiscard]] static tl::expected<ScenarioForms, std::string> of(const SystemOptions& options);
+
+  // Sentences about `${key}` and `${value}`, which are legal and usually a mistake.
+  [[nodiscard]] std::vector<std::string> dollar_notes() const;
+  // Whether a `$` makes reads ask for another key, or expect another value, than was written.
+  [[nodiscard]] bool dollars_disagree() const;
+};
+
+// The parameter with the request for that operation. Empty: there is none.
+[[nodiscard]] std::string_view form_param(OperationKind kind);
+// Those of HTTP: headers and statuses.
+[[nodiscard]] std::vector<ParamSpec> http_params();
+
+}  // namespace rejoin::sim::real

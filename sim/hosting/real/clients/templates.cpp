@@ -1,0 +1,120 @@
+#include "sim/hosting/real/clients/templates.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "sim/hosting/json_text.hpp"
+
+namespace rejoin::sim::real {
+
+namespace {
+
+constexpr std::string_view kKeyPlaceholder = "{key}";
+constexpr std::string_view kValuePlaceholder = "{value}";
+
+std::string xml_escaped(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (std::string_view("&<>\"'\t\r\n").find(c) == std::string_view::npos) {
+      out += c;
+    } else {
+      out += "&#" + std::to_string(int{c}) + ';';
+    }
+  }
+  return out;
+}
+
+std::string escaped_for(Syntax syntax, std::string_view text, bool in_string) {
+  switch (syntax) {
+    case Syntax::raw:
+      break;
+    case Syntax::uri:
+      return percent_encoded(text);
+    case Syntax::header:
+      return percent_encoded(text, "!\"#$&'()*+,/:;<=>?@[\\]^`{|}");
+    case Syntax::form:
+      // Values contain a slash. It needs no escape, and a server that only splits at `=` would not
+      // decode one.
+      return percent_encoded(text, "/");
+    case Syntax::json: {
+      const std::string quoted = json_text(text);
+      return in_string ? quoted.substr(1, quoted.size() - 2) : quoted;
+    }
+    case Syntax::xml:
+      return xml_escaped(text);
+  }
+  return std::string(text);
+}
+
+// `name=...&name=...`
+bool is_form_body(std::string_view text) {
+  if (text.find_first_of(" \t\r\n\"") != std::string_view::npos) return false;
+  for (;;) {
+    const std::string_view pair = text.substr(0, text.find('&'));
+    const std::size_t equals = pair.find('=');
+    if (equals == 0 || equals == std::string_view::npos) return false;
+    if (pair.size() == text.size()) return true;
+    text.remove_prefix(pair.size() + 1);
+  }
+}
+
+}  // namespace
+
+std::string fill_template(std::string_view text, Syntax syntax, const SystemRequest& request) {
+  std::string out;
+  bool in_string = false;  // of JSON
+  bool is_escaped = false;
+  while (!text.empty()) {
+    const bool is_key = text.starts_with(kKeyPlaceholder);
+    if (is_key || text.starts_with(kValuePlaceholder)) {
+      out += escaped_for(syntax, is_key ? request.key : request.value, in_string);
+      text.remove_prefix((is_key ? kKeyPlaceholder : kValuePlaceholder).size());
+      is_escaped = false;
+      continue;
+    }
+    const char c = text.front();
+    if (c == '"' && !is_escaped) in_string = !in_string;
+    is_escaped = c == '\\' && !is_escaped;
+    out += c;
+    text.remove_prefix(1);
+  }
+  return out;
+}
+
+Syntax syntax_of_body(std::string_view text) {
+  const bool starts_with_placeholder =
+      text.starts_with(kKeyPlaceholder) || text.starts_with(kValuePlaceholder);
+  if (text.starts_with('{') && !starts_with_placeholder) return Syntax::json;
+  if ((text.starts_with('[') || text.starts_with('"')) &&
+      nlohmann::json::accept(fill_template(text, Syntax::json, {}))) {
+    return Syntax::json;
+  }
+  if (text.starts_with('<') && text.ends_with('>')) return Syntax::xml;
+  return is_form_body(text) ? Syntax::form : Syntax::raw;
+}
+
+std::string percent_encoded(std::string_view text, std::string_view kept) {
+  constexpr std::string_view kHex = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
+                          (c >= 'A' && c <= 'Z') ||
+                          std::string_view("-._~").find(c) != std::string_view::npos;
+    if (is_plain || kept.find(c) != std::string_view::npos) {
+      out += c;
+    } else {
+      out += {'%', kHex[byte >> 4U], kHex[byte & 15U]};
+    }
+  }
+  return out;
+}
+
+std::string ascii_lower(std::string_view text) {
+  std::string out(text);
+  std::transform(out.begin(), out.end(), out.begin(),
+                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  return out;
+}
+
+}  // namespace rejoin::sim::real
