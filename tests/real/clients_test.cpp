@@ -150,8 +150,9 @@ TEST_CASE("a crash in the middle of a body without a length returns no value") {
     time.sleep(9))",
                                       kHttp, R"(timeline:
   - { at: 2s, read: a, background: true }
-  - { at: 2500ms, crash: { target: node-1, of: process } })");
-  REQUIRE(record.history.size() == 1);
+  - { at: 2500ms, crash: { target: node-1, of: process } }
+  - { at: 5s, write: a })");
+  REQUIRE(record.history.size() == 2);
   CHECK(record.history.front().result != ResultKind::value);
 }
 
@@ -195,8 +196,10 @@ TEST_CASE("a client program learns that a read is direct") {
   Written written;
   (void)folder.run(
       "{ program: sleep 1000, client: \"sh -c 'cat >&2'\" }",
-      "timeline: [{ at: 1s, read: a }, { read: { key: a, via: node-1, direct: true } }]", 1,
-      &written);
+      "timeline: [{ at: 1s, read: a }, { read: { key: a, via: node-1, direct: true } }, "
+      "{ write: a }]",
+      1, &written);
+  written.lines.resize(2);
   CHECK(written.lines ==
         std::vector<std::string>{R"({"id":1,"op":"read","key":"a"})",
                                  R"({"id":2,"op":"read","key":"a","direct":true})"});
