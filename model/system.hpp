@@ -37,6 +37,8 @@ struct SystemRequest {
   Key key;
   Value value;          // of a write: given to no other write of the run
   bool direct = false;  // a read of this replica's own copy, whatever it holds
+  // SystemAnswer::redirect of the answer that sent the client here. Empty: none did.
+  std::string redirect{};
 };
 
 struct SystemAnswer {
@@ -44,6 +46,7 @@ struct SystemAnswer {
   ResultKind result{};
   Value value{};  // of a read that found something
   NodeId instead{};
+  std::string redirect{};  // with `instead`: text that the client passes on, such as a URL
 };
 
 // A host that nodes can send to, beside one another: see SystemSpec::make_services.
@@ -51,6 +54,11 @@ inline constexpr NodeId kServices{1'000'001};
 
 // A line of Machine::log that begins so is a warning in the report, too.
 inline constexpr std::string_view kWarningLine = "rejoin: warning: ";
+// A line that begins so names what may be a mistake in the scenario. If the run then reads a key
+// after an acknowledged write, and no read ever returns a written value, it is an input error.
+inline constexpr std::string_view kSuspectLine = "rejoin: possible input error: ";
+// Violation::code and Signature::what of such an error.
+inline constexpr std::string_view kInputError = "input-error";
 
 class Machine {
  public:
@@ -153,6 +161,8 @@ struct SystemSpec {
   // which never crashes. It hears from nodes and sends to them, and clients know nothing of it.
   std::unique_ptr<Replica> (*make_services)(Machine& machine,
                                             const SystemOptions& options) = nullptr;
+  // Parameters that are legal and probably not meant: a sentence each.
+  std::vector<std::string> (*doubts)(const SystemOptions& options) = nullptr;
 };
 
 using Systems = Registry<SystemSpec>;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "model/hash.hpp"
+#include "model/system.hpp"
 #include "model/wire.hpp"
 #include "reports/campaign.hpp"
 #include "reports/page.hpp"
@@ -155,6 +156,11 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const st
 }
 
 ExitStatus status_of(const sim::FuzzResult& result) {
+  for (const FailureGroup& group : result.record.groups) {
+    if (group.what != kInputError) continue;
+    print_error(error_text(result.record.file + ": " + group.says));
+    return ExitStatus::bad_input;
+  }
   for (const std::string& name : never_judged(result.record)) {
     print_error(error_text(result.record.file + ": " + name + " judged nothing in any seed",
                            "more seeds, or a `check` without it"));

@@ -20,6 +20,7 @@
 #include "sim/run/check.hpp"
 #include "sim/run/promises.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/verdict.hpp"
 #include "sim/run/why.hpp"
 
 namespace rejoin::app {
@@ -277,6 +278,12 @@ ExitStatus execute(const RunCommand& command) {
     if (outcome.failure) {
       print_error(*outcome.failure);
       return ExitStatus::own_failure;
+    }
+    for (const RunRecord& record : outcome.trials) {
+      if (const Violation* const wrong = sim::input_error_of(record)) {
+        print_error(error_text(job.file + ": " + wrong->says));
+        return ExitStatus::bad_input;
+      }
     }
     if (all_pass(outcome.trials)) {
       ++passed;

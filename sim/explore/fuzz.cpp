@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/system.hpp"
 #include "sim/run/coverage.hpp"
 
 namespace rejoin::sim {
@@ -332,7 +333,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (options_.reproduce_seed && variation.empty()) {
       group.report.reproduce = options_.reproduce_seed(group.report.first_seed);
     }
-    if (group.signature.what == "no-schedule") return;
+    if (group.signature.what == "no-schedule" || group.signature.what == kInputError) return;
     auto schedule = drawn(aside_, group.report.first_seed, variation);
     if (!schedule) return;  // drawing it is what fails
     schedule->expect = {};

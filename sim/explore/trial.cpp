@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/system.hpp"
 #include "model/utf8.hpp"
 #include "model/wire.hpp"
 #include "sim/run/canonical.hpp"
 #include "sim/run/coverage.hpp"
+#include "sim/run/verdict.hpp"
 
 namespace rejoin::sim {
 
@@ -218,6 +220,10 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
     out.began[transition.label] = transition.at;
   }
   for (const Signature& each : out.signatures) out.broke.push_back(sentence_of(each, record));
+  if (const Violation* const wrong = input_error_of(record)) {
+    out.signatures = {{.what = std::string(kInputError), .role = {}, .shape = {}}};
+    out.broke = {wrong->says};
+  }
   return out;
 }
 

@@ -1,16 +1,69 @@
+#include <map>
+#include <set>
+
+#include "model/system.hpp"
+#include "model/value_name.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::programs_behave {
 
 namespace {
 
+// Decides whether a mistake that a node suspects in the scenario is real: see kSuspectLine.
+class InputCheck {
+ public:
+  // False: the fact is not one of those that it watches.
+  bool watch(const Fact& fact) {
+    if (const auto* const logged = std::get_if<fact::Logged>(&fact)) {
+      // The latest one is the most likely to concern a key that exists.
+      if (!is_missed_ && logged->text.starts_with(kSuspectLine)) {
+        suspect_ = logged->text.substr(kSuspectLine.size());
+      }
+    } else if (const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+      if (!is_cleared_ && invoked->operation.kind == OperationKind::remove) {
+        removed_.insert(invoked->operation.key);
+      }
+    } else if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact)) {
+      if (!is_cleared_) on_returned(returned->operation);
+    } else {
+      return false;
+    }
+    return true;
+  }
+  // Empty: there is none.
+  [[nodiscard]] std::string error() const { return is_missed_ && !is_cleared_ ? suspect_ : ""; }
+
+ private:
+  void on_returned(const Operation& operation) {
+    if (operation.kind == OperationKind::write && operation.result == ResultKind::ok) {
+      acknowledged_.emplace(operation.key, *operation.returned);
+    }
+    if (operation.kind != OperationKind::read || operation.result == ResultKind::unavailable)
+      return;
+    is_cleared_ = writer_of(operation.value).has_value();
+    const auto write = acknowledged_.find(operation.key);
+    if (!suspect_.empty() && write != acknowledged_.end() && write->second <= operation.invoked &&
+        !removed_.contains(operation.key)) {
+      is_missed_ = true;
+    }
+  }
+
+  std::string suspect_;
+  bool is_cleared_ = false;                    // a read has returned a written value
+  bool is_missed_ = false;                     // a read should have
+  std::map<Key, MonotonicTime> acknowledged_;  // the first write of each key
+  std::set<Key> removed_;
+};
+
 class ProgramsBehave final : public Invariant {
  public:
   ProgramsBehave()
-      : Invariant(fact_set<fact::ProcessStarted, fact::ProgramFailed, fact::MessageRejected>(),
+      : Invariant(fact_set<fact::ProcessStarted, fact::ProgramFailed, fact::MessageRejected,
+                           fact::Logged, fact::OperationInvoked, fact::OperationReturned>(),
                   true) {}
 
   void after(const FactEvent& event, const World& /*world*/) override {
+    if (input_.watch(event.fact)) return;
     if (const auto* const rejected = std::get_if<fact::MessageRejected>(&event.fact)) {
       return on_rejected(event, *rejected);
     }
@@ -31,7 +84,15 @@ class ProgramsBehave final : public Invariant {
                    .evidence = evidence.lines()});
   }
 
+  void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t event) override {
+    const std::string error = input_.error();
+    if (error.empty()) return;
+    report(at, event, {.says = std::string(kInputError) + ": " + error});
+  }
+
  private:
+  InputCheck input_;
+
   // An answer that is no answer to what was asked. What the network has corrupted is nobody's.
   void on_rejected(const FactEvent& event, const fact::MessageRejected& rejected) {
     const bool is_answer = !event.source.client.is_none() && rejected.reason.starts_with("Client");

@@ -263,6 +263,9 @@ class OwnReplica final : public Process, public Machine {
       return fail("it told " + to_name(request.id.client) + " to ask node " +
                   std::to_string(answer.instead.value) + ", and there is none");
     }
+    if (!answer.redirect.empty()) {
+      (*options_.redirects)[{request.id, request.attempt + 1, answer.instead}] = answer.redirect;
+    }
     ClientReply reply{.id = request.id,
                       .attempt = request.attempt,
                       .result = answer.result,
@@ -420,12 +423,15 @@ class OwnReplica final : public Process, public Machine {
     if (frame.kind == ClientRequest::kind) {
       const auto request = decode<ClientRequest>(frame.body);
       if (!request) return false;
+      const Redirects& redirects = *options_.redirects;
+      const auto redirect = redirects.find({request->id, request->attempt, options_.self});
       const SystemRequest asked{.id = request->id,
                                 .attempt = request->attempt,
                                 .kind = request->operation,
                                 .key = request->key,
                                 .value = request->value,
-                                .direct = request->direct};
+                                .direct = request->direct,
+                                .redirect = redirect == redirects.end() ? "" : redirect->second};
       tell([&asked] { return "request " + to_name(asked.id); },
            [&asked](Replica& replica) { replica.on_request(asked); });
       return true;

@@ -3,7 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <string>
+#include <tuple>
 #include <vector>
 
 #include "model/env.hpp"
@@ -16,6 +19,10 @@ namespace rejoin::sim {
 // What its nodes tell each other. Traces call it by the name that the system gives it.
 inline constexpr MessageKind kOwnMessage{Channel::coordinator, 200};
 
+// SystemAnswer::redirect, by the request, its next attempt and the node that gets it. The text is
+// kept beside the client's messages, whose format the built-in node shares.
+using Redirects = std::map<std::tuple<RequestId, std::uint32_t, NodeId>, std::string>;
+
 struct OwnReplicaOptions {
   SystemOptions system{};  // registered
   NodeId self{};
@@ -25,6 +32,7 @@ struct OwnReplicaOptions {
   bool is_checked = false;
   // Lowered while a system that asks other processes is asked. May be null.
   bool* dispatching = nullptr;
+  std::shared_ptr<Redirects> redirects = std::make_shared<Redirects>();  // shared by all nodes
 };
 
 // One life of a process.

@@ -82,12 +82,14 @@ class OwnSystem final : public System {
   void add_nodes(Kernel& kernel, bool* dispatching) const override {
     CHECK_THAT(spec_ != nullptr);
     const bool is_checked = schedule_.seed % kCheckedEvery == 1 && !spec_->is_program;
+    const auto redirects = std::make_shared<Redirects>();
     for (const NodeAddress& each : nodes_of(schedule_)) {
       OwnReplicaOptions options{.system = options_,
                                 .self = each.node,
                                 .nodes = nodes_of(schedule_),
                                 .is_checked = is_checked,
-                                .dispatching = dispatching};
+                                .dispatching = dispatching,
+                                .redirects = redirects};
       kernel.add_host({.address = each.address,
                        .name = to_name(each.node),
                        .node = each.node,
@@ -120,11 +122,15 @@ class OwnSystem final : public System {
   }
 
   [[nodiscard]] std::vector<std::string> doubts() const override {
-    const bool is_program = spec_ != nullptr && spec_->is_program;
-    const Step* const step = is_program ? first_step_at_leader(schedule_) : nullptr;
-    if (step == nullptr) return {};
-    return {"step " + step->label +
-            " targets `leader`, which matches no node: rejoin cannot tell which program leads"};
+    if (spec_ == nullptr) return {};
+    std::vector<std::string> out;
+    if (spec_->doubts != nullptr) out = spec_->doubts(options_);
+    if (const Step* const step = spec_->is_program ? first_step_at_leader(schedule_) : nullptr) {
+      out.push_back(
+          "step " + step->label +
+          " targets `leader`, which matches no node: rejoin cannot tell which program leads");
+    }
+    return out;
   }
 
   [[nodiscard]] std::vector<Complaint> complaints() const override {

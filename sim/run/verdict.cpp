@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/system.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/system.hpp"
@@ -169,9 +170,47 @@ void warn_of_conditions(const Schedule& schedule, RunRecord& record) {
   }
 }
 
+// Drops the violations that follow from an input error. False: there is no such error.
+bool blame_input(RunRecord& record) {
+  const std::string prefix = std::string(kInputError) + ": ";
+  const auto found = std::ranges::find_if(
+      record.violations, [&](const Violation& each) { return each.says.starts_with(prefix); });
+  if (found == record.violations.end()) return false;
+  found->code = kInputError;
+  found->says.erase(0, prefix.size());
+  record.verdict = Verdict::fail;
+  record.verdict_says = "input error: " + found->says;
+  std::erase_if(record.violations,
+                [](const Violation& each) { return each.invariant != "programs-behave"; });
+  return true;
+}
+
+// Steps may wait for ever for a program that has failed, so that failure is the verdict.
+void blame_failed_program(RunRecord& record) {
+  const auto found = std::ranges::find_if(record.violations, [](const Violation& each) {
+    return each.invariant == "programs-behave" && !each.node.is_none();
+  });
+  if (found == record.violations.end()) return;
+  record.verdict_says = found->says + "; after that, " + record.verdict_says;
+  if (found->expected) return;
+  record.verdict = Verdict::fail;
+  record.verdict_says = "broke programs-behave: " + record.verdict_says;
+  // The run was cut short, so checks at its end prove nothing.
+  std::erase_if(record.violations, [&record](const Violation& each) {
+    return each.invariant != "programs-behave" && each.at >= record.virtual_end &&
+           each.event >= record.events;
+  });
+}
+
 }  // namespace
 
+const Violation* input_error_of(const RunRecord& record) {
+  const auto found = std::ranges::find(record.violations, kInputError, &Violation::code);
+  return found == record.violations.end() ? nullptr : &*found;
+}
+
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record) {
+  if (blame_input(record)) return;
   if (expectations) {
     check_violations(schedule, record);
     check_metrics(schedule, record);
@@ -192,6 +231,7 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
         (end == End::out_of_time
              ? to_text(schedule.limits.virtual_time) + " (limits.virtual-time)"
              : std::to_string(schedule.limits.events) + " events (limits.events)");
+    blame_failed_program(record);
   } else if (!broken.empty()) {
     record.verdict = Verdict::fail;
     record.verdict_says = "broke " + join({broken.begin(), broken.end()});

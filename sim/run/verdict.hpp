@@ -22,4 +22,8 @@ enum class End : std::uint8_t { settled, out_of_time, out_of_events };
 // nothing is expected, every violation fails.
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record);
 
+// A mistake in the scenario that only the run could show, such as a `value` pointer that matches
+// nothing. The run then says nothing about the system. Null: there is none.
+[[nodiscard]] const Violation* input_error_of(const RunRecord& record);
+
 }  // namespace rejoin::sim

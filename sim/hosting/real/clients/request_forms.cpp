@@ -8,6 +8,7 @@
 #include "model/excerpt.hpp"
 #include "model/printable.hpp"
 #include "model/value_name.hpp"
+#include "sim/hosting/deep_json.hpp"
 
 namespace rejoin::sim::real {
 
@@ -127,6 +128,7 @@ Reply RequestForm::value_in(std::string_view content) const {
     return Reply{.answer = SystemAnswer{.result = ResultKind::value, .value = std::move(value)}};
   };
   if (options_.value_at.empty()) return found(std::string(content));
+  reject_deep_json(content, "the server");
   const auto json = nlohmann::json::parse(content, nullptr, false);
   Reply out = Reply::of(ResultKind::not_found);
   try {
