@@ -39,7 +39,9 @@ Json violation_json(const RunRecord& record, const Violation& violation) {
           {"expected", violation.expected},
           {"says", violation.says},
           {"evidence", violation.evidence},
-          {"seed", record.seed}};
+          {"seed", record.seed},
+          {"code", violation.code},
+          {"fields", violation.fields}};
 }
 
 Json transition_json(const RunRecord& record, const Transition& step) {

@@ -122,7 +122,9 @@ nlohmann::ordered_json past_json(const CheckedFile& checked) {
                           {"key", each.key.empty() ? Json() : Json(each.key)},
                           {"expected", false},
                           {"says", each.says},
-                          {"evidence", each.evidence}});
+                          {"evidence", each.evidence},
+                          {"code", each.code},
+                          {"fields", each.fields}});
   }
   return {{"file", checked.file},
           {"verdict", to_name(checked.verdict())},

@@ -7,6 +7,7 @@
 #include "model/excerpt.hpp"
 #include "reports/page.hpp"
 #include "sim/app/history_judges.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/invariants/linearizability.hpp"
 
 namespace rejoin::app {
@@ -59,6 +60,11 @@ class PastRegister {
                        " is linearizable is undecided: its " +
                        reports::counted(all_.size(), "operation") + " had more than " +
                        reports::counted(found.configurations, "configuration") + " to try";
+      violation.code = "undecided";
+      violation.fields = sim::Details()
+                             .add("operations", all_.size())
+                             .add("configurations", found.configurations)
+                             .take();
       return;
     }
     if (out.violations.size() <= kWitnessesMax) {
@@ -161,7 +167,15 @@ class PastRegister {
       }
       out.evidence.push_back(std::move(line));
     }
-    add_origin(breaker, out);
+    const bool finds = breaker.exchanges || breaker.kind == OperationKind::read;
+    const Content& found = breaker.exchanges ? breaker.expected : breaker.content;
+    out.code = !finds ? "unexplained-write" : found ? "unexplained-read" : "not-found";
+    sim::Details details;
+    details.add("operations", calls.size()).add("conflicting", witness.operations.size());
+    details.add("client", client_text(history_, breaker.client));
+    if (found) details.add("value", *found);
+    out.fields = details.take();
+    if (finds) add_origin(breaker, found, out);
     if (!witness.minimal) {
       out.evidence.emplace_back(
           "fewer operations may contradict one another: the search for them was ended");
@@ -169,18 +183,18 @@ class PastRegister {
   }
 
   // What was found and nobody can have left there.
-  void add_origin(const PastOperation& breaker, Violation& out) const {
-    const Content& found = breaker.exchanges ? breaker.expected : breaker.content;
-    const bool asks = breaker.exchanges || breaker.kind == OperationKind::read;
-    if (!asks || found == initial_) return;
+  void add_origin(const PastOperation& breaker, const Content& found, Violation& out) const {
+    if (found == initial_) return;
     const auto left_it = [&found](const PastOperation* each) {
       return each->kind != OperationKind::read && each->content == found;
     };
     if (std::any_of(all_.begin(), all_.end(), left_it)) return;
     const auto refused = std::find_if(refused_.begin(), refused_.end(), left_it);
     if (refused != refused_.end()) {
+      out.code = "refused-write-read";
       out.evidence.push_back(evidence_of(**refused, (*refused)->end));
     } else if (found && !breaker.several) {
+      out.code = "unwritten-value";
       out.evidence.push_back("nobody wrote " + content_text(found) +
                              "; if every key held it at first, say --initial " + *found);
     }

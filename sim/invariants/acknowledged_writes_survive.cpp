@@ -74,7 +74,9 @@ class AcknowledgedWritesSurvive final : public Invariant {
                     ", acknowledged to " + to_name(lost.id.client) + " at " +
                     to_seconds_text(*lost.returned) + ", is lost: at the end no live owner (" +
                     list_text(owners) + ") durably holds it or anything newer",
-            .evidence = evidence.lines()};
+            .evidence = evidence.lines(),
+            .code = lost.kind == OperationKind::remove ? "delete-lost" : "write-lost",
+            .fields = Details().write("write", lost).add("owners", owners).take()};
   }
 };
 

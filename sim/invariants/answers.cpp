@@ -35,9 +35,11 @@ void add_writer(const Value& value, const Operation& read, const World& world, A
     if (write != writes.end()) {
       out.observed.push_back(write->id);
       out.wrong = quoted(value) + " is what " + to_name(write->id) + " wrote";
+      out.code = "wrong-write";
       return;
     }
   }
+  out.code = "unwritten-value";
   out.wrong = "nobody has written " + quoted(value) + " to " + read.key;
 }
 
@@ -111,7 +113,9 @@ Answer of_merged(const Operation& read, const KeyHistory& history, const World& 
   if (counts ? comes_to_sum(read, history) : comes_to_set(read, world)) {
     return {.observed = read.observed, .wrong = {}};
   }
-  return {.observed = {}, .wrong = "these changes do not come to " + quoted(read.value)};
+  return {.observed = {},
+          .wrong = "these changes do not come to " + quoted(read.value),
+          .code = "wrong-merge"};
 }
 
 bool is_merged(OperationKind kind) {

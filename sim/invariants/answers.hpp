@@ -20,8 +20,9 @@
 namespace rejoin::sim {
 
 struct Answer {
-  std::vector<RequestId> observed;  // the writes that it shows
-  std::string wrong;                // why they are not those that were named, as a clause
+  std::vector<RequestId> observed;   // the writes that it shows
+  std::string wrong;                 // why they are not those that were named, as a clause
+  const char* code = "wrong-write";  // of the violation
 };
 
 // None when the answer shows what its server says that it does, or when there is none.

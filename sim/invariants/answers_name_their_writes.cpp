@@ -31,12 +31,14 @@ class AnswersNameTheirWrites final : public Invariant {
     }
     evidence.add(read);
     const std::string found =
-        read.result == ResultKind::value ? "\"" + read.value + "\"" : std::string("NOT FOUND");
+        read.result == ResultKind::value ? quoted(read.value) : std::string("NOT FOUND");
     report(event, {.node = server,
                    .key = read.key,
                    .says = read_text(read) + " returned " + found + " as if it showed " +
                            seen_text(read.observed, world) + ", but " + answer->wrong,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = answer->code,
+                   .fields = Details().read(read).take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override { return "no read was answered"; }

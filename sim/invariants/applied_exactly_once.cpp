@@ -30,7 +30,13 @@ class AppliedExactlyOnce final : public Invariant {
     report(event, {.node = node,
                    .says = request + " took effect twice: at index " + first_index +
                            " of the log, and on " + to_name(node) + " again at index " + index,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "applied-twice",
+                   .fields = Details()
+                                 .add("request", to_name(applied.request))
+                                 .add("first_index", first_index)
+                                 .add("index", index)
+                                 .take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -31,16 +31,24 @@ class BoundedStaleness final : public Invariant {
     }
     evidence.add(read);
     std::string says = read_text(read) + " returned ";
-    says += read.observed.empty() ? "NOT FOUND" : seen_text(read.observed, world);
+    says += returned_text(read, world);
     says += ", " + count_text(behind.versions, "version") + " and " +
             to_seconds_text(MonotonicTime(behind.time)) + " behind: the " +
             version_text(behind.oldest->id, world) +
             ", the first that it misses, had been acknowledged at " +
             to_seconds_text(*behind.oldest->returned) + " (at most " +
             count_text(versions_, "version") + " and " + to_text(time_) + " are allowed)";
-    report(
-        event,
-        {.node = server, .key = read.key, .says = std::move(says), .evidence = evidence.lines()});
+    report(event, {.node = server,
+                   .key = read.key,
+                   .says = std::move(says),
+                   .evidence = evidence.lines(),
+                   .code = stale_read_code(read),
+                   .fields = Details()
+                                 .read(read)
+                                 .write("missed", *behind.oldest)
+                                 .add("versions_behind", behind.versions)
+                                 .add("behind", MonotonicTime(behind.time))
+                                 .take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -27,7 +27,14 @@ class ClaimsAgree final : public Invariant {
     report(event, {.node = node,
                    .says = claimed.what + " is " + first.value + " to " + to_name(first.node) +
                            ", and " + claimed.value + " to " + here,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "claims-differ",
+                   .fields = Details()
+                                 .add("subject", claimed.what)
+                                 .add("value", claimed.value)
+                                 .add("other_node", first.node)
+                                 .add("other_value", first.value)
+                                 .take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override { return "no node claimed anything"; }

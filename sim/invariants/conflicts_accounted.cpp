@@ -86,8 +86,16 @@ class ConflictsAccounted final : public Invariant {
                        ", has vanished silently: no live owner (" + list_text(owners) +
                        ") holds it, not all of them hold something newer, and no merge counted it "
                        "as lost";
-    if (count > 1) says += "; so have " + std::to_string(count - 1) + " others of this key";
-    report(at, event, {.key = key, .says = std::move(says), .evidence = evidence.lines()});
+    if (count > 1)
+      says += "; the same is true of " + count_text(count - 1, "other write") + " of this key";
+    report(
+        at, event,
+        {.key = key,
+         .says = std::move(says),
+         .evidence = evidence.lines(),
+         .code = "vanished",
+         .fields =
+             Details().write("write", *vanished).add("owners", owners).add("count", count).take()});
   }
 
   [[nodiscard]] bool is_accounted(const World& world, const Key& key, const KeyHistory& history,

@@ -43,7 +43,13 @@ class CountersAddUp final : public Invariant {
                            ", and the increments that it must have seen, with those that it may "
                            "have, come to between " +
                            std::to_string(bounds.first) + " and " + std::to_string(bounds.second),
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "wrong-sum",
+                   .fields = Details()
+                                 .read(read)
+                                 .add("least", std::to_string(bounds.first))
+                                 .add("most", std::to_string(bounds.second))
+                                 .take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -56,7 +56,13 @@ class DurableCopies final : public Invariant {
                     std::to_string(owners.size() - without.size()) + " durable live of " +
                     std::to_string(owners.size()) + " copies: " + list_text(without) +
                     (without.size() == 1 ? " has" : " have") + " none",
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "copies-missing",
+            .fields = Details()
+                          .write("write", *newest.back())
+                          .add("owners", owners)
+                          .add("without_copy", without)
+                          .take()});
   }
 };
 

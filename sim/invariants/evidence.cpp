@@ -94,11 +94,64 @@ std::vector<std::string> Evidence::lines() const {
   return out;
 }
 
+Details& Details::add(std::string name, std::string value) {
+  fields_.insert_or_assign(std::move(name), std::move(value));
+  return *this;
+}
+
+Details& Details::add(std::string name, std::uint64_t value) {
+  return add(std::move(name), std::to_string(value));
+}
+
+Details& Details::add(std::string name, NodeId node) {
+  return add(std::move(name), to_name(node));
+}
+
+Details& Details::add(std::string name, const std::vector<NodeId>& nodes) {
+  std::string list;
+  for (const NodeId node : nodes) list += (list.empty() ? "" : ",") + to_name(node);
+  return add(std::move(name), std::move(list));
+}
+
+Details& Details::add(const std::string& name, MonotonicTime time) {
+  return add(name + "_ns", std::to_string(time.time_since_epoch().count()));
+}
+
+Details& Details::write(const std::string& name, const Operation& write) {
+  add(name, to_name(write.id));
+  if (write.returned && write.result == ResultKind::ok) {
+    add(name + "_acknowledged", *write.returned);
+  }
+  return *this;
+}
+
+Details& Details::read(const Operation& read) {
+  add("read", to_name(read.id)).add("result", std::string(to_name(read.result)));
+  if (read.result == ResultKind::value) add("value", read.value);
+  std::string observed;
+  for (const RequestId id : read.observed) observed += (observed.empty() ? "" : ",") + to_name(id);
+  return observed.empty() ? *this : add("observed", std::move(observed));
+}
+
+std::string stale_read_code(const Operation& read) {
+  return std::string(read.direct ? "direct-" : "") +
+         (read.observed.empty() ? "not-found" : "old-version");
+}
+
+std::string returned_text(const Operation& read, const World& world) {
+  if (!read.observed.empty()) return seen_text(read.observed, world);
+  return read.result == ResultKind::value ? quoted(read.value) : "NOT FOUND";
+}
+
 std::string version_text(RequestId id, const World& world) {
   const Operation* write = world.find_write(id);
   if (write == nullptr) return to_name(id);
   if (write->kind == OperationKind::remove) return "delete (" + to_name(id) + ")";
-  return "write of " + named(write->value, id);
+  const char* const kind = write->kind == OperationKind::increment ? "increment by "
+                           : write->kind == OperationKind::add     ? "addition of "
+                           : write->kind == OperationKind::discard ? "discard of "
+                                                                   : "write of ";
+  return kind + named(write->value, id);
 }
 
 std::string seen_text(const std::vector<RequestId>& observed, const World& world) {

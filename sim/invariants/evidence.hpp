@@ -5,6 +5,8 @@
 // 2. Each line is `TIME WHO: WHAT`, with the time in seconds of the run.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,6 +36,33 @@ class Evidence {
  private:
   std::vector<std::pair<MonotonicTime, std::string>> lines_;
 };
+
+// Builds Finding::fields. Names are in snake case, and stable like any other JSON key.
+class Details {
+ public:
+  Details& add(std::string name, std::string value);
+  Details& add(std::string name, std::uint64_t value);
+  Details& add(std::string name, NodeId node);
+  // Lists are separated by commas.
+  Details& add(std::string name, const std::vector<NodeId>& nodes);
+  // As `NAME_ns`.
+  Details& add(const std::string& name, MonotonicTime time);
+  // The request id as `NAME`, and `NAME_acknowledged_ns` if its client has the acknowledgement.
+  Details& write(const std::string& name, const Operation& write);
+  // `read` (the request id), `result`, and where they exist `value` and `observed` (the writes).
+  Details& read(const Operation& read);
+
+  [[nodiscard]] std::map<std::string, std::string> take() { return std::move(fields_); }
+
+ private:
+  std::map<std::string, std::string> fields_;
+};
+
+// The code of a read that missed a write: `not-found` if its answer shows no write at all, else
+// `old-version`. Both begin with `direct-` for a direct read.
+[[nodiscard]] std::string stale_read_code(const Operation& read);
+// What a read returned: seen_text of the writes that it shows, or else its value or `NOT FOUND`.
+[[nodiscard]] std::string returned_text(const Operation& read, const World& world);
 
 // `"v"`.
 [[nodiscard]] std::string quoted(const Value& value);

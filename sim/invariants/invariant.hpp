@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -23,6 +24,7 @@
 #include "model/params.hpp"
 #include "model/registry.hpp"
 #include "model/run_record.hpp"
+#include "sim/invariants/codes.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -46,6 +48,10 @@ struct Finding {
   Key key{};      // empty when it concerns no single key
   std::string says{};
   std::vector<std::string> evidence{};
+  // The way in which the invariant broke, in lower case with hyphens. Failures are grouped, shrunk
+  // and saved by it, so it must never change. Default: kCodeUnspecified.
+  std::string code{};
+  std::map<std::string, std::string> fields{};  // see Details in evidence.hpp
 };
 
 // What judges of liveness must know of the end of a run, and no fact tells.
@@ -120,6 +126,8 @@ class Invariant {
     violation.key = std::move(finding.key);
     violation.says = std::move(finding.says);
     violation.evidence = std::move(finding.evidence);
+    violation.code = finding.code.empty() ? kCodeUnspecified : std::move(finding.code);
+    violation.fields = std::move(finding.fields);
   }
   void report(const FactEvent& fact, Finding finding) {
     report(fact.at, fact.event, std::move(finding));

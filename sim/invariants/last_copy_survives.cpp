@@ -57,7 +57,11 @@ class LastCopySurvives final : public Invariant {
                    .says = to_name(node) + " held the last durable copy of the " +
                            version_text(write->id, world) + " of " + key + ", acknowledged at " +
                            to_seconds_text(*write->returned) + ", and " + what,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = std::holds_alternative<fact::PartitionDropped>(event.fact)
+                               ? "dropped"
+                               : "replaced-by-older",
+                   .fields = Details().write("write", *write).take()});
   }
 
   // Nobody else has it, or anything newer, on a disk, that of a node which is down included; and
@@ -72,7 +76,8 @@ class LastCopySurvives final : public Invariant {
       const ShadowRecord* held = world.stored(each.first, key);
       if (each.first == node || held == nullptr || held->seq > each.second.durable_seq)
         return false;
-      return held->origin == write.id || world.older(write.id, held->origin);
+      return held->any_origin(
+          [&](RequestId origin) { return origin == write.id || world.older(write.id, origin); });
     });
   }
 };

@@ -29,7 +29,9 @@ class LastReadsAnswered final : public Invariant {
              {.key = key,
               .says = "the last read of " + key + (is_refused ? " was refused" : " got no answer") +
                       ", so nobody knows what is left of it",
-              .evidence = Evidence().add(read).lines()});
+              .evidence = Evidence().add(read).lines(),
+              .code = is_refused ? "refused" : "unanswered",
+              .fields = Details().read(read).take()});
     }
   }
 

@@ -173,6 +173,16 @@ class Linearizable final : public Invariant {
       evidence.add(*breaker.operation.returned, "linearizable",
                    "fewer operations may contradict one another: the search for them was ended");
     }
+    const Operation& last = breaker.operation;
+    const bool is_read = last.kind == OperationKind::read;
+    const char* const code = !is_read                           ? "unexplained-write"
+                             : !refused.empty()                 ? "refused-write-read"
+                             : last.result != ResultKind::value ? "not-found"
+                             : last.observed.empty()            ? "unwritten-value"
+                                                                : "unexplained-read";
+    Details details;
+    details.add("operations", calls.size()).add("conflicting", witness.operations.size());
+    (is_read ? details.read(last) : details.write("write", last)).add("returned", *last.returned);
     return {.key = key,
             .says = "the history of " + key + " is not linearizable: no order of " +
                     count_text(calls.size(), "operation") + " explains it once " +
@@ -180,7 +190,9 @@ class Linearizable final : public Invariant {
                     to_seconds_text(*breaker.operation.returned) + refused + "; " +
                     count_text(witness.prefix.size(), "operation") + " until then had one, and " +
                     std::to_string(witness.operations.size()) + " alone have none",
-            .evidence = evidence.lines()};
+            .evidence = evidence.lines(),
+            .code = code,
+            .fields = details.take()};
   }
 
   static Finding undecided(const Key& key, const KeyOperations& history,
@@ -191,7 +203,12 @@ class Linearizable final : public Invariant {
             .says = "whether the history of " + key + " is linearizable is undecided: its " +
                     count_text(history.operations.size(), "operation") + " had more than " +
                     count_text(found.configurations, "configuration") + " to try",
-            .evidence = evidence.lines()};
+            .evidence = evidence.lines(),
+            .code = "undecided",
+            .fields = Details()
+                          .add("operations", history.operations.size())
+                          .add("configurations", found.configurations)
+                          .take()};
   }
 
   SearchLimits limits_;

@@ -36,7 +36,9 @@ class MergeNeverRegresses final : public Invariant {
                    .says = "on " + to_name(node) + ", " + cause + " replaced the " +
                            version_text(newer.id, world) + " of " + written.key + " by the older " +
                            version_text(older.id, world),
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = written.cause == fact::WriteCause::repair ? "by-repair" : "by-write",
+                   .fields = Details().write("newer", newer).write("older", older).take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

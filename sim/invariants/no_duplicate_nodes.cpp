@@ -25,11 +25,11 @@ class NoDuplicateNodes final : public Invariant {
       const auto [node, node_is_new] = nodes.try_emplace(member.node, member.address);
       const auto [address, address_is_new] = addresses.try_emplace(member.address, member.node);
       if (!node_is_new) {
-        tell(event, applied, member.node,
+        tell(event, applied, member, "member-twice",
              to_name(member.node) + " is a member twice, at " + address_text(node->second) +
                  " and at " + address_text(member.address));
       } else if (!address_is_new) {
-        tell(event, applied, member.node,
+        tell(event, applied, member, "shared-address",
              to_name(address->second) + " and " + to_name(member.node) + " are both members at " +
                  address_text(member.address));
       }
@@ -41,9 +41,9 @@ class NoDuplicateNodes final : public Invariant {
   }
 
  private:
-  void tell(const FactEvent& event, const fact::MembersApplied& applied, NodeId member,
-            const std::string& what) {
-    if (!is_new(member, {})) return;
+  void tell(const FactEvent& event, const fact::MembersApplied& applied,
+            const fact::MemberInfo& member, const char* code, const std::string& what) {
+    if (!is_new(member.node, {})) return;
     std::vector<std::string> items;
     for (const fact::MemberInfo& each : applied.members) {
       items.push_back(to_name(each.node) + " (incarnation " +
@@ -53,9 +53,14 @@ class NoDuplicateNodes final : public Invariant {
     Evidence evidence;
     evidence.add(event.at, to_name(event.source.node), "applies the members " + list_text(items));
     report(event,
-           {.node = member,
+           {.node = member.node,
             .says = what + ", in the member list that " + to_name(event.source.node) + " applied",
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = code,
+            .fields = Details()
+                          .add("address", member.address.value)
+                          .add("applied_by", event.source.node)
+                          .take()});
   }
 
   std::vector<fact::MemberInfo> last_;

@@ -33,7 +33,13 @@ class NoResurrection final : public Invariant {
             .says = "on " + to_name(node) + ", which had applied the " +
                     version_text(known->origin, world) + " of " + written->key + ", " + cause +
                     " brought back the older " + version_text(written->origin, world),
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code =
+                written->cause == fact::WriteCause::repair ? "stored-by-repair" : "stored-by-write",
+            .fields = Details()
+                          .write("delete", *world.find_write(known->origin))
+                          .write("write", *world.find_write(written->origin))
+                          .take()});
   }
 
   void after(const FactEvent& event, const World& world) override {
@@ -64,7 +70,9 @@ class NoResurrection final : public Invariant {
                            ", although its " + version_text(deleted->id, world) +
                            " had been acknowledged at " + to_seconds_text(*deleted->returned) +
                            ", before the read was invoked at " + to_seconds_text(read.invoked),
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = read.direct ? "direct-read" : "read",
+                   .fields = Details().read(read).write("delete", *deleted).take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -23,14 +23,19 @@ class NoStaleRead final : public Invariant {
     }
     evidence.add(*missed).add(read);
     std::string says = read_text(read) + " returned ";
-    says += read.observed.empty() ? "NOT FOUND" : seen_text(read.observed, world);
-    says += ", but should have seen the " + version_text(missed->id, world) + ", which " +
-            to_name(missed->id.client) + " had acknowledged at " +
+    says += returned_text(read, world);
+    says += ", but should have seen the " + version_text(missed->id, world) +
+            ", which was acknowledged to " + to_name(missed->id.client) + " at " +
             to_seconds_text(*missed->returned) + ", before the read was invoked at " +
             to_seconds_text(read.invoked);
-    report(
-        event,
-        {.node = server, .key = read.key, .says = std::move(says), .evidence = evidence.lines()});
+    report(event,
+           {.node = server,
+            .key = read.key,
+            .says = std::move(says),
+            .evidence = evidence.lines(),
+            .code = stale_read_code(read),
+            .fields =
+                Details().read(read).add("invoked", read.invoked).write("missed", *missed).take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -107,11 +107,20 @@ class NoStaleReadAfterRepair final : public Invariant {
     says += made->by_gate ? " served " + to_name(partition) + " as if repaired since "
                           : " reported " + to_name(partition) + " repaired as of ";
     says += to_seconds_text(made->since) + ", then answered " + read_text(read) + " with ";
-    says += read.observed.empty() ? "NOT FOUND" : seen_text(read.observed, world);
+    says += returned_text(read, world);
     says += ", older than the " + version_text(missed->id, world) + " acknowledged at " +
             to_seconds_text(*missed->returned);
-    report(event,
-           {.node = node, .key = read.key, .says = std::move(says), .evidence = evidence.lines()});
+    report(event, {.node = node,
+                   .key = read.key,
+                   .says = std::move(says),
+                   .evidence = evidence.lines(),
+                   .code = made->by_gate ? "never-repaired" : "incomplete-repair",
+                   .fields = Details()
+                                 .read(read)
+                                 .write("missed", *missed)
+                                 .add("partition", partition.value)
+                                 .add("repaired_as_of", made->since)
+                                 .take()});
   }
 
   std::map<NodeId, std::map<PartitionId, std::vector<Claim>>> claims_;

@@ -115,10 +115,19 @@ class NoUnderReplicatedPartitions final : public Invariant {
                  " to " + list_text(world.map().owners_of(worst)));
     report(at, event,
            {.says = "at the end " + count_text(shortage.partitions, "partition") + " of " +
-                    std::to_string(world.partition_count()) + " belong to fewer than " +
+                    std::to_string(world.partition_count()) +
+                    (shortage.partitions == 1 ? " belongs" : " belong") + " to fewer than " +
                     std::to_string(shortage.wanted) + " members, although there are " +
                     std::to_string(members.size()) + ": " + to_name(worst) + " to " + have,
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "too-few-owners",
+            .fields = Details()
+                          .add("partitions", shortage.partitions)
+                          .add("wanted", shortage.wanted)
+                          .add("members", members)
+                          .add("partition", worst.value)
+                          .add("owners", owners)
+                          .take()});
   }
 
   std::vector<fact::MemberInfo> members_;  // the newest

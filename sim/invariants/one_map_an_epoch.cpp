@@ -78,13 +78,16 @@ class OneMapAnEpoch final : public Invariant {
              "applies the map of epoch " + epoch + ", by which " + partition + " belongs to " +
                  list_text(map.owners_of(written.partition)))
         .add(event.at, to_name(node), "stores a write of " + written.key + ", which lies there");
-    report(event,
-           {.node = node,
-            .key = written.key,
-            .says = to_name(node) + " took a write of " + written.key + " in " + partition +
-                    ", which by the map of epoch " + epoch + ", applied here at " +
-                    to_seconds_text(current->second.at) + ", is not its own, nor by a later one",
-            .evidence = evidence.lines()});
+    report(
+        event,
+        {.node = node,
+         .key = written.key,
+         .says = to_name(node) + " took a write of " + written.key + " in " + partition +
+                 ", which by the map of epoch " + epoch + ", applied here at " +
+                 to_seconds_text(current->second.at) + ", is not its own, nor by a later one",
+         .evidence = evidence.lines(),
+         .code = "write-to-non-owner",
+         .fields = Details().add("epoch", epoch).add("partition", written.partition.value).take()});
   }
 
   void tell_two_maps(const FactEvent& event, const Seen& first, const PartitionMap& second) {
@@ -107,7 +110,9 @@ class OneMapAnEpoch final : public Invariant {
                    .says = "epoch " + epoch + " has two maps: " + to_name(first.node) +
                            " applied one at " + to_seconds_text(first.at) + " and " +
                            to_name(node) + " another at " + to_seconds_text(event.at),
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "two-maps",
+                   .fields = Details().add("epoch", epoch).add("other_node", first.node).take()});
   }
 
   void tell_backwards(const FactEvent& event, const Current& before, Epoch epoch) {
@@ -121,7 +126,9 @@ class OneMapAnEpoch final : public Invariant {
     report(event, {.node = node,
                    .says = to_name(node) + " went back from the map of epoch " + from +
                            " to that of epoch " + to + " without a restart",
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "older-map",
+                   .fields = Details().add("epoch", to).add("previous_epoch", from).take()});
   }
 
   std::map<Epoch, Seen> maps_;

@@ -54,8 +54,14 @@ class OwnerChangeSynced final : public Invariant {
              {.node = node,
               .says = to_name(node) + " gained " + to_name(partition) + " at " +
                       to_seconds_text(holding.gained->at) + " by the map of epoch " + epoch +
-                      ", and has completed no repair of it since",
-              .evidence = evidence.lines()});
+                      ", and has completed no full repair of it that began since then",
+              .evidence = evidence.lines(),
+              .code = "not-repaired",
+              .fields = Details()
+                            .add("partition", partition.value)
+                            .add("epoch", epoch)
+                            .add("gained", holding.gained->at)
+                            .take()});
     }
   }
 
@@ -148,7 +154,13 @@ class OwnerChangeSynced final : public Invariant {
             .says = to_name(node) + " has repaired " + to_name(partition) + " by " +
                     holding.mechanism + " twice, although nothing has changed for it since " +
                     to_seconds_text(holding.last_reason) + ", before the first time",
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "repaired-twice",
+            .fields = Details()
+                          .add("partition", partition.value)
+                          .add("mechanism", holding.mechanism)
+                          .add("unchanged_since", holding.last_reason)
+                          .take()});
   }
 
   std::map<NodeId, Node> nodes_;

@@ -4,6 +4,7 @@
 #include "model/system.hpp"
 #include "model/value_name.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/program_failures.hpp"
 
 namespace rejoin::sim::invariants::programs_behave {
 
@@ -79,9 +80,12 @@ class ProgramsBehave final : public Invariant {
         evidence.add(event.at, node, "had written: " + std::string(rest.substr(0, end)));
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
+    ProgramFailure failure = program_failure_of(failed->how);
     report(event, {.node = event.source.node,
                    .says = node + ": " + failed->how,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = std::move(failure.code),
+                   .fields = std::move(failure.fields)});
   }
 
   void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t event) override {
@@ -101,7 +105,12 @@ class ProgramsBehave final : public Invariant {
            {.says = to_name(event.source.client) +
                     " was answered with what is no answer to its request, such as a value to a "
                     "write, or `ok` to a read: " +
-                    rejected.reason});
+                    rejected.reason,
+            .code = "mismatched-reply",
+            .fields = Details()
+                          .add("client", to_name(event.source.client))
+                          .add("reply", rejected.reason)
+                          .take()});
   }
 
  public:

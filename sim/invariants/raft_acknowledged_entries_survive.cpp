@@ -155,7 +155,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
                                   std::to_string(server.committed.value) +
                                   ", which it had committed";
       tell(event, {event.at, "installs a snapshot " + up_to + " " + instead}, server,
-           " installed a snapshot " + up_to + " " + instead);
+           "older-snapshot", " installed a snapshot " + up_to + " " + instead);
       cut(server, index, {event.at, "installs an older snapshot"});
       server.acknowledged = std::min(server.acknowledged, index);
     }
@@ -191,12 +191,13 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     judge_length(event, server, holder.node);
     if (server.durable >= server.acknowledged) return;
     tell(event, {event.at, "has synced its log up to entry " + number(server.durable) + " only"},
-         server, " acknowledged " + entry(server) + " before it was durable", holder.node);
+         server, "acknowledged-before-sync",
+         " acknowledged " + entry(server) + " before it was durable", holder.node);
   }
 
   void judge_length(const FactEvent& event, Server& server, NodeId node = {}) {
     if (server.last >= server.acknowledged) return;
-    tell(event, server.shortened, server,
+    tell(event, server.shortened, server, "entry-lost",
          " has lost " + entry(server) + ", which it had acknowledged: its log ends at entry " +
              number(server.last),
          node);
@@ -204,7 +205,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   }
 
   // Of the node that published the fact, or of another.
-  void tell(const FactEvent& event, const Cause& cause, const Server& server,
+  void tell(const FactEvent& event, const Cause& cause, const Server& server, const char* code,
             const std::string& says, NodeId node = {}) {
     if (node.is_none()) node = event.source.node;
     if (untrue_.contains(node) || !is_new(node, {})) return;
@@ -214,7 +215,16 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
                    "commits all up to " + entry(server) + " by the copy of " + to_name(node));
     }
     if (!cause.what.empty()) evidence.add(cause.at, to_name(node), cause.what);
-    report(event, {.node = node, .says = to_name(node) + says, .evidence = evidence.lines()});
+    report(event, {.node = node,
+                   .says = to_name(node) + says,
+                   .evidence = evidence.lines(),
+                   .code = code,
+                   .fields = Details()
+                                 .add("acknowledged_index", server.acknowledged.value)
+                                 .add("committed_index", server.committed.value)
+                                 .add("durable_index", server.durable.value)
+                                 .add("last_index", server.last.value)
+                                 .take()});
   }
 
   static std::string number(LogIndex index) { return std::to_string(index.value); }

@@ -60,7 +60,9 @@ class RaftElectionSafety final : public Invariant {
                     " has two leaders: " + server_text(first.node, first.incarnation) + " since " +
                     to_seconds_text(first.at) + " and " + server_text(now.node, now.incarnation) +
                     " since " + to_seconds_text(now.at),
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "two-leaders",
+            .fields = Details().add("term", term).add("other_node", first.node).take()});
   }
 
   void judge(const FactEvent& event, const fact::VoteGranted& fact) {
@@ -84,7 +86,13 @@ class RaftElectionSafety final : public Invariant {
                    .says = to_name(voter) + " voted twice in term " + term + ": for " + first_name +
                            " at " + to_seconds_text(first.at) + " and for " + second_name + " at " +
                            to_seconds_text(event.at),
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "voted-twice",
+                   .fields = Details()
+                                 .add("term", term)
+                                 .add("first_candidate", first.node)
+                                 .add("candidate", candidate.node)
+                                 .take()});
   }
 
   // A vote is told of when it is durable, and only then may its candidate hear of it.
@@ -104,11 +112,14 @@ class RaftElectionSafety final : public Invariant {
     evidence.add(event.at, to_name(candidate),
                  "becomes leader of " + term + " by the vote of " + to_name(voter) +
                      ", which has made no such vote durable yet");
-    report(event, {.node = voter,
-                   .says = to_name(voter) + " answered with its vote for " + to_name(candidate) +
-                           " in " + term + " before the vote was durable, and " +
-                           to_name(candidate) + " won by it at " + to_seconds_text(event.at),
-                   .evidence = evidence.lines()});
+    report(event,
+           {.node = voter,
+            .says = to_name(voter) + " answered with its vote for " + to_name(candidate) + " in " +
+                    term + " before the vote was durable, and " + to_name(candidate) +
+                    " won by it at " + to_seconds_text(event.at),
+            .evidence = evidence.lines(),
+            .code = "vote-before-sync",
+            .fields = Details().add("term", won.term.value).add("candidate", candidate).take()});
   }
 
   std::map<std::pair<GroupId, Term>, Leader> leaders_;

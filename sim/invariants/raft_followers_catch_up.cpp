@@ -85,7 +85,13 @@ class RaftFollowersCatchUp final : public Invariant {
                     ", a member that is up, has applied the log up to entry " + applied +
                     " only, although " + to_name(leader) +
                     ", which leads and can reach it, has committed entry " + committed,
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "behind",
+            .fields = Details()
+                          .add("applied_index", applied)
+                          .add("committed_index", committed)
+                          .add("leader", leader)
+                          .take()});
   }
 
   std::deque<Commit> recent_;  // the last that our patience is over for, and those after it

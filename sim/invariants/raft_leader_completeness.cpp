@@ -95,7 +95,15 @@ class RaftLeaderCompleteness final : public Invariant {
                            std::to_string(server.leads_term.value) + " without " + name +
                            ", which " + to_name(entry.by) + " had committed in term " +
                            std::to_string(entry.committed_in.value) + ": " + instead,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = held ? "entry-replaced" : "entry-missing",
+                   .fields = Details()
+                                 .add("term", server.leads_term.value)
+                                 .add("index", index.value)
+                                 .add("entry_term", entry.entry.term.value)
+                                 .add("committed_by", entry.by)
+                                 .add("committed_in_term", entry.committed_in.value)
+                                 .take()});
   }
 
   RaftShadow shadow_;

@@ -22,43 +22,49 @@ class RaftLogMatching final : public Invariant {
   [[nodiscard]] std::string why_vacuous() const override { return "no server appended an entry"; }
 
  private:
+  struct Append {
+    NodeId node;
+    MonotonicTime at{};
+  };
   struct Seen {
     std::uint64_t digest = 0;
     std::optional<Term> previous;
-    NodeId node;           // who appended it first
-    NodeId previous_node;  // who first showed what is before it
-    MonotonicTime at{};
+    Append origin;         // who appended it first
+    Append with_previous;  // who first showed what is before it
   };
 
   void judge(const FactEvent& event, const fact::EntryAppended& fact) {
     count_judgement();
     const NodeId node = event.source.node;
+    const Append now{node, event.at};
     std::optional<Term> previous;
     if (const ShadowServer* server = shadow_.find(fact.group, node)) {
       previous = server->log.term_at(LogIndex(fact.index.value - 1));
     } else if (fact.index == LogIndex(1)) {
       previous = Term(0);
     }
-    const auto [at, is_first] = seen_.try_emplace(
-        {fact.group, fact.index, fact.term}, Seen{fact.digest, previous, node, node, event.at});
+    const auto [at, is_first] = seen_.try_emplace({fact.group, fact.index, fact.term},
+                                                  Seen{fact.digest, previous, now, now});
     Seen& first = at->second;
     if (is_first) return;
     if (!first.previous) {
       first.previous = previous;
-      first.previous_node = node;
+      first.with_previous = now;
     }
     if (first.digest != fact.digest) {
-      tell(event, fact, first, first.node, "with other content than on " + to_name(first.node));
+      tell(event, fact, first.origin, "other-content",
+           "with other content than on " + to_name(first.origin.node));
     } else if (previous && *previous != *first.previous) {
-      tell(event, fact, first, first.previous_node,
+      tell(event, fact, first.with_previous, "other-predecessor",
            "after an entry of term " + std::to_string(previous->value) + ", which on " +
-               to_name(first.previous_node) + " is of term " +
+               to_name(first.with_previous.node) + " is of term " +
                std::to_string(first.previous->value));
     }
   }
 
-  void tell(const FactEvent& event, const fact::EntryAppended& fact, const Seen& first,
-            NodeId other, const std::string& how) {
+  void tell(const FactEvent& event, const fact::EntryAppended& fact, const Append& first,
+            const char* code, const std::string& how) {
+    const NodeId other = first.node;
     const NodeId node = event.source.node;
     if (!is_new(node, {})) return;
     const std::string entry =
@@ -69,7 +75,13 @@ class RaftLogMatching final : public Invariant {
     report(event, {.node = node,
                    .says = "the logs of " + to_name(other) + " and " + to_name(node) +
                            " do not match: " + to_name(node) + " appended " + entry + " " + how,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = code,
+                   .fields = Details()
+                                 .add("index", fact.index.value)
+                                 .add("term", fact.term.value)
+                                 .add("other_node", other)
+                                 .take()});
   }
 
   RaftShadow shadow_;

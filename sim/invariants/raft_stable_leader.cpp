@@ -25,12 +25,13 @@ class RaftStableLeader final : public Invariant {
       on_fault(event, *fault, world);
     } else if (const auto* lost = std::get_if<fact::LostLeadership>(&event.fact)) {
       if (watch_ && lost->group == kClusterGroup && event.source.node == watch_->leader) {
-        tell(event, "stepped down from term " + std::to_string(lost->term.value));
+        tell(event, "stepped-down", "stepped down from term " + std::to_string(lost->term.value));
       }
     } else if (const auto* won = std::get_if<fact::BecameLeader>(&event.fact)) {
       if (watch_ && won->group == kClusterGroup && won->term > watch_->term) {
-        tell(event, "was replaced by " + to_name(event.source.node) + " in term " +
-                        std::to_string(won->term.value));
+        tell(event, "replaced",
+             "was replaced by " + to_name(event.source.node) + " in term " +
+                 std::to_string(won->term.value));
       }
     }
     shadow_.absorb(event);
@@ -117,7 +118,7 @@ class RaftStableLeader final : public Invariant {
     watch_.reset();
   }
 
-  void tell(const FactEvent& event, const std::string& how) {
+  void tell(const FactEvent& event, const char* code, const std::string& how) {
     const Watch watch = *watch_;
     close();
     if (!is_new(watch.leader, {})) return;
@@ -127,12 +128,15 @@ class RaftStableLeader final : public Invariant {
              "becomes leader of term " + std::to_string(watch.term.value))
         .add(watch.healed, "network", watch.target.empty() ? "heals" : watch.target)
         .add(event.at, to_name(watch.leader), how);
-    report(event, {.node = watch.leader,
-                   .says = to_name(watch.leader) + " led a majority when the network healed at " +
-                           to_seconds_text(watch.healed) + ", and " + how + " at " +
-                           to_seconds_text(event.at) +
-                           ", although it had neither crashed nor lost its quorum",
-                   .evidence = evidence.lines()});
+    report(event,
+           {.node = watch.leader,
+            .says = to_name(watch.leader) + " led a majority when the network healed at " +
+                    to_seconds_text(watch.healed) + ", and " + how + " at " +
+                    to_seconds_text(event.at) +
+                    ", although it had neither crashed nor lost its quorum",
+            .evidence = evidence.lines(),
+            .code = code,
+            .fields = Details().add("term", watch.term.value).add("healed", watch.healed).take()});
   }
 
   RaftShadow shadow_;

@@ -51,22 +51,34 @@ class RaftStateMachineSafety final : public Invariant {
       Evidence evidence;
       evidence.add(first.at, to_name(first.node), "applies " + index + " of term " + first_term)
           .add(event.at, to_name(node), "applies another entry " + index + ", of term " + term);
-      report(event, {.node = node,
-                     .says = to_name(first.node) + " and " + to_name(node) +
-                             " applied different entries at index " + index + ": of term " +
-                             first_term + " and of term " + term,
-                     .evidence = evidence.lines()});
+      report(event,
+             {.node = node,
+              .says = to_name(first.node) + " and " + to_name(node) +
+                      " applied different entries at index " + index + ": " +
+                      (first.term == fact.term ? "both of term " + term + ", with different content"
+                                               : "of term " + first_term + " and of term " + term),
+              .evidence = evidence.lines(),
+              .code = "different-entries",
+              .fields = Details()
+                            .add("index", index)
+                            .add("term", term)
+                            .add("other_node", first.node)
+                            .add("other_term", first_term)
+                            .take()});
     }
     Position& last = last_[{node, event.source.twin}][fact.group];
     if (fact.index <= last.index && is_new(node, {})) {
       Evidence evidence;
       evidence.add(last.at, to_name(node), "has applied up to " + std::to_string(last.index.value))
           .add(event.at, to_name(node), "applies entry " + index);
-      report(event, {.node = node,
-                     .says = to_name(node) + " applied entry " + index +
-                             " although its state already included entry " +
-                             std::to_string(last.index.value),
-                     .evidence = evidence.lines()});
+      report(
+          event,
+          {.node = node,
+           .says = to_name(node) + " applied entry " + index +
+                   " although its state already included entry " + std::to_string(last.index.value),
+           .evidence = evidence.lines(),
+           .code = "out-of-order",
+           .fields = Details().add("index", index).add("applied_index", last.index.value).take()});
     }
     last = {fact.index, event.at};
   }

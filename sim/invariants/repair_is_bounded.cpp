@@ -66,7 +66,13 @@ class RepairIsBounded final : public Invariant {
                       ", which it has done since " + to_seconds_text(started) +
                       ", although nothing has been written and nothing has changed since " +
                       to_seconds_text(disturbed_),
-              .evidence = evidence.lines()});
+              .evidence = evidence.lines(),
+              .code = "unfinished",
+              .fields = Details()
+                            .add("partition", partition.value)
+                            .add("started", started)
+                            .add("quiet_since", disturbed_)
+                            .take()});
     }
     for (const auto& [where, versions] : stored_) judge(world, at, event, where, versions);
     for (const auto& [where, moved] : moved_) judge(at, event, where, moved);
@@ -118,7 +124,14 @@ class RepairIsBounded final : public Invariant {
             .says = count_text(moved.times, "repair") + " of " + to_name(partition) + " by " +
                     to_name(node) + " fetched records and changed nothing since " +
                     to_seconds_text(disturbed_) + ", when the last write or other change was over",
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "needless-fetches",
+            .fields = Details()
+                          .add("partition", partition.value)
+                          .add("repairs", moved.times)
+                          .add("records", moved.records)
+                          .add("quiet_since", disturbed_)
+                          .take()});
   }
 
   // There are only so many versions: repairs that change something for ever store one again.
@@ -141,7 +154,13 @@ class RepairIsBounded final : public Invariant {
            .says = "on " + to_name(node) + ", repairs stored the " + version_text(version, world) +
                    " of " + key + " " + count_text(stored.times, "time") + " since " +
                    to_seconds_text(disturbed_) + ", when the last write or other change was over",
-           .evidence = evidence.lines()});
+           .evidence = evidence.lines(),
+           .code = "stored-repeatedly",
+           .fields = Details()
+                         .add("write", to_name(version))
+                         .add("times", stored.times)
+                         .add("quiet_since", disturbed_)
+                         .take()});
     }
   }
 

@@ -33,6 +33,7 @@ struct Differences {
   std::uint64_t stale = 0;
   std::uint64_t diverged = 0;
   std::uint64_t concurrent = 0;  // of `diverged`
+  bool is_alone = true;  // in each of these keys, no other owner holds the same
   std::vector<Difference> examples;
 };
 
@@ -182,6 +183,7 @@ class ReplicasConverge final : public Invariant {
                                 : differences.stale);
       if (copy.missed == nullptr && hold_concurrent_writes(world, key, {copy.node, right->node}))
         ++differences.concurrent;
+      if (std::ranges::count(copies, copy.live, &Copy::live) > 1) differences.is_alone = false;
       if (differences.examples.size() >= kExamplesMax) continue;
       Difference& example = differences.examples.emplace_back();
       example.key = key;
@@ -216,9 +218,19 @@ class ReplicasConverge final : public Invariant {
                    "and " + count_text(total - differences.examples.size(), "more key"));
     }
     return {.node = node,
-            .says = "at the end " + to_name(node) + " differs from the other replicas in " +
+            .says = "at the end " + to_name(node) + " differs from " +
+                    (differences.is_alone ? "" : "some of ") + "the other replicas in " +
                     std::to_string(total) + " of " + count_text(keys_judged, "key") + ": " + counts,
-            .evidence = evidence.lines()};
+            .evidence = evidence.lines(),
+            .code = differences.missing != 0 ? "missing"
+                    : differences.stale != 0 ? "stale"
+                                             : "diverged",
+            .fields = Details()
+                          .add("keys", keys_judged)
+                          .add("missing", differences.missing)
+                          .add("stale", differences.stale)
+                          .add("diverged", differences.diverged)
+                          .take()};
   }
 
   static std::string difference_text(const World& world, const Difference& difference) {
@@ -242,11 +254,16 @@ class ReplicasConverge final : public Invariant {
     for (const Lost& each : lost) keys.push_back(each.key);
     Finding out;
     if (lost.size() == 1) out.key = lost.front().key;
-    const bool is_delete =
-        lost.size() == 1 && lost.front().copies.front().missed->kind == OperationKind::remove;
+    const auto deletes = static_cast<std::size_t>(std::ranges::count_if(lost, [](const Lost& each) {
+      return each.copies.front().missed->kind == OperationKind::remove;
+    }));
+    out.code = "lost-everywhere";
+    out.fields =
+        Details().add("keys", keys_judged).add("lost", lost.size()).add("deletes", deletes).take();
     out.says = std::string("at the end no live replica ") +
-               (is_delete ? "knows of the last acknowledged delete of "
-                          : "holds the last acknowledged write of ") +
+               (deletes == lost.size() ? "knows of the last acknowledged delete of "
+                : deletes == 0         ? "holds the last acknowledged write of "
+                                       : "holds the last acknowledged write or delete of ") +
                (lost.size() == 1 ? keys.front()
                                  : std::to_string(lost.size()) + " of " +
                                        count_text(keys_judged, "key") + ": " + name_ranges(keys));

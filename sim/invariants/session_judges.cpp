@@ -38,11 +38,19 @@ void SessionReads::judge(const FactEvent& event, const Operation& read, const Wo
   }
   evidence.add(read);
   std::string says = read_text(read) + " returned to " + who + " ";
-  says += read.observed.empty() ? "NOT FOUND" : seen_text(read.observed, world);
+  says += returned_text(read, world);
   says += ", although the " + version_text(missed->version, world) + " " + how() + " at " +
           to_seconds_text(missed->at) + ", earlier in the session";
-  report(event,
-         {.node = server, .key = read.key, .says = std::move(says), .evidence = evidence.lines()});
+  report(event, {.node = server,
+                 .key = read.key,
+                 .says = std::move(says),
+                 .evidence = evidence.lines(),
+                 .code = stale_read_code(read),
+                 .fields = Details()
+                               .read(read)
+                               .add("missed", to_name(missed->version))
+                               .add("known_since", missed->at)
+                               .take()});
 }
 
 // ---- In which order versions of a session stand ------------------------------------------------
@@ -68,7 +76,8 @@ bool SessionOrder::is_before(const World& world, RequestId earlier, RequestId la
 
 std::string SessionOrder::order_text(const World& world, RequestId earlier, RequestId later) const {
   return "the " + version_text(later, world) + ", before which " + to_name(later.client) + " " +
-         how() + " the " + version_text(earlier, world);
+         how() + (is_indirect(sessions_, earlier, later) ? " a version newer than" : "") + " the " +
+         version_text(earlier, world);
 }
 
 void SessionOrder::judge_store(const FactEvent& event, const fact::RecordWritten& written,
@@ -94,11 +103,15 @@ void SessionOrder::judge_store(const FactEvent& event, const fact::RecordWritten
       .add(*world.find_write(later))
       .add(event.at, to_name(node),
            cause + " of " + written.key + " " + what + seen_text({later}, world));
-  report(event, {.node = node,
-                 .key = written.key,
-                 .says = "on " + to_name(node) + ", " + cause + " of " + written.key + " " + what +
-                         order_text(world, earlier, later),
-                 .evidence = evidence.lines()});
+  report(
+      event,
+      {.node = node,
+       .key = written.key,
+       .says = "on " + to_name(node) + ", " + cause + " of " + written.key + " " + what +
+               order_text(world, earlier, later),
+       .evidence = evidence.lines(),
+       .code = arrives_late ? "later-replaced" : "later-refused",
+       .fields = Details().add("earlier", to_name(earlier)).add("later", to_name(later)).take()});
 }
 
 void SessionOrder::judge_siblings(const FactEvent& event, const Operation& read,
@@ -118,7 +131,13 @@ void SessionOrder::judge_siblings(const FactEvent& event, const Operation& read,
                      .says = read_text(read) + " returned " + seen_text(read.observed, world) +
                              " as if they were concurrent: it should have returned " +
                              order_text(world, earlier, later),
-                     .evidence = evidence.lines()});
+                     .evidence = evidence.lines(),
+                     .code = "read-as-concurrent",
+                     .fields = Details()
+                                   .read(read)
+                                   .add("earlier", to_name(earlier))
+                                   .add("later", to_name(later))
+                                   .take()});
       return;
     }
   }

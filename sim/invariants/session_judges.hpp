@@ -49,6 +49,11 @@ class SessionOrder : public Invariant {
                                       const Operation& earlier, const Operation& later) const = 0;
   // `wrote` or `had seen`: what the client of the later one did with the earlier.
   [[nodiscard]] virtual std::string how() const = 0;
+  // Whether that is true only of a newer version, and not of `earlier` itself.
+  [[nodiscard]] virtual bool is_indirect(const SessionShadow& /*sessions*/, RequestId /*earlier*/,
+                                         RequestId /*later*/) const {
+    return false;
+  }
 
  private:
   void judge_store(const FactEvent& event, const fact::RecordWritten& written, const World& world);

@@ -45,22 +45,27 @@ class SetsKeepElements final : public Invariant {
     const std::set<Value> seen =
         read.result == ResultKind::value ? elements_of(read.value) : std::set<Value>{};
     std::string problem;
+    const Value* element_at_fault = nullptr;
     const Operation* witness = nullptr;
     for (const Operation& add : writes) {
       if (!reads_.show_all(read)) break;
       if (!must_be_seen(add, read, writes, world) || seen.contains(add.value)) continue;
       problem = "lacks \"" + add.value + "\", which had been added and which nobody discards";
       witness = &add;
+      element_at_fault = &add.value;
     }
     for (const Value& element : seen) {
       const bool added = std::any_of(writes.begin(), writes.end(), [&](const Operation& write) {
         return write.kind == OperationKind::add && write.value == element &&
                write.invoked <= *read.returned;
       });
-      if (!added) problem = "has \"" + element + "\", which nobody has added";
+      if (added) continue;
+      problem = "has \"" + element + "\", which nobody has added";
+      witness = nullptr;
+      element_at_fault = &element;
     }
     const NodeId server = server_of(read);
-    if (problem.empty() || !is_new(server, read.key)) return;
+    if (element_at_fault == nullptr || !is_new(server, read.key)) return;
     Evidence evidence;
     if (witness != nullptr) evidence.add(*witness);
     evidence.add(read);
@@ -68,7 +73,13 @@ class SetsKeepElements final : public Invariant {
                    .key = read.key,
                    .says = read_text(read) + " returned {" + shown(read.value, seen.size()) +
                            "}, which " + problem,
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = witness != nullptr ? "element-lost" : "element-never-added",
+                   .fields = Details()
+                                 .add("read", to_name(read.id))
+                                 .add("element", *element_at_fault)
+                                 .add("elements", seen.size())
+                                 .take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -19,9 +19,9 @@ class SiblingsBounded final : public Invariant {
     const NodeId server = server_of(read);
     if (kept.n == 0 || !is_new(server, read.key)) return;
     Evidence evidence;
-    const std::string why = kept == false_sibling
-                                ? "it is the same version"
-                                : "that was written by who had seen this, or what replaced it";
+    const std::string why =
+        kept == false_sibling ? "it is the same version"
+                              : "the writer of the second had seen the first, or what replaced it";
     for (const RequestId id : read.observed) {
       if (const Operation* write = world.find_write(id)) evidence.add(*write);
     }
@@ -32,7 +32,13 @@ class SiblingsBounded final : public Invariant {
             .says = read_text(read) + " returned " + count_text(read.observed.size(), "version") +
                     " as concurrent, but the " + version_text(false_sibling, world) +
                     " is no sibling of the " + version_text(kept, world) + ": " + why,
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = kept == false_sibling ? "duplicate" : "not-concurrent",
+            .fields = Details()
+                          .read(read)
+                          .add("older", to_name(false_sibling))
+                          .add("newer", to_name(kept))
+                          .take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

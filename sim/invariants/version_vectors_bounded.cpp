@@ -52,7 +52,9 @@ class VersionVectorsBounded final : public Invariant {
                    .says = to_name(node) + " stored " + written.key + " with " + vector +
                            ", but no more than " + count_text(most, "store") +
                            " can have counted writes of it",
-                   .evidence = evidence.lines()});
+                   .evidence = evidence.lines(),
+                   .code = "too-many-actors",
+                   .fields = Details().add("actors", written.actors).add("most", most).take()});
   }
 
   std::map<NodeId, std::set<std::uint64_t>> lives_;

@@ -15,6 +15,10 @@ class WritesFollowReads final : public SessionOrder {
     });
   }
   std::string how() const override { return "had seen"; }
+  bool is_indirect(const SessionShadow& sessions, RequestId earlier,
+                   RequestId later) const override {
+    return std::ranges::count(sessions.seen_before(later), earlier, &SessionVersion::version) == 0;
+  }
   std::string why_vacuous() const override {
     return "no write met a version that its session had read before it";
   }

@@ -1,0 +1,19 @@
+// Violation codes and fields that have the same meaning for every invariant.
+#pragma once
+
+namespace rejoin::sim {
+
+// The invariant, a plugin, gave no code.
+inline constexpr const char* kCodeUnspecified = "unspecified";
+// Not a violation of its own: it counts those beyond kViolationsMax, in the field `count`.
+inline constexpr const char* kCodeMore = "more";
+// The user's program or checker reported the failure in its own words, which are the cause.
+inline constexpr const char* kCodeReported = "reported";
+// A program did not answer in real time, so each run that reproduces the failure waits for it.
+inline constexpr const char* kCodeNoAnswer = "no-answer";
+
+// The only field that is part of the signature. It distinguishes failures with one code, and must
+// come from outside rejoin: the text of a user's assertion, the name of a signal.
+inline constexpr const char* kFieldCause = "cause";
+
+}  // namespace rejoin::sim
