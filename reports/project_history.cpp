@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
 
@@ -172,6 +173,20 @@ std::string project_history_json(const std::vector<ProjectHistory>& all, const s
   }
   return past::dumped(
       {{"kind", "history"}, {"rejoin", kVersion}, {"file", top}, {"folders", folders}});
+}
+
+std::string not_replayed_text(const CampaignRecord& record) {
+  if (record.not_replayed.empty()) return "";
+  std::vector<std::string> reasons;
+  std::string folders;
+  for (const SkippedFailure& each : record.not_replayed) {
+    if (std::ranges::count(reasons, each.why) == 0) reasons.push_back(each.why);
+    folders += " " + shell_word(each.folder.starts_with('-') ? "./" + each.folder : each.folder);
+  }
+  const std::size_t count = record.not_replayed.size();
+  return fmt::format("Not replayed: {} {} {}. To delete {}: rm -r{}",
+                     counted(count, "saved failure"), count == 1 ? "has" : "have",
+                     fmt::join(reasons, " or "), count == 1 ? "it" : "them", folders);
 }
 
 }  // namespace rejoin::reports

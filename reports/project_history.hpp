@@ -22,4 +22,8 @@ struct ProjectTextOptions {
 // A JSON array of `{kind, campaign, commit}`.
 [[nodiscard]] std::string turns_json(const FailureHistory& history);
 
+// The saved failures that do not apply to a campaign, and how to delete them, in one line without
+// its end. Empty if there are none.
+[[nodiscard]] std::string not_replayed_text(const CampaignRecord& record);
+
 }  // namespace rejoin::reports

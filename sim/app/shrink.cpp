@@ -2,6 +2,7 @@
 #include <filesystem>
 
 #include "model/printable.hpp"
+#include "model/unmet.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"
@@ -18,8 +19,8 @@ namespace {
 // A file that expects what does not happen fails by what it says, not by what it does: nothing of
 // it is needed for that.
 bool is_missed(const sim::Signature& signature) {
-  return signature.what == "unmet" && (signature.shape.starts_with("metric ") ||
-                                       signature.shape.starts_with("expected a violation"));
+  return signature.what == "unmet" &&
+         (signature.code == unmet::kMetric.code || signature.code == unmet::kHeld.code);
 }
 
 // What is to be kept: what broke first. The error, text for standard error: there is no such thing.

@@ -14,10 +14,12 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <tuple>
 
 #include "model/printable.hpp"
 #include "model/utf8.hpp"
 #include "sim/explore/beside.hpp"
+#include "sim/explore/migration.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
@@ -103,6 +105,24 @@ std::optional<std::string> found_value(const std::string& yaml, const std::strin
   return yaml.substr(begin, yaml.find('\n', begin) - begin);
 }
 
+// The reverse of in_quotes.
+std::string found_text(const std::string& yaml, const std::string& key) {
+  std::string text = found_value(yaml, key).value_or("");
+  if (text.size() < 2 || text.front() != '"') return text;
+  std::string out;
+  for (std::size_t at = 1; at < text.size() && text[at] != '"'; ++at) {
+    if (text[at] == '\\' && at + 1 < text.size()) ++at;
+    out += text[at];
+  }
+  return out;
+}
+
+// None: the file has a current signature, or none at all.
+std::optional<Signature> migrated_found(const std::string& yaml) {
+  if (found_value(yaml, "code")) return std::nullopt;
+  return migrated_signature(found_text(yaml, "signature"), found_text(yaml, "says"));
+}
+
 bool removes(const fs::path& path) {
   std::error_code error;
   return fs::remove(path, error);
@@ -149,6 +169,7 @@ std::string failure_file(const Schedule& schedule, const Provenance& from,
   std::string found = "found:\n";
   found += "  signature: " + to_slug(from.signature) + "\n";
   found += "  broke: " + from.signature.what + "\n";
+  if (!from.signature.code.empty()) found += "  code: " + in_quotes(from.signature.code) + "\n";
   if (!from.signature.role.empty()) found += "  role: " + from.signature.role + "\n";
   found += "  says: " + in_quotes(from.says) + "\n";
   found += "  scenario: " + in_quotes(from.file) + "\n";
@@ -168,7 +189,17 @@ std::string content_of(const std::string& path) {
 }
 
 std::optional<std::string> found_signature(const std::string& yaml) {
-  return found_value(yaml, "signature");
+  const std::optional<Signature> migrated = migrated_found(yaml);
+  return migrated ? to_slug(*migrated) : found_value(yaml, "signature");
+}
+std::optional<Signature> found_failure(const std::string& yaml) {
+  if (auto migrated = migrated_found(yaml)) return migrated;
+  const std::optional<std::string> broke = found_broke(yaml);
+  if (!broke) return std::nullopt;
+  return Signature{.what = *broke, .role = {}, .shape = {}, .code = found_text(yaml, "code")};
+}
+bool names_its_scenario(const std::string& yaml) {
+  return found_value(yaml, "scenario").has_value();
 }
 std::optional<std::string> found_broke(const std::string& yaml) {
   return found_value(yaml, "broke");
@@ -238,7 +269,17 @@ tl::expected<Findings, std::string> Findings::open(const std::string& folder) {
 }
 
 std::string Findings::folder_of(const Signature& signature) const {
-  return folder_ + "/" + to_slug(signature);
+  const auto assigned = assigned_.find(signature);
+  return assigned != assigned_.end() ? assigned->second : folder_ + "/" + to_slug(signature);
+}
+
+void Findings::assign(const Signature& signature, std::string folder) {
+  assigned_.insert_or_assign(signature, std::move(folder));
+}
+
+std::string without_settings(const std::string& slug) {
+  const std::string before = slug.substr(0, slug.rfind(kSettingsMark));
+  return is_slug(before) ? before : slug;
 }
 
 std::string smallest_saved(const std::string& folder) {
@@ -249,14 +290,17 @@ std::string smallest_saved(const std::string& folder) {
   return {};
 }
 
-std::vector<Findings::Saved> Findings::saved() const {
+std::vector<Findings::Saved> Findings::saved_in(const std::string& folder) {
   std::vector<Saved> out;
   std::error_code error;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder_, error)) {
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
+    const std::string name = entry.path().filename().string();
     const std::string file = smallest_saved(entry.path().string());
-    if (!file.empty()) out.push_back({.slug = entry.path().filename().string(), .file = file});
+    if (file.empty()) continue;
+    const std::string found = is_slug(name) ? found_signature(content_of(file)).value_or("") : "";
+    out.push_back({.slug = is_slug(found) ? found : name, .file = file});
   }
-  std::sort(out.begin(), out.end(), [](const Saved& a, const Saved& b) { return a.slug < b.slug; });
+  std::ranges::sort(out, {}, [](const Saved& each) { return std::tie(each.slug, each.file); });
   return out;
 }
 

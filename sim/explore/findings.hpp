@@ -6,6 +6,9 @@
 //   DIR/SIGNATURE/shrunk.yaml               as small as it has become
 //   DIR/SIGNATURE/trace.txt                 the last events of the shrunk one
 //
+// A failure whose signature is already saved under other settings goes to DIR/SIGNATURE.SETTINGS/.
+// A folder that is named after an old signature (migration.hpp) keeps its name.
+//
 // Invariants:
 // 1. A file is whole or not there, whenever the process is killed and however full the disk is: it
 //    is written beside its place and then put there.
@@ -18,6 +21,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
@@ -51,8 +55,12 @@ struct Provenance {
                                        const std::vector<StepNote>& notes,
                                        const Vocabulary* vocabulary);
 
-// What a file says that it showed: the name of the signature's folder. None: it says nothing.
+// The slug of what a file says that it showed, migrated if it is old. None: it says nothing.
 [[nodiscard]] std::optional<std::string> found_signature(const std::string& yaml);
+// The invariant and the code of that signature.
+[[nodiscard]] std::optional<Signature> found_failure(const std::string& yaml);
+// Whether it names the scenario that it was drawn from, as the files that rejoin writes do.
+[[nodiscard]] bool names_its_scenario(const std::string& yaml);
 // Whether it says that nothing can be left out of it.
 [[nodiscard]] bool is_minimal(const std::string& yaml);
 // The invariant, or what else of that kind it says that broke.
@@ -64,18 +72,24 @@ struct Provenance {
 // The smallest schedule in the folder of a signature; empty when there is none.
 [[nodiscard]] std::string smallest_saved(const std::string& folder);
 
+// Separates the slug of a signature from the fingerprint of settings.
+inline constexpr char kSettingsMark = '.';
+[[nodiscard]] std::string without_settings(const std::string& slug);
+
 class Findings {
  public:
   // Makes the folder, and tries whether it can be written to. The error is a sentence.
   [[nodiscard]] static tl::expected<Findings, std::string> open(const std::string& folder);
 
   struct Saved {
+    // Identifies it in reports and in the history: the name of its folder, migrated if it is old.
     std::string slug;
     std::string file;  // shrunk.yaml, or schedule.yaml when it was never shrunk
     friend bool operator==(const Saved&, const Saved&) = default;
   };
   // Of this and earlier campaigns, by name.
-  [[nodiscard]] std::vector<Saved> saved() const;
+  [[nodiscard]] std::vector<Saved> saved() const { return saved_in(folder_); }
+  [[nodiscard]] static std::vector<Saved> saved_in(const std::string& folder);
   // The smallest there is of that signature so far.
   [[nodiscard]] std::optional<Saved> find(const Signature& signature) const;
 
@@ -90,6 +104,8 @@ class Findings {
   // Removes what campaigns that were killed did not get into its place. Nobody else may be at work
   // here.
   void remove_parts();
+  // Sets folder_of (default: the slug of the signature, below folder()).
+  void assign(const Signature& signature, std::string folder);
   // Where they are.
   [[nodiscard]] std::string folder_of(const Signature& signature) const;
   [[nodiscard]] const std::string& folder() const { return folder_; }
@@ -97,6 +113,7 @@ class Findings {
  private:
   explicit Findings(std::string folder) : folder_(std::move(folder)) {}
   std::string folder_;
+  std::map<Signature, std::string> assigned_;
 };
 
 // Replaces the file at once or not at all; the error is a sentence. A device or a pipe is written

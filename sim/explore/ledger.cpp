@@ -5,16 +5,20 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
+#include <utility>
 
 #include "model/wire.hpp"
 #include "sim/explore/findings.hpp"
+#include "sim/explore/migration.hpp"
 
 namespace rejoin::sim {
 
 namespace {
 
-constexpr std::uint64_t kLedgerFormat = 1;
+constexpr std::uint64_t kLedgerFormat = 2;
+constexpr std::uint64_t kLedgerFormatWithoutCodes = 1;
 constexpr const char* kLedgerTables[] = {
     R"(CREATE TABLE campaigns (id INTEGER PRIMARY KEY, key TEXT UNIQUE, started TEXT,
   scenario TEXT, flags TEXT, project_commit TEXT, subject TEXT, version TEXT, engine TEXT,
@@ -26,7 +30,7 @@ constexpr const char* kLedgerTables[] = {
     R"(CREATE TABLE failures (signature TEXT, campaign INTEGER, says TEXT, seeds INTEGER,
   PRIMARY KEY (signature, campaign)))",
     "CREATE TABLE turns (id INTEGER PRIMARY KEY, signature TEXT, campaign INTEGER, kind TEXT)",
-    "PRAGMA user_version = 1"};
+    "PRAGMA user_version = 2"};
 
 struct ::flock byte_of_campaign(std::uint64_t id) {
   struct ::flock out {};
@@ -65,10 +69,55 @@ bool CampaignLedger::has_our_tables() {
       "SELECT count(*) FROM sqlite_master WHERE name IN ('campaigns', 'chunks', 'turns')";
   if (database_.number(ours) != 3) return false;
   const std::uint64_t format = database_.number("PRAGMA user_version");
-  if (format != kLedgerFormat) {
+  const bool is_known = format == kLedgerFormat || format == kLedgerFormatWithoutCodes;
+  if (!is_known) {
     database_.fail("another version of rejoin wrote it, in format " + std::to_string(format));
   }
-  return format == kLedgerFormat;
+  return is_known;
+}
+
+bool CampaignLedger::has_old_signatures() {
+  return database_.number("PRAGMA user_version") == kLedgerFormatWithoutCodes;
+}
+
+// Where several old signatures become one, it is open for as long as any of them is.
+void CampaignLedger::migrate_signatures() {
+  using enum FailureTurn::Kind;
+  const auto failures = database_.run("SELECT * FROM failures ORDER BY campaign, signature");
+  const auto turns = database_.run("SELECT signature, campaign, kind FROM turns ORDER BY id");
+  std::map<std::string, std::string> slugs;  // the new one, by the old one
+  for (const Findings::Saved& saved : Findings::saved_in(folder_)) {
+    slugs[std::filesystem::path(saved.file).parent_path().filename().string()] = saved.slug;
+  }
+  database_.run("DELETE FROM failures");
+  database_.run("DELETE FROM turns");
+  // One seed may have shown several of them, so the largest count is all that is certain.
+  std::map<std::pair<std::string, std::uint64_t>, std::pair<std::string, std::uint64_t>> merged;
+  for (const Database::Row& row : failures) {
+    const auto signature = migrated_signature(row[0].text, row[2].text);
+    const auto slug = slugs.try_emplace(row[0].text, signature ? to_slug(*signature) : row[0].text);
+    auto& [says, seeds] = merged[{slug.first->second, row[1].number}];
+    if (says.empty()) says = row[2].text;
+    seeds = std::max(seeds, row[3].number);
+  }
+  for (const auto& [key, sighting] : merged) {
+    database_.run("INSERT INTO failures VALUES (?, ?, ?, ?)",
+                  {key.first, key.second, sighting.first, sighting.second});
+  }
+  std::map<std::string, std::set<std::string>> open;  // old signatures, by the new one
+  std::set<std::string> touched;                      // by the turns of one campaign
+  for (std::size_t i = 0; i < turns.size(); ++i) {
+    const std::string& old = turns[i][0].text;
+    const std::uint64_t campaign = turns[i][1].number;
+    const std::string& slug = slugs.try_emplace(old, old).first->second;
+    touched.insert(slug);
+    open[slug].erase(old);
+    if (turns[i][2].text != to_name(fixed)) open[slug].insert(old);
+    if (i + 1 < turns.size() && turns[i + 1][1].number == campaign) continue;
+    for (const std::string& each : std::exchange(touched, {})) {
+      add_turn(each, campaign, !open[each].empty());
+    }
+  }
 }
 
 void CampaignLedger::create_tables() {
@@ -96,6 +145,10 @@ bool CampaignLedger::begin(const PastCampaign& campaign, const std::string& key)
   engine_ = campaign.engine;
   database_.run("BEGIN IMMEDIATE");
   if (!has_our_tables()) create_tables();
+  if (has_old_signatures()) {
+    migrate_signatures();
+    database_.run("PRAGMA user_version = 2");
+  }
   const auto rows = database_.run(
       "INSERT INTO campaigns (key, started, scenario, flags, project_commit, subject, version, "
       "engine, seeds, chunks, state) VALUES (nullif(?, ''), strftime('%Y-%m-%d %H:%M'), ?, ?, ?, "
@@ -187,12 +240,26 @@ FailureHistory CampaignLedger::history_of(const std::string& slug) {
   return out;
 }
 
+// Does nothing if the history already ends in that state.
+void CampaignLedger::add_turn(const std::string& slug, std::uint64_t campaign, bool failing) {
+  using enum FailureTurn::Kind;
+  const FailureHistory before = history_of(slug);
+  if (!before.turns.empty() && failing != before.is(fixed)) return;
+  const FailureTurn::Kind if_failing = before.turns.empty() ? found : returned;
+  database_.run("INSERT INTO turns VALUES (NULL, ?, ?, ?)",
+                {slug, campaign, to_name(failing ? if_failing : fixed)});
+}
+
 void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project) {
   using enum FailureTurn::Kind;
   std::map<std::string, bool> fails;  // by signature; absent: this campaign cannot tell
   std::set<std::string> file_passes;
   for (const FailureGroup& group : record.groups) {
     fails[group.slug] = true;
+    // Chunks do not know whether the slug needs a suffix for its settings.
+    database_.run(
+        "UPDATE OR REPLACE failures SET signature = ? WHERE signature = ? AND campaign = ?",
+        {group.slug, without_settings(group.slug), id_});
     sight(group.slug, group.says, engine_.empty() ? group.count : 0);  // chunks have counted theirs
   }
   for (const ReplayedFailure& each : record.replayed) {
@@ -216,10 +283,8 @@ void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project)
       // Other seeds show it at the very commit that seemed to fix it.
       database_.run("DELETE FROM turns WHERE id = (SELECT max(id) FROM turns WHERE signature = ?)",
                     {slug});
-    } else if (is_new || failing == before.is(fixed)) {
-      const FailureTurn::Kind if_failing = is_new ? found : returned;
-      database_.run("INSERT INTO turns VALUES (NULL, ?, ?, ?)",
-                    {slug, id_, to_name(failing ? if_failing : fixed)});
+    } else {
+      add_turn(slug, id_, failing);
     }
     if (!is_new) record.history[slug] = history_of(slug);
   }
@@ -230,6 +295,17 @@ ProjectHistory CampaignLedger::read() {
   if (!has_our_tables()) return out;
   open_lock(false);
   database_.run("BEGIN");
+  if (has_old_signatures()) {
+    // Temporary tables hide those of the file until the transaction is rolled back.
+    database_.run("CREATE TEMP TABLE failures AS SELECT * FROM main.failures");
+    database_.run("CREATE TEMP TABLE turns (id INTEGER PRIMARY KEY, signature, campaign, kind)");
+    database_.run("INSERT INTO temp.turns SELECT * FROM main.turns");
+    migrate_signatures();
+  }
+  std::map<std::string, std::string> files;
+  for (const Findings::Saved& saved : Findings::saved_in(folder_)) {
+    files.try_emplace(saved.slug, saved.file);
+  }
   const auto campaigns = database_.run(
       "SELECT id, started, scenario, flags, project_commit, subject, version, engine, seeds, "
       "state, stopped, chunks, merged, lost, ran, failed, seconds FROM campaigns ORDER BY id");
@@ -256,14 +332,12 @@ ProjectHistory CampaignLedger::read() {
   for (const Database::Row& row : database_.run("SELECT * FROM failures ORDER BY 1, 2")) {
     const std::string& slug = row[0].text;
     if (out.failures.empty() || out.failures.back().slug != slug) {
-      out.failures.push_back({.slug = slug,
-                              .file = smallest_saved(folder_ + "/" + slug),
-                              .history = history_of(slug)});
+      out.failures.push_back({.slug = slug, .file = files[slug], .history = history_of(slug)});
     }
     out.failures.back().says = row[2].text;
     out.failures.back().seeds[row[1].number] = row[3].number;
   }
-  database_.run("COMMIT");
+  database_.run("ROLLBACK");
   std::ranges::stable_sort(out.failures, {}, [](const PastFailure& each) {
     return std::pair(each.history.is(FailureTurn::Kind::fixed), !each.history.has_returned());
   });

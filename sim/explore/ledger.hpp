@@ -7,6 +7,8 @@
 //    reader can tell a campaign that is running from one that was killed.
 // 3. Errors stick, as those of Database do.
 // 4. Nothing is written before `begin`, and never to the database of another program.
+// 5. A database of format 1 has old signatures (migration.hpp). `begin` migrates it, and `read`
+//    migrates a temporary copy.
 #pragma once
 
 #include <cstdint>
@@ -73,11 +75,14 @@ class CampaignLedger {
  private:
   [[nodiscard]] bool has_our_tables();
   void create_tables();
+  [[nodiscard]] bool has_old_signatures();
+  void migrate_signatures();
   void open_lock(bool create);
   [[nodiscard]] bool has_master(std::uint64_t id) const;
   void retire_campaigns();
   [[nodiscard]] FailureHistory history_of(const std::string& slug);
   void sight(const std::string& slug, const std::string& says, std::uint64_t seeds);
+  void add_turn(const std::string& slug, std::uint64_t campaign, bool failing);
   void enter_turns(CampaignRecord& record, const Project& project);
 
   std::string folder_;

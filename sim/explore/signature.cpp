@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "model/hash.hpp"
+#include "model/unmet.hpp"
+#include "sim/invariants/codes.hpp"
 
 namespace rejoin::sim {
 
@@ -87,13 +89,21 @@ void add_once(std::vector<Signature>& all, Signature one) {
   if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(std::move(one));
 }
 
-Signature signature_of_unmet(const std::string& missed) {
-  if (missed.find(" never fired") != std::string::npos)
-    return {.what = "step-never-fired", .role = {}, .shape = {}};
-  return {.what = "unmet", .role = {}, .shape = shape_of(missed)};
-}
-
 }  // namespace
+
+Signature signature_of_unmet(const std::string& missed) {
+  if (unmet::kNeverFired.match(missed))
+    return {.what = "step-never-fired", .role = {}, .shape = {}};
+  for (const Phrase& phrase : unmet::kAll) {
+    auto fields = phrase.match(missed);
+    if (!fields) continue;
+    return {.what = "unmet",
+            .role = {},
+            .shape = shape_of((*fields)[kFieldCause]),
+            .code = std::string(phrase.code)};
+  }
+  return {.what = "unmet", .role = {}, .shape = {}, .code = kCodeUnspecified};
+}
 
 std::string sentence_of(const Signature& signature, const RunRecord& record) {
   for (const Violation& each : record.violations) {
@@ -104,9 +114,13 @@ std::string sentence_of(const Signature& signature, const RunRecord& record) {
 }
 
 Signature signature_of(const Violation& violation) {
-  std::string says = violation.says;
-  replace_word(says, violation.key, "KEY");
-  return {.what = violation.invariant, .role = violation.role, .shape = shape_of(says)};
+  const auto given = violation.fields.find(kFieldCause);
+  std::string cause = given == violation.fields.end() ? "" : given->second;
+  replace_word(cause, violation.key, "KEY");
+  return {.what = violation.invariant,
+          .role = violation.role,
+          .shape = shape_of(cause),
+          .code = violation.code};
 }
 
 bool is_of_cut_end(const Violation& violation, const RunRecord& record) {
@@ -121,6 +135,8 @@ std::string shape_of(std::string_view sentence) {
 std::string to_text(const Signature& signature) {
   std::string out = signature.what;
   if (!signature.role.empty()) out += ", " + signature.role + " node";
+  // The user's own words say enough, and stored slugs of `judged-by` depend on this form.
+  if (!signature.code.empty() && signature.code != kCodeReported) out += ": " + signature.code;
   if (!signature.shape.empty()) out += ": " + signature.shape;
   return out;
 }
@@ -137,16 +153,14 @@ std::string to_slug(const Signature& signature) {
 }
 
 bool waits_for_program(const Signature& signature) {
-  return signature.what == "programs-behave" &&
-         signature.shape.find("did not answer") != std::string::npos;
+  return signature.what == "programs-behave" && signature.code == kCodeNoAnswer;
 }
 
 std::vector<Signature> signatures_of(const RunRecord& record) {
   std::vector<Signature> out;
   if (record.verdict == Verdict::pass || record.verdict == Verdict::vacuous) return out;
   for (const Violation& violation : record.violations) {
-    const bool counts_others = violation.node.is_none() && violation.evidence.empty() &&
-                               violation.says.starts_with("and ");
+    const bool counts_others = violation.code == kCodeMore && violation.fields.contains("count");
     if (violation.expected || counts_others || is_of_cut_end(violation, record)) continue;
     add_once(out, signature_of(violation));
   }

@@ -5,6 +5,7 @@
 // 1. Runs that differ in names and numbers alone have one signature.
 // 2. It says nothing that a smaller schedule could not say too: what a node had been through, not
 //    which steps did it.
+// 3. It does not depend on the wording of rejoin's messages, so those can change.
 #pragma once
 
 #include <compare>
@@ -24,16 +25,18 @@ struct Signature {
   std::string what;
   // What the node concerned had been through (Violation::role); empty when there is none.
   std::string role;
-  // What was said, with names and numbers left out: `a direct read of KEY at NODE returned NOT
-  // FOUND, but should have seen the write of VALUE`.
+  // Text from the program under test or the scenario, without names and numbers: the message of a
+  // failed assertion, the label of a step. Usually empty.
   std::string shape;
+  // Violation::code, or that of an unmet expectation (model/unmet.hpp); else empty.
+  std::string code{};
 
   friend auto operator<=>(const Signature&, const Signature&) = default;
   friend bool operator==(const Signature&, const Signature&) = default;
-  REJOIN_FIELDS(what, role, shape)
+  REJOIN_FIELDS(what, role, shape, code)
 };
 
-// One line: `no-stale-read, restarted node: a direct read ...`.
+// One line: `no-stale-read, restarted node: direct-not-found`.
 [[nodiscard]] std::string to_text(const Signature& signature);
 // For names of folders: `no-stale-read-restarted-1f3a90c2`, the digits being of the whole.
 [[nodiscard]] std::string to_slug(const Signature& signature);
@@ -43,6 +46,8 @@ struct Signature {
 
 // Of one violation.
 [[nodiscard]] Signature signature_of(const Violation& violation);
+// Of a message in RunRecord::unmet.
+[[nodiscard]] Signature signature_of_unmet(const std::string& missed);
 // Whether it was seen where the run was cut off by its bound: what is judged at the end (that
 // replicas agree, say) means nothing there.
 [[nodiscard]] bool is_of_cut_end(const Violation& violation, const RunRecord& record);

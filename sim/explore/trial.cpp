@@ -39,7 +39,7 @@ Trial without_schedule(std::uint64_t seed, const std::string& why) {
   out.verdict = Verdict::fail;
   out.says = "there is no schedule to run";
   out.broke = {why};
-  out.signatures.push_back({.what = "no-schedule", .role = {}, .shape = shape_of(why)});
+  out.signatures.push_back({.what = "no-schedule", .role = {}, .shape = {}});
   return out;
 }
 
