@@ -60,6 +60,22 @@ TEST_CASE("a register is linearizable or not, in Jepsen's words") {
   CHECK(verdict(good + unknown + done(0, "read", "3") + done(0, "read", "1")) == "fail");
 }
 
+TEST_CASE("violations in a history have the codes that they have in a run") {
+  const test::Scratch scratch;
+  const auto first = [&](const std::string& more, const std::vector<std::string>& flags = {}) {
+    const std::string before = done(0, "write", "1") + done(0, "write", "2");
+    return Json(judged(scratch, before + more, flags)["violations"][0]);
+  };
+  const Json stale = first(done(1, "read", "1"));
+  CHECK(stale["code"] == "unexplained-read");
+  CHECK(stale["fields"]["value"] == "1");
+  CHECK(first(done(1, "read", "nil"))["code"] == "not-found");
+  CHECK(first(done(1, "read", "7"))["code"] == "unwritten-value");
+  const std::string refused = event(2, "invoke", "write", "3") + event(2, "fail", "write", "3");
+  CHECK(first(refused + done(1, "read", "3"))["code"] == "refused-write-read");
+  CHECK(first(done(1, "read", "1"), {"--check", "no-stale-read"})["code"] == "old-version");
+}
+
 TEST_CASE("nil is nothing, the first value can be said, and so can that nil means nothing") {
   const std::string late = done(0, "write", "1") + done(1, "read", "nil");
   CHECK(verdict(done(1, "read", "nil") + done(0, "write", "1") + done(1, "read", "1")) == "pass");

@@ -24,17 +24,20 @@ TEST_CASE("signature: who had been through what tells failures apart, who it was
   violation.key = "some key";
   violation.role = "restarted";
   violation.says = "a read of some key at node-3 returned NOT FOUND";
-  violation.evidence = {"..."};
+  violation.code = "not-found";
   record.violations = {violation};
   const auto first = signatures_of(record);
   REQUIRE(first.size() == 1);
-  CHECK(to_text(first[0]) ==
-        "no-stale-read, restarted node: a read of KEY at node-# returned NOT FOUND");
+  CHECK(to_text(first[0]) == "no-stale-read, restarted node: not-found");
   record.violations[0].node = NodeId(1);
   record.violations[0].key = "other";
-  record.violations[0].says = "a read of other at node-1 returned NOT FOUND";
+  record.violations[0].says = "and now in other words";
+  record.violations[0].fields = {{"read", "client-1/2"}};
   CHECK(signatures_of(record) == first);
   CHECK(to_slug(signatures_of(record)[0]) == to_slug(first[0]));
+  record.violations[0].code = "old-version";
+  CHECK(to_slug(signatures_of(record)[0]) != to_slug(first[0]));
+  record.violations[0].code = "not-found";
   record.violations[0].role = "renewed";
   CHECK(signatures_of(record) != first);
   CHECK(to_slug(signatures_of(record)[0]).starts_with("no-stale-read-renewed-"));
@@ -97,6 +100,32 @@ TEST_CASE("signature: each way of failing has its own sentence") {
   REQUIRE(found.size() == 2);
   CHECK(sentence_of(found[0], record) == "there is no leader");
   CHECK(sentence_of(found[1], record) == "node-3, of the core, is no member");
+}
+
+TEST_CASE("signature: codes decide what counts as a failure and what hides others") {
+  RunRecord record;
+  record.verdict = Verdict::fail;
+  record.violations.resize(3);
+  record.violations[0].invariant = "programs-behave";
+  record.violations[0].says = "node-1: my peer did not answer";
+  record.violations[0].code = "reported";
+  record.violations[1].invariant = "no-stale-read";
+  record.violations[2].invariant = "no-stale-read";
+  record.violations[2].code = "more";
+  record.violations[2].fields = {{"count", "4"}};
+  CHECK(signatures_of(record).size() == 2);
+  record.violations[0].code = "no-answer";
+  CHECK(signatures_of(record).size() == 1);
+}
+
+TEST_CASE("signature: an unmet expectation is identified by its kind and its subject") {
+  CHECK(signature_of_unmet("step look expected value, but read of a got none (and 2 more)") ==
+        Signature{"unmet", "", "look", "step-result"});
+  CHECK(signature_of_unmet("metric stale_reads is 4, expected at most 0") ==
+        Signature{"unmet", "", "stale_reads", "metric"});
+  CHECK(signature_of_unmet(
+            "node-1, of the core, is down (no space) 2s after all faults have ended") ==
+        Signature{"unmet", "", "", "core-down"});
 }
 
 TEST_CASE("signature: of a crash the line that says why, not what follows it") {

@@ -28,7 +28,7 @@ TEST_CASE("no-stale-read rejects a key that a replica misses") {
   story.at(50s).direct_read(request(2, 1), "key-125", 3, {});
   check_says(story,
              "a direct read of key-125 at node-3 returned NOT FOUND, but should have seen the "
-             "write of \"v1.125\" (client-1/125), which client-1 had acknowledged at 10.001s, "
+             "write of \"v1.125\" (client-1/125), which was acknowledged to client-1 at 10.001s, "
              "before the read was invoked at 50.000s");
   CHECK(story.violations().front().node == NodeId(3));
   CHECK(story.violations().front().key == "key-125");
@@ -41,7 +41,7 @@ TEST_CASE("no-stale-read rejects an overwritten value and says which") {
   story.at(20s).direct_read(request(2, 1), "k", 2, {request(1, 1)});
   check_says(story,
              "a direct read of k at node-2 returned \"v1.1\" (client-1/1), but should have seen "
-             "the write of \"v1.2\" (client-1/2), which client-1 had acknowledged at 10.003s, "
+             "the write of \"v1.2\" (client-1/2), which was acknowledged to client-1 at 10.003s, "
              "before the read was invoked at 20.000s");
 }
 

@@ -70,7 +70,7 @@ TEST_CASE("owner-change-synced rejects a gain that nobody repairs") {
   story.gives(2, {1, 2, 3}).repair(0).repair(1).repair(3).end();
   check_says(story,
              "node-3 gained partition-2 at 10.000s by the map of epoch 2, and has completed no "
-             "repair of it since");
+             "full repair of it that began since then");
 }
 
 TEST_CASE("owner-change-synced rejects a gain whose repair died with the process") {

@@ -29,7 +29,7 @@ TEST_CASE("siblings-bounded rejects the explosion: A, B, and C which had seen A"
   check_says(story,
              "a read of k at level one through node-1 returned 3 versions as concurrent, but the "
              "write of \"v1.1\" (client-1/1) is no sibling of the write of \"v1.2\" (client-1/2): "
-             "that was written by who had seen this, or what replaced it");
+             "the writer of the second had seen the first, or what replaced it");
 }
 
 TEST_CASE("siblings-bounded takes a write that had read nothing for concurrent, however late") {

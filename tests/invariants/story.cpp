@@ -209,7 +209,13 @@ Story& Story::end(const Aftermath& aftermath) {
 }
 
 std::vector<Violation> Story::violations() const {
-  return judges_.violations();
+  std::vector<Violation> out = judges_.violations();
+  for (const Violation& each : out) {
+    CAPTURE(each.says);
+    CHECK(each.code != kCodeUnspecified);
+    CHECK_FALSE(each.fields.empty());
+  }
+  return out;
 }
 
 std::uint64_t Story::judged(const std::string& invariant) const {
