@@ -21,6 +21,7 @@ struct FailureGroup {
   std::string shrunk_to;  // `3 nodes, 1 key, 2 faults, 4 steps (from ...)`; empty: not shrunk
   std::string reproduce;  // the command that shows it again
   bool mutant = false;    // the first seed ran a mutant, which `run --seed` does not repeat
+  std::string code{};     // of the violation; may be empty
 };
 
 // A failure that an earlier campaign saved, run again before the first seed.
@@ -37,6 +38,13 @@ struct ReplayedFailure {
   std::string says;       // what it broke, or why it does not fit
   std::string shrunk_to;  // by this campaign; empty: nothing was left to do
   std::string reproduce;  // the command that shows it; empty: it no longer fails
+};
+
+// A saved failure that was not run, because it was found under other settings.
+struct SkippedFailure {
+  std::string slug;
+  std::string folder;
+  std::string why;  // "another `sync` (none, now rejoin-sync)"
 };
 
 // A campaign in which a failure came or went.
@@ -97,6 +105,7 @@ struct CampaignRecord {
   std::string stopped;               // why before the last seed; empty: it was not
   std::vector<FailureGroup> groups;  // in order of their first seeds
   std::vector<ReplayedFailure> replayed;
+  std::vector<SkippedFailure> not_replayed{};
   bool broke_off = false;      // `stopped` is trouble with its chunks, and nobody's wish
   std::uint64_t skipped = 0;   // seeds between those that were run: their chunks never came
   std::string project_commit;  // of what is searched; may be empty

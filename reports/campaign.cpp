@@ -102,15 +102,11 @@ std::string command_text(std::string_view text, bool property) {
 }
 
 Json group_json(const FailureGroup& group) {
-  return {{"signature", group.slug},
-          {"broke", group.what},
-          {"role", group.role},
-          {"says", group.says},
-          {"first_seed", group.first_seed},
-          {"mutant", group.mutant},
-          {"count", group.count},
-          {"saved", group.saved},
-          {"shrunk_to", group.shrunk_to},
+  return {{"signature", group.slug},     {"broke", group.what},
+          {"code", group.code},          {"role", group.role},
+          {"says", group.says},          {"first_seed", group.first_seed},
+          {"mutant", group.mutant},      {"count", group.count},
+          {"saved", group.saved},        {"shrunk_to", group.shrunk_to},
           {"reproduce", group.reproduce}};
 }
 
@@ -125,6 +121,10 @@ Json record_json(const CampaignRecord& record) {
                         {"says", each.says},
                         {"shrunk_to", each.shrunk_to},
                         {"reproduce", each.reproduce}});
+  }
+  Json not_replayed = Json::array();
+  for (const SkippedFailure& each : record.not_replayed) {
+    not_replayed.push_back({{"signature", each.slug}, {"folder", each.folder}, {"why", each.why}});
   }
   for (Json* list : {&groups, &replayed}) {
     for (Json& each : *list) {
@@ -160,6 +160,7 @@ Json record_json(const CampaignRecord& record) {
           {"stopped", record.stopped},
           {"failures", groups},
           {"replayed", replayed},
+          {"not_replayed", not_replayed},
           {"judged", record.judged},
           {"injected", record.injected},
           {"missed", record.missed},
@@ -309,6 +310,7 @@ void add_unreached(Page& page, const CampaignRecord& record) {
 }
 
 void add_verdict(Page& page, const CampaignRecord& record) {
+  if (!record.not_replayed.empty()) page.verbatim(not_replayed_text(record), 0);
   std::string verdict = verdict_of(record);
   const Paint paint = verdict == "pass" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
   for (char& letter : verdict) letter = static_cast<char>(letter - 'a' + 'A');
@@ -553,6 +555,7 @@ std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
                          markdown_cell(each.file));
     }
     if (!record.replayed.empty()) out += '\n';
+    if (!record.not_replayed.empty()) out += markdown_cell(not_replayed_text(record)) + "\n\n";
   }
   return out;
 }

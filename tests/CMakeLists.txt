@@ -80,6 +80,7 @@ campaign_test(control_plane)
 campaign_test(history PACKAGES git)
 campaign_test(parallel STEPS engines)
 campaign_test(pods)
+campaign_test(saved)
 campaign_test(slurm STEPS engines PACKAGES iproute2)
 
 # ---- Third-party checkers, on the histories and reports of rejoin --------------------------------

@@ -41,7 +41,7 @@ Judged judged_by_found(const sim::Trial& trial, const std::string& found,
   }
   const std::string reason = excuse(trial);
   if (!reason.empty()) return {ExitStatus::not_judged, reason};
-  // Signatures are made of sentences, and commits change those.
+  // The same bug may break the invariant with another code at another commit.
   if (has(trial, broke)) return {ExitStatus::not_judged, "breaks " + broke + ", in another way"};
   const std::string other = trial.failed() ? ", but " + trial.signatures.front().what : "";
   return {ExitStatus::as_expected, "does not show " + found + other};

@@ -24,13 +24,7 @@ Told told(const sim::Signature& signature, const RunRecord& record) {
       return {.says = violation.says, .at = violation.at};
     }
   }
-  for (const std::string& missed : record.unmet) {
-    const bool step = missed.find(" never fired") != std::string::npos;
-    const bool is_it =
-        signature.what == "step-never-fired" ? step : sim::shape_of(missed) == signature.shape;
-    if (is_it) return {.says = missed, .at = {}};
-  }
-  return {.says = record.verdict_says, .at = {}};
+  return {.says = sim::sentence_of(signature, record), .at = {}};
 }
 
 // The line of the last step that had fired by then; 0 where another file or a flag wrote it.
@@ -51,7 +45,7 @@ int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
 
 std::vector<sim::Signature> failures_of(const RunRecord& record) {
   if (record.verdict != Verdict::vacuous) return sim::signatures_of(record);
-  return {{.what = "vacuous", .role = {}, .shape = sim::shape_of(record.verdict_says)}};
+  return {{.what = "vacuous", .role = {}, .shape = {}}};
 }
 
 void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/system.hpp"
+#include "sim/explore/saved_failures.hpp"
 #include "sim/run/coverage.hpp"
 
 namespace rejoin::sim {
@@ -20,18 +21,6 @@ Work work_of_fuzz(const Scenario& scenario, const FuzzOptions& options) {
   return options.work ? options.work : trial_work(scenario, options.run, options.portray);
 }
 
-// A saved file, if it still is a schedule; else why not.
-tl::expected<Schedule, std::string> load_saved(const std::string& file,
-                                               const Vocabulary& vocabulary) {
-  const auto scenario = load_scenario(file, vocabulary);
-  if (!scenario) return tl::unexpected(scenario.error().front().message);
-  auto schedule = scenario->materialise(scenario->seed());
-  if (!schedule) return tl::unexpected(schedule.error().front().message);
-  const std::vector<std::string> complaints = check_schedule(*schedule);
-  if (!complaints.empty()) return tl::unexpected(complaints.front());
-  return *std::move(schedule);
-}
-
 class Fuzz final : public CampaignListener, public ChunkListener {
  public:
   Fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
@@ -42,7 +31,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
         options_(options),
         work_(work_of_fuzz(scenario, options)),
         workers_({.count = options.jobs, .patience = options.patience}, work_),
-        aside_({.count = 1, .patience = options.patience}, work_) {
+        aside_({.count = 1, .patience = options.patience}, work_),
+        saved_(place.findings, scenario, vocabulary) {
     if (options.sound) {
       sound_.emplace(WorkerOptions{.count = 1, .patience = options.patience}, options.sound);
     }
@@ -68,7 +58,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     // What it did not finish, it did not want; unless it could not.
     if (!no_process()) journal_.close(options_.file);
     for (Group& group : groups_) result_.record.groups.push_back(std::move(group.report));
-    for (Saved& saved : saved_) result_.record.replayed.push_back(std::move(saved.report));
+    for (Saved& saved : saved_.replayed())
+      result_.record.replayed.push_back(std::move(saved.report));
     if (result_.record.stopped.empty()) {
       result_.record.unreached =
           unreached({.phases = result_.record.reached, .messages = result_.record.messages_sent});
@@ -132,14 +123,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     std::optional<Schedule> schedule;  // the smallest that shows it; none: nothing can be saved
     bool minimal = false;              // it is known to be
   };
-  // A file of an earlier campaign.
-  struct Saved {
-    ReplayedFailure report;
-    std::optional<Signature> shows;    // its own, in this campaign
-    std::optional<Schedule> schedule;  // what it holds
-    std::uint64_t seed = 0;            // of the scenario that it was drawn from
-    bool minimal = false;
-  };
+  using Saved = SavedFailures::Replay;
 
   [[nodiscard]] bool no_process() const { return workers_.failed() || aside_.failed(); }
   void fail(const std::string& why) {
@@ -158,62 +142,15 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   void replay_saved() {
     for (const Findings::Saved& saved : findings_.saved()) {
-      if (options_.interrupted() || no_process()) return;
-      saved_.push_back(replayed(saved));
+      if (options_.interrupted() || no_process()) break;
+      saved_.replay(saved, workers_);
     }
-  }
-
-  Saved replayed(const Findings::Saved& saved) {
-    using Outcome = ReplayedFailure::Outcome;
-    Saved out;
-    out.report = {.slug = saved.slug,
-                  .file = saved.file,
-                  .outcome = Outcome::no_longer_fits,
-                  .says = {},
-                  .shrunk_to = {},
-                  .reproduce = options_.reproduce ? options_.reproduce(saved.file) : ""};
-    auto schedule = load_saved(saved.file, vocabulary_);
-    if (!schedule) {
-      out.report.says = schedule.error();
-      return out;
+    result_.record.not_replayed = saved_.skipped();
+    for (Saved& saved : saved_.replayed()) {
+      const bool fails = saved.report.outcome != ReplayedFailure::Outcome::mended;
+      if (fails && options_.reproduce)
+        saved.report.reproduce = options_.reproduce(saved.report.file);
     }
-    const std::optional<Workers::Answer> answer = ask(workers_, task_of_schedule(*schedule));
-    if (!answer) {
-      out.report.says = "it could not be run";
-      return out;
-    }
-    const std::string yaml = content_of(saved.file);
-    // By hand, a file may be saved without what it showed: then any failure is what it is for.
-    const std::optional<std::string> found = found_signature(yaml);
-    const Trial trial = trial_of(schedule->seed, *answer);
-    const auto own = std::find_if(
-        trial.signatures.begin(), trial.signatures.end(),
-        [&](const Signature& signature) { return !found || to_slug(signature) == *found; });
-    if (own != trial.signatures.end()) {
-      out.report.outcome = Outcome::fails;
-      out.report.says = trial.says_of(*own);
-      out.shows = *own;
-      out.seed = found_seed(yaml).value_or(schedule->seed);
-      out.minimal = is_minimal(yaml);
-    } else if (trial.failed()) {
-      // Something that it is anchored to happens no more; or it fails, but not as it did.
-      const bool fits = trial.signatures.front().what != "step-never-fired";
-      out.report.outcome = fits ? Outcome::differs : Outcome::no_longer_fits;
-      out.report.says = trial.broke.front();
-    } else {
-      out.report.outcome = Outcome::mended;
-      out.report.reproduce.clear();
-    }
-    out.schedule = *std::move(schedule);
-    return out;
-  }
-
-  // The file of that signature that showed it in this campaign.
-  [[nodiscard]] const Saved* still_shown(const Signature& signature) const {
-    const auto found = std::find_if(saved_.begin(), saved_.end(), [&](const Saved& saved) {
-      return saved.shows == signature && saved.report.slug == to_slug(signature);
-    });
-    return found == saved_.end() ? nullptr : &*found;
   }
 
   // ---- The seeds ----
@@ -301,7 +238,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
         continue;
       }
       Group group{.signature = signature,
-                  .report = {.slug = to_slug(signature),
+                  .report = {.slug = saved_.place(signature),
                              .what = signature.what,
                              .role = signature.role,
                              .says = trial.says_of(signature),
@@ -309,7 +246,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
                              .count = count,
                              .saved = {},
                              .shrunk_to = {},
-                             .reproduce = {}},
+                             .reproduce = {},
+                             .code = signature.code},
                   .schedule = {}};
       save_as_found(group, trial.variation);
       groups_.push_back(std::move(group));
@@ -337,7 +275,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     auto schedule = drawn(aside_, group.report.first_seed, variation);
     if (!schedule) return;  // drawing it is what fails
     schedule->expect = {};
-    if (const Saved* before = still_shown(group.signature)) {
+    if (const Saved* before = saved_.still_shown(group.signature)) {
       if (weight_of(*before->schedule) <= weight_of(*schedule)) {
         group.schedule = before->schedule;
         group.minimal = before->minimal;
@@ -375,7 +313,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       if (group.schedule && !group.minimal) groups.push_back(&group);
     }
     std::vector<Saved*> rest;
-    for (Saved& saved : saved_) {
+    for (Saved& saved : saved_.replayed()) {
       const bool is_grouped = std::any_of(groups_.begin(), groups_.end(), [&](const Group& group) {
         return saved.shows == group.signature;
       });
@@ -410,7 +348,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   };
 
   void shrink_group(Group& group) {
-    const Saved* before = still_shown(group.signature);
+    const Saved* before = saved_.still_shown(group.signature);
     const bool is_saved = before != nullptr && before->report.file == group.report.saved;
     Provenance from =
         provenance_of(group.signature, is_saved ? before->seed : group.report.first_seed);
@@ -422,6 +360,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   // What an earlier campaign found and had no time to shrink.
   void shrink_saved(Saved& saved) {
+    saved_.place(saved);
     Provenance from = provenance_of(*saved.shows, saved.seed);
     from.says = saved.report.says;
     const Smaller smaller = shrunk(*saved.schedule, from);
@@ -456,7 +395,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     Smaller out{.text = to_text(*found), .file = file};
     const std::size_t weight = weight_of(found->schedule);
     if (!found->minimal && weight >= weight_of(schedule)) return {.text = out.text, .file = {}};
-    if (const Saved* before = still_shown(signature)) {
+    if (const Saved* before = saved_.still_shown(signature)) {
       const std::size_t there = weight_of(*before->schedule);
       if (there < weight || (there == weight && before->minimal)) return {out.text, {}};
     }
@@ -490,7 +429,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   Clock::time_point started_{};
   Clock::time_point shrinking_since_{};
   std::size_t behind_ = 0;  // to be shrunk, with what is being shrunk
-  std::vector<Saved> saved_;
+  SavedFailures saved_;
   std::vector<Group> groups_;
   SeedTally tally_;
   std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached

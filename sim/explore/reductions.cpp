@@ -221,17 +221,6 @@ Schedule defaults_of(const Schedule& schedule) {
   return out;
 }
 
-// What the question is about, with the mechanisms of `sync`: how versions are told apart, replaced
-// and forgotten, and how many replicas must agree. Without it something else would be shown.
-bool is_subject(const Field& field) {
-  if (field.section.empty()) {
-    return field.key == "versions" || field.key == "conflict" || field.key == "gate";
-  }
-  if (field.section == "client") return field.key == "read" || field.key == "write";
-  if (field.section == "coordinator") return field.key == "sloppy";
-  return field.section == "tombstones";
-}
-
 std::vector<const Field*> chosen_fields(const Schedule& schedule) {
   const Schedule defaults = defaults_of(schedule);
   std::vector<const Field*> out;
@@ -332,6 +321,15 @@ std::optional<Schedule> default_params_of(const Schedule& schedule, std::size_t 
 }
 
 }  // namespace
+
+bool is_subject(const Field& field) {
+  if (field.section.empty()) {
+    return field.key == "versions" || field.key == "conflict" || field.key == "gate";
+  }
+  if (field.section == "client") return field.key == "read" || field.key == "write";
+  if (field.section == "coordinator") return field.key == "sloppy";
+  return field.section == "tombstones";
+}
 
 Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked) {
   std::set<std::string> gone;

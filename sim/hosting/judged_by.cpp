@@ -103,7 +103,9 @@ class JudgedBy final : public Invariant {
  private:
   void no_verdict(MonotonicTime at, std::uint64_t event, const std::string& why,
                   const Program& program) {
-    Finding finding{.says = "the judge gave no verdict: " + with_excerpts(why)};
+    Finding finding{.says = "the judge gave no verdict: " + with_excerpts(why),
+                    .code = "no-verdict",
+                    .fields = {{"problem", with_excerpts(why)}}};
     if (std::string words = program.last_words(); !words.empty()) {
       finding.evidence.push_back(std::move(words));
     }
@@ -140,6 +142,11 @@ class JudgedBy final : public Invariant {
     } else if (wrong.is_object()) {
       finding.says =
           wrong.value("says", Json()).is_string() ? wrong["says"].get<std::string>() : wrong.dump();
+      if (wrong.contains("code") && !wrong["code"].is_null()) finding.code = text_of(wrong["code"]);
+      if (wrong.contains("fields") && wrong["fields"].is_object()) {
+        for (const auto& field : wrong["fields"].items())
+          finding.fields[field.key()] = text_of(field.value());
+      }
       if (wrong.contains("node")) finding.node = node_of(wrong["node"]);
       if (wrong.contains("key") && wrong["key"].is_string()) {
         finding.key = wrong["key"].get<std::string>();
@@ -153,6 +160,10 @@ class JudgedBy final : public Invariant {
       }
     } else {
       finding.says = wrong.dump();
+    }
+    if (finding.code.empty()) {
+      finding.code = kCodeReported;
+      finding.fields[kFieldCause] = finding.says;
     }
     report(at, event, std::move(finding));
   }

@@ -91,6 +91,8 @@ std::vector<Violation> Judges::violations() const {
       rest.at = found.back().at;
       rest.event = found.back().event;
       rest.says = "and " + count_text(more, "more violation") + " of the same kind";
+      rest.code = kCodeMore;
+      rest.fields = Details().add("count", more).take();
       all.push_back(std::move(rest));
     }
     for (std::size_t i = first; i < all.size(); ++i) all[i].invariant = judge.name;

@@ -44,7 +44,15 @@ class MembershipAgrees final : public Invariant {
         evidence.add(found->second.at, to_name(node), "applies " + text_of(*found->second.members));
       }
       says += ", and not " + text_of(newest);
-      report(at, event, {.node = node, .says = std::move(says), .evidence = evidence.lines()});
+      Details details;
+      details.add("expected", text_of(newest));
+      if (found != applied_.end()) details.add("members", text_of(*found->second.members));
+      report(at, event,
+             {.node = node,
+              .says = std::move(says),
+              .evidence = evidence.lines(),
+              .code = found == applied_.end() ? "no-members" : "other-members",
+              .fields = details.take()});
     }
   }
 

@@ -91,7 +91,7 @@ class ProgramsBehave final : public Invariant {
   void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t event) override {
     const std::string error = input_.error();
     if (error.empty()) return;
-    report(at, event, {.says = std::string(kInputError) + ": " + error});
+    report(at, event, {.says = error, .code = std::string(kInputError)});
   }
 
  private:

@@ -79,7 +79,9 @@ class RaftLeaderExists final : public Invariant {
         at, event,
         {.says = "at the end nobody leads, although " + list_text(nodes) + " are up, " +
                  std::to_string(up.size()) + " of " + count_text(world.members().size(), "member"),
-         .evidence = evidence.lines()});
+         .evidence = evidence.lines(),
+         .code = "no-leader",
+         .fields = Details().add("up", nodes).add("members", world.members().size()).take()});
   }
 
   void judge_leader(MonotonicTime at, std::uint64_t event, const Peer& leader, const Peer& newest) {
@@ -89,23 +91,35 @@ class RaftLeaderExists final : public Invariant {
     Evidence evidence;
     add_leader(evidence, leader);
     std::string problem;
+    const char* code = nullptr;
     if (newest.server->term > server.leads_term) {
+      code = "outdated-leader";
       problem = ", but " + to_name(newest.node) + " is in " + term_text(newest.server->term) +
                 " and will not follow it";
       evidence.add(at, to_name(newest.node), "is in " + term_text(newest.server->term));
     } else if (!server.committed_in_term) {
+      code = "nothing-committed";
       problem = ", but has committed nothing in it";
       evidence.add(at, to_name(leader.node), "has committed nothing in its term");
     } else if (!server.uncommitted.empty() && at - server.uncommitted.front().at >= kPatience) {
       const ShadowServer::Append& stuck = server.uncommitted.front();
       const std::string entry = "entry " + std::to_string(stuck.index.value);
+      code = "commit-stuck";
       problem =
           ", but cannot commit: its " + entry + " has waited since " + to_seconds_text(stuck.at);
       evidence.add(stuck.at, to_name(leader.node), "appends " + entry)
           .add(at, to_name(leader.node), "has not committed " + entry);
     }
     if (problem.empty()) return;
-    report(at, event, {.node = leader.node, .says = name + problem, .evidence = evidence.lines()});
+    report(at, event,
+           {.node = leader.node,
+            .says = name + problem,
+            .evidence = evidence.lines(),
+            .code = code,
+            .fields = Details()
+                          .add("term", server.leads_term.value)
+                          .add("highest_term", newest.server->term.value)
+                          .take()});
   }
 
   void tell_deposed(MonotonicTime at, std::uint64_t event, const Peer& peer, const Peer& leader) {
@@ -119,7 +133,13 @@ class RaftLeaderExists final : public Invariant {
                     term_text(peer.server->leads_term) + ", although " + to_name(leader.node) +
                     " has led " + term_text(leader.server->leads_term) + " since " +
                     to_seconds_text(leader.server->leads_since),
-            .evidence = evidence.lines()});
+            .evidence = evidence.lines(),
+            .code = "deposed-leader",
+            .fields = Details()
+                          .add("term", peer.server->leads_term.value)
+                          .add("leader", leader.node)
+                          .add("leader_term", leader.server->leads_term.value)
+                          .take()});
   }
 
   RaftShadow shadow_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/unmet.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network.hpp"
@@ -169,12 +170,12 @@ void LastPhase::finish(RunRecord& record) const {
     if (is_whole(node)) continue;
     const ShadowNode& shadow = world_.node(node);
     const std::string& halted = past_.at(node).halted;
-    const std::string lacks = !shadow.up ? "is down" + (halted.empty() ? "" : " (" + halted + ")")
-                              : !shadow.member ? "is no member"
-                                               : "has not repaired all that it owns";
-    record.unmet.push_back(to_name(node) + ", of the core, " + lacks + " " +
-                           to_seconds_text(MonotonicTime(kernel_.now() - began_)) +
-                           " after all faults have ended");
+    const Phrase& lacks = !shadow.up       ? unmet::kCoreDown
+                          : !shadow.member ? unmet::kCoreRemoved
+                                           : unmet::kCoreUnrepaired;
+    std::string after = to_seconds_text(MonotonicTime(kernel_.now() - began_));
+    if (!shadow.up && !halted.empty()) after.insert(0, "(" + halted + ") ");
+    record.unmet.push_back(lacks.text({to_name(node), after}));
   }
 }
 

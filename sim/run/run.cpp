@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 
+#include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
 #include "sim/kernel/network.hpp"
 #include "sim/run/activity.hpp"
@@ -251,8 +252,8 @@ class Runner final : public KernelListener, public TimelineListener {
     for (const std::size_t step : unfired) {
       const Step& what = schedule_.timeline[step];
       record_.unfired.push_back(what.label);
-      std::string says = "step " + what.label + " never fired" +
-                         (what.where.empty() ? "" : " (" + what.where + ")");
+      std::string says =
+          unmet::kNeverFired.text({what.label, what.where.empty() ? "" : " (" + what.where + ")"});
       if (step == unfired.front()) {
         says += ": " + std::string(why_unfired(what.trigger)) + "; " +
                 std::to_string(all - unfired.size()) + " of " + std::to_string(all) +

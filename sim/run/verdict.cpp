@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/system.hpp"
+#include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/system.hpp"
@@ -24,9 +25,9 @@ void check_metrics(const Schedule& schedule, RunRecord& record) {
     const std::optional<std::int64_t> value =
         found == record.metrics.end() ? std::nullopt : found->second;
     const auto miss = [&](std::string_view what, std::int64_t limit) {
-      record.unmet.push_back("metric " + name + " is " +
-                             (value ? quantity(name, *value) : "unknown") + ", expected " +
-                             std::string(what) + " " + quantity(name, limit));
+      record.unmet.push_back(
+          unmet::kMetric.text({name, value ? quantity(name, *value) : "unknown",
+                               std::string(what) + " " + quantity(name, limit)}));
     };
     if (bound.at_least && (!value || *value < *bound.at_least)) miss("at least", *bound.at_least);
     if (bound.at_most && (!value || *value > *bound.at_most)) miss("at most", *bound.at_most);
@@ -45,11 +46,10 @@ void check_steps(const Schedule& schedule, RunRecord& record) {
       if (wrong++ == 0) first = &operation;
     }
     if (wrong == 0) continue;
-    record.unmet.push_back("step " + step.label + " expected " +
-                           std::string(to_name(*operate->expect)) + ", but " +
-                           std::string(to_name(first->kind)) + " of " + first->key + " got " +
-                           std::string(to_name(first->result)) +
-                           (wrong > 1 ? " (and " + std::to_string(wrong - 1) + " more)" : ""));
+    const std::string got = std::string(to_name(first->kind)) + " of " + first->key + " got " +
+                            std::string(to_name(first->result)) +
+                            (wrong > 1 ? " (and " + std::to_string(wrong - 1) + " more)" : "");
+    record.unmet.push_back(unmet::kStepResult.text({step.label, to_name(*operate->expect), got}));
   }
 }
 
@@ -64,7 +64,7 @@ void check_violations(const Schedule& schedule, RunRecord& record) {
   }
   for (const std::string& name : expected) {
     if (!seen.contains(name)) {
-      record.unmet.push_back("expected a violation of " + name + ", but it held");
+      record.unmet.push_back(unmet::kHeld.text({name}));
     }
   }
 }
@@ -172,12 +172,8 @@ void warn_of_conditions(const Schedule& schedule, RunRecord& record) {
 
 // Drops the violations that follow from an input error. False: there is no such error.
 bool blame_input(RunRecord& record) {
-  const std::string prefix = std::string(kInputError) + ": ";
-  const auto found = std::ranges::find_if(
-      record.violations, [&](const Violation& each) { return each.says.starts_with(prefix); });
-  if (found == record.violations.end()) return false;
-  found->code = kInputError;
-  found->says.erase(0, prefix.size());
+  const Violation* const found = input_error_of(record);
+  if (found == nullptr) return false;
   record.verdict = Verdict::fail;
   record.verdict_says = "input error: " + found->says;
   std::erase_if(record.violations,

@@ -169,11 +169,16 @@ TEST_CASE("fuzz command: a failure is saved, shrunk, runs red, and green once a 
   CHECK(stale);
   // The next campaign begins with what this one saved, and keeps it.
   const Finished second =
-      rejoin({"fuzz", kFuzz, "--runs", "1", "--save-dir", scratch.path("found")});
+      rejoin({"fuzz", kFuzz, "--sync", "none", "--runs", "1", "--save-dir", scratch.path("found")});
   CHECK(second.status == 1);
   CHECK(has(second.out, "still fails"));
   CHECK(has(second.out, "reproduce  rejoin run " + scratch.path("found")));
   CHECK(has(second.out, "0 of 1 seed failed"));
+  // With another `sync`, they do not apply.
+  const Finished third =
+      rejoin({"fuzz", kFuzz, "--runs", "1", "--save-dir", scratch.path("found")});
+  CHECK(has(third.out, "another `sync` (none, now rejoin-sync)"));
+  CHECK_FALSE(has(third.out, "still fails"));
 }
 
 TEST_CASE("fuzz command: what --sync and --set make of a scenario has failures of its own" *

@@ -403,7 +403,7 @@ TEST_CASE("fuzz: a saved file that fails in another way than it did is told apar
   const FailureGroup& group = first.record.groups.front();
   replace_in(group.saved, "signature: " + group.slug, "signature: raft-election-safety-0");
   options.seeds = {1, 1};
-  const FuzzResult second = run_fuzz(partition_rejoin("rejoin-sync"), folder.path(), options);
+  const FuzzResult second = run_fuzz(partition_rejoin("none"), folder.path(), options);
   const ReplayedFailure* const replayed = replayed_of(second.record, group.slug);
   REQUIRE(replayed != nullptr);
   CHECK(replayed->outcome == ReplayedFailure::Outcome::differs);
@@ -423,7 +423,7 @@ TEST_CASE("fuzz: what was found and not shrunk is shrunk by the next campaign, o
   CHECK(first.record.groups.front().saved.ends_with("/schedule.yaml"));
   // Its seeds show nothing; what is there is still to be done.
   FuzzOptions next{.seeds = {1, 1}};
-  const Scenario quiet = partition_rejoin("rejoin-sync");
+  const Scenario quiet = partition_rejoin("none");
   const FuzzResult second = run_fuzz(quiet, folder.path(), next);
   const ReplayedFailure* replayed = replayed_of(second.record, slug);
   REQUIRE(replayed != nullptr);

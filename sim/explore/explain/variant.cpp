@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/random.hpp"
+#include "model/unmet.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/step_words.hpp"
@@ -19,12 +20,12 @@ bool is_expectation(const std::string& name) {
 // Of a sentence of RunRecord::unmet. Empty for a violation that was expected and stayed away: that
 // is nothing which happened.
 std::string name_of_unmet(const std::string& says) {
-  if (says.find(" never fired") != std::string::npos) return "step-never-fired";
-  if (says.starts_with("expected a violation")) return "";
-  if (!says.starts_with("step ") && !says.starts_with("metric ")) return "unmet";
-  const std::size_t from = says.find(' ') + 1;
-  const std::size_t to = says.find(says.starts_with("step ") ? " expected " : " is ", from);
-  return "expect-" + says.substr(from, to - from);
+  if (unmet::kNeverFired.match(says)) return "step-never-fired";
+  if (unmet::kHeld.match(says)) return "";
+  for (const Phrase& phrase : {unmet::kStepResult, unmet::kMetric}) {
+    if (const auto fields = phrase.match(says)) return "expect-" + fields->at("cause");
+  }
+  return "unmet";
 }
 
 // Only the first of a row of steps: those behind it may yet get what they wait for.
