@@ -132,7 +132,8 @@ struct CampaignRecord {
   // Those of RunRecord, over all seeds.
   std::map<std::string, std::uint64_t> served{};
   std::map<std::string, std::uint64_t> missed{};
-  bool interrupted = false;  // by a signal
+  std::vector<std::string> warnings{};  // of runs: the first of each kind, after `seed N: `
+  bool interrupted = false;             // by a signal
 };
 
 // Without turns if the failure is new.

@@ -165,6 +165,7 @@ Json record_json(const CampaignRecord& record) {
           {"injected", record.injected},
           {"missed", record.missed},
           {"served", record.served},
+          {"warnings", record.warnings},
           {"struck_in", record.struck_in},
           {"phases_entered", record.phases_entered},
           {"never_hit", never_hit},
@@ -309,6 +310,12 @@ void add_unreached(Page& page, const CampaignRecord& record) {
   page.table(table);
 }
 
+void add_run_warnings(Page& page, const CampaignRecord& record) {
+  if (record.warnings.empty()) return;
+  page.section("Warnings, the first of each kind");
+  for (const std::string& each : record.warnings) page.paragraph("- " + each, 2, 4, Paint::warn);
+}
+
 void add_verdict(Page& page, const CampaignRecord& record) {
   if (!record.not_replayed.empty()) page.verbatim(not_replayed_text(record), 0);
   std::string verdict = verdict_of(record);
@@ -339,6 +346,7 @@ std::string campaign_text(const CampaignRecord& record, const CampaignTextOption
   add_covered(page, record);
   add_strike_table(page, record);
   add_unreached(page, record);
+  add_run_warnings(page, record);
   page.blank();
   add_verdict(page, record);
   return page.take();

@@ -337,6 +337,7 @@ class Shrinker {
   }
 
   [[nodiscard]] bool is_over() const {
+    if (Workers::out_of_memory_count() != 0) return true;  // each further run might, and slowly
     return runs_ >= options_.runs_max || workers_.failed() || (options_.stop && options_.stop());
   }
 

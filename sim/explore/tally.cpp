@@ -53,6 +53,9 @@ void SeedTally::add(const Trial& trial) {
   sum_into_tally(trial, *this);
   count_seed(trial.reached, reached);
   count_seed(trial.messages_sent, messages_sent);
+  for (const std::string& warning : trial.warnings) {
+    warnings.try_emplace(shape_of(warning), "seed " + std::to_string(trial.seed) + ": " + warning);
+  }
   tally_guidance(trial, *this);
   add_failures(trial);
 }
@@ -67,6 +70,7 @@ void SeedTally::add(const SeedTally& later) {
   for (const auto& [fault, phases] : later.struck_in) sum_by_name(phases, struck_in[fault]);
   sum_by_name(later.phases_entered, phases_entered);
   sum_by_name(later.mutations, mutations);
+  warnings.insert(later.warnings.begin(), later.warnings.end());
   for (const Failure& each : later.failures) {
     tallied_failure(*this, each.signature, each.first).count += each.count;
   }
@@ -95,6 +99,8 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.mutations = mutations;
   record.served = served;
   record.missed = missed;
+  record.warnings.clear();
+  for (const auto& [shape, first] : warnings) record.warnings.push_back(first);
 }
 
 }  // namespace rejoin::sim

@@ -41,6 +41,7 @@ struct SeedTally {
   Counts mutations;
   Counts served;
   Counts missed;
+  std::map<std::string, std::string> warnings;  // the first of each shape, with its seed
 
   // Each takes what comes after all that was added so far.
   void add(const Trial& trial);
@@ -52,7 +53,8 @@ struct SeedTally {
 
   friend bool operator==(const SeedTally&, const SeedTally&) = default;
   REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
-                reached, messages_sent, struck_in, phases_entered, mutations, served, missed)
+                reached, messages_sent, struck_in, phases_entered, mutations, served, missed,
+                warnings)
 };
 
 }  // namespace rejoin::sim

@@ -208,7 +208,8 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
             .messages_sent = std::move(reached.messages),
             .strikes = std::move(counting.sightings->strikes),
             .served = std::move(record.served),
-            .missed = std::move(record.missed)};
+            .missed = std::move(record.missed),
+            .warnings = std::move(record.warnings)};
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::erase_if(out.judged, [&schedule](const auto& each) {
     const auto& asked = schedule.check;

@@ -65,6 +65,7 @@ struct Trial {
   // As in RunRecord.
   std::map<std::string, std::uint64_t> served{};
   std::map<std::string, std::uint64_t> missed{};
+  std::vector<std::string> warnings{};
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   [[nodiscard]] bool shows(const Signature& signature) const;
@@ -73,7 +74,7 @@ struct Trial {
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
-                variation, mutation, leads, served, missed)
+                variation, mutation, leads, served, missed, warnings)
 };
 
 // Runs it here. `options.expectations` false: every violation is a failure.

@@ -127,16 +127,13 @@ TEST_CASE("values that fit are not rejected" * doctest::test_suite("extended")) 
   CHECK(folder.rejoin({"run", "s.yaml"}, kLimit).status == 0);
 }
 
-TEST_CASE("running out of memory is reported as such" * doctest::test_suite("extended")) {
+TEST_CASE("every command reports that it ran out of memory" * doctest::test_suite("extended")) {
   const test::Workspace folder;
   if (!starts_under_limit(folder)) return;
   // Only the run shows how many operations a closed loop makes, so no estimate rejects this.
   folder.write("s.yaml", workload("keys: key-1..key-1000, for: 20s, think: 1ms, value-size: 2MB, "
                                   "mix: { write: 100% }"));
   std::vector<Words> commands = kCommands;
-  // These would exhaust the memory again in each of hundreds of runs before they report it.
-  std::erase_if(commands,
-                [](const Words& words) { return words[0] == "shrink" || words[0] == "explain"; });
   commands.push_back({"check", "/dev/zero"});
   for (const Words& words : commands) {
     CAPTURE(words[0]);

@@ -89,7 +89,8 @@ void Lab::locate_crash(std::uint64_t events_max) {
 void Lab::ask(const std::vector<Task>& tasks, const std::function<void(std::size_t, Reply)>& take) {
   std::size_t next = 0;
   while (next < tasks.size() || workers_.open() != 0) {
-    stopped_ = stopped_ || workers_.failed() || (options_.stop && options_.stop());
+    stopped_ = stopped_ || workers_.failed() || Workers::out_of_memory_count() != 0 ||
+               (options_.stop && options_.stop());
     if (stopped_) return workers_.abandon();
     for (; next < tasks.size() && workers_.open() < std::size_t{2} * workers_.count(); ++next) {
       Task task = tasks[next];
