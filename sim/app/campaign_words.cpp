@@ -3,6 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <sstream>
 
 #include "model/listing.hpp"
 #include "sim/app/command_help.hpp"
@@ -48,9 +50,36 @@ std::string read_chunk_flag(const CLI::App& fuzz, FuzzCommand& command) {
   return {};
 }
 
+// The API server checks the names and the quantities.
+std::string read_resources(const CLI::App& fuzz, const std::string& flag,
+                           std::map<std::string, std::string>& out) {
+  for (const std::string& list : fuzz.get_option(flag)->results()) {
+    std::istringstream in(list + ",");
+    for (std::string item; std::getline(in, item, ',');) {
+      const std::size_t at = item.find('=');
+      if (at == std::string::npos || at == 0 || at + 1 == item.size()) {
+        return error_text(flag + ": `" + item + "` is not RESOURCE=AMOUNT",
+                          flag + " memory=2Gi,cpu=2");
+      }
+      out[item.substr(0, at)] = item.substr(at + 1);
+    }
+  }
+  return {};
+}
+
+std::string read_pod_security(const CLI::App& fuzz, sim::EngineOptions& engine) {
+  if (fuzz.count("--pod-security") == 0) return {};
+  const std::string level = value(fuzz, "--pod-security");
+  engine.restricted = level == "restricted";
+  if (std::ranges::count(pod_security_levels(), level) != 0) return {};
+  return error_text("--pod-security: there is no level `" + level + "`",
+                    hint_of(level, pod_security_levels(), "levels"));
+}
+
 std::string read_pods(const CLI::App& fuzz, sim::EngineOptions& engine) {
   if (engine.name != "kubernetes") {
-    const std::string flag = given(fuzz, {"--image", "--volume"});
+    const std::string flag =
+        given(fuzz, {"--image", "--volume", "--requests", "--limits", "--pod-security"});
     return flag.empty() ? "" : error_text(flag + " is only for --on kubernetes");
   }
   const std::string volume = value(fuzz, "--volume");
@@ -64,7 +93,10 @@ std::string read_pods(const CLI::App& fuzz, sim::EngineOptions& engine) {
   const std::string mount = colon == std::string::npos ? "." : volume.substr(colon + 1);
   std::error_code error;
   engine.mount = std::filesystem::canonical(mount, error).string();
-  if (!error) return {};
+  if (!error) {
+    return read_resources(fuzz, "--requests", engine.requests) +
+           read_resources(fuzz, "--limits", engine.limits) + read_pod_security(fuzz, engine);
+  }
   return error_text("--volume: there is no folder `" + mount + "`",
                     "CLAIM:DIR, where DIR is the folder at which this machine has the volume");
 }
@@ -104,8 +136,9 @@ std::string read(const CLI::App& fuzz, FuzzCommand& command) {
   }
   const std::vector<std::string> engines = sim::engine_names();
   const std::string name = value(fuzz, "--on");
-  const std::string flag = given(fuzz, {"--chunk-size", "--attempts", "--tasks", "--engine-arg",
-                                        "--image", "--volume", "--restart"});
+  const std::string flag =
+      given(fuzz, {"--chunk-size", "--attempts", "--tasks", "--engine-arg", "--image", "--volume",
+                   "--requests", "--limits", "--pod-security", "--restart"});
   if (name.empty() && !flag.empty())
     return error_text(flag + " needs --on", "--on " + one_of(engines));
   if (fuzz.count("--chunk") != 0) return read_chunk_flag(fuzz, command);
@@ -142,6 +175,14 @@ void declare_spread(CLI::App& fuzz) {
   add("--image", "IMAGE", "the container image for Kubernetes");
   add("--volume", "CLAIM[:DIR]",
       "the volume that pods share with this machine, and its folder; the current one unless said");
+  add("--requests", "RESOURCE=AMOUNT,...",
+      "resource requests of each pod, as in memory=2Gi (default: cpu=N for -j N)")
+      ->take_all();
+  add("--limits", "RESOURCE=AMOUNT,...", "resource limits of each pod, as in memory=4Gi")
+      ->take_all();
+  add("--pod-security", "LEVEL",
+      "restricted (default), or unconfined: pods have no seccomp profile, which real programs need "
+      "for exact replays");
   fuzz.add_flag("--restart")->description("run all chunks again, instead of resuming");
   add("--chunk", "FILE", "only write the tally of the seeds to this file, as the tasks of --on do");
 }
@@ -152,6 +193,10 @@ tl::expected<Command, std::string> with_spread(tl::expected<Command, std::string
   const std::string wrong = spread_words::read(fuzz, std::get<FuzzCommand>(*command));
   if (!wrong.empty()) return tl::unexpected(wrong);
   return command;
+}
+
+std::vector<std::string> pod_security_levels() {
+  return {"restricted", "unconfined"};
 }
 
 std::vector<std::string> campaign_actions() {

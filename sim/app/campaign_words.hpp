@@ -27,6 +27,7 @@ void declare_campaign(CLI::App& command, CampaignWords& words);
 // The error is text for standard error, here and below.
 [[nodiscard]] tl::expected<Command, std::string> campaign_of(const CampaignWords& words);
 
+[[nodiscard]] std::vector<std::string> pod_security_levels();
 void declare_spread(CLI::App& fuzz);
 // Adds what those flags say to a FuzzCommand.
 [[nodiscard]] tl::expected<Command, std::string> with_spread(

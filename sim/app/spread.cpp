@@ -66,13 +66,32 @@ sim::ChunkOrigin origin_of(const FuzzCommand& command, const Job& job) {
           .code = code_of(job.scenario)};
 }
 
-std::string node_command(const FuzzCommand& command, const Job& job, std::uint64_t cores) {
+// Shell text that sets `program`: to the copy on the volume if it runs there, else to this program
+// at the same path or in PATH.
+std::string find_program(const std::string& copy) {
   const fs::path self = fs::read_symlink(kSelf);
-  return fmt::format(
-      "cd {}\nprogram={}\n[ -x \"$program\" ] || program={}\nexec \"$program\"{} fuzz {} {} -j {}",
-      shell_word(fs::current_path()), shell_word(self), shell_word(self.filename()),
-      planted_words(), shell_word(job.file.starts_with('-') ? "./" + job.file : job.file),
-      chunk_flags(command), cores);
+  std::string out = fmt::format("program={}\n[ -x \"$program\" ] || program={}\n", shell_word(self),
+                                shell_word(self.filename()));
+  if (copy.empty()) return out;
+  return out + fmt::format("if {0} --version >/dev/null; then program={0}; fi\n", shell_word(copy));
+}
+
+std::string node_command(const FuzzCommand& command, const Job& job,
+                         const sim::EngineOptions& engine) {
+  return fmt::format("cd {}\n{}exec \"$program\"{} fuzz {} {} -j {}",
+                     shell_word(fs::current_path()), find_program(engine.program), planted_words(),
+                     shell_word(job.file.starts_with('-') ? "./" + job.file : job.file),
+                     chunk_flags(command), engine.cores);
+}
+
+// In a worker, for the same reason as code_of.
+bool runs_real_program(const sim::Scenario& scenario) {
+  sim::Workers worker({.count = 1}, [&scenario](ByteView) {
+    const auto schedule = scenario.materialise(scenario.seed());
+    return encode(schedule ? schedule->cluster.system.name : std::string());
+  });
+  const auto answer = sim::ask(worker, Bytes(1));
+  return answer && decode<std::string>(answer->reply).value_or("") == "program";
 }
 
 }  // namespace
@@ -96,21 +115,33 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
         fmt::format("--volume: pods would not see `{}`, which is outside `{}`", needed, mount),
         "the current folder and --save-dir must be on the volume"));
   }
-  auto engine = sim::open_engine(spread.engine);
-  if (!engine)
-    return tl::unexpected(error_text("--on " + spread.engine.name + ": " + engine.error()));
   const sim::ChunkOrigin origin = spreading::origin_of(command, job);
   const std::string key =
       short_hash(fmt::format("{} {} {} {}", hash64(encode(origin)), project.commit,
                              sim::seeds_word(command.seeds), spread.chunk_size));
+  const std::string chunks = sim::chunk_folder(saved, key);
+  sim::EngineOptions options = spread.engine;
+  const bool in_pods = !mount.empty();
+  if (in_pods) {
+    options.program =
+        chunks + "/" + std::filesystem::read_symlink(spreading::kSelf).filename().string();
+  }
+  auto engine = sim::open_engine(options);
+  if (!engine)
+    return tl::unexpected(error_text("--on " + spread.engine.name + ": " + engine.error()));
+  if (in_pods && options.restricted && spreading::runs_real_program(job.scenario)) {
+    print_error(
+        "warning: restricted pods cannot turn off address space randomization, so runs of a real "
+        "program may not replay exactly; use --pod-security unconfined\n");
+  }
   return Remote{.key = key,
                 .plan = {.origin = origin,
                          .seeds = command.seeds,
                          .size = spread.chunk_size,
                          .attempts = spread.attempts,
                          .restart = spread.restart,
-                         .folder = sim::chunk_folder(saved, key),
-                         .command = spreading::node_command(command, job, spread.engine.cores)},
+                         .folder = chunks,
+                         .command = spreading::node_command(command, job, options)},
                 .engine = *std::move(engine)};
 }
 

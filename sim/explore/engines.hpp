@@ -6,10 +6,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
+#include <utility>
 #include <vector>
 
 namespace rejoin::sim {
@@ -22,6 +24,18 @@ struct EngineOptions {
   std::string image{};                   // of pods
   std::string claim{};                   // their persistent volume
   std::string mount{};                   // where that is, here and in pods; absolute
+  std::string program{};                 // where on the volume to copy this program for pods
+  std::map<std::string, std::string> requests{};  // of a pod, by resource: `memory` is `2Gi`
+  std::map<std::string, std::string> limits{};
+  bool restricted = true;  // pods meet the Pod Security level of that name
+};
+
+// Something that the user should know about a job, such as why it does not start.
+struct EngineNotice {
+  std::string kind;  // only the first notice of each kind is shown
+  std::string text;
+  // The index of the task that the engine ended. `text` then says why, and lacks a subject.
+  std::optional<std::uint64_t> task{};
 };
 
 struct EngineJob {
@@ -46,6 +60,19 @@ class BatchEngine {
   [[nodiscard]] virtual tl::expected<bool, std::string> is_active(const std::string& name) = 0;
   // Ends what is left of the job, if anything is.
   [[nodiscard]] virtual std::optional<std::string> remove(const std::string& name) = 0;
+  // Whether an error of `submit` means that the engine is unreachable or overloaded for now.
+  [[nodiscard]] virtual bool is_transient(const std::string& /*error*/) const { return false; }
+
+  // The notices since the last call.
+  [[nodiscard]] std::vector<EngineNotice> take_notices() { return std::exchange(notices_, {}); }
+
+ protected:
+  void report(EngineNotice notice) { notices_.push_back(std::move(notice)); }
+  // Like call_tool, but reports the warnings that the tool prints.
+  [[nodiscard]] tl::expected<std::string, std::string> call(std::vector<std::string> words);
+
+ private:
+  std::vector<EngineNotice> notices_;
 };
 
 [[nodiscard]] std::vector<std::string> engine_names();

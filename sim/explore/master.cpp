@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -34,7 +36,7 @@ class ChunkMaster {
     for (Time due = now(); goes_on(); std::this_thread::sleep_for(kTick)) {
       if (now() < due) continue;
       look();
-      if (batches_.empty()) break;
+      if (batches_.empty() && !retry_) break;
       // A short campaign ends promptly, and a long one is no load on the scheduler.
       due = now() + std::min<Time::duration>((now() - started_) / 20, kPollMax);
     }
@@ -55,13 +57,19 @@ class ChunkMaster {
   using Time = std::chrono::steady_clock::time_point;
   static Time now() { return std::chrono::steady_clock::now(); }
   static constexpr std::chrono::seconds kPollMax{15};
-  static constexpr std::chrono::minutes kSilenceMax{15};  // of an engine, which may be restarting
   static constexpr std::size_t kCommitBytes = std::size_t{8} << 20U;
 
   struct Slot {
     bool merged = false;
     bool submitted = false;
     std::uint32_t attempts = 0;
+  };
+
+  // After a submission has failed because the engine was unreachable.
+  struct Retry {
+    Time since;
+    Time due{};
+    std::string job{};  // may exist, because the engine could not cancel it; empty: none
   };
 
   void fail(const std::string& why, bool refused = false) {
@@ -107,26 +115,44 @@ class ChunkMaster {
     collect();
     for (const ChunkBatch& batch : ended) retire(batch);
     tell();
-    while (batches_.size() < engine_.limits().jobs && !queue_full_ && goes_on()) {
+    while (batches_.size() < engine_.limits().jobs && !queue_full_ && goes_on() && may_submit()) {
       if (!submit_next()) break;
     }
-    if (batches_.empty() && goes_on()) give_up();
+    if (batches_.empty() && !retry_ && goes_on()) give_up();
   }
 
   // ---- Jobs ----
 
   bool is_active(const ChunkBatch& batch) {
     const auto active = engine_.is_active(batch.name);
+    show_notices(batch);
     if (active) {
       silent_since_.reset();
     } else if (!silent_since_) {
       silent_since_ = now();
-      plan_.note(
-          fmt::format("{}; trying again for {} minutes", active.error(), kSilenceMax.count()));
-    } else if (now() - *silent_since_ > kSilenceMax) {
+      note_outage(active.error());
+    } else if (now() - *silent_since_ > plan_.outage_max) {
       fail(active.error());
     }
     return active.value_or(true);
+  }
+
+  void note_outage(const std::string& why) {
+    const auto minutes = std::chrono::ceil<std::chrono::minutes>(plan_.outage_max).count();
+    plan_.note(why + "; trying again for " +
+               reports::counted(static_cast<std::uint64_t>(minutes), "minute"));
+  }
+
+  void show_notices(const ChunkBatch& batch) {
+    for (const EngineNotice& notice : engine_.take_notices()) {
+      std::string subject;
+      if (notice.task && *notice.task < batch.chunks.size()) {
+        const std::uint64_t number = batch.chunks[*notice.task];
+        causes_[number] = notice.text;
+        subject = "chunk " + seeds_word(plan_.seeds_of(number)) + " ";
+      }
+      if (shown_.insert(notice.kind).second) plan_.note(subject + notice.text);
+    }
   }
 
   void retire(const ChunkBatch& batch) {
@@ -149,6 +175,7 @@ class ChunkMaster {
   }
 
   void end_jobs() {
+    if (retry_ && !retry_->job.empty()) batches_.push_back({.name = retry_->job, .chunks = {}});
     for (const ChunkBatch& batch : std::exchange(batches_, {})) {
       if (const auto problem = engine_.remove(batch.name)) {
         plan_.note("job " + batch.name + " may still be running: " + *problem);
@@ -180,7 +207,10 @@ class ChunkMaster {
         batch.chunks.push_back(i);
       }
     }
-    if (batch.chunks.empty()) return false;
+    if (batch.chunks.empty()) {
+      retry_.reset();
+      return false;
+    }
     const EngineJob job{.name = batch.name,
                         .script = plan_.folder + "/" + batch.name + ".sh",
                         .tasks = batch.chunks.size()};
@@ -190,17 +220,55 @@ class ChunkMaster {
     }
     ledger_.add_batch(batch);
     if (ledger_.failure()) return true;
-    if (const auto problem = engine_.submit(job)) {
+    const auto problem = engine_.submit(job);
+    show_notices(batch);
+    if (problem && engine_.is_transient(*problem)) {
+      retry_later(*problem, cancel(job.name) ? job.name : "");
+      return true;
+    }
+    retry_.reset();
+    if (problem) {
       on_rejected(job, *problem);
       return true;
     }
     for (const std::uint64_t number : batch.chunks) {
+      causes_.erase(number);
       slots_[number].submitted = true;
       ++slots_[number].attempts;
     }
     plan_.note("submitted " + reports::counted(job.tasks, "chunk") + " as job " + job.name);
     batches_.push_back(std::move(batch));
     return true;
+  }
+
+  // For a job whose submission has failed: the engine may have accepted it and lost the answer.
+  // After an error the job stays in the ledger.
+  std::optional<std::string> cancel(const std::string& job) {
+    auto problem = engine_.remove(job);
+    if (!problem) ledger_.end_batch(job, 0);
+    return problem;
+  }
+
+  // The delay doubles with each failure, up to kPollMax.
+  void retry_later(const std::string& why, const std::string& uncancelled_job) {
+    if (!retry_) {
+      retry_ = Retry{.since = now()};
+      note_outage(why);
+    }
+    const Time::duration waited = now() - retry_->since;
+    retry_->due = now() + std::clamp<Time::duration>(waited, kTick, kPollMax);
+    retry_->job = uncancelled_job;
+    if (waited > plan_.outage_max && batches_.empty()) fail(why);
+  }
+
+  // Chunks are submitted again only after the job that may have them was cancelled.
+  bool may_submit() {
+    if (!retry_) return true;
+    if (now() < retry_->due) return false;
+    const std::string job = std::exchange(retry_->job, {});
+    const auto problem = job.empty() ? std::nullopt : cancel(job);
+    if (problem) retry_later(*problem, job);
+    return !problem;
   }
 
   // Sites limit how many tasks a user may queue, and say so only by rejecting a job.
@@ -232,6 +300,8 @@ class ChunkMaster {
     if (!std::filesystem::exists(log, error)) {
       why = "it never started, or its node cannot write to `" + plan_.folder + "`";
     }
+    if (const auto cause = causes_.find(number); cause != causes_.end())
+      why = "it " + cause->second;
     fail(fmt::format("chunk {} was not finished in {}; {}", seeds_word(plan_.seeds_of(number)),
                      reports::counted(plan_.attempts, "attempt"), why));
   }
@@ -325,6 +395,9 @@ class ChunkMaster {
   bool queue_full_ = false;
   Time started_ = now();
   std::optional<Time> silent_since_;
+  std::optional<Retry> retry_;
+  std::map<std::uint64_t, std::string> causes_;  // why the engine ended a chunk's last attempt
+  std::set<std::string> shown_;                  // kinds of notices
   std::optional<MasterFailure> failure_;
 };
 

@@ -5,11 +5,12 @@
 // 1. A finished chunk is in its file or in the ledger at every moment: the file is removed only
 //    after the commit.
 // 2. A job is in the ledger before it is submitted, so the next master takes it over.
-// 3. One master submits a chunk at most `attempts` times.
+// 3. One master submits a chunk at most `attempts` times. A submission that fails does not count.
 //
 // Not here: saving, shrinking and reports, which are those of any campaign (fuzz.hpp).
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -28,6 +29,7 @@ struct ChunkPlan {
   SeedRange seeds;
   std::uint64_t size = 1'000;  // seeds of each chunk but the last
   std::uint64_t attempts = 3;
+  std::chrono::milliseconds outage_max = std::chrono::minutes(15);  // of an unreachable engine
   bool restart = false;   // forget the chunks of earlier starts
   std::string folder{};   // for this campaign's files alone; absolute, and the same on all nodes
   std::string command{};  // shell text that runs a chunk, given `--seeds` and `--chunk` behind it

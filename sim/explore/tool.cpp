@@ -78,17 +78,24 @@ bool Tool::ends_within(int milliseconds) {
 tl::expected<std::string, std::string> Tool::result() const {
   if (!status_) return tl::unexpected("`" + name_ + "` does not answer");
   if (*status_ == 0) return tool_output(out_);
-  std::string said = tool_output(errors_);
+  std::string said = standard_error();
   said.erase(said.find_last_not_of('\n') + 1);
   std::ranges::replace(said, '\n', ' ');
   return tl::unexpected("`" + name_ + "` failed" + (said.empty() ? "" : ": " + printable(said)));
 }
 
-tl::expected<std::string, std::string> call_tool(std::vector<std::string> words) {
+std::string Tool::standard_error() const {
+  return tool_output(errors_);
+}
+
+tl::expected<std::string, std::string> call_tool(std::vector<std::string> words,
+                                                 std::string* warnings) {
   constexpr int kPatienceMilliseconds = 120'000;
   Tool tool(std::move(words));
   (void)tool.ends_within(kPatienceMilliseconds);
-  return tool.result();
+  auto result = tool.result();
+  if (result && warnings != nullptr) *warnings = tool.standard_error();
+  return result;
 }
 
 bool is_in_path(const std::string& name) {

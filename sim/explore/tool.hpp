@@ -27,6 +27,7 @@ class Tool {
   [[nodiscard]] bool ends_within(int milliseconds);
   // Its standard output if it has ended with status 0; else a sentence with its standard error.
   [[nodiscard]] tl::expected<std::string, std::string> result() const;
+  [[nodiscard]] std::string standard_error() const;
 
  private:
   std::string name_;
@@ -36,8 +37,10 @@ class Tool {
   std::optional<int> status_;  // as waitpid gives it
 };
 
-// The result of a tool that gets two minutes.
-[[nodiscard]] tl::expected<std::string, std::string> call_tool(std::vector<std::string> words);
+// The result of a tool that gets two minutes. If it succeeds, `warnings` receives its standard
+// error.
+[[nodiscard]] tl::expected<std::string, std::string> call_tool(std::vector<std::string> words,
+                                                               std::string* warnings = nullptr);
 [[nodiscard]] bool is_in_path(const std::string& name);
 
 }  // namespace rejoin::sim

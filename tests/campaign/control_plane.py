@@ -49,10 +49,34 @@ class ControlPlane(Case):
         self.daemon("kube-controller-manager --kubeconfig=config --controllers=job,serviceaccount "
                     "--leader-elect=false --secure-port=0")
 
+    def notes_until(self, part, *flags):
+        """Runs a campaign until it has printed a line with this part, and returns its notes."""
+        master = self.start(*SEARCH, "--runs=1", "--max-time=60s", "--on=kubernetes",
+                            "--image=debian:12", "--volume=work", *flags)
+        said = ""
+        while part not in said and (line := master.stderr.readline()):
+            said += line
+        master.terminate()
+        master.wait()
+        self.assertIn(part, said)
+        return said
+
+    def test_the_master_says_why_pods_are_rejected(self):
+        self.enforce_restricted()
+        said = self.notes_until("cannot create a pod", "--pod-security=unconfined")
+        self.assertIn("`kubectl` says: Warning: would violate PodSecurity", said)
+        self.assertIn("is forbidden: violates PodSecurity", said)
+
+    def enforce_restricted(self):
+        wait_for("the namespace", lambda: self.kubectl(
+            "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted"))
+
     def test_a_failed_pod_changes_nothing_in_the_reports(self):
+        self.enforce_restricted()
         words = [*SEARCH, "--runs=20", "--no-shrink", *REPORTS]
         master = self.start(*words, "--on=kubernetes", "--image=debian:12", "--volume=work",
-                            "--chunk-size=7", "--tasks=2")
+                            "--chunk-size=7", "--tasks=2", "--requests=memory=1Gi",
+                            "--limits=memory=2Gi", "--max-time=200s")
         indexes = []
         while master.poll() is None:
             pending = self.kubectl("get", "pods", "--field-selector=status.phase=Pending", "-ojson")
@@ -64,10 +88,13 @@ class ControlPlane(Case):
                 if index != "1":
                     subprocess.run([word.replace("$$", "$") for word in container["command"]],
                                    env={container["env"][0]["name"]: index}, check=True)
-                status = {"status": {"phase": "Failed" if index == "1" else "Succeeded"}}
+                failed = {"phase": "Failed", "reason": "Evicted", "message": "node pressure"}
+                status = {"status": failed if index == "1" else {"phase": "Succeeded"}}
                 self.kubectl("patch", "pod", about["name"], "--subresource=status", "-p",
                              json.dumps(status))
-        self.finish(master, 1)
+        said = self.finish(master, 1)
+        self.assertNotIn("Warning", said)
+        self.assertIn("chunk 8..14 was ended by Kubernetes (Evicted): node pressure", said)
         self.assertEqual(indexes, ["0", "1", "2", "0"])
         self.assertEqual(json.loads(self.kubectl("get", "jobs", "-ojson"))["items"], [])
         self.assert_as_one_process(words)

@@ -47,12 +47,20 @@ struct Rig : BatchEngine, ChunkListener {
 
   [[nodiscard]] Limits limits() const override { return {.tasks = 4, .jobs = 2}; }
   [[nodiscard]] std::string index_variable() const override { return "1"; }
-  std::optional<std::string> remove(const std::string&) override { return {}; }
+  std::optional<std::string> remove(const std::string&) override {
+    calls += 'r';
+    return failed_removals-- > 0 ? std::optional<std::string>("down") : std::nullopt;
+  }
+  [[nodiscard]] bool is_transient(const std::string& error) const override {
+    return error == "down";
+  }
   tl::expected<bool, std::string> is_active(const std::string&) override {
     if (silences-- > 0) return tl::unexpected(std::string("no answer"));
     return false;
   }
   std::optional<std::string> submit(const EngineJob& job) override {
+    calls += 's';
+    if (failed_submissions-- > 0) return "down";
     if (job.tasks > quota) return "job submit limit";
     const ChunkBatch batch = ledger.batches().back();
     for (const std::uint64_t number : batch.chunks) {
@@ -82,6 +90,9 @@ struct Rig : BatchEngine, ChunkListener {
   std::vector<int> tries = std::vector<int>(6);
   std::uint64_t quota = 4;
   int silences = 0;
+  int failed_submissions = 0;
+  int failed_removals = 0;
+  std::string calls;  // `s` for each submit, `r` for each remove
   SeedTally told;
 };
 
@@ -154,6 +165,25 @@ TEST_CASE_FIXTURE(Rig, "damage, a quota and a silent engine only delay a campaig
   CHECK(run().empty());
   CHECK(tries == std::vector{1, 2, 1, 1, 1, 1});
   CHECK(told == made_up(plan.seeds).tally);
+}
+
+TEST_CASE_FIXTURE(Rig, "a failed submission is cancelled and repeated, and costs no attempt") {
+  plan.attempts = 1;
+  failed_submissions = failed_removals = 1;
+  CHECK(run().empty());
+  CHECK(calls == "srrssrr");
+  CHECK(tries == std::vector{1, 1, 1, 1, 1, 1});
+  CHECK(told == made_up(plan.seeds).tally);
+  CHECK(ledger.batches().empty());
+}
+
+TEST_CASE_FIXTURE(Rig, "an engine that stays down ends the campaign, and is not called bad input") {
+  plan.outage_max = std::chrono::milliseconds(1);
+  failed_submissions = failed_removals = 1'000;
+  const MasterFailure failure = run_master(plan, *this, ledger, *this).value_or(MasterFailure{});
+  CHECK(failure.why == "down");
+  CHECK_FALSE(failure.refused);
+  CHECK(ledger.batches().size() == 1);  // it may exist, so the next master asks for it
 }
 
 TEST_CASE_FIXTURE(Rig, "a chunk that arrives again counts once") {

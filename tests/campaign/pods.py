@@ -1,11 +1,15 @@
 """The contract with Kubernetes, against a mock of kubectl; and what goes wrong around a master."""
 
+import json
 import os
+import re
 import resource
+import shutil
+import subprocess
 import unittest
 
 import history
-from rig import HERE, REPORTS, SEARCH, Case, wait_for
+from rig import HERE, REJOIN, REPORTS, SEARCH, Case, wait_for
 
 WORDS = [*SEARCH, "--runs=20", "--no-shrink", *REPORTS]
 ON = ["--on=kubernetes", "--image=debian:12", "--volume=work", "--engine-arg=--namespace=test",
@@ -42,6 +46,95 @@ class Pods(Case):
         self.assertEqual(self.latest("id", "merged", "lost"), [1, 3, 1])
         self.assertEqual(list(self.top.glob("*.job")), [])
         self.assert_as_one_process(WORDS)
+
+    def pod(self, *flags):
+        """The pod of a campaign with these flags, its container, and what the master printed."""
+        (self.top / "manifest.json").unlink(missing_ok=True)
+        master = self.held(*flags)
+        master.terminate()
+        said = master.communicate()[1]
+        pod = json.loads((self.top / "manifest.json").read_text())["spec"]["template"]["spec"]
+        return pod, pod["containers"][0], said
+
+    def test_pods_meet_the_restricted_level_unless_unconfined(self):
+        pod, container, _ = self.pod(*WORDS)
+        self.assertEqual(pod["securityContext"]["runAsUser"], os.getuid() or 65532)
+        self.assertIs(pod["securityContext"]["runAsNonRoot"], True)
+        self.assertEqual(pod["securityContext"]["seccompProfile"], {"type": "RuntimeDefault"})
+        self.assertEqual(container["securityContext"],
+                         {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}})
+        pod, _, _ = self.pod(*WORDS, "--pod-security=unconfined")
+        self.assertEqual(pod["securityContext"]["runAsUser"], os.getuid())
+        self.assertEqual(pod["securityContext"]["seccompProfile"], {"type": "Unconfined"})
+
+    def test_requests_and_limits_reach_the_container(self):
+        self.assertEqual(self.pod(*WORDS)[1]["resources"], {"requests": {"cpu": "1"}})
+        flags = ["--requests=memory=1Gi", "--requests=cpu=500m", "--limits=memory=2Gi,cpu=1"]
+        self.assertEqual(self.pod(*WORDS, *flags)[1]["resources"],
+                         {"requests": {"cpu": "500m", "memory": "1Gi"},
+                          "limits": {"cpu": "1", "memory": "2Gi"}})
+        for flag, says in {"--requests=2Gi": "`2Gi` is not RESOURCE=AMOUNT",
+                           "--limits=cpu=1,": "`` is not RESOURCE=AMOUNT",
+                           "--pod-security=unconfind": "did you mean `unconfined`?"}.items():
+            self.assertIn(says, self.rejoin(2, *WORDS, *ON, flag))
+        self.assertIn("--limits needs --on", self.rejoin(2, *WORDS, "--limits=cpu=1"))
+
+    def test_pods_run_a_copy_of_the_program_as_the_user_of_the_manifest(self):
+        self.top.chmod(0o711)
+        (self.top / "as-user").touch()
+        (self.top / "hold").touch()
+        program = shutil.copy(REJOIN, self.top / "not-in-the-image")
+        master = self.start(*WORDS, *ON, executable=program)
+        wait_for("a job", (self.top / "manifest.json").exists)
+        os.unlink(program)
+        self.release()
+        self.finish(master, 1)
+        self.assertEqual(self.latest("merged", "lost"), [3, 0])
+
+    def test_the_dockerfile_installs_the_libraries_of_the_program(self):
+        dockerfile = (HERE.parents[1] / "sim/install/Dockerfile").read_text()
+        with open("/etc/os-release") as release:
+            if "bookworm" not in release.read():
+                self.skipTest("the Dockerfile is for Debian 12")
+        listed = subprocess.run(["ldd", REJOIN], capture_output=True, text=True).stdout
+        for library in re.findall(r"(\S+) =>", listed):
+            found = subprocess.check_output(["dpkg", "-S", f"*-linux-gnu/{library}"], text=True)
+            package = found.split(":")[0]
+            if not re.match("libc6|libgcc|libstdc|lib.*san", package):  # the base image; sanitizers
+                self.assertIn(package, dockerfile.split())
+
+    def test_warnings_and_the_reasons_of_waiting_pods_are_shown(self):
+        (self.top / "warning").write_text("Warning: would violate a policy")
+        (self.top / "events.json").write_text(json.dumps([{"message": "must specify memory"}]))
+        waiting = {"reason": "ImagePullBackOff", "message": "no such image"}
+        unschedulable = {"reason": "Unschedulable", "message": "no such claim"}
+        (self.top / "pods.json").write_text(json.dumps([
+            {"status": {"containerStatuses": [{"state": {"waiting": waiting}}]}},
+            {"status": {"conditions": [unschedulable]}}] * 2))
+        said = self.rejoin(1, *WORDS, *ON)
+        for part in ("`kubectl` says: Warning: would violate a policy",
+                     "cannot create a pod: must specify memory",
+                     "(ImagePullBackOff): no such image", "(Unschedulable): no such claim"):
+            self.assertEqual(said.count(part), 1, said)
+
+    def test_a_memory_limit_is_reported_by_name(self):
+        (self.top / "evict").touch()
+        killed = {"terminated": {"reason": "OOMKilled"}}
+        (self.top / "pods.json").write_text(json.dumps([{
+            "metadata": {"annotations": {"batch.kubernetes.io/job-completion-index": "1"}},
+            "spec": {"containers": [{"resources": {"limits": {"memory": "64Mi"}}}]},
+            "status": {"containerStatuses": [{"state": killed}]}}]))
+        self.assertIn("8..14 was not finished in 1 attempt; it exceeded the pod's memory limit of "
+                      "64Mi",
+                      self.rejoin(4, *WORDS, *ON, "--attempts=1"))
+
+    def test_an_unreachable_api_server_is_retried_but_a_missing_configuration_is_not(self):
+        refused = "The connection to the server {} was refused"
+        (self.top / "error").write_text(refused.format("localhost:8080"))
+        self.assertNotIn("trying again", self.rejoin(2, *WORDS, *ON))
+        (self.top / "error").write_text(refused.format("cluster.test:6443"))
+        self.assertIn("trying again", self.rejoin(1, *WORDS, *ON))
+        self.assertEqual(self.latest("merged", "lost"), [3, 0])
 
     def test_a_full_disk_loses_no_finished_chunk(self):
         master = self.held(*WORDS)

@@ -133,10 +133,18 @@ class Slurm(Case):
             send(pid, signal.SIGKILL)
         said = self.finish(master, 1)
         self.assertEqual(said.count("submitted"), 1, said)
+        self.assertIn("was ended by Slurm (NODE_FAIL)", said)
         self.assertIn("down", self.ask("sinfo", "-hn", "n2", "-o%T"))
         self.assertEqual(self.latest("state", "merged", "lost", "ran"), ["done", 7, 1, 2000])
         self.assertTrue(list(self.found.glob("*/shrunk.yaml")))
         self.assert_as_one_process(words)
+
+    def test_a_time_limit_is_reported_by_name(self):
+        (self.folder / "tiny.yaml").write_text(TINY)
+        master = self.start("fuzz", "tiny.yaml", "--runs=900", "--no-shrink", "--on=slurm",
+                            "--chunk-size=300", "--attempts=1", "--engine-arg=--time=1")
+        wait_for("a chunk on n2", self.freeze_chunk_on_n2)
+        self.assertIn("it exceeded the job's time limit of 1:00 (TIMEOUT)", self.finish(master, 4))
 
 
 if __name__ == "__main__":

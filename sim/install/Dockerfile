@@ -1,0 +1,11 @@
+# An image for the pods of `rejoin fuzz --on kubernetes`, for a rejoin that was built on Debian 12.
+# It holds only the libraries: the master copies its own program to the shared volume.
+#
+#   docker build -t REGISTRY/rejoin-pod sim/install && docker push REGISTRY/rejoin-pod
+#
+# Add the packages that your system under test needs, such as python3.
+FROM debian:12-slim
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends libfmt9 libsqlite3-0 libyaml-cpp0.7 \
+    && rm -rf /var/lib/apt/lists/*
+USER 65532:65532
