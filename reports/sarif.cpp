@@ -119,7 +119,8 @@ Json properties_of(const SarifFailure& failure, const SarifTool& tool) {
 
 Json result_json(const SarifFailure& failure, std::size_t rule, const SarifTool& tool) {
   Json place{{"artifactLocation", artifact_of(failure.file, tool.folder)}};
-  if (failure.line > 0) place["region"] = {{"startLine", failure.line}};
+  // GitHub requires a region, even for a result about the whole file.
+  place["region"] = {{"startLine", std::max(failure.line, 1)}};
   // GitHub shows the message and no properties.
   std::string says = failure.says;
   if (!failure.reproduce.empty()) says += "\nreproduce: " + failure.reproduce;

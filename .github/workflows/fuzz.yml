@@ -21,11 +21,13 @@ permissions:
 jobs:
   fuzz:
     runs-on: ubuntu-latest
-    container: debian:12
+    container:
+      image: debian:12
+      options: --security-opt seccomp=unconfined # real programs need it for exact replays
     timeout-minutes: 180
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # The search gets 150 minutes at night and 60 otherwise, which leaves 30 for the build and the
       # regression tests. Each file takes up to twice max-time: once to search and once to shrink.
       - name: Divide the time among the files
@@ -41,5 +43,4 @@ jobs:
           scenarios: scenarios/fuzz/*.yaml
           seed: ${{ github.event.inputs.seed }}
           max-time: ${{ steps.time.outputs.per-file }}
-          # Guided search finds the limit of two voters (protocols/README.md), which is not mended.
-          args: --guide random --out jsonl=results/fuzz/seeds.jsonl
+          args: --out jsonl=results/fuzz/seeds.jsonl

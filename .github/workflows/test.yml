@@ -40,7 +40,7 @@ jobs:
         run: |
           micromamba create -y -p /opt/rapidcheck -c conda-forge --no-deps rapidcheck
           echo rapidcheck_ROOT=/opt/rapidcheck >>"$GITHUB_ENV"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: ./dev test

@@ -164,6 +164,21 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("ci: every advised container allows exact replays, and no action needs Node 20") {
+  const std::string root = REJOIN_SOURCE_DIR "/";
+  const std::regex outdated(
+      R"((checkout|cache/\w+|upload-artifact)@v[1-4]\b|upload-sarif@v[1-3]\b)");
+  for (const std::string& file : {kAction + "README.md", root + ".github/workflows/fuzz.yml",
+                                  root + "sim/app/init/common/dot-github/workflows/rejoin.yml",
+                                  root + "sim/app/init/cpp/dot-github/workflows/rejoin.yml"}) {
+    CAPTURE(file);
+    CHECK(has(read_file(file), "options: --security-opt seccomp=unconfined"));
+    CHECK_FALSE(std::regex_search(read_file(file), outdated));
+  }
+  CHECK_FALSE(std::regex_search(read_file(kAction + "action.yml"), outdated));
+  CHECK(has(read_file(kAction + "README.md"), "actions: read"));
+}
+
 // As the workflow asks for it, with fewer seeds.
 TEST_CASE("ci: every scenario that this project searches passes its first seeds" *
           doctest::test_suite("extended")) {

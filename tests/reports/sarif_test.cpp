@@ -79,7 +79,7 @@ TEST_CASE("sarif: a failure names its rule, file, seed, commit and the command t
         "reproduce: rejoin run results/fuzz/x/shrunk.yaml");
   const Json place = result["locations"][0]["physicalLocation"];
   CHECK(place["artifactLocation"]["uri"] == "scenarios/fuzz/partition-rejoin.yaml");
-  CHECK_FALSE(place.contains("region"));
+  CHECK(place.value("region", Json{}) == Json{{"startLine", 1}});  // GitHub requires one
   CHECK(result["occurrenceCount"] == 4);
   CHECK(result["properties"] == Json{{"scenario", "partition-rejoin"},
                                      {"seed", 12},

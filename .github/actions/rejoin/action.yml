@@ -53,7 +53,7 @@ runs:
     - name: Restore what was compiled
       id: compiled
       if: inputs.program == ''
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ~/.cache/ccache
         key: rejoin-compiled/${{ runner.arch }}/${{ steps.sources.outputs.key }}
@@ -65,12 +65,12 @@ runs:
     # Before the search: a run that finds something is red, and compiled all the same.
     - name: Keep what was compiled
       if: inputs.program == '' && steps.compiled.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ~/.cache/ccache
         key: rejoin-compiled/${{ runner.arch }}/${{ steps.sources.outputs.key }}
     - name: Restore saved failures
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: results/fuzz
         key: rejoin-failures/${{ inputs.name }}/${{ github.run_id }}-${{ github.run_attempt }}
@@ -91,13 +91,13 @@ runs:
     # Also of a run that failed, was cancelled or ran out of time: those have something to keep.
     - name: Keep saved failures
       if: always()
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: results/fuzz
         key: rejoin-failures/${{ inputs.name }}/${{ github.run_id }}-${{ github.run_attempt }}
     - name: Upload failures and reports
       if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.name }}
         path: results/fuzz
