@@ -1,7 +1,12 @@
 #include "sim/run/doubts.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
 
+#include "model/listing.hpp"
+#include "protocols/partitioning/placement.hpp"
 #include "protocols/sync/mechanism.hpp"
 
 namespace rejoin::sim {
@@ -85,13 +90,92 @@ void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
   }
 }
 
+// The sites that fail as a whole at one level of the topology.
+struct FailureDomains {
+  std::map<std::uint32_t, const TopologyOptions::Site*> of_node;  // lacks nodes without a site
+  std::size_t count = 0;  // a node without a site counts as one
+};
+
+// The domain of a node is the outermost site around it that is no larger than `level`, or else the
+// site that lists it.
+FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind level) {
+  using Site = TopologyOptions::Site;
+  std::map<std::string, const Site*> by_name;
+  for (const Site& site : schedule.topology.sites) by_name[site.name] = &site;
+  FailureDomains out;
+  std::set<std::string> names;
+  for (const Site& site : schedule.topology.sites) {
+    const Site* domain = &site;
+    for (auto above = by_name.find(domain->within);
+         above != by_name.end() && above->second->kind >= level &&
+         above->second->kind < domain->kind;
+         above = by_name.find(domain->within)) {
+      domain = above->second;
+    }
+    for (const Address host : site.hosts) {
+      if (host.value < 1 || host.value > schedule.cluster.nodes) continue;
+      out.of_node[host.value] = domain;
+      names.insert(domain->name);
+    }
+  }
+  out.count = names.size() + schedule.cluster.nodes - out.of_node.size();
+  return out;
+}
+
+// Empty if every partition spans as many domains as it can.
+std::string crowding_in(const PartitionMap& map, const FailureDomains& domains) {
+  std::uint64_t crowded = 0;
+  std::string example;
+  std::size_t most = 0;
+  for (std::uint32_t p = 0; p < map.partition_count(); ++p) {
+    const std::vector<NodeId>& owners = map.owners[p];
+    std::map<std::string, std::size_t> copies;
+    std::size_t spanned = 0;
+    for (const NodeId owner : owners) {
+      const auto domain = domains.of_node.find(owner.value);
+      if (domain == domains.of_node.end() || ++copies[domain->second->name] == 1) ++spanned;
+    }
+    if (spanned >= std::min(owners.size(), domains.count)) continue;
+    ++crowded;
+    for (const auto& [site, count] : copies) {
+      if (count <= most) continue;
+      most = count;
+      example = to_name(PartitionId(p)) + " has " + std::to_string(count) + " of its " +
+                std::to_string(owners.size()) + " copies in `" + site + "`";
+    }
+  }
+  if (crowded == 0) return {};
+  return grouped(crowded) + " of " + grouped(std::uint64_t{map.partition_count()}) +
+         " partitions span fewer sites than they could (" + example + ")";
+}
+
 }  // namespace
+
+// A placement does not receive the topology, but a plugin may know it by node ids: so check the
+// map.
+std::optional<std::string> placement_warning(const Schedule& schedule) {
+  if (schedule.topology.sites.empty() || !schedule.cluster.system.name.empty()) return std::nullopt;
+  std::vector<NodeId> nodes;
+  for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes.emplace_back(n);
+  const PartitioningOptions& options = schedule.node.partitioning;
+  const auto map = make_map(Epoch{}, options, std::move(nodes));
+  if (!map) return std::nullopt;
+  using Kind = TopologyOptions::Kind;
+  for (const Kind level : {Kind::region, Kind::zone, Kind::rack}) {
+    const std::string crowding = crowding_in(*map, failure_domains(schedule, level));
+    if (crowding.empty()) continue;
+    return "placement `" + options.placement + "` ignores zones: " + crowding +
+           ", so the loss of one site can make keys unavailable or lose them";
+  }
+  return std::nullopt;
+}
 
 std::vector<std::string> doubts_about(const Schedule& schedule) {
   std::vector<std::string> out;
   add_blind(schedule, out);
   add_gate(schedule, out);
   add_tombstones(schedule, out);
+  if (auto warning = placement_warning(schedule)) out.push_back(*std::move(warning));
   return out;
 }
 

@@ -5,6 +5,7 @@
 // Not here: what contradicts itself (each plugin's `refuses`).
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,5 +15,9 @@ namespace rejoin::sim {
 
 // A sentence each.
 [[nodiscard]] std::vector<std::string> doubts_about(const Schedule& schedule);
+
+// One of those: the built-in node puts the copies of a partition in fewer regions, zones or racks
+// than it could. This holds for every sync strategy, so searches and comparisons report it too.
+[[nodiscard]] std::optional<std::string> placement_warning(const Schedule& schedule);
 
 }  // namespace rejoin::sim

@@ -96,12 +96,14 @@ void change_brought(std::vector<Item>& items, Problems& problems) {
 
 }  // namespace
 
-void expand_presets(Tree& file, const Vocabulary& vocabulary, Problems& problems) {
+std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary,
+                                        Problems& problems) {
   const Tree* const sync = file.find("sync");
-  if (sync == nullptr) return;
+  if (sync == nullptr) return {};
   const Tree named = normal_sync(*sync);
   std::vector<Item> items;
   std::vector<Tree> rest;
+  std::vector<std::string> notes;
   for (const Tree& item : named.items) {
     const Vocabulary::Preset* const preset = preset_of(item, vocabulary);
     if (preset == nullptr) {
@@ -123,8 +125,11 @@ void expand_presets(Tree& file, const Vocabulary& vocabulary, Problems& problems
     }
     settings->erase("sync");
     rest.push_back(*std::move(settings));
+    if (preset->caveat.empty()) continue;
+    notes.push_back("the preset `" + preset->name + "` " + preset->caveat +
+                    "; `rejoin list presets " + preset->name + "` lists the other differences");
   }
-  if (rest.empty()) return;
+  if (rest.empty()) return {};
   change_brought(items, problems);
   Tree mechanisms = make_list({}, sync->mark);
   for (Item& item : items) mechanisms.items.push_back(std::move(item.mechanism));
@@ -133,6 +138,7 @@ void expand_presets(Tree& file, const Vocabulary& vocabulary, Problems& problems
     drop_read_first(file, settings);
     put_under(file, settings);
   }
+  return notes;
 }
 
 }  // namespace rejoin::sim

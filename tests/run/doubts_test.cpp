@@ -6,6 +6,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "tests/support/process.hpp"
 
 namespace rejoin::sim::doubts_test {
 namespace {
@@ -84,6 +85,55 @@ TEST_CASE("a merge by versions without any, and a blind copy beside one, are tol
   CHECK(idle("versions: timestamp\nsync: hook-copy+merkle\n") ==
         std::vector<std::string>{"`hook-copy` overwrites what `merkle` has merged by version"});
   CHECK(idle("sync: hook-copy\n").empty());  // it says so itself
+}
+
+TEST_CASE("a placement that crowds copies into one site gets a warning") {
+  const auto with = [](const std::string& cluster, const std::string& sites) {
+    return placement_warning(given("cluster: { " + cluster + " }\ntopology: { " + sites + " }\n"))
+        .value_or("");
+  };
+  const std::string zones =
+      "sites: { a: node-1..node-4, b: node-5..node-8, c: node-9..node-12 }, links: [{ between: "
+      "[a, b], latency: 1ms }, { between: [b, c], latency: 1ms }]";
+  // The numbers are from an independent computation of rendezvous hashing.
+  CHECK(with("nodes: 12, partitions: 256", zones) ==
+        "placement `rendezvous` ignores zones: 179 of 256 partitions span fewer sites than they "
+        "could (partition-6 has 3 of its 3 copies in `c`), so the loss of one site can make keys "
+        "unavailable or lose them");
+  CHECK(with("nodes: 12, replication: 1", zones).empty());
+  CHECK(with("nodes: 12, replication: 9", zones).empty());  // any nine nodes span all three
+  CHECK(with("nodes: 12", "sites: { a: node-1..node-12 }").empty());
+  CHECK(with("nodes: 12", "sites: { a: [client-1] }").empty());
+  CHECK(with("nodes: 12, system: primary-backup", zones).empty());
+  // Each level counts: the racks of one zone, and the zone around racks of one node each.
+  CHECK(with("nodes: 4, replication: 2",
+             "sites: { z: { kind: zone }, r: { kind: rack, within: z, nodes: node-1..node-2 }, "
+             "s: { kind: rack, within: z, nodes: node-3..node-4 } }")
+            .find("2 of its 2 copies") != std::string::npos);
+  CHECK(with("nodes: 3, replication: 2",
+             "sites: { z: { kind: zone }, r: { kind: rack, within: z, nodes: node-1 }, "
+             "s: { kind: rack, within: z, nodes: node-2 } }")
+            .find("copies in `z`") != std::string::npos);
+}
+
+TEST_CASE("every command that runs or validates a scenario shows the placement warning") {
+  const test::Scratch scratch;
+  const std::string file = scratch.write(
+      "zones.yaml",
+      "format: 1\ncluster: { nodes: 4, replication: 2, partitions: 8 }\nversions: timestamp\n"
+      "topology: { sites: { a: node-1..node-3 } }\ntimeline: [{ write: key-1 }]\n");
+  const std::vector<std::vector<std::string>> commands = {
+      {"run", file},
+      {"validate", file},
+      {"fuzz", file, "--runs=1", "-j1", "--no-shrink", "--save-dir", scratch.path("found")},
+      {"compare", file, "--sync=none,merkle", "--seeds=1", "-j1"}};
+  for (const auto& words : commands) {
+    const test::Finished done = test::rejoin(words);
+    const std::string said = done.out + done.err;
+    const std::size_t first = said.find("ignores zones");
+    CHECK_MESSAGE(first != std::string::npos, said);
+    CHECK_MESSAGE(first == said.rfind("ignores zones"), said);
+  }
 }
 
 TEST_CASE("a run warns of them") {

@@ -59,6 +59,31 @@ TEST_CASE("presets: each is a composition that is not refused") {
   }
 }
 
+TEST_CASE("presets: a scenario that uses one has a note on how it differs from the real system") {
+  const auto notes = [](const std::string& sync, const std::vector<Override>& overrides = {}) {
+    const std::string text = "format: 1\ntimeline: []\nsync: " + sync + "\n";
+    const auto scenario = read_scenario("t.yaml", text, linked_vocabulary(), overrides);
+    REQUIRE(scenario.has_value());
+    std::string out;
+    for (const std::string& note : scenario->notes()) out += note + "\n";
+    return out;
+  };
+  const std::string cassandra = notes("cassandra");
+  CHECK(cassandra.starts_with("the preset `cassandra` syncs each write before acknowledging it"));
+  CHECK(notes("none", {{"sync", "cassandra"}}) == cassandra);
+  CHECK(notes("cassandra", {{"sync.merkle.period", "1h"}}) == cassandra);
+  CHECK(notes("cassandra", {{"sync", "none"}}).find("the preset") == std::string::npos);
+  CHECK(notes("riak").find("Riak also reads from fallback nodes") != std::string::npos);
+}
+
+TEST_CASE("presets: hints and comparisons have the rates of the real systems") {
+  const auto params = [](const std::string& preset, std::size_t mechanism) {
+    return under("cases/hints-short-outage.yaml", preset).node.sync.mechanisms.at(mechanism).params;
+  };
+  CHECK(params("cassandra", 1).get<bool>("throttle_shared"));
+  CHECK(params("riak", 2).get<std::int64_t>("visits") == 1);
+}
+
 TEST_CASE("cassandra: an outage below the hint window is made good by hints, with nothing else") {
   const RunRecord record = run(under("cases/hints-short-outage.yaml", "cassandra"));
   CHECK(broken(record).empty());
@@ -81,15 +106,15 @@ TEST_CASE("cassandra: who was removed and comes back streams what it owns before
   CHECK(*record.metrics.at("missing_keys") + *record.metrics.at("stale_keys") == 0);
 }
 
-TEST_CASE("riak: the trees bring what hints cannot, two partitions every 15 s") {
+TEST_CASE("riak: the trees bring what hints cannot, one partition every 15 s") {
   const RunRecord record =
       run(under("seed/t0-t5.yaml", "riak", {{"versions", "dvv"}, {"cluster.partitions", "4"}}));
   // It serves at once, and at the read no tick has come to its partition.
   CHECK(broken(record) == std::set<std::string>{"no-stale-read", "no-stale-read-after-repair"});
   CHECK(*record.metrics.at("stale_keys") + *record.metrics.at("missing_keys") == 0);
-  // The others meet it, too: within two ticks each partition was compared by somebody.
+  // Within four ticks, each of the four partitions was compared.
   CHECK(*record.metrics.at("stale_ns") > 1'000'000'000);
-  CHECK(*record.metrics.at("stale_ns") < 31'000'000'000);
+  CHECK(*record.metrics.at("stale_ns") < 61'000'000'000);
 }
 
 }  // namespace
