@@ -107,8 +107,11 @@ TEST_CASE("cassandra: who was removed and comes back streams what it owns before
 }
 
 TEST_CASE("riak: the trees bring what hints cannot, one partition every 15 s") {
-  const RunRecord record =
-      run(under("seed/t0-t5.yaml", "riak", {{"versions", "dvv"}, {"cluster.partitions", "4"}}));
+  Schedule schedule =
+      under("seed/t0-t5.yaml", "riak", {{"versions", "dvv"}, {"cluster.partitions", "4"}});
+  schedule.limits.settle = 10min;
+  schedule.limits.settle_quiet = 2min;  // longer than a pass
+  const RunRecord record = run(schedule);
   // It serves at once, and at the read no tick has come to its partition.
   CHECK(broken(record) == std::set<std::string>{"no-stale-read", "no-stale-read-after-repair"});
   CHECK(*record.metrics.at("stale_keys") + *record.metrics.at("missing_keys") == 0);
