@@ -81,6 +81,7 @@ campaign_test(history PACKAGES git)
 campaign_test(parallel STEPS engines)
 campaign_test(pods)
 campaign_test(saved)
+campaign_test(slurm_errors)
 campaign_test(slurm STEPS engines PACKAGES iproute2)
 
 # ---- Third-party checkers, on the histories and reports of rejoin --------------------------------

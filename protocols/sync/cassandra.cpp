@@ -9,18 +9,24 @@ namespace {
     .name = "cassandra",
     .help = "Hints, blocking read repair and Merkle trees; the latest timestamp wins",
     .details =
-        "Hints are kept for 3 h and replayed at 1 MiB/s. A read at a level above one waits "
-        "until its repair is durable. Tombstones are kept for 10 days (gc_grace_seconds), so "
-        "every partition must be compared more often than that. Cassandra leaves this to "
-        "operators; its manual asks for once a week, which is what happens here. Merkle trees "
-        "have two children per node and 2^15 leaves. A node that restarts serves at once. A "
-        "node that gains a range (bootstrap, removenode) first streams it from one replica. "
-        "Two things differ from Cassandra: the cluster itself removes members that are silent "
-        "for long, so they return as new members; and a read at level quorum asks all "
-        "replicas at once, not just enough of them and others when those are slow "
-        "(speculative_retry). Clients use level one unless told otherwise, as Cassandra's "
-        "drivers do. Sources: cassandra.yaml and the pages on hints, read repair, repair and "
-        "bootstrap of the Apache Cassandra 4 documentation.",
+        "Hints are kept for 3 h. Each node replays them at 1 MiB/s divided by the number of other "
+        "nodes. A read at a level above one waits until its repair is durable. Tombstones are "
+        "kept for 10 days (gc_grace_seconds), so every partition must be compared more often "
+        "than that. Cassandra leaves this to operators; its manual asks for once a week, which "
+        "is what happens here. Merkle trees have two children per node and 2^15 leaves. A node "
+        "that restarts serves at once. A node that gains a range (bootstrap, removenode) first "
+        "streams it from one replica. Clients use level one by default, as Cassandra's drivers "
+        "do. Differences from Cassandra: (1) The preset syncs each write before acknowledging "
+        "it. Cassandra acknowledges first and syncs its commit log every 10 s, so a power loss "
+        "can lose acknowledged writes that survive here. (2) Hints are synced too, and a node "
+        "keeps at most 100,000. Cassandra writes them out every 10 s without a sync. (3) A node "
+        "has one hint throttle. Cassandra has one for each of its two delivery threads, so it "
+        "can serve two returning nodes at that rate. (4) The cluster removes members that are "
+        "silent for long, and they return as new members. (5) A read at level quorum asks all "
+        "replicas at once. Cassandra asks just enough of them, and others when those are slow "
+        "(speculative_retry). (6) The placement ignores zones, unlike NetworkTopologyStrategy. "
+        "Sources: cassandra.yaml, HintsDispatchExecutor.java, and the pages on hints, read "
+        "repair, repair and bootstrap of the Apache Cassandra 4 documentation.",
     .settings = R"(
 versions: timestamp
 tombstones: { rule: grace, grace: 240h }
@@ -29,10 +35,12 @@ coordinator: { sloppy: false }
 client: { read: one, write: one }
 sync:
   - rejoin-sync: { on-return: false, source: one }
-  - hinted-handoff: { window: 3h, throttle: 1MiB, durable: true, retry: 10s }
+  - hinted-handoff: { window: 3h, throttle: 1MiB, throttle-shared: true, durable: true, retry: 10s }
   - read-repair: { mode: blocking, scope: all, probability: 100%, background: false }
   - merkle: { on-return: false, period: 168h, fanout: 2, depth: 15 }
 )",
+    .caveat = "syncs each write before acknowledging it, whereas Cassandra syncs every 10 s and "
+              "can lose acknowledged writes in a power loss",
 });
 
 }  // namespace

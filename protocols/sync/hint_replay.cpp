@@ -242,7 +242,9 @@ void HintReplay::send(const Hint& hint, const std::vector<NodeId>& targets) {
     constexpr std::uint64_t kNanoseconds = 1'000'000'000;
     const std::uint64_t bytes = size_of(hint) * targets.size();
     const std::uint64_t wait = bytes * kNanoseconds / options_.throttle_bytes_per_s;
-    may_send_ = now + Duration(static_cast<std::int64_t>(wait));
+    const std::size_t members = context_.cluster.state().members->size();
+    const std::uint64_t senders = options_.throttle_shared && members > 1 ? members - 1 : 1;
+    may_send_ = now + Duration(static_cast<std::int64_t>(wait * senders));
   }
   for (const NodeId target : targets) {
     if (target == context_.self) {

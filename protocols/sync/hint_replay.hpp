@@ -39,6 +39,7 @@ struct HintOptions {
   Duration window = 3h;
   std::uint64_t cap = 100'000;                     // hints in all
   std::uint64_t throttle_bytes_per_s = 1U << 20U;  // 0: unlimited
+  bool throttle_shared = false;                    // divided by the number of other members
   bool durable = true;                             // in a file; else in memory
   bool newest_first = false;
   bool by_incarnation = false;  // a hint is for that life of the owner alone

@@ -32,6 +32,7 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
                       .cap = static_cast<std::uint64_t>(
                           std::max<std::int64_t>(params.get<std::int64_t>("cap"), 0)),
                       .throttle_bytes_per_s = params.get<Size>("throttle").bytes,
+                      .throttle_shared = params.get<bool>("throttle_shared"),
                       .durable = params.get<bool>("durable"),
                       .newest_first = params.get<std::string>("order") == "newest-first",
                       .by_incarnation = params.get<std::string>("keyed_by") == "incarnation",
@@ -58,6 +59,13 @@ std::vector<ParamSpec> params() {
            .unit = "",
            .fallback = "1MiB",
            .help = "how much a node replays in a second; 0B: unlimited",
+           .choices = {}},
+          {.name = "throttle_shared",
+           .type = ParamType::flag,
+           .unit = "",
+           .fallback = "false",
+           .help = "divide the throttle by the number of other members, so that it limits what one "
+                   "node receives from all of them",
            .choices = {}},
           {.name = "durable",
            .type = ParamType::flag,
@@ -101,7 +109,7 @@ std::vector<ParamSpec> params() {
         "Without versions a late hint replaces newer data; where tombstones are forgotten, it "
         "brings deleted keys back. So the mechanism promises nothing by itself, although replicas "
         "converge after outages shorter than the window when none of this happens. (Cassandra: 3 "
-        "h, 1 MiB/s, a round every 10 s; Dynamo, section 4.6.)",
+        "h, 1 MiB/s shared, a round every 10 s; Dynamo, section 4.6.)",
     .params = params(),
     .promises = {},
     .refuses = &refuses,

@@ -18,6 +18,7 @@ struct PresetSpec {
   std::string_view help;      // one line: which system, by which parts
   std::string_view details;   // a paragraph: what differs from that system, and sources
   std::string_view settings;  // YAML, as a scenario has it; `sync` is there
+  std::string_view caveat{};  // the differences that change verdicts; shown whenever it is used
 };
 
 using Presets = Registry<PresetSpec>;

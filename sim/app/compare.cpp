@@ -16,6 +16,7 @@
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/compare.hpp"
+#include "sim/run/doubts.hpp"
 #include "sim/run/metrics.hpp"
 #include "sim/run/system.hpp"
 
@@ -171,6 +172,20 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
   return out;
 }
 
+// Once, for the first cell that has such a warning.
+void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& record) {
+  for (const auto& cells : scenarios) {
+    for (std::size_t cell = 0; cell < cells.size(); ++cell) {
+      const auto schedule = cells[cell].materialise(record.first_seed);
+      const auto warning = schedule ? sim::placement_warning(*schedule) : std::nullopt;
+      if (!warning) continue;
+      const std::string with = record.vary.empty() ? "" : "with " + record.name_of(cell) + ": ";
+      print_error("warning: " + with + *warning + "\n");
+      return;
+    }
+  }
+}
+
 // Of what the scenario says, apart from strategies and what is varied; what is set of mechanisms
 // belongs to it, though not every strategy has them.
 std::string fingerprint_of(const Job& job, const CompareCommand& command) {
@@ -302,6 +317,7 @@ ExitStatus execute(const CompareCommand& command) {
   ComparisonRecord& record = *begun;
   const auto scenarios = load_all(command, mechanisms, record);
   if (!scenarios) return say(scenarios.error(), ExitStatus::bad_input);
+  warn_of_placement(*scenarios, record);
   if (!command.baseline.empty()) {
     auto baseline = load_baseline(record, command.baseline);
     if (!baseline) return say(baseline.error(), ExitStatus::bad_input);

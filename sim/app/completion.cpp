@@ -211,6 +211,8 @@ const std::map<std::string_view, Offer>& offers() {
       {"ENGINE", [](Line& line) { line.add(sim::engine_names()); }},
       {"IMAGE", nullptr},
       {"CLAIM[:DIR]", nullptr},
+      {"RESOURCE=AMOUNT,...", nullptr},
+      {"LEVEL", [](Line& line) { line.add(pod_security_levels()); }},
       {"N", nullptr},
       {"N|A..B", nullptr},
       {"A..B", nullptr},

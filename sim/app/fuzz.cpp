@@ -22,6 +22,7 @@
 #include "sim/app/spread.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/fuzz.hpp"
+#include "sim/run/doubts.hpp"
 #include "sim/run/system.hpp"
 
 namespace rejoin::app {
@@ -37,7 +38,8 @@ struct FirstLook {
   std::string wrong;        // text for standard error; empty: it can be run
   std::string system = {};  // what is run, as RunRecord has it
   std::string sync = {};    // `none`, `rejoin-sync+read-repair`
-  REJOIN_FIELDS(wrong, system, sync)
+  std::string warning = {};
+  REJOIN_FIELDS(wrong, system, sync, warning)
 };
 
 FirstLook look_at(const Job& job, std::uint64_t seed) {
@@ -46,6 +48,7 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   if (!out.wrong.empty()) return out;
   const Schedule schedule = job.schedule(seed);
   out.system = sim::words_of(schedule.cluster.system);
+  out.warning = sim::placement_warning(schedule).value_or("");
   for (const auto& mechanism : schedule.node.sync.mechanisms) {
     out.sync += (out.sync.empty() ? "" : "+") + mechanism.name;
   }
@@ -110,6 +113,8 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   for (const Job& job : *jobs) {
     looks.push_back(first_look(job, command.seeds));
     wrong += looks.back().wrong;
+    const std::string& warning = looks.back().warning;
+    if (!warning.empty()) print_error("warning: " + job.file + ": " + warning + "\n");
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
   std::vector<Search> out;

@@ -70,7 +70,8 @@ std::vector<Vocabulary::Plugin> conflicts() {
 std::vector<Vocabulary::Preset> presets() {
   std::vector<Vocabulary::Preset> out;
   for (const PresetSpec& spec : Presets::all()) {
-    out.push_back({std::string(spec.name), std::string(spec.help), std::string(spec.settings)});
+    out.push_back({std::string(spec.name), std::string(spec.help), std::string(spec.settings),
+                   std::string(spec.caveat)});
   }
   return out;
 }

@@ -317,14 +317,16 @@ tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const
     if (!about.empty()) tree->set("about", make_scalar(about, tree->mark));
   }
   // Before each override: it may be about a mechanism that a preset has brought.
-  expand_presets(*tree, vocabulary, problems);
+  std::vector<std::string> caveats = expand_presets(*tree, vocabulary, problems);
   const std::string story = overrides.empty() ? "" : story_of(*tree);
   const Tree* const own_sync = tree->find("sync");
   const Tree sync = own_sync == nullptr ? make_list({}) : *own_sync;
   for (const Override& change : overrides) {
     apply_override(*tree, change, vocabulary, problems);
-    expand_presets(*tree, vocabulary, problems);
+    std::vector<std::string> named = expand_presets(*tree, vocabulary, problems);
+    if (change.path == "sync" || !named.empty()) caveats = std::move(named);
   }
+  notes.insert(notes.end(), caveats.begin(), caveats.end());
   if (const Tree* const is = tree->find("sync"); is != nullptr && !overrides.empty()) {
     note_params_left(sync, *is, notes);
   }

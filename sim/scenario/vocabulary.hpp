@@ -42,6 +42,7 @@ struct Vocabulary {
     std::string name;
     std::string help;
     std::string settings;  // YAML, as a file has them; `sync` is there
+    std::string caveat{};  // where it differs from the real system
   };
   std::vector<Plugin> faults;
   std::vector<Plugin> mechanisms;

@@ -59,7 +59,7 @@ std::vector<Variant> variants() {
   for (const PresetSpec& preset : Presets::all()) {
     const std::string name(preset.name);
     Variant& variant = out.emplace_back(Variant{"preset " + name, under(name)});
-    // Two of 64 partitions every 15 s: a pass takes 8 minutes, and meets one of two others.
+    // One of 64 partitions every 15 s: a pass takes 16 minutes, and meets one of two others.
     if (name != "riak") continue;
     variant.schedule.limits.settle = 1h;
     variant.schedule.limits.settle_quiet = 20min;

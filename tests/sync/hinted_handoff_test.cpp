@@ -184,8 +184,8 @@ TEST_CASE("hinted-handoff: beyond the cap hints are dropped and counted") {
 }
 
 TEST_CASE("hinted-handoff: the throttle spreads the replay over time") {
-  const auto time_of = [](const std::string& throttle) {
-    Handoff cluster(Given{{"throttle", throttle}});
+  const auto time_of = [](const std::string& throttle, const std::string& shared = "false") {
+    Handoff cluster(Given{{"throttle", throttle}, {"throttle_shared", shared}});
     cluster.node(3).crash();
     cluster.keep_many(1, 41);
     cluster.back();
@@ -199,6 +199,7 @@ TEST_CASE("hinted-handoff: the throttle spreads the replay over time") {
   const int slow = time_of("1KiB");  // 40 records of some 55 bytes: about 2 s
   CHECK(slow >= 15);
   CHECK(slow <= 30);
+  CHECK(time_of("2KiB", "true") == slow);  // each of the two other members gets half
 }
 
 TEST_CASE("hinted-handoff: order of replay") {
