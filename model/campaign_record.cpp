@@ -44,7 +44,8 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
 
 std::string why_inconclusive(const CampaignRecord& record) {
   if (record.broke_off) return "the search broke off: " + record.stopped;
-  if (const std::string never = never_served(record.served); !never.empty()) {
+  const std::string never = never_served(record.served);
+  if (!never.empty() && record.groups.empty()) {
     return "the search proves nothing: " + never + " in any seed";
   }
   if (record.ran != 0 || record.stopped.empty()) return {};

@@ -28,6 +28,8 @@ std::string_view to_name(RunEnd end) {
       return "unbounded";
     case RunEnd::died:
       return "died";
+    case RunEnd::vacuous:
+      return "vacuous";
   }
   return {};
 }

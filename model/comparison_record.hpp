@@ -57,6 +57,7 @@ enum class RunEnd : std::uint8_t {
   cut_short,  // a step never fired, so the strategy did not meet what the others met
   unbounded,  // the bound on events or virtual time was reached
   died,       // with its process; or the seed gave no schedule
+  vacuous,    // no write or no read succeeded, and nothing explains that
 };
 [[nodiscard]] std::string_view to_name(RunEnd end);
 
@@ -68,9 +69,9 @@ struct ComparedRun {
   std::vector<BrokenInvariant> broken;  // by name
   // Of a whole run. Without a value: there is none, as when it never converged.
   std::map<std::string, std::optional<std::int64_t>> metrics;
-  std::vector<StepLag> lags;  // in the order in which the steps fired
-  StaleCurve staleness;       // of a whole run
-  Duration length{};          // in virtual time
+  std::vector<StepLag> lags;           // in the order in which the steps fired
+  StaleCurve staleness;                // of a whole run
+  Duration length{};                   // in virtual time
   std::uint64_t promises = 0;          // invariants that were promised, with their conditions met
   std::uint64_t promises_checked = 0;  // those of them that checked something
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
@@ -117,8 +118,8 @@ struct ComparisonRecord {
   // That names them: `--sync` or `--system`; empty: there is one, the file's own.
   std::string flag = "--sync";
   std::string subject = "strategy";  // what each of them is; or `system`
-  std::size_t reference = 0;            // the strategy that others are compared with
-  std::vector<VariedPath> vary;         // a cell counts through all values, the last path fastest
+  std::size_t reference = 0;         // the strategy that others are compared with
+  std::vector<VariedPath> vary;      // a cell counts through all values, the last path fastest
   std::uint64_t first_seed = 0;
   std::uint64_t seeds = 0;        // that were run, with every strategy in every cell
   std::uint64_t seeds_asked = 0;  // more, when it was stopped

@@ -325,8 +325,9 @@ void add_verdict(Page& page, const CampaignRecord& record) {
                                  seeds_text(record), counts_text(record));
   if (const std::string rate = rate_text(record); !rate.empty()) line += ", " + rate;
   page.paragraph(line, 0, 0, paint);
-  if (const std::string never = never_served(record.served); !never.empty()) {
-    page.paragraph("The search proves nothing: " + never + " in any seed.", 0, 0, Paint::bad);
+  if (verdict == "VACUOUS") {
+    page.paragraph("The search proves nothing: " + never_served(record.served) + " in any seed.", 0,
+                   0, Paint::bad);
   }
   for (const std::string& name : never_judged(record)) {
     page.paragraph("Failed: " + never_judged_text(record, name) + ".", 0, 0, Paint::bad);

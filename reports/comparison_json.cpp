@@ -91,6 +91,7 @@ Json strategies_json(const ComparisonRecord& record, const Analysis& analysis) {
                    {"died", failed(RunEnd::died)},
                    {"unbounded", failed(RunEnd::unbounded)},
                    {"cut_short", failed(RunEnd::cut_short)},
+                   {"vacuous", failed(RunEnd::vacuous)},
                    {"broken", broken_json(strategy)},
                    {"summary", summaries_json(strategy.all.metrics)},
                    {"cells", std::move(cells)},

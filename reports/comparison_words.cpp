@@ -278,6 +278,8 @@ std::string_view what_ended(RunEnd end) {
       return "reached the bound on events or virtual time";
     case RunEnd::died:
       return "did not end";
+    case RunEnd::vacuous:
+      return "served no write or no read";
   }
   return {};
 }

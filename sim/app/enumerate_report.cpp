@@ -111,7 +111,10 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
                         {"shrunk_to", result.kept[i].shrunk_to},
                         {"reproduce", reproduce(result.kept[i])}});
   }
-  return {{"verdict", result.failed() ? "fail" : "pass"},
+  const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();
+  return {{"verdict", is_vacuous        ? "vacuous"
+                      : result.failed() ? "fail"
+                                        : "pass"},
           {"exhausted", result.exhausted},
           {"ran", progress.ran},
           {"resumed_at", result.resumed_at},
@@ -120,6 +123,7 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
           {"diverged", progress.diverged},
           {"expected", progress.expected},
           {"judged", progress.judged},
+          {"served", progress.served},
           {"wall_seconds", result.seconds},
           {"failures", failures}};
 }

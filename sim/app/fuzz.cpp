@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "model/hash.hpp"
-#include "model/system.hpp"
 #include "model/wire.hpp"
 #include "reports/campaign.hpp"
 #include "reports/page.hpp"
@@ -22,7 +21,6 @@
 #include "sim/app/spread.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/fuzz.hpp"
-#include "sim/run/doubts.hpp"
 #include "sim/run/system.hpp"
 
 namespace rejoin::app {
@@ -38,8 +36,7 @@ struct FirstLook {
   std::string wrong;        // text for standard error; empty: it can be run
   std::string system = {};  // what is run, as RunRecord has it
   std::string sync = {};    // `none`, `rejoin-sync+read-repair`
-  std::string warning = {};
-  REJOIN_FIELDS(wrong, system, sync, warning)
+  REJOIN_FIELDS(wrong, system, sync)
 };
 
 FirstLook look_at(const Job& job, std::uint64_t seed) {
@@ -48,7 +45,6 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   if (!out.wrong.empty()) return out;
   const Schedule schedule = job.schedule(seed);
   out.system = sim::words_of(schedule.cluster.system);
-  out.warning = sim::placement_warning(schedule).value_or("");
   for (const auto& mechanism : schedule.node.sync.mechanisms) {
     out.sync += (out.sync.empty() ? "" : "+") + mechanism.name;
   }
@@ -113,8 +109,6 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
   for (const Job& job : *jobs) {
     looks.push_back(first_look(job, command.seeds));
     wrong += looks.back().wrong;
-    const std::string& warning = looks.back().warning;
-    if (!warning.empty()) print_error("warning: " + job.file + ": " + warning + "\n");
   }
   if (!wrong.empty()) return tl::unexpected(wrong);
   std::vector<Search> out;
@@ -161,11 +155,6 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const st
 }
 
 ExitStatus status_of(const sim::FuzzResult& result) {
-  for (const FailureGroup& group : result.record.groups) {
-    if (group.what != kInputError) continue;
-    print_error(error_text(result.record.file + ": " + group.says));
-    return ExitStatus::bad_input;
-  }
   for (const std::string& name : never_judged(result.record)) {
     print_error(error_text(result.record.file + ": " + name + " judged nothing in any seed",
                            "more seeds, or a `check` without it"));

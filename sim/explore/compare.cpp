@@ -8,6 +8,7 @@
 
 #include "model/check.hpp"
 #include "model/wire.hpp"
+#include "sim/explore/checked_run.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/run/promises.hpp"
 #include "sim/run/verdict.hpp"
@@ -86,11 +87,14 @@ std::uint64_t whole_seeds(const std::vector<std::optional<ComparedRun>>& found, 
 }  // namespace
 
 ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
-  const RunRecord record = run(schedule, options);
+  const RunRecord record = checked_run(schedule, options);
   ComparedRun out;
   out.end = record.verdict == Verdict::unbounded ? RunEnd::unbounded
             : !record.unfired.empty()            ? RunEnd::cut_short
                                                  : RunEnd::whole;
+  if (record.verdict == Verdict::vacuous && !never_served(record.served).empty()) {
+    out.end = RunEnd::vacuous;
+  }
   out.verdict = record.verdict;
   out.says = out.end == RunEnd::cut_short ? record.unmet.front() : record.verdict_says;
   out.digest = to_hex(record.digest);

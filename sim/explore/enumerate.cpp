@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/wire.hpp"
+#include "sim/explore/checked_run.hpp"
 
 namespace rejoin::sim {
 
@@ -24,7 +25,7 @@ struct Outcome {
 Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
   const Schedule schedule = space.origin().with(space.faults_of(index));
   options.verdict_only = true;
-  RunRecord record = run(schedule, options);
+  RunRecord record = checked_run(schedule, options);
   Outcome out;
   out.trial.judged = std::move(record.judged);
   out.trial.served = std::move(record.served);

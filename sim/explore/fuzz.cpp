@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/system.hpp"
 #include "sim/explore/saved_failures.hpp"
 #include "sim/run/coverage.hpp"
 
@@ -271,7 +270,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (options_.reproduce_seed && variation.empty()) {
       group.report.reproduce = options_.reproduce_seed(group.report.first_seed);
     }
-    if (group.signature.what == "no-schedule" || group.signature.what == kInputError) return;
+    if (group.signature.what == "no-schedule") return;
     auto schedule = drawn(aside_, group.report.first_seed, variation);
     if (!schedule) return;  // drawing it is what fails
     schedule->expect = {};

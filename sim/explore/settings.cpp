@@ -140,6 +140,13 @@ bool may_be_shrunk(const std::string& path, const std::string& value, const Sche
   return !is_subject(*field) && value == rejoin::to_text(field->get(defaults, *field));
 }
 
+// Saved files hold presets expanded, so a corrected preset would look like a change by the user.
+bool is_preset_correction(const std::string& path, const std::string& was, const std::string& now) {
+  if (path == "sync.hinted-handoff.throttle-shared") return was == "false";  // cassandra
+  const bool is_of_riak = path == "sync.merkle.visits" || path == "sync.merkle.concurrency";
+  return is_of_riak && was == "2" && now == "1";
+}
+
 bool is_at_most(const std::string& low, const std::string& high) {
   Problems ignored;
   return alternatives_of(make_scalar(low + ".." + high), false, ignored).has_value();
@@ -166,7 +173,7 @@ bool SearchSettings::allows(const std::string& path, const std::string& value) c
   bool has_higher = false;
   for (const Values& variant : variants_) {
     const std::string own = settings::value_at(variant, path);
-    if (own == value) return true;
+    if (own == value || settings::is_preset_correction(path, value, own)) return true;
     has_lower = has_lower || settings::is_at_most(own, value);
     has_higher = has_higher || settings::is_at_most(value, own);
   }

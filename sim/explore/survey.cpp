@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "sim/explore/checked_run.hpp"
+
 namespace rejoin::sim {
 
 namespace surveying {
@@ -236,7 +238,7 @@ Survey survey(const SpaceOrigin& origin, const AddedFaults& faults, RunOptions o
   surveying::Surveyor surveyor(origin, faults);
   options.trace = &surveyor;
   options.verdict_only = true;
-  const RunRecord record = run(schedule, options);
+  const RunRecord record = checked_run(schedule, options);
   Survey out = surveyor.finish();
   out.digest = to_hex(record.digest);
   return out;

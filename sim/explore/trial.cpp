@@ -5,12 +5,11 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "model/system.hpp"
 #include "model/utf8.hpp"
 #include "model/wire.hpp"
+#include "sim/explore/checked_run.hpp"
 #include "sim/run/canonical.hpp"
 #include "sim/run/coverage.hpp"
-#include "sim/run/verdict.hpp"
 
 namespace rejoin::sim {
 
@@ -189,7 +188,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
   counting.reached = &reached;
   Sightings seen;
   if (counting.sightings == nullptr) counting.sightings = &seen;
-  RunRecord record = run(schedule, counting);
+  RunRecord record = checked_run(schedule, counting);
   Trial out{.seed = schedule.seed,
             .verdict = record.verdict,
             .says = record.verdict_says,
@@ -221,10 +220,6 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
     out.began[transition.label] = transition.at;
   }
   for (const Signature& each : out.signatures) out.broke.push_back(sentence_of(each, record));
-  if (const Violation* const wrong = input_error_of(record)) {
-    out.signatures = {{.what = std::string(kInputError), .role = {}, .shape = {}}};
-    out.broke = {wrong->says};
-  }
   return out;
 }
 

@@ -1,6 +1,7 @@
 #include <map>
 #include <set>
 
+#include "model/input_error.hpp"
 #include "model/system.hpp"
 #include "model/value_name.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -26,6 +27,8 @@ class InputCheck {
       }
     } else if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact)) {
       if (!is_cleared_) on_returned(returned->operation);
+    } else if (std::holds_alternative<fact::FaultInjected>(fact)) {
+      has_faults_ = true;
     } else {
       return false;
     }
@@ -42,6 +45,7 @@ class InputCheck {
     if (operation.kind != OperationKind::read || operation.result == ResultKind::unavailable)
       return;
     is_cleared_ = writer_of(operation.value).has_value();
+    if (has_faults_ && suspect_.ends_with(kMayBeMissingKey)) return;
     const auto write = acknowledged_.find(operation.key);
     if (!suspect_.empty() && write != acknowledged_.end() && write->second <= operation.invoked &&
         !removed_.contains(operation.key)) {
@@ -50,6 +54,7 @@ class InputCheck {
   }
 
   std::string suspect_;
+  bool has_faults_ = false;
   bool is_cleared_ = false;                    // a read has returned a written value
   bool is_missed_ = false;                     // a read should have
   std::map<Key, MonotonicTime> acknowledged_;  // the first write of each key
@@ -59,9 +64,10 @@ class InputCheck {
 class ProgramsBehave final : public Invariant {
  public:
   ProgramsBehave()
-      : Invariant(fact_set<fact::ProcessStarted, fact::ProgramFailed, fact::MessageRejected,
-                           fact::Logged, fact::OperationInvoked, fact::OperationReturned>(),
-                  true) {}
+      : Invariant(
+            fact_set<fact::ProcessStarted, fact::ProgramFailed, fact::MessageRejected, fact::Logged,
+                     fact::FaultInjected, fact::OperationInvoked, fact::OperationReturned>(),
+            true) {}
 
   void after(const FactEvent& event, const World& /*world*/) override {
     if (input_.watch(event.fact)) return;

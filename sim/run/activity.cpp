@@ -30,8 +30,9 @@ bool expects_failures(const Expectation& expect) {
 void Activity::on_injected(MonotonicTime at, const action::Inject& inject,
                            const Injection& injection) {
   if (injection.touched != 0) {
-    last_fault_ = at;
-    if (injection.end) ++faults_in_force_;
+    Disturbances& faults = inject.may_miss ? drawn_ : scripted_;
+    faults.last = at;
+    if (injection.end) ++faults.in_force;
     return;
   }
   // A restart that applies only to a node that is down has not missed one that is up.
@@ -44,9 +45,11 @@ void Activity::absorb(MonotonicTime at, const Fact& fact) {
     count(returned->operation);
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
     count(abandoned->operation);
-  } else if (std::holds_alternative<fact::FaultEnded>(fact)) {
-    --faults_in_force_;
-    last_fault_ = at;
+  } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
+    const Step& step = *std::ranges::find(schedule_.timeline, ended->label, &Step::label);
+    Disturbances& faults = std::get<action::Inject>(step.action).may_miss ? drawn_ : scripted_;
+    --faults.in_force;
+    faults.last = at;
   } else {
     shows_leader_ = true;
   }
@@ -57,29 +60,42 @@ void Activity::count(const Operation& operation) {
   Outcomes& outcomes = operation.kind == OperationKind::read ? reads_ : writes_;
   if (operation.result != ResultKind::none && operation.result != ResultKind::unavailable) {
     ++outcomes.succeeded;
-  } else if (outcomes.succeeded == 0 && !outcomes.unexplained) {
-    outcomes.unexplained = !is_explained(operation);
+  } else if (outcomes.succeeded == 0) {
+    outcomes.weakest = std::min(outcomes.weakest, excuse_of(operation));
   }
 }
 
-bool Activity::is_explained(const Operation& failed) const {
-  if (faults_in_force_ != 0) return true;
-  if (last_fault_ && failed.invoked <= *last_fault_ + kRecoveryAfterFault) return true;
+bool Activity::Disturbances::disturbed(const Operation& operation) const {
+  return in_force != 0 || (last && operation.invoked <= *last + kRecoveryAfterFault);
+}
+
+Activity::Excuse Activity::excuse_of(const Operation& failed) const {
+  if (scripted_.disturbed(failed)) return Excuse::scenario;
   const auto step = std::ranges::find(schedule_.timeline, failed.label, &Step::label);
-  if (step == schedule_.timeline.end()) return false;
-  const auto* const operate = std::get_if<action::Operate>(&step->action);
-  return operate != nullptr && operate->expect == failed.result;
+  const auto* const operate =
+      step == schedule_.timeline.end() ? nullptr : std::get_if<action::Operate>(&step->action);
+  if (operate != nullptr && operate->expect == failed.result) return Excuse::scenario;
+  return drawn_.disturbed(failed) ? Excuse::nemesis : Excuse::none;
+}
+
+void Activity::note_served(const std::string& kind, const Outcomes& outcomes, Excuse up_to) {
+  const Expectation& expect = schedule_.expect;
+  const bool is_excused = outcomes.weakest > up_to || expects_failures(expect) ||
+                          std::ranges::count(expect.vacuous, kind) != 0;
+  if (outcomes.succeeded != 0 || !is_excused) record_.served[kind] = outcomes.succeeded;
+}
+
+void Activity::withdraw_excuses_of_nemesis() {
+  note_served("writes", writes_, Excuse::nemesis);
+  note_served("reads", reads_, Excuse::nemesis);
+  const std::string never = never_served(record_.served);
+  if (record_.verdict != Verdict::pass || never.empty() || schedule_.expect.nothing) return;
+  record_.warnings.push_back(never + ", perhaps because of the faults of the nemesis");
 }
 
 void Activity::finish() {
-  const Expectation& expect = schedule_.expect;
-  const auto note = [&](const std::string& kind, const Outcomes& outcomes) {
-    const bool is_excused = !outcomes.unexplained || expects_failures(expect) ||
-                            std::ranges::count(expect.vacuous, kind) != 0;
-    if (outcomes.succeeded != 0 || !is_excused) record_.served[kind] = outcomes.succeeded;
-  };
-  note("writes", writes_);
-  note("reads", reads_);
+  note_served("writes", writes_, Excuse::none);
+  note_served("reads", reads_, Excuse::none);
 
   // Programs cannot show a leader, which System::doubts says before they run.
   const SystemSpec* const spec = spec_of(schedule_.cluster.system);

@@ -1,12 +1,15 @@
 // Activity: whether a run exercised the system, which no invariant can tell. A server that rejects
 // every write breaks none of them.
 //
-// Invariant: a failed operation is explained if its step expects a result, or if a fault was in
-// force during the operation or shortly before it.
+// Invariants:
+// 1. A failed operation is explained if its step expects that result, or if a fault was in force
+//    during the operation or shortly before it.
+// 2. Faults of a nemesis excuse one run, but not a search: some seed has to serve its clients.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "model/facts.hpp"
 #include "model/run_record.hpp"
@@ -28,23 +31,32 @@ class Activity {
   void on_injected(MonotonicTime at, const action::Inject& inject, const Injection& injection);
   // Sets RunRecord::served, and warns of faults that waited for a leader that was never shown.
   void finish();
+  // After the verdict: adds to RunRecord::served what only the nemesis had excused.
+  void withdraw_excuses_of_nemesis();
 
  private:
+  enum class Excuse : std::uint8_t { none, nemesis, scenario };
   struct Outcomes {
     std::uint64_t succeeded = 0;
-    bool unexplained = false;  // some failure is
+    Excuse weakest = Excuse::scenario;  // of the failures
+  };
+  struct Disturbances {
+    std::uint64_t in_force = 0;
+    std::optional<MonotonicTime> last;  // when one last began or ended
+    [[nodiscard]] bool disturbed(const Operation& operation) const;
   };
 
   void absorb(MonotonicTime at, const Fact& fact);
   void count(const Operation& operation);
-  [[nodiscard]] bool is_explained(const Operation& failed) const;
+  [[nodiscard]] Excuse excuse_of(const Operation& failed) const;
+  void note_served(const std::string& kind, const Outcomes& outcomes, Excuse up_to);
 
   const Schedule& schedule_;
   RunRecord& record_;
   Outcomes writes_;
   Outcomes reads_;
-  std::uint64_t faults_in_force_ = 0;
-  std::optional<MonotonicTime> last_fault_;  // when one last began or ended
+  Disturbances drawn_;
+  Disturbances scripted_;
   bool shows_leader_ = false;
 };
 

@@ -242,6 +242,7 @@ class Runner final : public KernelListener, public TimelineListener {
     record_.virtual_end = kernel_.now();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
+    activity_.withdraw_excuses_of_nemesis();
   }
 
   // What the first of them waits for, and how much of the schedule was played without it: an edit

@@ -92,6 +92,27 @@ TEST_CASE("a fault or an expectation explains failed writes, and a fault long ag
             .run()["verdict"] == "pass");
 }
 
+TEST_CASE("the faults of a nemesis excuse failed writes in a run, but not in a whole search") {
+  const Folder folder(kOfRefusing + "  - { label: write, at: 4s, write: { key: key-1 } }\n" +
+                      "nemesis: { from: 1s, until: 3s, mode: outages, faults: { crash: "
+                      "{ every: 1s, for: 200ms, target: node-1 } } }\n");
+  const Json run = folder.run();
+  CHECK(run["verdict"] == "pass");
+  CHECK(warns(run, "no write was acknowledged"));
+  CHECK(folder.fuzz()["verdict"] == "vacuous");
+}
+
+TEST_CASE("a comparison does not pass strategies that acknowledge no write") {
+  const Scratch scratch;
+  const std::string file = scratch.write(
+      "s.yaml",
+      "format: 1\nversions: timestamp\nnetwork: { latency: 20ms }\n"
+      "client: { try-timeout: 1ms, timeout: 1ms }\ntimeline: [{ at: 5s, write: key-1 }]\n");
+  const Finished compared = rejoin({"compare", file, "--sync", "none,merkle", "--seeds", "1"});
+  CHECK(compared.status == 1);
+  CHECK(compared.out.find("served no write") != std::string::npos);
+}
+
 TEST_CASE("an interrupted search names the seeds that it ran, and does not pass") {
   const Scratch scratch;
   Running search({"fuzz", "partition-rejoin", "--runs", "1000000", "-j", "1", "--save-dir",

@@ -249,7 +249,16 @@ timeline:
 
 TEST_CASE("a node that never returns to its cluster is a failure to explain" *
           doctest::test_suite("extended")) {
-  const Json it = explained({REJOIN_SOURCE_DIR "/tests/guide/two-voters.yaml", "--weathers", "0"});
+  const test::Scratch scratch;
+  const Json it = explained({"--weathers", "0", scratch.write("founder.yaml", R"(format: 1
+cluster: { nodes: 3, founders: 1 }
+timeline:
+  - { label: others, at: 2s, restart: [node-2, node-3] }
+  - { label: wipe, at: 20s, restart: { target: node-1, wipe: true } }
+  - { label: later, at: 1m, wait: true }
+check: [raft-election-safety]
+limits: { core: nodes }
+)")});
   CHECK(it["failure"]["name"] == "unmet");
 }
 

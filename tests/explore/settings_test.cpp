@@ -36,4 +36,21 @@ TEST_CASE("settings: what a shipped search saves applies to that search" *
   CHECK(files > 10);
 }
 
+TEST_CASE("settings: a failure saved before a preset was corrected still applies") {
+  const Vocabulary& words = linked_vocabulary();
+  for (const std::string preset : {"cassandra", "riak"}) {
+    const auto scenario =
+        read_scenario("s.yaml", "format: 1\ntimeline: []\nsync: " + preset + "\n", words);
+    REQUIRE(scenario.has_value());
+    Schedule saved = scenario->materialise(1).value();
+    for (auto& [name, params] : saved.node.sync.mechanisms) {
+      if (name == "hinted-handoff") params.set("throttle_shared", false);
+      if (name != "merkle" || preset != "riak") continue;
+      params.set("visits", std::int64_t{2});
+      params.set("concurrency", std::int64_t{2});
+    }
+    CHECK(SearchSettings(*scenario, words).mismatch({"crash", "", ""}, saved, saved).empty());
+  }
+}
+
 }  // namespace rejoin::sim::settings_test

@@ -168,10 +168,14 @@ TEST_CASE("a value pointer that never matches is an input error, and not lost da
   CHECK(input_error_of(wrong)->says.ends_with("The value is at `/v`"));
 
   const std::string loses = "{ write: lost }, { read: lost }]\ncheck: [linearizable]";
-  // Another read shows that the pointer is right, or the scenario says what `{}` means.
+  // Another read shows that the pointer is right, the scenario says what `{}` means, or a fault may
+  // have lost the key.
   for (const RunRecord& record :
        {run_server(answer, kHttp + ", value: /v",
                    "timeline: [{ at: 2s, read: a }, { write: a }, { read: a }, " + loses),
+        run_server(answer, kHttp + ", value: /v",
+                   "timeline: [{ at: 2s, write: a }, { restart: node-1 }, { after: 5s, read: a }]\n"
+                   "check: [linearizable]"),
         run_server(answer, kHttp + ", value: /v, not-found: 200",
                    "timeline: [{ at: 2s, wait: true }, " + loses)}) {
     CHECK(record.verdict_says == "broke linearizable");

@@ -263,7 +263,9 @@ TEST_CASE("the value in a JSON answer is found by its place") {
   };
   CHECK(mismatch(R"({"a/b":["x","client-1/17"]})").ends_with("The value is at `/a~1b/1`"));
   CHECK(mismatch("client-1/17").ends_with("drop `value`"));
-  CHECK(mismatch(std::string(100'000, '[') + std::string(100'000, ']')).size() < 300);
+  CHECK(mismatch(std::string(900, '[') + std::string(900, ']')).size() < 300);
+  CHECK_THROWS_WITH(mismatch(std::string(100'000, '[') + std::string(100'000, ']')),
+                    doctest::Contains("nested more than"));
   get.options.not_found.set(200);
   CHECK(get(response(200, R"({"kvs":[]})")) == "absent");
 }

@@ -285,7 +285,7 @@ TEST_CASE("steps are checked") {
 )")) == R"(t.yaml:3:18: error: unknown action or key `crsh` in a step
   3 |   - { label: T0, crsh: node-1 }
     |                  ^
-  hint: did you mean `crash`? known here: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
+  hint: did you mean `crash`? known here: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, if-tolerated, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1, via: node-3 }
 )")) == R"(t.yaml:3:32: error: unknown action or key `via` in a step
@@ -478,7 +478,7 @@ TEST_CASE("overrides are checked like files") {
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"timeline.T0.wrte", "key-1"}}) ==
         R"(--set timeline.T0.wrte=key-1: error: unknown action or key `wrte` in a step
-  hint: did you mean `write`? known here: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
+  hint: did you mean `write`? known here: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, if-tolerated, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"sync", "rejon-sync"}}) ==
         R"(--set sync=rejon-sync: error: unknown mechanism `rejon-sync`

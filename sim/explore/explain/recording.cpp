@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/random.hpp"
+#include "sim/explore/checked_run.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -62,7 +63,7 @@ Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime
   auto scribe = std::make_unique<Scribe>(schedule, until, options.trace);
   options.trace = scribe.get();
   options.events = &out.pictured;
-  out.record = run(schedule, options);
+  out.record = checked_run(schedule, options);
   out.events = std::move(scribe->events);
   out.summary = summary_of(out.record);
   for (std::size_t step = 0; step < schedule.timeline.size(); ++step) {

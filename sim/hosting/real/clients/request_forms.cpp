@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "model/excerpt.hpp"
+#include "model/input_error.hpp"
 #include "model/printable.hpp"
 #include "model/value_name.hpp"
 #include "sim/hosting/deep_json.hpp"
@@ -37,7 +38,7 @@ std::string describe_mismatch(const std::string& pointer, std::string_view conte
   if (const auto found = pointer_to_written(json); found && !found->empty()) {
     return says + "The value is at `" + printable(excerpt(*found)) + "`";
   }
-  return says + "If an HTTP server reports a missing key this way, add 200 to `not-found`";
+  return says + std::string(kMayBeMissingKey);
 }
 
 }  // namespace

@@ -1,0 +1,21 @@
+// A run whose input error ends the command, instead of counting as a failure of the system.
+#pragma once
+
+#include "model/input_error.hpp"
+#include "model/run_record.hpp"
+#include "model/schedule.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/verdict.hpp"
+
+namespace rejoin::sim {
+
+// Throws InputError if the run shows a mistake in the scenario.
+[[nodiscard]] inline RunRecord checked_run(const Schedule& schedule, const RunOptions& options) {
+  RunRecord record = run(schedule, options);
+  if (const Violation* const wrong = input_error_of(record)) {
+    throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says);
+  }
+  return record;
+}
+
+}  // namespace rejoin::sim
