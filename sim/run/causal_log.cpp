@@ -21,9 +21,9 @@ std::optional<M> message_in(MessageKind kind, ByteView frame) {
 }
 
 template <class K, class V>
-const V& entry_or(const std::map<K, V>& map, const K& key, const V& fallback) {
+const V& entry_or(const std::map<K, V>& map, const K& key, const V* fallback) {
   const auto found = map.find(key);
-  return found == map.end() ? fallback : found->second;
+  return found == map.end() ? *fallback : found->second;
 }
 
 // Opens or closes the last span.
@@ -44,16 +44,16 @@ CausalLog::CausalLog(const Schedule& schedule, Scope scope)
 }
 
 const CausalLog::Copies& CausalLog::copies(const Key& key) const {
-  return entry_or(copies_, key, no_copies_);
+  return entry_or(copies_, key, &no_copies_);
 }
 const CausalLog::Write& CausalLog::write(RequestId id) const {
-  return entry_or(writes_, id, no_write_);
+  return entry_or(writes_, id, &no_write_);
 }
 const CausalLog::Read& CausalLog::read(RequestId id) const {
-  return entry_or(reads_, id, no_read_);
+  return entry_or(reads_, id, &no_read_);
 }
 const CausalLog::Node& CausalLog::node(NodeId id) const {
-  return entry_or(nodes_, id, no_node_);
+  return entry_or(nodes_, id, &no_node_);
 }
 
 // ---- Messages ------------------------------------------------------------------------------

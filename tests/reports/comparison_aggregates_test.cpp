@@ -161,10 +161,11 @@ double median_difference(const Numbers& all) {
   return std::clamp(0.0, low, high);
 }
 
-// The chance of at least k successes in n trials.
-double binomial_tail(double n, double k, double p) {
+// The chance of at least `least` successes in n trials.
+double binomial_tail(double n, double least, double p) {
   double out = 0;
-  for (; k <= n; ++k) {
+  for (int more = 0; least + more <= n; ++more) {
+    const double k = least + more;
     out += std::tgamma(n + 1) / std::tgamma(k + 1) / std::tgamma(n - k + 1) * std::pow(p, k) *
            std::pow(1 - p, n - k);
   }
