@@ -1,7 +1,6 @@
 // The program `rejoin`, and, with the planted bugs compiled in, `rejoin-hunt`.
 #include <unistd.h>
 
-#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -105,7 +104,7 @@ ExitStatus act(std::vector<std::string> words) {
       std::visit([](const auto& chosen) { return rejoin::app::execute(chosen); }, *command);
   // A run that had too little memory says nothing about the system, so neither 0 nor 1 is true.
   const bool lacked_memory = rejoin::app::report_workers_out_of_memory();
-  return lacked_memory ? std::max(status, ExitStatus::own_failure) : status;
+  return lacked_memory ? ExitStatus::own_failure : status;
 }
 
 }  // namespace

@@ -12,9 +12,11 @@ namespace rejoin::sim {
 // Throws InputError if the run shows a mistake in the scenario.
 [[nodiscard]] inline RunRecord checked_run(const Schedule& schedule, const RunOptions& options) {
   RunRecord record = run(schedule, options);
+#ifdef __cpp_exceptions  // the playground has none, and runs no external programs
   if (const Violation* const wrong = input_error_of(record)) {
     throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says);
   }
+#endif
   return record;
 }
 
