@@ -10,6 +10,10 @@ Workers::Workers(const WorkerOptions& options, Work work)
     : options_(options), work_(std::move(work)) {}
 Workers::~Workers() = default;
 
+std::uint64_t Workers::out_of_memory_count() {
+  return 0;
+}
+
 void Workers::submit(std::uint64_t task, Bytes what) {
   waiting_.push_back({.task = task, .what = std::move(what)});
   ++open_;
