@@ -319,7 +319,7 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
     const json& shown = reported().page.at("strategies").at(s);
     check_keys(said,
                " name front front_by_cell promises promises_by_cell died unbounded cut_short "
-               "broken summary cells runs ");
+               "vacuous broken summary cells runs ");
     check_keys(shown, " name cells points ");
     bool always_on_front = true;
     for (std::size_t cell = 0; cell < kCells; ++cell) {
@@ -355,7 +355,7 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
     CHECK(said.at("front").get<bool>() == always_on_front);
     CHECK(said.at("promises").get<std::string>() == promises(runs));
     CHECK(number(said.at("died")) == (s == 3 ? 1 : 0));
-    CHECK(number(said.at("unbounded")) + number(said.at("cut_short")) == 0);
+    for (const char* end : {"unbounded", "cut_short", "vacuous"}) CHECK(number(said.at(end)) == 0);
     check_broken(said.at("broken"), runs);
     for (const auto& item : said.at("summary").items()) {
       check_summary(item.value(), runs, grid.runs(0, 0, kCells), item.key());
