@@ -3,7 +3,7 @@
 #include <array>
 #include <optional>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 
 namespace rejoin {
 

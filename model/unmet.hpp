@@ -2,7 +2,7 @@
 // distinguishes failures of one kind.
 #pragma once
 
-#include "model/phrase.hpp"
+#include "model/text/phrase.hpp"
 
 namespace rejoin::unmet {
 

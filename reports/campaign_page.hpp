@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 
 namespace rejoin::reports {
 

@@ -16,7 +16,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "model/comparison_record.hpp"
+#include "model/records/comparison_record.hpp"
 #include "reports/statistics.hpp"
 
 namespace rejoin::reports {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/explanation.hpp"
+#include "model/records/explanation.hpp"
 
 namespace rejoin::reports {
 

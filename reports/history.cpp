@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/utf8.hpp"
+#include "model/text/utf8.hpp"
 #include "reports/page.hpp"
 #include "reports/values.hpp"
 

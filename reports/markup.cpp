@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "model/printable.hpp"
-#include "model/utf8.hpp"
+#include "model/text/printable.hpp"
+#include "model/text/utf8.hpp"
 
 namespace rejoin::reports {
 

@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "model/check.hpp"
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 
 namespace rejoin::reports {
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 
 namespace rejoin::reports {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 #include "reports/sections.hpp"
 
 namespace rejoin::reports {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 #include "reports/page.hpp"
 
 namespace rejoin::reports {

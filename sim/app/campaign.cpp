@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/html.hpp"
 #include "reports/project_history.hpp"
 #include "sim/app/browser.hpp"

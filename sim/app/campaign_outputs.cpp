@@ -9,7 +9,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/campaign.hpp"
 #include "reports/campaign_page.hpp"
 #include "reports/html.hpp"

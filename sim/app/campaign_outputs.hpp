@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/explore/trial.hpp"
 

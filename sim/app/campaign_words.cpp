@@ -6,7 +6,7 @@
 #include <map>
 #include <sstream>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "sim/app/command_help.hpp"
 #include "sim/app/explore_words.hpp"
 #include "sim/app/out_words.hpp"

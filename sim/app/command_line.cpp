@@ -5,8 +5,8 @@
 #include <cctype>
 #include <charconv>
 
-#include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "model/text/lookalikes.hpp"
 #include "sim/app/campaign_words.hpp"
 #include "sim/app/check_words.hpp"
 #include "sim/app/command_help.hpp"

@@ -5,7 +5,7 @@
 
 #include "model/hash.hpp"
 #include "model/params.hpp"
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/comparison.hpp"
 #include "reports/page.hpp"
 #include "sim/app/browser.hpp"

@@ -11,7 +11,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "model/comparison_record.hpp"
+#include "model/records/comparison_record.hpp"
 #include "reports/comparison.hpp"
 #include "sim/app/commands.hpp"
 

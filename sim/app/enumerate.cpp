@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <sstream>
 
-#include "model/printable.hpp"
 #include "model/system.hpp"
+#include "model/text/printable.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/enumerate_report.hpp"
 #include "sim/app/fingerprint.hpp"

@@ -1,6 +1,6 @@
 // `rejoin explain FILE`: why a run fails.
+#include "model/text/printable.hpp"
 #include "sim/explore/explain.hpp"
-#include "model/printable.hpp"
 
 #include "reports/explanation.hpp"
 #include "reports/html.hpp"

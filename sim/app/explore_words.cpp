@@ -5,8 +5,8 @@
 #include <charconv>
 #include <limits>
 
-#include "model/listing.hpp"
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "sim/app/meant.hpp"
 #include "sim/app/out_words.hpp"
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 #include "reports/page.hpp"
 #include "sim/app/history_judges.hpp"
 #include "sim/invariants/evidence.hpp"

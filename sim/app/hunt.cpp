@@ -9,8 +9,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "model/listing.hpp"
 #include "model/mutant.hpp"
+#include "model/text/listing.hpp"
 #include "reports/campaign_page.hpp"
 #include "reports/html.hpp"
 #include "reports/page.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "model/check.hpp"
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/app/sync_words.hpp"
 #include "sim/run/check.hpp"

@@ -3,9 +3,9 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "model/lookalikes.hpp"
 #include "model/params.hpp"
-#include "model/printable.hpp"
+#include "model/text/lookalikes.hpp"
+#include "model/text/printable.hpp"
 #include "reports/page.hpp"
 #include "sim/app/commands.hpp"
 

@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/history.hpp"
 #include "reports/html.hpp"
 #include "reports/pictures.hpp"

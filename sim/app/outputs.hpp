@@ -12,7 +12,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "model/run_events.hpp"
+#include "model/records/run_events.hpp"
 #include "model/run_record.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"

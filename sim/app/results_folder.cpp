@@ -9,7 +9,7 @@
 #include <ctime>
 #include <filesystem>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/app/commands.hpp"
 

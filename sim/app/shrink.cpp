@@ -1,7 +1,7 @@
 // `rejoin shrink`: the smallest scenario file that still fails in the same way.
 #include <filesystem>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "model/unmet.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"

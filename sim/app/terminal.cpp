@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "model/listing.hpp"
-#include "model/printable.hpp"
-#include "model/utf8.hpp"
+#include "model/text/listing.hpp"
+#include "model/text/printable.hpp"
+#include "model/text/utf8.hpp"
 
 namespace rejoin::app {
 

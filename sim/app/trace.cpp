@@ -6,7 +6,7 @@
 #include <limits>
 #include <utility>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "protocols/node/component.hpp"
 #include "sim/app/commands.hpp"
 

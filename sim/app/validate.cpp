@@ -1,7 +1,7 @@
 // `rejoin validate`: is a scenario file right?
 #include <algorithm>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "model/comparison_record.hpp"
+#include "model/records/comparison_record.hpp"
 #include "sim/explore/campaign.hpp"
 #include "sim/explore/workers.hpp"
 #include "sim/run/run.hpp"

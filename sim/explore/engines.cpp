@@ -12,7 +12,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/explore/findings.hpp"
 #include "sim/explore/tool.hpp"

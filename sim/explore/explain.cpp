@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "sim/explore/explain/lab.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"

@@ -15,7 +15,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "model/explanation.hpp"
+#include "model/records/explanation.hpp"
 #include "model/schedule.hpp"
 #include "sim/run/run.hpp"
 

@@ -16,8 +16,8 @@
 #include <sstream>
 #include <tuple>
 
-#include "model/printable.hpp"
-#include "model/utf8.hpp"
+#include "model/text/printable.hpp"
+#include "model/text/utf8.hpp"
 #include "sim/explore/beside.hpp"
 #include "sim/explore/migration.hpp"
 #include "sim/scenario/scenario.hpp"

@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 #include "sim/explore/campaign.hpp"
 #include "sim/explore/chunk.hpp"
 #include "sim/explore/findings.hpp"

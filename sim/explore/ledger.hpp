@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "model/project_history.hpp"
+#include "model/records/project_history.hpp"
 #include "sim/explore/database.hpp"
 #include "sim/explore/project.hpp"
 #include "sim/explore/tally.hpp"

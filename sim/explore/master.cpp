@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "model/hash.hpp"
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "reports/page.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/explore/findings.hpp"

@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "model/phrase.hpp"
+#include "model/text/phrase.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/program_failures.hpp"
 

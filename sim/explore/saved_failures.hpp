@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 #include "sim/explore/findings.hpp"
 #include "sim/explore/settings.hpp"
 

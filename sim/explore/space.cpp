@@ -6,7 +6,7 @@
 #include <cmath>
 
 #include "model/check.hpp"
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin::sim {

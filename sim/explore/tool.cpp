@@ -13,7 +13,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 
 namespace rejoin::sim {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "model/utf8.hpp"
+#include "model/text/utf8.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/run/canonical.hpp"

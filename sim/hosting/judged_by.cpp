@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "model/params.hpp"
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/json_text.hpp"
 #include "sim/hosting/program.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 namespace rejoin::sim {
 
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/phrase.hpp"
+#include "model/text/phrase.hpp"
 
 namespace rejoin::sim {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::replicas_converge {

@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "model/check.hpp"
-#include "model/printable.hpp"
 #include "model/release.hpp"
+#include "model/text/printable.hpp"
 #include "reports/run_page.hpp"
 #include "sim/explore/shrink.hpp"
 #include "sim/play/controls.hpp"

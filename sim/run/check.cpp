@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/contradictions.hpp"

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "model/campaign_record.hpp"
 #include "model/facts.hpp"
+#include "model/records/campaign_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/sync/mechanism.hpp"
 

@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/run_events.hpp"
+#include "model/records/run_events.hpp"
 #include "model/run_record.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"

@@ -8,9 +8,9 @@
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/message.hpp"
-#include "model/printable.hpp"
 #include "model/random.hpp"
 #include "model/system.hpp"
+#include "model/text/printable.hpp"
 #include "model/value_name.hpp"
 #include "protocols/client/messages.hpp"
 

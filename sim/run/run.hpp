@@ -12,7 +12,7 @@
 #include "sim/kernel/kernel.hpp"
 
 namespace rejoin {
-struct RunEvents;  // model/run_events.hpp
+struct RunEvents;  // model/records/run_events.hpp
 }  // namespace rejoin
 
 namespace rejoin::sim {

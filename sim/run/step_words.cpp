@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <variant>
 
-#include "model/excerpt.hpp"
-#include "model/listing.hpp"
+#include "model/text/excerpt.hpp"
+#include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"
 
 namespace rejoin::sim {

@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 
-#include "model/run_events.hpp"
+#include "model/records/run_events.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/causal_log.hpp"
 

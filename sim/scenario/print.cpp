@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "model/params.hpp"
-#include "model/printable.hpp"
-#include "model/utf8.hpp"
+#include "model/text/printable.hpp"
+#include "model/text/utf8.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/keys.hpp"
 

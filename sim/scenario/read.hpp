@@ -11,7 +11,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "model/comparison_record.hpp"
+#include "model/records/comparison_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/form.hpp"

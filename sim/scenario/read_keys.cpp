@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "model/lookalikes.hpp"
+#include "model/text/lookalikes.hpp"
 #include "sim/scenario/keys.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/respell.hpp"

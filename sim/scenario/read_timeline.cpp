@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/lookalikes.hpp"
+#include "model/text/lookalikes.hpp"
 #include "sim/scenario/merge.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/respell.hpp"

@@ -3,7 +3,7 @@
 #include <numeric>
 
 #include "model/distribution.hpp"
-#include "model/lookalikes.hpp"
+#include "model/text/lookalikes.hpp"
 #include "sim/scenario/read.hpp"
 
 namespace rejoin::sim {

@@ -2,7 +2,7 @@
 #include <set>
 #include <utility>
 
-#include "model/lookalikes.hpp"
+#include "model/text/lookalikes.hpp"
 #include "sim/scenario/bit_units.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/respell.hpp"

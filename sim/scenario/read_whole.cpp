@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "sim/scenario/merge.hpp"
 #include "sim/scenario/read.hpp"
 #include "sim/scenario/respell.hpp"

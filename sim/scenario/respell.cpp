@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "model/lookalikes.hpp"
 #include "model/params.hpp"
+#include "model/text/lookalikes.hpp"
 #include "sim/scenario/bit_units.hpp"
 #include "sim/scenario/form.hpp"
 

@@ -13,7 +13,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "model/comparison_record.hpp"
+#include "model/records/comparison_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/scenario/variation.hpp"
 #include "sim/scenario/vocabulary.hpp"

@@ -5,10 +5,10 @@
 #include <tuple>
 #include <utility>
 
-#include "model/lookalikes.hpp"
 #include "model/params.hpp"
-#include "model/printable.hpp"
-#include "model/utf8.hpp"
+#include "model/text/lookalikes.hpp"
+#include "model/text/printable.hpp"
+#include "model/text/utf8.hpp"
 
 namespace rejoin::sim {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/lookalikes.hpp"
+#include "model/text/lookalikes.hpp"
 
 namespace rejoin::sim {
 

@@ -1,4 +1,4 @@
-#include "model/lookalikes.hpp"
+#include "model/text/lookalikes.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
 #include "model/json_depth.hpp"
-#include "model/utf8.hpp"
+#include "model/text/utf8.hpp"
 
 namespace rejoin::printable_test {
 

@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 #include "reports/metric.hpp"
 #include "reports/page.hpp"
 #include "reports/report.hpp"

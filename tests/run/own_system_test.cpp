@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "model/run_events.hpp"
+#include "model/records/run_events.hpp"
 #include "model/system.hpp"
 #include "sim/run/check.hpp"
 #include "sim/run/run.hpp"

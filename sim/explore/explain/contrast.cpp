@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/step_words.hpp"

@@ -1,8 +1,8 @@
 // Facts, messages, operations and events in sentences for somebody who has not seen the code.
 #include <algorithm>
 
-#include "model/excerpt.hpp"
-#include "model/printable.hpp"
+#include "model/text/excerpt.hpp"
+#include "model/text/printable.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/invariants/evidence.hpp"
 

@@ -11,7 +11,7 @@
 #include <sstream>
 #include <utility>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 #include "sim/hosting/program.hpp"
 #include "sim/hosting/real/command_words.hpp"
 #include "sim/hosting/real/life.hpp"

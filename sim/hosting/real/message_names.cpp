@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "model/printable.hpp"
+#include "model/text/printable.hpp"
 
 namespace rejoin::sim::real {
 

@@ -8,7 +8,7 @@
 #include <sstream>
 #include <utility>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 #include "sim/hosting/real/sockets.hpp"
 
 namespace rejoin::sim::real {

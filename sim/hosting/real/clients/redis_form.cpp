@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 #include "sim/hosting/real/clients/request_forms.hpp"
 #include "sim/hosting/real/clients/templates.hpp"
 

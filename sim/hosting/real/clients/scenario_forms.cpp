@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/excerpt.hpp"
+#include "model/text/excerpt.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 
 namespace rejoin::sim::real {

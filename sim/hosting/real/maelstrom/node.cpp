@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
-#include "model/printable.hpp"
 #include "model/system.hpp"
+#include "model/text/printable.hpp"
 #include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/hosting/real/maelstrom/services.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 
 namespace rejoin {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 
 namespace rejoin {
 

@@ -1,4 +1,4 @@
-#include "model/listing.hpp"
+#include "model/text/listing.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "model/campaign_record.hpp"
+#include "model/records/campaign_record.hpp"
 
 #include <algorithm>
 
