@@ -1,0 +1,4 @@
+// Released path of a header that has moved.
+#pragma once
+
+#include "model/text/listing.hpp"
