@@ -9,8 +9,8 @@
 
 #include "model/check.hpp"
 #include "model/system.hpp"
-#include "sim/hosting/json_actions.hpp"
-#include "sim/hosting/program.hpp"
+#include "sim/hosting/handler/json_actions.hpp"
+#include "sim/hosting/handler/program.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"

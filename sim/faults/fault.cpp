@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim {
 

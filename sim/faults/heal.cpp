@@ -1,7 +1,7 @@
 // Ends every partition, cut, flap and clog. Loss stays as it was set: it is weather, not a broken
 // link.
 #include "sim/faults/fault.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim::faults::heal {
 namespace {

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "sim/faults/fault.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim::faults::link_down {
 namespace {

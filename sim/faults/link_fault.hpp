@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/faults/fault.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim {
 

@@ -19,11 +19,11 @@
 #include <vector>
 
 #include "model/flat_map.hpp"
-#include "sim/kernel/carrier.hpp"
 #include "sim/kernel/chain.hpp"
 #include "sim/kernel/event_queue.hpp"
 #include "sim/kernel/kernel.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/carrier.hpp"
+#include "sim/kernel/network/network.hpp"
 #include "sim/kernel/slot_pool.hpp"
 
 namespace rejoin::sim {

@@ -5,7 +5,7 @@
 #include "model/unmet.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 #include "sim/run/targets.hpp"
 
 namespace rejoin::sim {

@@ -6,7 +6,7 @@
 
 #include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 #include "sim/run/activity.hpp"
 #include "sim/run/cluster.hpp"
 #include "sim/run/coverage.hpp"

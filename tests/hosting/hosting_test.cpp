@@ -8,7 +8,7 @@
 #include <fstream>
 #include <string>
 
-#include "sim/hosting/program.hpp"
+#include "sim/hosting/handler/program.hpp"
 #include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"

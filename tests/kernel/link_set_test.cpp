@@ -1,4 +1,4 @@
-#include "sim/kernel/link_set.hpp"
+#include "sim/kernel/network/link_set.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>

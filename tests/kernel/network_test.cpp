@@ -1,4 +1,4 @@
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/kernel/pipe.hpp"
+#include "sim/kernel/network/pipe.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>

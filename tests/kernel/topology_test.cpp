@@ -1,5 +1,5 @@
 // Sites, links and the ways between them.
-#include "sim/kernel/topology.hpp"
+#include "sim/kernel/network/topology.hpp"
 
 #include <doctest/doctest.h>
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/kernel/carrier.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/carrier.hpp"
+#include "sim/kernel/network/network.hpp"
 #include "tests/support/machines.hpp"
 
 namespace rejoin::sim::testing {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/kernel/kernel.hpp"
-#include "sim/kernel/network.hpp"
+#include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim::testing {
 

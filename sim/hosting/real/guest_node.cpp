@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "model/text/printable.hpp"
-#include "sim/hosting/program.hpp"
+#include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/real/command_words.hpp"
 #include "sim/hosting/real/life.hpp"
 

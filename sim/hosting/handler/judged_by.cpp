@@ -11,8 +11,8 @@
 #include "model/params.hpp"
 #include "model/text/printable.hpp"
 #include "sim/hosting/deep_json.hpp"
+#include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/json_text.hpp"
-#include "sim/hosting/program.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim::hosting::judged_by {

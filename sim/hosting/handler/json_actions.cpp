@@ -1,4 +1,4 @@
-#include "sim/hosting/json_actions.hpp"
+#include "sim/hosting/handler/json_actions.hpp"
 
 #include <algorithm>
 #include <array>

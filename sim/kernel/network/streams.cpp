@@ -1,4 +1,4 @@
-#include "sim/kernel/streams.hpp"
+#include "sim/kernel/network/streams.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "sim/kernel/topology.hpp"
+#include "sim/kernel/network/topology.hpp"
 
 #include <algorithm>
 #include <boost/graph/compressed_sparse_row_graph.hpp>

@@ -1,4 +1,4 @@
-#include "sim/kernel/transit.hpp"
+#include "sim/kernel/network/transit.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -23,8 +23,8 @@
 
 #include "model/flat_map.hpp"
 #include "model/options.hpp"
-#include "sim/kernel/carrier.hpp"
-#include "sim/kernel/transit.hpp"
+#include "sim/kernel/network/carrier.hpp"
+#include "sim/kernel/network/transit.hpp"
 
 namespace rejoin::sim {
 

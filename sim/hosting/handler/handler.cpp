@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "model/system.hpp"
-#include "sim/hosting/json_actions.hpp"
+#include "sim/hosting/handler/json_actions.hpp"
+#include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/json_text.hpp"
-#include "sim/hosting/program.hpp"
 
 namespace rejoin::sim::hosting::handler {
 

@@ -18,12 +18,12 @@
 #include "model/env.hpp"
 #include "model/ids.hpp"
 #include "model/options.hpp"
-#include "sim/kernel/carrier.hpp"
 #include "sim/kernel/kernel.hpp"
-#include "sim/kernel/link_effects.hpp"
-#include "sim/kernel/link_set.hpp"
-#include "sim/kernel/streams.hpp"
-#include "sim/kernel/transit.hpp"
+#include "sim/kernel/network/carrier.hpp"
+#include "sim/kernel/network/link_effects.hpp"
+#include "sim/kernel/network/link_set.hpp"
+#include "sim/kernel/network/streams.hpp"
+#include "sim/kernel/network/transit.hpp"
 
 namespace rejoin::sim {
 

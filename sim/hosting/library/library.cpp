@@ -16,7 +16,7 @@
 
 #include "model/check.hpp"
 #include "model/system.hpp"
-#include "sim/hosting/program.hpp"
+#include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/rejoin_system.h"
 
 namespace rejoin::sim::hosting::library {

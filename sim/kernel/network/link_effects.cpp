@@ -1,4 +1,4 @@
-#include "sim/kernel/link_effects.hpp"
+#include "sim/kernel/network/link_effects.hpp"
 
 #include <algorithm>
 #include <utility>

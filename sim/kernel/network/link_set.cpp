@@ -1,4 +1,4 @@
-#include "sim/kernel/link_set.hpp"
+#include "sim/kernel/network/link_set.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "sim/hosting/program.hpp"
+#include "sim/hosting/handler/program.hpp"
 
 #include <fcntl.h>
 #include <poll.h>

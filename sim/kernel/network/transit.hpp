@@ -24,10 +24,10 @@
 #include "model/env.hpp"
 #include "model/flat_map.hpp"
 #include "model/options.hpp"
-#include "sim/kernel/carrier.hpp"
-#include "sim/kernel/link_effects.hpp"
-#include "sim/kernel/pipe.hpp"
-#include "sim/kernel/topology.hpp"
+#include "sim/kernel/network/carrier.hpp"
+#include "sim/kernel/network/link_effects.hpp"
+#include "sim/kernel/network/pipe.hpp"
+#include "sim/kernel/network/topology.hpp"
 
 namespace rejoin::sim {
 

@@ -18,7 +18,7 @@
 #include "model/options.hpp"
 #include "sim/kernel/effect_counts.hpp"
 #include "sim/kernel/kernel.hpp"
-#include "sim/kernel/link_set.hpp"
+#include "sim/kernel/network/link_set.hpp"
 
 namespace rejoin::sim {
 
