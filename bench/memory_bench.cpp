@@ -33,7 +33,7 @@
 #include "protocols/sync/compare_messages.hpp"
 #include "protocols/sync/messages.hpp"
 #include "sim/kernel/kernel.hpp"
-#include "sim/run/cluster.hpp"
+#include "sim/run/systems/cluster.hpp"
 #include "tests/support/seed_schedule.hpp"
 
 namespace rejoin {

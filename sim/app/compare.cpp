@@ -16,9 +16,9 @@
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/compare.hpp"
-#include "sim/run/doubts.hpp"
-#include "sim/run/metrics.hpp"
-#include "sim/run/system.hpp"
+#include "sim/run/metrics/metrics.hpp"
+#include "sim/run/systems/system.hpp"
+#include "sim/run/validate/doubts.hpp"
 
 namespace rejoin::app {
 

@@ -9,7 +9,7 @@
 #include "sim/app/meant.hpp"
 #include "sim/app/out_words.hpp"
 #include "sim/app/sync_words.hpp"
-#include "sim/run/metrics.hpp"
+#include "sim/run/metrics/metrics.hpp"
 
 namespace rejoin::app {
 

@@ -21,7 +21,7 @@
 #include "sim/app/spread.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/fuzz.hpp"
-#include "sim/run/system.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::app {
 

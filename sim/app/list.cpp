@@ -19,7 +19,7 @@
 #include "sim/app/load.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/metrics.hpp"
+#include "sim/run/metrics/metrics.hpp"
 #include "sim/scenario/selectors.hpp"
 
 namespace rejoin::app {

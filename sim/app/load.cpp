@@ -8,7 +8,7 @@
 #include "model/text/printable.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/app/sync_words.hpp"
-#include "sim/run/check.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/builtin.hpp"
 

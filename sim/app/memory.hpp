@@ -1,7 +1,7 @@
 // How much memory this process, or a worker of it, may take.
 #pragma once
 
-#include "sim/run/check.hpp"
+#include "sim/run/validate/check.hpp"
 
 namespace rejoin::app {
 

@@ -11,8 +11,8 @@
 #include "sim/app/load.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/hosting/deep_json.hpp"
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
 
 namespace rejoin::app {
 

@@ -10,7 +10,7 @@
 #include "sim/app/memory.hpp"
 #include "sim/app/second_process.hpp"
 #include "sim/app/trace.hpp"
-#include "sim/run/canonical.hpp"
+#include "sim/run/verify/canonical.hpp"
 
 namespace rejoin::app {
 

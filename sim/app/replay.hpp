@@ -14,7 +14,7 @@
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/steps.hpp"
+#include "sim/run/verify/steps.hpp"
 
 namespace rejoin::app {
 

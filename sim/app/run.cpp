@@ -17,11 +17,11 @@
 #include "sim/app/shell.hpp"
 #include "sim/app/trace.hpp"
 #include "sim/explore/trial.hpp"
-#include "sim/run/check.hpp"
-#include "sim/run/promises.hpp"
+#include "sim/run/observers/why.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/systems/promises.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/verdict.hpp"
-#include "sim/run/why.hpp"
 
 namespace rejoin::app {
 

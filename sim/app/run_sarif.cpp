@@ -6,7 +6,7 @@
 
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/step_words.hpp"
+#include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::app {
 

@@ -5,7 +5,7 @@
 #include "reports/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"
-#include "sim/run/system.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::app {
 

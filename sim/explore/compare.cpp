@@ -10,7 +10,7 @@
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/explore/trial.hpp"
-#include "sim/run/promises.hpp"
+#include "sim/run/systems/promises.hpp"
 #include "sim/run/verdict.hpp"
 
 namespace rejoin::sim {

@@ -7,7 +7,7 @@
 #include "sim/explore/explain/lab.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"
-#include "sim/run/step_words.hpp"
+#include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim {
 namespace explaining {

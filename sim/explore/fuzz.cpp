@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/explore/saved_failures.hpp"
-#include "sim/run/coverage.hpp"
+#include "sim/run/observers/coverage.hpp"
 
 namespace rejoin::sim {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/faults/fault.hpp"
-#include "sim/run/workload.hpp"
+#include "sim/run/timeline/workload.hpp"
 #include "sim/scenario/fields.hpp"
 
 namespace rejoin::sim {

@@ -7,9 +7,9 @@
 
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/canonical.hpp"
-#include "sim/run/promises.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/systems/promises.hpp"
+#include "sim/run/verify/canonical.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/scenario.hpp"
 

@@ -8,8 +8,8 @@
 #include "model/text/utf8.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
-#include "sim/run/canonical.hpp"
-#include "sim/run/coverage.hpp"
+#include "sim/run/observers/coverage.hpp"
+#include "sim/run/verify/canonical.hpp"
 
 namespace rejoin::sim {
 

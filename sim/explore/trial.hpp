@@ -19,8 +19,8 @@
 #include "model/schedule.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/explore/workers.hpp"
+#include "sim/run/observers/sightings.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/sightings.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {

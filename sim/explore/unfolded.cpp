@@ -4,7 +4,7 @@
 
 #include "model/random.hpp"
 #include "sim/explore/reductions.hpp"
-#include "sim/run/workload.hpp"
+#include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
 

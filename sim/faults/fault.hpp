@@ -64,7 +64,7 @@ struct Injection {
 [[nodiscard]] std::uint64_t done_by(const Injection& injection, const Kernel& kernel);
 
 // How a fault holds a thing of its hosts. Which of these contradict each other, and which compose,
-// is a table (sim/run/contradictions.cpp).
+// is a table (sim/run/validate/contradictions.cpp).
 enum class Hold : std::uint8_t {
   kills,    // the process is dead while it lasts; without a duration, until something starts it
   cycles,   // the process dies and starts, again and again

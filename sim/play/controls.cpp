@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/run/step_words.hpp"
+#include "sim/run/timeline/step_words.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/merge.hpp"
 #include "sim/scenario/print.hpp"

@@ -8,8 +8,8 @@
 #include "reports/run_page.hpp"
 #include "sim/explore/shrink.hpp"
 #include "sim/play/controls.hpp"
-#include "sim/run/canonical.hpp"
-#include "sim/run/why.hpp"
+#include "sim/run/observers/why.hpp"
+#include "sim/run/verify/canonical.hpp"
 #include "sim/scenario/builtin.hpp"
 
 namespace rejoin::play {

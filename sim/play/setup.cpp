@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "reports/shell_word.hpp"
-#include "sim/run/check.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/path.hpp"

@@ -17,7 +17,7 @@ struct RunEvents;  // model/records/run_events.hpp
 
 namespace rejoin::sim {
 
-struct WrongRead;  // sim/run/why.hpp
+struct WrongRead;  // sim/run/observers/why.hpp
 
 struct Reached;
 struct Sightings;
@@ -41,15 +41,15 @@ struct RunOptions {
   // False: `events` get no messages, facts and ghosts, which take most of the time to record.
   bool messages = true;
   // Where stale reads are listed that have no `why` in the record, because only a replay tells it:
-  // see `explain` in sim/run/why.hpp. Null: nobody will ask.
+  // see `explain` in sim/run/observers/why.hpp. Null: nobody will ask.
   std::vector<WrongRead>* unexplained = nullptr;
   // Where faults that touched something are counted, by fault and by the phase of the cluster in
   // which they struck: `electing` (no leader), `repairing`, `joining`, `member down`, `steady`, the
   // first of them that holds. May be null.
   std::map<std::string, std::map<std::string, std::uint64_t>>* phases = nullptr;
-  // Where it is told what the run came through (sim/run/coverage.hpp). May be null.
+  // Where it is told what the run came through (sim/run/observers/coverage.hpp). May be null.
   Reached* reached = nullptr;
-  // Where it is told in which phases faults met their victims (sim/run/sightings.hpp); with
+  // Where it is told in which phases faults met their victims (sim/run/observers/sightings.hpp); with
   // `guides`, also what guided search needs. May be null.
   Sightings* sightings = nullptr;
   bool guides = false;

@@ -9,7 +9,7 @@
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/system.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 

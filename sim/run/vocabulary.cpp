@@ -10,7 +10,7 @@
 #include "protocols/versions/conflict.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/metrics.hpp"
+#include "sim/run/metrics/metrics.hpp"
 
 namespace rejoin::sim {
 

@@ -4,7 +4,7 @@
 //
 //   rejoin_digests [--seeds A..B] [PATH...]
 //
-// A PATH is a canonical schedule (sim/run/canonical.hpp) or a folder of them, by name and with
+// A PATH is a canonical schedule (sim/run/verify/canonical.hpp) or a folder of them, by name and with
 // their own seeds unless others are given. Without any: T0 to T5 as built in, seeds 1..5.
 //
 //   rejoin_digests replay-steps [--no-expect]
@@ -21,10 +21,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/run/canonical.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/steps.hpp"
 #include "sim/run/verdict.hpp"
+#include "sim/run/verify/canonical.hpp"
+#include "sim/run/verify/steps.hpp"
 #include "tests/support/seed_schedule.hpp"
 
 namespace {

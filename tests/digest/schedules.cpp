@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "model/system.hpp"
-#include "sim/run/canonical.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/verify/canonical.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/scenario_files.hpp"

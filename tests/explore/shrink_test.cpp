@@ -8,7 +8,7 @@
 
 #include "model/wire.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/promises.hpp"
+#include "sim/run/systems/promises.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/seed_schedule.hpp"

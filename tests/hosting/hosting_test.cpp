@@ -9,8 +9,8 @@
 #include <string>
 
 #include "sim/hosting/handler/program.hpp"
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 

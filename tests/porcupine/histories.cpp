@@ -16,8 +16,8 @@
 
 #include "protocols/sync/preset.hpp"
 #include "reports/history.hpp"
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 

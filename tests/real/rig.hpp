@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/skip.hpp"

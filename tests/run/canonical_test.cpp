@@ -1,4 +1,4 @@
-#include "sim/run/canonical.hpp"
+#include "sim/run/verify/canonical.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>

@@ -9,8 +9,8 @@
 
 #include "protocols/sync/mechanism.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/promises.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/systems/promises.hpp"
 #include "sim/run/verdict.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"

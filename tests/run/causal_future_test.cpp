@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "sim/faults/fault.hpp"
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 

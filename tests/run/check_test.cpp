@@ -1,5 +1,5 @@
 // What a schedule could never do is said before it is run, and where.
-#include "sim/run/check.hpp"
+#include "sim/run/validate/check.hpp"
 
 #include <doctest/doctest.h>
 

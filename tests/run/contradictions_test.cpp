@@ -1,6 +1,6 @@
 // Faults that contradict each other are refused where the schedule alone shows it; those that go
 // together, and those of which only the run can tell, are not.
-#include "sim/run/contradictions.hpp"
+#include "sim/run/validate/contradictions.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // What a run came through: phases, pairs of them, and kinds of messages.
-#include "sim/run/coverage.hpp"
+#include "sim/run/observers/coverage.hpp"
 
 #include <doctest/doctest.h>
 

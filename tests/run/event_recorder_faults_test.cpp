@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/run/event_recorder.hpp"
+#include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"

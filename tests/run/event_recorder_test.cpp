@@ -1,6 +1,6 @@
 // What pictures of a run are drawn from: all of it, and nothing of the run changes by being
 // watched.
-#include "sim/run/event_recorder.hpp"
+#include "sim/run/observers/event_recorder.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/run/figures.hpp"
+#include "sim/run/metrics/figures.hpp"
 
 #include <doctest/doctest.h>
 

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "sim/run/run.hpp"
-#include "sim/run/workload.hpp"
+#include "sim/run/timeline/workload.hpp"
 #include "tests/support/seed_schedule.hpp"
 
 namespace rejoin::sim::load_test {

@@ -7,8 +7,8 @@
 
 #include "model/records/run_events.hpp"
 #include "model/system.hpp"
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/check.hpp"
-#include "sim/run/doubts.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
+#include "sim/run/validate/doubts.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "sim/run/promises.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/systems/promises.hpp"
 #include "sim/run/verdict.hpp"
 #include "tests/support/seed_schedule.hpp"
 

@@ -1,4 +1,4 @@
-#include "sim/run/stale_time.hpp"
+#include "sim/run/metrics/stale_time.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>

@@ -1,7 +1,7 @@
 // Why reads were wrong: a file scenarios/cases/why-* a cause, and its explanation in
 // golden/why.txt, to be understood without the file. Also what a run says of operations and
 // restarts in its rows.
-#include "sim/run/why.hpp"
+#include "sim/run/observers/why.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,7 +12,7 @@
 
 #include "model/records/run_events.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/step_words.hpp"
+#include "sim/run/timeline/step_words.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/support/golden.hpp"

@@ -1,4 +1,4 @@
-#include "sim/run/workload.hpp"
+#include "sim/run/timeline/workload.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,9 +2,9 @@
 #include <doctest/doctest.h>
 #include <malloc.h>
 
-#include "sim/run/check.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/system.hpp"
+#include "sim/run/systems/system.hpp"
+#include "sim/run/validate/check.hpp"
 #include "tests/scale/allocations.hpp"
 #include "tests/support/seed_schedule.hpp"
 

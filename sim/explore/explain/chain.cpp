@@ -1,7 +1,7 @@
 // The chain from cause to violation. The causal past of a violation is nearly the whole run, since
 // heartbeats connect everything. So this starts from what the invariant names (operations, keys,
 // nodes, terms, entries), gathers what touched those, and keeps the links that matter most.
-// It only selects events; every statement about a cause comes from sim/run/why.hpp.
+// It only selects events; every statement about a cause comes from sim/run/observers/why.hpp.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -11,7 +11,7 @@
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
-#include "sim/run/why.hpp"
+#include "sim/run/observers/why.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {

@@ -5,7 +5,7 @@
 #include "model/text/listing.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/invariants/evidence.hpp"
-#include "sim/run/step_words.hpp"
+#include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "model/records/run_events.hpp"
 #include "sim/explore/explain/variant.hpp"
-#include "sim/run/causal_log.hpp"
+#include "sim/run/observers/causal_log.hpp"
 
 namespace rejoin::sim::explaining {
 

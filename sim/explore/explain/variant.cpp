@@ -6,7 +6,7 @@
 #include "model/unmet.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/evidence.hpp"
-#include "sim/run/step_words.hpp"
+#include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {

@@ -1,0 +1,109 @@
+#include "sim/run/observers/activity.hpp"
+
+#include <algorithm>
+#include <string>
+#include <variant>
+
+#include "model/system.hpp"
+#include "sim/run/timeline/targets.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// Time for a restart and an election.
+constexpr Duration kRecoveryAfterFault = 5s;
+
+// The file expects a violation, or says how many operations fail.
+bool expects_failures(const Expectation& expect) {
+  return !expect.violates.empty() || std::ranges::any_of(expect.metrics, [](const auto& metric) {
+    const auto& [name, bound] = metric;
+    if (name == "acknowledged_writes") return bound.equals == 0 || bound.at_most == 0;
+    const bool counts_failures = name == "failed_operations" || name == "abandoned_operations" ||
+                                 name == "unavailable_reads";
+    return counts_failures && (bound.equals > 0 || bound.at_least > 0);
+  });
+}
+
+}  // namespace
+
+void Activity::on_injected(MonotonicTime at, const action::Inject& inject,
+                           const Injection& injection) {
+  if (injection.touched != 0) {
+    Disturbances& faults = inject.may_miss ? drawn_ : scripted_;
+    faults.last = at;
+    if (injection.end) ++faults.in_force;
+    return;
+  }
+  // A restart that applies only to a node that is down has not missed one that is up.
+  const bool is_conditional = inject.params.has("if_down") && inject.params.get<bool>("if_down");
+  if (inject.may_miss && !is_conditional) ++record_.missed[inject.fault];
+}
+
+void Activity::absorb(MonotonicTime at, const Fact& fact) {
+  if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    count(returned->operation);
+  } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
+    count(abandoned->operation);
+  } else if (const auto* ended = std::get_if<fact::FaultEnded>(&fact)) {
+    const Step& step = *std::ranges::find(schedule_.timeline, ended->label, &Step::label);
+    Disturbances& faults = std::get<action::Inject>(step.action).may_miss ? drawn_ : scripted_;
+    --faults.in_force;
+    faults.last = at;
+  } else {
+    shows_leader_ = true;
+  }
+}
+
+void Activity::count(const Operation& operation) {
+  if (operation.kind == OperationKind::configure) return;
+  Outcomes& outcomes = operation.kind == OperationKind::read ? reads_ : writes_;
+  if (operation.result != ResultKind::none && operation.result != ResultKind::unavailable) {
+    ++outcomes.succeeded;
+  } else if (outcomes.succeeded == 0) {
+    outcomes.weakest = std::min(outcomes.weakest, excuse_of(operation));
+  }
+}
+
+bool Activity::Disturbances::disturbed(const Operation& operation) const {
+  return in_force != 0 || (last && operation.invoked <= *last + kRecoveryAfterFault);
+}
+
+Activity::Excuse Activity::excuse_of(const Operation& failed) const {
+  if (scripted_.disturbed(failed)) return Excuse::scenario;
+  const auto step = std::ranges::find(schedule_.timeline, failed.label, &Step::label);
+  const auto* const operate =
+      step == schedule_.timeline.end() ? nullptr : std::get_if<action::Operate>(&step->action);
+  if (operate != nullptr && operate->expect == failed.result) return Excuse::scenario;
+  return drawn_.disturbed(failed) ? Excuse::nemesis : Excuse::none;
+}
+
+void Activity::note_served(const std::string& kind, const Outcomes& outcomes, Excuse up_to) {
+  const Expectation& expect = schedule_.expect;
+  const bool is_excused = outcomes.weakest > up_to || expects_failures(expect) ||
+                          std::ranges::count(expect.vacuous, kind) != 0;
+  if (outcomes.succeeded != 0 || !is_excused) record_.served[kind] = outcomes.succeeded;
+}
+
+void Activity::withdraw_excuses_of_nemesis() {
+  note_served("writes", writes_, Excuse::nemesis);
+  note_served("reads", reads_, Excuse::nemesis);
+  const std::string never = never_served(record_.served);
+  if (record_.verdict != Verdict::pass || never.empty() || schedule_.expect.nothing) return;
+  record_.warnings.push_back(never + ", perhaps because of the faults of the nemesis");
+}
+
+void Activity::finish() {
+  note_served("writes", writes_, Excuse::none);
+  note_served("reads", reads_, Excuse::none);
+
+  // Programs cannot show a leader, which System::doubts says before they run.
+  const SystemSpec* const spec = spec_of(schedule_.cluster.system);
+  if (spec == nullptr || spec->is_program || shows_leader_) return;
+  if (const Step* const step = first_step_at_leader(schedule_)) {
+    record_.warnings.push_back("step " + step->label +
+                               " targets `leader`, but no node ever reported whether it leads");
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,248 @@
+#include "sim/run/observers/causal_log.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "protocols/coordinator/messages.hpp"
+
+#include "model/node_map.hpp"
+#include "sim/run/metrics/stale_copies.hpp"
+#include "sim/run/systems/system.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+template <class M>
+std::optional<M> message_in(MessageKind kind, ByteView frame) {
+  const std::optional<Frame> decoded = kind == M::kind ? decode_frame(frame) : std::nullopt;
+  return decoded && decoded->kind == M::kind ? decode<M>(decoded->body) : std::nullopt;
+}
+
+template <class K, class V>
+const V& entry_or(const std::map<K, V>& map, const K& key, const V* fallback) {
+  const auto found = map.find(key);
+  return found == map.end() ? *fallback : found->second;
+}
+
+// Opens or closes the last span.
+void set_span(std::vector<Span>& spans, bool holds, MonotonicTime at) {
+  const bool is_open = !spans.empty() && !spans.back().until;
+  if (holds && !is_open) spans.push_back({.from = at, .until = {}});
+  if (!holds && is_open) spans.back().until = at;
+}
+
+}  // namespace
+
+CausalLog::CausalLog(const Schedule& schedule, Scope scope)
+    : options_(schedule.node), scope_(std::move(scope)), world_(system_of(schedule)->shape()) {
+  for (const auto& [id, node] : world_.nodes()) {
+    set_span(nodes_[id].down, true, {});
+    set_span(nodes_[id].outside, !node.member, {});
+  }
+}
+
+const CausalLog::Copies& CausalLog::copies(const Key& key) const {
+  return entry_or(copies_, key, &no_copies_);
+}
+const CausalLog::Write& CausalLog::write(RequestId id) const {
+  return entry_or(writes_, id, &no_write_);
+}
+const CausalLog::Read& CausalLog::read(RequestId id) const {
+  return entry_or(reads_, id, &no_read_);
+}
+const CausalLog::Node& CausalLog::node(NodeId id) const {
+  return entry_or(nodes_, id, &no_node_);
+}
+
+// ---- Messages ------------------------------------------------------------------------------
+
+// A former member is still where it was.
+NodeId CausalLog::node_at(Address address) const {
+  const auto& members = world_.members();
+  const auto unmoved = place_of(members, &fact::MemberInfo::node, NodeId(address.value));
+  if (unmoved != members.end() && unmoved->address == address) return unmoved->node;
+  const auto member = std::ranges::find(members, address, &fact::MemberInfo::address);
+  if (member != members.end()) return member->node;
+  const NodeId at_first(address.value);
+  return world_.nodes().contains(at_first) ? at_first : NodeId();
+}
+
+// Of several that are alike, the first that is still under way, or else the last.
+CausalLog::Transfer* CausalLog::transfer(RequestId write, Address from, Address to,
+                                         std::uint32_t attempt) {
+  const auto known = writes_.find(write);
+  if (known == writes_.end()) return nullptr;
+  Transfer* out = nullptr;
+  for (Transfer& each : known->second.transfers) {
+    if (each.attempt != attempt || each.from != node_at(from) || each.to != node_at(to)) continue;
+    out = &each;
+    if (each.fate == Transfer::Fate::under_way) break;
+  }
+  return out;
+}
+
+void CausalLog::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
+                        ByteView frame, const Tag& tag) {
+  if (const auto sent = message_in<ReplicaWrite>(tag.kind, frame)) {
+    if (!writes_.contains(sent->id)) return;
+    Write& write = writes_.at(sent->id);
+    tagged_[tag.identity] = sent->id;
+    write.owners = sent->owners;
+    if (write.version < sent->version) {
+      write.version = sent->version;
+      write.stamped = at;
+    }
+    write.transfers.push_back(
+        {.from = node_at(from), .to = node_at(to), .attempt = tag.attempt, .sent = {at, event}});
+  } else if (const auto reply = message_in<ReplicaWriteReply>(tag.kind, frame)) {
+    Transfer* const asked = transfer(reply->id, to, from, reply->attempt);
+    if (asked != nullptr && !reply->accepted) asked->fate = Transfer::Fate::declined;
+  } else if (const auto answer = message_in<ClientReply>(tag.kind, frame)) {
+    if (!reads_.contains(answer->id)) return;
+    Quorum& quorum = reads_.at(answer->id).quorums[node_at(from)];
+    quorum.decided = quorum.decided || quorum.attempt == answer->attempt;
+  } else if (tag.kind == ReplicaRepair::kind && hearing_ != nullptr) {
+    hearing_->decided = true;  // Blocking read repair delays the answer.
+  }
+}
+
+void CausalLog::on_event(const TraceEvent& event) {
+  hearing_ = nullptr;
+  if (event.kind != EventKind::deliver || is_client(event.host) || world_.is_fixed()) return;
+  const Instant now{event.at, event.event};
+  if (const auto write = message_in<ReplicaWrite>(event.message, event.payload)) {
+    Transfer* const sent = transfer(write->id, event.from, event.host, write->attempt);
+    if (sent == nullptr) return;
+    sent->fate = Transfer::Fate::arrived;
+    sent->ended = now;
+  } else if (const auto reply = message_in<ReplicaReadReply>(event.message, event.payload)) {
+    if (!reply->accepted || !reads_.contains(reply->id)) return;
+    Quorum& quorum = reads_.at(reply->id).quorums[node_at(event.host)];
+    if (quorum.decided || quorum.attempt != reply->attempt) return;
+    quorum.heard.insert(reply->replica);
+    hearing_ = &quorum;
+  } else if (const auto read = message_in<ReplicaRead>(event.message, event.payload)) {
+    note_look(read->id, node_at(event.host), now, read->attempt);
+  } else if (const auto request = message_in<ClientRequest>(event.message, event.payload)) {
+    if (!reads_.contains(request->id)) return;
+    note_look(request->id, node_at(event.host), now, request->attempt);
+    Quorum& quorum = reads_.at(request->id).quorums[node_at(event.host)];
+    if (quorum.attempt < request->attempt) quorum = {.attempt = request->attempt, .heard = {}};
+  }
+}
+
+void CausalLog::note_look(RequestId id, NodeId node, Instant when, std::uint32_t attempt) {
+  if (!reads_.contains(id) || !world_.nodes().contains(node)) return;
+  Read& read = reads_.at(id);
+  const auto [look, is_first] = read.looks.try_emplace(node);
+  if (!is_first && look->second.attempt >= attempt) return;
+  look->second = {.when = when, .attempt = attempt, .owners = {}};
+  if (world_.node(node).member && !world_.map().owns(node, read.partition))
+    look->second.owners = world_.map().owners_of(read.partition);
+}
+
+void CausalLog::on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to,
+                        const Tag& tag, DropReason reason) {
+  if (Transfer* const lost = end_transfer({at, event}, from, to, tag)) lost->reason = reason;
+}
+
+void CausalLog::on_mishap(MonotonicTime at, std::uint64_t event, Address from, Address to,
+                          const Tag& tag, Mishap mishap) {
+  if (mishap == Mishap::corrupted) end_transfer({at, event}, from, to, tag);
+}
+
+CausalLog::Transfer* CausalLog::end_transfer(Instant now, Address from, Address to,
+                                             const Tag& tag) {
+  if (tag.kind != ReplicaWrite::kind || !tagged_.contains(tag.identity)) return nullptr;
+  Transfer* const lost = transfer(tagged_.at(tag.identity), from, to, tag.attempt);
+  if (lost == nullptr || lost->fate != Transfer::Fate::under_way) return nullptr;
+  lost->fate = Transfer::Fate::lost;
+  lost->ended = now;
+  return lost;
+}
+
+// ---- Facts ---------------------------------------------------------------------------------
+
+void CausalLog::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
+                        const Fact& fact) {
+  world_.absorb(at, event, source, fact);
+  Noted noted{.at = at, .event = event, .node = source.node, .who = {}, .fact = fact};
+  if (!source.client.is_none()) noted.who = to_name(source.client);
+  if (!source.node.is_none()) noted.who = (source.twin ? "twin of " : "") + to_name(source.node);
+  if (source.node.is_none()) {
+    note_client(noted);
+  } else if (!source.twin) {
+    note_node(noted);
+  } else if (const auto* const written = std::get_if<fact::RecordWritten>(&fact)) {
+    if (written->stored) note_write(written->origin, noted);
+  }
+  if (!scope_.facts_until || at > *scope_.facts_until) return;
+  if (facts_.size() == kFactsMax) facts_.pop_front();
+  facts_.push_back(std::move(noted));
+}
+
+void CausalLog::note_client(const Noted& noted) {
+  if (const auto* const invoked = std::get_if<fact::OperationInvoked>(&noted.fact)) {
+    const Operation& operation = invoked->operation;
+    if (scope_.keys && !scope_.keys->contains(operation.key)) return;
+    const PartitionId partition = world_.partition_of_key(operation.key);
+    if (operation.kind == OperationKind::read) reads_[operation.id].partition = partition;
+    if (!changes_key(operation.kind)) return;
+    copies_.try_emplace(operation.key);
+    writes_[operation.id].owners = world_.map().owners_of(partition);
+  } else if (const auto* const returned = std::get_if<fact::OperationReturned>(&noted.fact)) {
+    const Operation& read = returned->operation;
+    if (!reads_.contains(read.id)) return;
+    reads_.at(read.id).returned = {noted.at, noted.event};
+    // An external system does not report when it reads its copy.
+    if (world_.is_fixed()) note_look(read.id, read.served_by, {noted.at, noted.event}, 0);
+  }
+}
+
+void CausalLog::note_node(const Noted& noted) {
+  using namespace fact;
+  const Fact& what = noted.fact;
+  Node& node = nodes_[noted.node];
+  set_span(node.down, !world_.node(noted.node).up, noted.at);
+  if (is_any<ProcessStarted, GateOpened, RecordWritten, RepairStarted>(what))
+    set_span(node.starting, is_any<ProcessStarted>(what), noted.at);
+  if (const auto* const written = std::get_if<RecordWritten>(&what)) {
+    if (hearing_ != nullptr) hearing_->decided = true;  // Read repair of the coordinator's copy.
+    written->stored ? note_copy(written->key, noted) : note_write(written->origin, noted);
+  } else if (changes_process(what)) {
+    for (const auto& [key, copies] : copies_) note_copy(key, noted);
+  } else if (is_any<MembersApplied>(what) && std::exchange(view_, world_.view()) != world_.view()) {
+    for (const auto& [id, each] : world_.nodes())
+      set_span(nodes_[id].outside, !each.member, noted.at);
+  } else if (const auto* const started = std::get_if<RepairStarted>(&what)) {
+    node.repairs[started->partition].push_back(noted);
+  } else if (const auto* const completed = std::get_if<RepairCompleted>(&what)) {
+    node.repairs[completed->partition].push_back(noted);
+  } else if (const auto* const failed = std::get_if<RepairFailed>(&what)) {
+    node.repairs[failed->partition].push_back(noted);
+  } else if (const auto* const hint = std::get_if<HintStored>(&what)) {
+    note_write(hint->origin, noted);
+  } else if (const auto* const ended = std::get_if<HintEnded>(&what)) {
+    note_write(ended->origin, noted);
+  }
+}
+
+void CausalLog::note_copy(const Key& key, const Noted& cause) {
+  const auto known = copies_.find(key);
+  if (known == copies_.end()) return;
+  const ShadowRecord* const record = world_.remembered(cause.node, key);
+  if (record == nullptr && !known->second.contains(cause.node)) return;
+  std::vector<RequestId> writes = record == nullptr ? std::vector<RequestId>() : record->origins();
+  const bool erased = record != nullptr && record->erased;
+  std::vector<Copy>& copies = known->second[cause.node];
+  if (!copies.empty() && copies.back().writes == writes && copies.back().erased == erased) return;
+  copies.push_back({.cause = cause, .writes = std::move(writes), .erased = erased});
+}
+
+void CausalLog::note_write(RequestId id, const Noted& noted) {
+  if (writes_.contains(id)) writes_.at(id).facts.push_back(noted);
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,148 @@
+// The causal log of a run: where each write was sent, how each node's copy of a key changed, and
+// which copies each read used. `rejoin run` and `rejoin explain` both derive causes from it.
+//
+// Invariants:
+// 1. Nothing is inferred: each entry is a message, a fact, or a change of the shadow state.
+// 2. Every list is in the order of the run.
+// 3. Only the messages of the built-in node are interpreted.
+//
+// Not here: the analysis and its sentences (why.hpp).
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/facts.hpp"
+#include "model/schedule.hpp"
+#include "sim/invariants/world.hpp"
+#include "sim/kernel/kernel.hpp"
+#include "sim/run/observers/why.hpp"
+
+namespace rejoin::sim {
+
+class CausalLog : public TraceSink {
+ public:
+  static constexpr std::size_t kFactsMax = 500'000;
+
+  struct Scope {
+    std::optional<std::set<Key>> keys{};         // none: all keys
+    std::optional<MonotonicTime> facts_until{};  // none: facts() stays empty
+  };
+  struct Instant {
+    MonotonicTime at{};
+    std::uint64_t event = 0;
+  };
+  struct Noted {
+    MonotonicTime at{};
+    std::uint64_t event = 0;
+    NodeId node;      // none for a client or the simulator
+    std::string who;  // `node-3`, `twin of node-3`, `client-1`; empty for the simulator
+    Fact fact;
+  };
+  // One node's copy of one key, from `cause` on.
+  struct Copy {
+    Noted cause;
+    std::vector<RequestId> writes;  // empty: the node knows nothing of the key
+    bool erased = false;            // `writes` is a delete of which no tombstone is left
+  };
+  using Copies = std::map<NodeId, std::vector<Copy>>;
+  // A message from a coordinator to a replica.
+  struct Transfer {
+    enum class Fate : std::uint8_t { under_way, arrived, declined, lost };
+    NodeId from;
+    NodeId to;
+    std::uint32_t attempt = 0;
+    Instant sent;
+    Fate fate{};
+    Instant ended{};
+    std::optional<DropReason> reason{};  // of a lost one; none: it was corrupted
+  };
+  struct Write {
+    std::vector<NodeId> owners;  // according to its coordinator
+    Version version{};           // the highest that it was sent with; retries may differ
+    MonotonicTime stamped{};     // when it was first sent with that version
+    std::vector<Transfer> transfers;
+    std::vector<Noted> facts;  // replicas that rejected it, twins that stored it, and its hints
+  };
+  struct Node {
+    std::vector<Span> down;      // includes the time before its first start
+    std::vector<Span> outside;   // not a member; includes the time before it joined
+    std::vector<Span> starting;  // from a start until the process first serves, stores or repairs
+    std::map<PartitionId, std::vector<Noted>> repairs;
+  };
+  // A node reads its copy.
+  struct Look {
+    Instant when;
+    std::uint32_t attempt = 0;
+    std::vector<NodeId> owners;  // only if the node is a member and not one of them
+  };
+  // The other replicas that had answered when a coordinator decided its latest attempt.
+  struct Quorum {
+    std::uint32_t attempt = 0;
+    std::set<NodeId> heard;
+    bool decided = false;
+  };
+  struct Read {
+    PartitionId partition;
+    std::map<NodeId, Look> looks;
+    std::map<NodeId, Quorum> quorums;  // by coordinator
+    Instant returned;
+  };
+
+  CausalLog(const Schedule& schedule, Scope scope);
+
+  [[nodiscard]] const NodeOptions& options() const { return options_; }
+  // As of the last event.
+  [[nodiscard]] const World& world() const { return world_; }
+  // The last kFactsMax facts up to Scope::facts_until.
+  [[nodiscard]] const std::deque<Noted>& facts() const { return facts_; }
+  // Each is empty if nothing was recorded.
+  [[nodiscard]] const Copies& copies(const Key& key) const;
+  [[nodiscard]] const Write& write(RequestId id) const;
+  [[nodiscard]] const Read& read(RequestId id) const;
+  [[nodiscard]] const Node& node(NodeId id) const;
+
+  void on_event(const TraceEvent& event) override;
+  void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
+               const Fact& fact) override;
+  void on_send(MonotonicTime at, std::uint64_t event, Address from, Address to, ByteView frame,
+               const Tag& tag) override;
+  void on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,
+               DropReason reason) override;
+  void on_mishap(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,
+                 Mishap mishap) override;
+
+ private:
+  [[nodiscard]] NodeId node_at(Address address) const;
+  [[nodiscard]] Transfer* transfer(RequestId write, Address from, Address to,
+                                   std::uint32_t attempt);
+  Transfer* end_transfer(Instant now, Address from, Address to, const Tag& tag);
+  void note_look(RequestId id, NodeId node, Instant when, std::uint32_t attempt);
+  void note_client(const Noted& noted);
+  void note_node(const Noted& noted);
+  void note_copy(const Key& key, const Noted& cause);
+  void note_write(RequestId id, const Noted& noted);
+
+  NodeOptions options_;
+  Scope scope_;
+  World world_;
+  std::deque<Noted> facts_;
+  std::map<Key, Copies> copies_;
+  std::map<RequestId, Write> writes_;
+  std::map<RequestId, Read> reads_;
+  std::map<NodeId, Node> nodes_;
+  std::map<std::uint64_t, RequestId> tagged_;  // writes by Tag::identity
+  std::uint64_t view_ = 0;                     // World::view when membership was last noted
+  Quorum* hearing_ = nullptr;                  // the one that gets an answer in this event
+  Copies no_copies_;
+  Write no_write_;
+  Read no_read_;
+  Node no_node_;
+};
+
+}  // namespace rejoin::sim

@@ -1,0 +1,471 @@
+#include "sim/run/observers/recorder.hpp"
+
+#include <algorithm>
+
+#include "model/check.hpp"
+#include "model/system.hpp"
+#include "sim/run/metrics/figures.hpp"
+#include "sim/run/metrics/metrics.hpp"
+#include "sim/run/observers/event_recorder.hpp"
+#include "sim/run/observers/why.hpp"
+#include "sim/run/timeline/step_words.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+bool changes_data(const Step& step) {
+  if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
+    return std::any_of(workload->mix.begin(), workload->mix.end(),
+                       [](const auto& each) { return changes_key(each.first); });
+  }
+  const auto* operate = std::get_if<action::Operate>(&step.action);
+  return operate != nullptr && operate->kind != OperationKind::read;
+}
+
+bool may_start_nodes(const Step& step) {
+  const auto* inject = std::get_if<action::Inject>(&step.action);
+  if (inject == nullptr) return std::holds_alternative<action::End>(step.action);
+  return std::ranges::count(Faults::find(inject->fault)->claims, Hold::renews, &Claim::hold) != 0;
+}
+
+}  // namespace
+
+Recorder::Recorder(const Schedule& schedule, const World& world, RunRecord& record,
+                   const Wanted& wanted)
+    : schedule_(schedule),
+      world_(world),
+      record_(record),
+      events_(wanted.events),
+      unexplained_(wanted.unexplained),
+      verdict_only_(wanted.verdict_only),
+      keeps_history_(!verdict_only_),
+      stale_time_(world),
+      convergence_(schedule),
+      fewest_copies_(world) {
+  std::size_t operations = 0;
+  for (const Step& step : schedule.timeline) {
+    const auto* operate = std::get_if<action::Operate>(&step.action);
+    if (operate != nullptr) operations += operate->keys.size() + operate->settings.size();
+    if (operate != nullptr && operate->kind == OperationKind::read) read_steps_.insert(step.label);
+    if (operate != nullptr && operate->expect) keeps_history_ = true;
+  }
+  if (keeps_history_) record.history.reserve(operations);
+}
+
+// ---- The table -----------------------------------------------------------------------------
+
+void Recorder::on_step_fired(std::size_t step, MonotonicTime at) {
+  take_late_rows();
+  row_of_step_[step] = record_.transitions.size();
+  record_.transitions.push_back({.at = at,
+                                 .completed = at,
+                                 .label = schedule_.timeline[step].label,
+                                 .what = verdict_only_ ? "" : words_of(schedule_.timeline[step]),
+                                 .nodes = {}});
+}
+
+void Recorder::on_step_completed(std::size_t step, MonotonicTime at) {
+  const std::size_t row = row_of_step_.at(step);
+  record_.transitions[row].completed = at;
+  if (verdict_only_) return;
+  const Step& what = schedule_.timeline[step];
+  complete_row(row, changes_data(what), may_start_nodes(what));
+}
+
+void Recorder::on_step_expired(std::size_t step, MonotonicTime at) {
+  if (verdict_only_) return;
+  take_late_rows();
+  const Transition& began = record_.transitions[row_of_step_.at(step)];
+  record_.transitions.push_back({.at = at,
+                                 .completed = at,
+                                 .label = end_label(began.label),
+                                 .what = "end of: " + began.what,
+                                 .nodes = {}});
+  complete_row(record_.transitions.size() - 1, false, true);
+}
+
+void Recorder::complete_row(std::size_t transition, bool writes, bool starts_nodes) {
+  take_row(transition);
+  std::set<NodeId> awaited;
+  for (const NodeSnapshot& cell : record_.transitions[transition].nodes) {
+    if (starts_nodes && !world_.node(cell.node).up) awaited.insert(cell.node);
+  }
+  if (!writes && awaited.empty()) return;
+  late_rows_[transition] = {.awaited = std::move(awaited), .taken = !writes};
+  rows_due_ = std::min(rows_due_, record_.transitions[transition].completed + 1s);
+}
+
+void Recorder::close_rows(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  // A step starts a process in another event of the same instant.
+  const bool by_step = is_any<fact::ProcessStarted>(fact) && at == record_.transitions.back().at;
+  if (at > rows_due_ || (!by_step && !source.twin && !source.node.is_none())) take_late_rows();
+}
+
+void Recorder::on_step_injected(std::size_t step, const std::string& says,
+                                const Injection& injection) {
+  const Step& what = schedule_.timeline[step];
+  const auto& inject = std::get<action::Inject>(what.action);
+  const FaultSpec& spec = *Faults::find(inject.fault);
+  record_.transitions[row_of_step_.at(step)].what = says;
+  fault_of_step_[step] = record_.faults.size();
+  // Of what is done in a moment, what it touched is all that it did.
+  const bool momentary = spec.does.empty() || (injection.touched != 0 && injection.is_momentary());
+  record_.faults.push_back({.label = what.label,
+                            .fault = inject.fault,
+                            .may_miss = inject.may_miss,
+                            .touched = injection.touched,
+                            .unit = std::string(spec.touches),
+                            .of = std::string(momentary ? spec.touches : spec.does)});
+  if (injection.touched != 0) ++record_.injected[inject.fault];
+  if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(what);
+  // A fault that may miss makes no entry by missing.
+  if (injection.touched != 0 || inject.may_miss) return;
+  record_.injected.try_emplace(inject.fault, 0);
+  record_.warnings.push_back(what.label + ": " + says + ": the fault touched nothing");
+}
+
+void Recorder::on_step_did(std::size_t step, std::uint64_t did) {
+  const auto found = fault_of_step_.find(step);
+  if (found == fault_of_step_.end()) return;
+  FaultRecord& fault = record_.faults[found->second];
+  fault.did = did;
+  if (fault.touched == 0 || did != 0 || fault.may_miss) return;
+  record_.warnings.push_back(fault.label + ": " + record_.transitions[row_of_step_.at(step)].what +
+                             ": the fault did nothing");
+}
+
+// What clients were answered: known when the run has ended, for an answer may never come.
+void Recorder::add_answers() {
+  std::map<std::string_view, Answers> answers;
+  for (const Operation& operation : record_.history) {
+    answers[operation.label].count(operation);
+    const bool open = !operation.returned && !given_up_.contains(operation.id);
+    if (open) note_unanswered(operation);
+  }
+  for (Transition& step : record_.transitions) {
+    const auto of_step = answers.find(step.label);
+    const std::string words = of_step == answers.end() ? "" : of_step->second.words();
+    if (!words.empty()) step.what += ": " + words;
+  }
+}
+
+const std::vector<NodeSnapshot>& Recorder::row() {
+  if (std::exchange(is_row_current_, true)) return row_;
+  return row_ = world_.snapshots();
+}
+
+void Recorder::take_row(std::size_t transition) {
+  record_.transitions[transition].nodes = row();
+}
+
+void Recorder::take_late_rows() {
+  rows_due_ = kForever;
+  for (auto& [row, late] : late_rows_) {
+    if (!late.taken && !late.over) take_row(row);
+    late.over = true;
+    std::erase_if(late.awaited, [this](NodeId node) { return world_.node(node).up; });
+    if (record_.transitions[row].at < record_.transitions.back().at) late.awaited.clear();
+  }
+  std::erase_if(late_rows_, [](const auto& each) { return each.second.awaited.empty(); });
+}
+
+void Recorder::take_rows_of(NodeId returned) {
+  for (auto& [row, late] : late_rows_) {
+    if (late.over || late.awaited.erase(returned) == 0) continue;
+    take_row(row);
+    late.taken = true;
+  }
+}
+
+void Recorder::take_cells_of(NodeId started, MonotonicTime at) {
+  for (auto& [row, late] : late_rows_) {
+    if (at != record_.transitions[row].at || !late.awaited.contains(started)) continue;
+    if (!late.over) late.taken = false;
+    for (NodeSnapshot& cell : record_.transitions[row].nodes) {
+      if (cell.node == started) cell = world_.snapshot(started, at);
+    }
+  }
+}
+
+// ---- Facts ---------------------------------------------------------------------------------
+
+// What programs say of themselves.
+void Recorder::note(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  constexpr std::size_t kLinesMax = 200;
+  if (const auto* const logged = std::get_if<fact::Logged>(&fact)) {
+    ++record_.log_lines;
+    // Trimmed now and then: moving all of them for each line would take its time.
+    if (record_.log.size() >= 2 * kLinesMax) {
+      record_.log.erase(record_.log.begin(), record_.log.end() - kLinesMax);
+    }
+    record_.log.push_back({.at = at, .node = source.node, .text = logged->text});
+    if (logged->text.starts_with(kWarningLine)) warn(logged->text.substr(kWarningLine.size()));
+  } else if (const auto* const differs = std::get_if<fact::ReplayMayDiffer>(&fact)) {
+    warn("a replay of this run may differ: " + differs->why);
+  }
+}
+
+void Recorder::warn(const std::string& warning) {
+  std::vector<std::string>& all = record_.warnings;
+  if (std::find(all.begin(), all.end(), warning) == all.end()) all.push_back(warning);
+}
+
+void Recorder::keep_history(const Fact& fact) {
+  if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    operations_[invoked->operation.id] = record_.history.size();
+    record_.history.push_back(invoked->operation);
+  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    const std::size_t* const position = operations_.find(returned->operation.id);
+    CHECK_THAT(position != nullptr);
+    record_.history[*position] = returned->operation;
+  }
+}
+
+void Recorder::follow(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  if (is_any<fact::GateOpened>(fact) && !source.twin) return take_rows_of(source.node);
+  is_row_current_ = false;
+  count(source, fact);
+  note(at, source, fact);
+  stale_time_.on_fact(at, source, fact);
+  // What a twin suffers is not its node's.
+  if (source.twin) return;
+  convergence_.on_fact(at, fact);
+  fewest_copies_.on_fact(fact);
+  if (const auto* f = std::get_if<fact::RecordWritten>(&fact)) {
+    note_overruled(*f);
+  } else if (const auto* lost = std::get_if<fact::ConflictLost>(&fact)) {
+    // One that was acknowledged before the other began has no claim; a later one has, whatever
+    // clocks made of it.
+    if (!world_.older(lost->lost, lost->kept)) hidden_.insert(lost->lost);
+  } else if (std::holds_alternative<fact::ProcessCrashed>(fact) ||
+             std::holds_alternative<fact::ProcessHalted>(fact)) {
+    absences_[source.node].push_back({.from = at, .until = {}});
+  } else if (std::holds_alternative<fact::ProcessStarted>(fact) && !source.node.is_none()) {
+    std::vector<Span>& absences = absences_[source.node];
+    if (!absences.empty() && !absences.back().until) absences.back().until = at;
+    take_cells_of(source.node, at);
+  } else if (std::holds_alternative<fact::RepairStarted>(fact)) {
+    take_rows_of(source.node);
+  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    if (returned->operation.kind == OperationKind::read) on_read(returned->operation);
+  } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
+    given_up_[abandoned->operation.id] = at;
+    note_unanswered(abandoned->operation);
+  }
+}
+
+void Recorder::count(const FactSource& source, const Fact& fact) {
+  const auto add = [this](std::string_view name) { ++counts_[name]; };
+  if (const auto* f = std::get_if<fact::HookFired>(&fact)) {
+    if (f->copy_to != source.node) return;
+    add("hooks_fired");
+    if (f->copy_from.empty()) add("hooks_without_source");
+  } else if (std::holds_alternative<fact::HintStored>(fact)) {
+    add("hints_stored");
+  } else if (const auto* hint = std::get_if<fact::HintEnded>(&fact)) {
+    add(hint->how == "delivered" ? "hints_delivered" : "hints_dropped");
+  } else if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
+    if (written->cause == fact::WriteCause::collection) add("tombstones_collected");
+  } else if (std::holds_alternative<fact::RepairStarted>(fact)) {
+    add("repairs_started");
+  } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
+    add("repairs_completed");
+    counts_["repair_rounds"] += completed->rounds;
+  } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
+    add("repairs_failed");
+    counts_["repair_rounds"] += failed->rounds;
+  } else if (std::holds_alternative<fact::BecameLeader>(fact)) {
+    add("elections");
+  } else if (const auto* leading = std::get_if<fact::LeadingShown>(&fact)) {
+    if (leading->leads) add("elections");
+  } else if (std::holds_alternative<fact::MessageRejected>(fact)) {
+    add("rejected_messages");
+  } else if (std::holds_alternative<fact::RebalanceRefused>(fact)) {
+    add("rebalances_refused");
+  } else if (const auto* removed = std::get_if<fact::MemberRemoved>(&fact)) {
+    if (!removed->on_leader) return;
+    const LogIndex index = world_.node(source.node).applied;
+    if (removals_.emplace(index, removed->node, removed->incarnation).second)
+      add("members_removed");
+  } else if (const auto* map = std::get_if<fact::MapApplied>(&fact)) {
+    if (map->on_leader && maps_.emplace(map->map->epoch, map->fingerprint).second)
+      add("maps_applied");
+  } else if (std::holds_alternative<fact::OperationAbandoned>(fact)) {
+    add("abandoned_operations");
+  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    if (returned->operation.result == ResultKind::ok) add("acknowledged_writes");
+  }
+}
+
+// ---- Reads ---------------------------------------------------------------------------------
+
+void Recorder::on_read(const Operation& read) {
+  ReadRecord out{.operation = read, .stale = false, .expected_value = {}, .why = {}};
+  if (read.result == ResultKind::unavailable) {
+    ++counts_["unavailable_reads"];
+  } else if (const Operation* missed = world_.missed_by(read)) {
+    out.stale = true;
+    out.expected_value =
+        missed->kind == OperationKind::remove ? "not-found (deleted)" : missed->value;
+    if (const auto down = absences_.find(read.served_by);
+        down != absences_.end() && !down->second.empty())
+      out.why = why_without_log(schedule_, world_, down->second.back(), read);
+    if (events_ != nullptr) events_->on_stale(read, *missed, out.why);
+    const bool shown = events_ != nullptr || read_steps_.contains(read.label);
+    if (out.why.empty() && shown && unexplained_ != nullptr) {
+      unexplained_->push_back({.read = read.id, .missed = missed->id, .key = read.key});
+    }
+    const bool gone = missed->kind == OperationKind::remove;
+    if (read.result == ResultKind::value) {
+      ++counts_["stale_reads"];
+      if (gone) ++counts_["phantom_reads"];
+      if (gone && resurrected_.insert(read.key).second) ++counts_["resurrections"];
+    } else if (!gone) {  // An older tombstone gives the same answer as the newest one.
+      ++counts_["missing_reads"];
+    }
+    const Staleness behind = world_.staleness(read);
+    const auto raise = [this](const char* metric, std::uint64_t value) {
+      std::uint64_t& most = counts_[metric];
+      most = std::max(most, value);
+    };
+    raise("staleness_versions_max", behind.versions);
+    raise("staleness_max_ns", static_cast<std::uint64_t>(behind.time.count()));
+  }
+  if (read_steps_.contains(read.label)) record_.reads.push_back(std::move(out));
+}
+
+void Recorder::note_unanswered(const Operation& operation) {
+  if (operation.kind != OperationKind::read || !read_steps_.contains(operation.label)) return;
+  record_.reads.push_back(
+      {.operation = operation, .stale = false, .expected_value = {}, .why = {}});
+}
+
+// ---- Metrics -------------------------------------------------------------------------------
+
+void Recorder::set_metric(const std::string& name, std::uint64_t value) {
+  record_.metrics[name] = static_cast<std::int64_t>(value);
+}
+
+// Of concurrent acknowledged writes one stays; the others are conflicts lost. When none stays, the
+// key's last write is lost.
+void Recorder::count_lost() {
+  if (!world_.shows_stores()) return count_unread();
+  std::vector<NodeId> up;
+  for (const auto& [id, node] : world_.nodes()) {
+    if (node.up) up.push_back(id);
+  }
+  for (const auto& [key, history] : world_.keys()) {
+    if (history.newest.empty()) continue;
+    std::uint64_t held = 0;
+    const Operation* removed = nullptr;
+    for (const std::size_t newest : history.newest) {
+      const Operation* const write = &history.writes[newest];
+      if (write->kind == OperationKind::remove) removed = write;
+      held += world_.copies(history, *write) != 0 ? 1U : 0U;
+    }
+    if (held == 0) {
+      const bool gone = removed == nullptr || !world_.delete_survives(history, *removed, up);
+      if (gone) ++counts_["lost_writes"];
+    }
+  }
+}
+
+// Nobody knows what a program holds but those who read it.
+void Recorder::count_unread() {
+  std::map<Key, const Operation*> last;
+  for (const Operation& operation : record_.history) {
+    const bool is_answer =
+        operation.result == ResultKind::value || operation.result == ResultKind::not_found;
+    if (operation.kind == OperationKind::read && is_answer) last[operation.key] = &operation;
+  }
+  for (const auto& [key, read] : last) {
+    const auto history = world_.keys().find(key);
+    if (history == world_.keys().end()) continue;
+    const auto& writes = history->second.writes;
+    const bool is_register = std::all_of(writes.begin(), writes.end(), [](const Operation& write) {
+      return write.kind == OperationKind::write || write.kind == OperationKind::remove;
+    });
+    if (is_register && world_.missed_by(*read) != nullptr) ++counts_["lost_writes"];
+  }
+}
+
+void Recorder::note_overruled(const fact::RecordWritten& written) {
+  if (!written.replaced || *written.replaced == written.origin) return;
+  const RequestId lost = written.stored ? *written.replaced : written.origin;
+  const RequestId kept = written.stored ? written.origin : *written.replaced;
+  if (!world_.older(lost, kept) && !world_.older(kept, lost)) overruled_.insert(lost);
+}
+
+// What was acknowledged, and is nowhere: nobody who wrote in its place had seen it.
+void Recorder::count_conflicts() {
+  std::set<RequestId> lost = hidden_;
+  for (const RequestId id : overruled_) {
+    const Operation* const write = world_.find_write(id);
+    if (write == nullptr) continue;
+    const ShadowKey& key = *world_.history_of(write->key)->stored;
+    const bool is_held = std::ranges::any_of(key.holders, [&](const ShadowKey::Holder& holder) {
+      return holder.partition == key.partition && holder.record && !holder.record->erased &&
+             holder.record->any_origin([id](RequestId origin) { return origin == id; });
+    });
+    if (!is_held) lost.insert(id);
+  }
+  for (const RequestId id : lost) {
+    const Operation* const write = world_.find_write(id);
+    if (write != nullptr && write->returned) ++counts_["conflicts_lost"];
+  }
+}
+
+void Recorder::finish(const Kernel& kernel) {
+  const Traffic& traffic = kernel.traffic();
+  record_.messages = traffic.messages;
+  record_.bytes = traffic.bytes;
+  record_.messages_by_purpose = traffic.messages_by_purpose;
+  record_.bytes_by_purpose = traffic.bytes_by_purpose;
+  if (verdict_only_) return;
+  take_late_rows();
+  add_answers();
+  count_lost();
+  count_conflicts();
+  for (const NodeSnapshot& snapshot : row()) {
+    counts_["stale_keys"] += snapshot.stale_keys;
+    counts_["missing_keys"] += snapshot.missing_keys;
+  }
+  const bool converged = counts_["stale_keys"] == 0 && counts_["missing_keys"] == 0;
+  for (const MetricSpec& metric : metric_specs()) {
+    const std::uint64_t* const count = counts_.find(metric.name);
+    record_.metrics.emplace_hint(record_.metrics.end(), metric.name,
+                                 count == nullptr ? 0 : static_cast<std::int64_t>(*count));
+  }
+  for (std::size_t p = 0; p < kPurposeCount; ++p) {
+    const std::string purpose(to_name(static_cast<Purpose>(p)));
+    set_metric(purpose + "_messages", traffic.messages_by_purpose[p]);
+    set_metric(purpose + "_bytes", traffic.bytes_by_purpose[p]);
+  }
+  for (const auto& [name, value] : client_figures(record_.history, given_up_, kernel.now())) {
+    record_.metrics[name] = value;
+  }
+  set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel.now()).count()));
+  set_metric("stale_key_ns", static_cast<std::uint64_t>(stale_time_.copies(kernel.now()).count()));
+  set_metric("stale_copies_max", stale_time_.peak());
+  record_.staleness = stale_time_.curve(kernel.now());
+  set_metric("messages", traffic.messages);
+  set_metric("bytes", traffic.bytes);
+  set_metric("dropped_messages", traffic.dropped);
+  set_metric("duplicated_messages", traffic.duplicated);
+  set_metric("corrupted_messages", traffic.corrupted);
+  set_metric("retransmitted_messages", traffic.retransmitted);
+  set_metric("disk_bytes", kernel.disk_bytes_written());
+  record_.metrics["min_copies"] = fewest_copies_.fewest();
+  record_.metrics["converged_after_ns"] =
+      converged ? std::optional<std::int64_t>(convergence_.time().count()) : std::nullopt;
+  if (record_.system.empty()) return;
+  record_.shows_keys = world_.shows_stores();
+  for (const MetricSpec& metric : metric_specs()) {
+    const bool has =
+        metric.of == MetricOf::any || (metric.of == MetricOf::stores && record_.shows_keys);
+    if (!has) record_.metrics.erase(std::string(metric.name));
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,128 @@
+// The recorder: turns facts into what a run record holds. It counts, and keeps the table of
+// transitions, the reads and the history; it judges nothing.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "model/facts.hpp"
+#include "model/run_record.hpp"
+#include "model/schedule.hpp"
+#include "sim/faults/fault.hpp"
+#include "sim/invariants/world.hpp"
+#include "sim/kernel/kernel.hpp"
+#include "sim/run/metrics/convergence.hpp"
+#include "sim/run/metrics/fewest_copies.hpp"
+#include "sim/run/metrics/stale_time.hpp"
+#include "sim/run/observers/why.hpp"
+
+namespace rejoin::sim {
+
+class EventRecorder;
+
+class Recorder {
+ public:
+  // Who else wants to know of stale reads; either may be null.
+  struct Wanted {
+    EventRecorder* events = nullptr;
+    std::vector<WrongRead>* unexplained = nullptr;  // as RunOptions has it
+    bool verdict_only = false;                      // likewise
+  };
+  Recorder(const Schedule& schedule, const World& world, RunRecord& record, const Wanted& wanted);
+
+  // Before the world absorbs the fact.
+  void before_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+    if (rows_due_ == kForever) return;
+    if (at > rows_due_ ||
+        is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact))
+      close_rows(at, source, fact);
+  }
+  // After the world has absorbed the fact.
+  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+    // The most frequent ones are nothing to it.
+    if (is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HealthChecked,
+               fact::EntryAppended, fact::Committed, fact::EntryApplied>(fact))
+      return;
+    if (keeps_history_ && is_any<fact::OperationInvoked, fact::OperationReturned>(fact))
+      keep_history(fact);
+    if (!verdict_only_) follow(at, source, fact);
+  }
+  void on_step_fired(std::size_t step, MonotonicTime at);
+  void on_step_completed(std::size_t step, MonotonicTime at);
+  void on_step_injected(std::size_t step, const std::string& says, const Injection& injection);
+  void on_step_expired(std::size_t step, MonotonicTime at);
+  // Once, when the run has ended, for each of those.
+  void on_step_did(std::size_t step, std::uint64_t did);
+  // Once, when the run has ended: metrics and traffic.
+  void finish(const Kernel& kernel);
+
+ private:
+  const std::vector<NodeSnapshot>& row();
+  void take_row(std::size_t transition);
+  void complete_row(std::size_t transition, bool writes, bool starts_nodes);
+  void close_rows(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void take_late_rows();
+  void take_rows_of(NodeId returned);
+  void take_cells_of(NodeId started, MonotonicTime at);
+  void on_read(const Operation& read);
+  void note_unanswered(const Operation& operation);
+  void add_answers();
+  void count(const FactSource& source, const Fact& fact);
+  void note(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void keep_history(const Fact& fact);
+  void follow(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void warn(const std::string& warning);
+  void count_lost();
+  void count_unread();
+  void note_overruled(const fact::RecordWritten& written);
+  void count_conflicts();
+  void set_metric(const std::string& name, std::uint64_t value);
+
+  const Schedule& schedule_;
+  const World& world_;
+  RunRecord& record_;
+  EventRecorder* events_;
+  std::vector<WrongRead>* unexplained_;
+  bool verdict_only_;
+  bool keeps_history_;
+  std::map<std::size_t, std::size_t> row_of_step_;
+  std::map<std::size_t, std::size_t> fault_of_step_;  // index into record_.faults
+  // Rows that are taken later than their step completes, but before the next step fires: a write
+  // that one replica has acknowledged is still on its way to the others; nodes that restart are
+  // shown when they are back in the cluster, or, where the next step does not wait for that, as
+  // they are when their process runs. A row is never taken more than a second late, or after a
+  // process has started or stopped for another reason.
+  struct LateRow {
+    std::set<NodeId> awaited;
+    bool taken = false;  // when one of them was back
+    bool over = false;   // the next step has fired
+  };
+  std::map<std::size_t, LateRow> late_rows_;
+  MonotonicTime rows_due_ = kForever;                // of the first late row that is not over
+  FlatMap<std::size_t, RequestId> operations_;       // index into record_.history
+  std::map<RequestId, MonotonicTime> given_up_;      // operations that were abandoned
+  std::set<std::string> read_steps_;                 // labels
+  std::map<NodeId, std::vector<Span>> absences_;     // when it was down
+  FlatMap<std::uint64_t, std::string_view> counts_;  // by metric
+  std::vector<NodeSnapshot> row_;                    // the last that was taken
+  bool is_row_current_ = false;                      // no fact since then can have changed it
+  StaleTime stale_time_;
+  Convergence convergence_;
+  FewestCopies fewest_copies_;
+  // A leader that replays its log after a restart applies these again.
+  std::set<std::tuple<LogIndex, NodeId, Incarnation>> removals_;
+  std::set<std::pair<Epoch, std::uint64_t>> maps_;  // with their fingerprints
+  std::set<Key> resurrected_;  // read after their delete
+  // Writes that a concurrent one replaced at some replica, or kept from it; and those that a rule
+  // hides behind a concurrent one, wherever they are.
+  std::set<RequestId> overruled_;
+  std::set<RequestId> hidden_;
+};
+
+}  // namespace rejoin::sim

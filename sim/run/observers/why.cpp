@@ -1,0 +1,555 @@
+#include "sim/run/observers/why.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "model/records/run_events.hpp"
+#include "sim/invariants/evidence.hpp"
+#include "sim/run/observers/causal_log.hpp"
+
+namespace rejoin::sim {
+namespace why {
+namespace {
+
+using Cause = Diagnosis::Cause;
+using Copy = CausalLog::Copy;
+using Instant = CausalLog::Instant;
+using Noted = CausalLog::Noted;
+using Transfer = CausalLog::Transfer;
+using Text = std::string;
+
+constexpr const char* kUnknown = "the cause is unknown";
+constexpr const char* kNothingSince = "nothing has brought it since";
+
+Text seconds(MonotonicTime at) {
+  return to_seconds_text(at);
+}
+
+Text noun_of(const Operation& write) {
+  return write.kind == OperationKind::remove ? "delete" : "write";
+}
+
+// `client-1 wrote key-7 in step T3, acknowledged at 46.028s`.
+Text opening(const Operation& write) {
+  return to_name(write.id.client) +
+         (write.kind == OperationKind::remove ? " deleted " : " wrote ") + write.key + " in step " +
+         write.label +
+         (write.returned ? ", acknowledged at " + seconds(*write.returned)
+                         : " at " + seconds(write.invoked) + " and got no acknowledgement");
+}
+
+Text was_down(NodeId node, const Span& down) {
+  if (down.from == MonotonicTime{})
+    return to_name(node) + " was not running" +
+           (down.until ? " until " + seconds(*down.until) : "");
+  return to_name(node) + " was down from " + seconds(down.from) +
+         (down.until ? " to " + seconds(*down.until) : " on");
+}
+
+Text never_reached(NodeId node, const Span& down, const Operation& write) {
+  return was_down(node, down) + ", so the " + noun_of(write) + " never reached it";
+}
+
+// The node was down from before the write until any message about it must have arrived or died.
+bool is_long(const Span& down, const Operation& write) {
+  return down.from <= write.invoked && down.until && write.returned &&
+         *down.until - *write.returned >= 10s;
+}
+
+Text sentence(Text text) {
+  if (text.starts_with("the ") || text.starts_with("a ")) text.front() -= 'a' - 'A';
+  return ". " + text;
+}
+
+// What one node knew of one write, at one instant.
+class Replica {
+ public:
+  Replica(const CausalLog& log, const Operation& write, NodeId node, Instant now)
+      : log_(log), write_(write), node_(node), now_(now), name_(to_name(node)) {
+    const auto all = log.copies(write.key).find(node);
+    if (all == log.copies(write.key).end()) return;
+    const auto& its = all->second;
+    const auto after = std::ranges::upper_bound(its, now.event, {},
+                                                [](const Copy& copy) { return copy.cause.event; });
+    copies_ = {std::ranges::lower_bound(its.begin(), after, write.invoked, {},
+                                        [](const Copy& copy) { return copy.cause.at; }),
+               after};
+    has_record_ = after != its.begin() && !(after - 1)->writes.empty() && !(after - 1)->erased;
+  }
+
+  [[nodiscard]] bool has() const { return !copies_.empty() && covers(copies_.back()); }
+  [[nodiscard]] bool ever_had() const { return last_holding() != copies_.size(); }
+  // Of any write of the key; a tombstone is a record.
+  [[nodiscard]] bool has_record() const { return has_record_; }
+
+  // `kept no tombstone`, or when it went. The node has had the write, and no record of it.
+  [[nodiscard]] Text no_tombstone() const {
+    for (std::size_t i = last_holding() + 1; i-- > 0;) {
+      const Noted& cause = copies_[i].cause;
+      if (is_any<fact::PartitionDropped>(cause.fact))
+        return "dropped the tombstone with its copy of the partition at " + seconds(cause.at);
+      const auto* const written = std::get_if<fact::RecordWritten>(&cause.fact);
+      if (written == nullptr || !written->erased) continue;
+      if (written->cause != fact::WriteCause::collection) break;
+      return "discarded the tombstone at " + seconds(cause.at);
+    }
+    return "kept no tombstone";
+  }
+
+  // Why it lacks the write, which the text calls `it`. `later`: what could still have brought it.
+  struct Lack {
+    Cause cause;
+    Text later{};
+  };
+  [[nodiscard]] Lack lack(const Text& it) const {
+    const std::size_t held = last_holding();
+    const Noted* const rejected = last_fact([this](const Noted& noted) {
+      return noted.who == name_ && is_any<fact::RecordWritten>(noted.fact);
+    });
+    if (held != copies_.size() &&
+        (rejected == nullptr || rejected->event <= copies_[held + 1].cause.event))
+      return lost(held, it);
+    if (rejected == nullptr) return never_stored(it);
+    const auto& written = std::get<fact::RecordWritten>(rejected->fact);
+    return {{rejected->at,
+             (written.cause == fact::WriteCause::repair ? "a repair brought " + it + " to " + name_
+                                                        : it + " reached " + name_) +
+                 " at " + seconds(rejected->at) + ", which kept " +
+                 preferred(written.replaced.value_or(RequestId{}))}};
+  }
+
+  // Names a write that won against ours, and says why it did. None: the answer was NOT FOUND.
+  [[nodiscard]] Text preferred(std::optional<RequestId> won, bool in_read = false) const {
+    const RequestId id = won.value_or(RequestId{});
+    const Operation* const other = log_.world().find_write(id);
+    const bool is_older = log_.world().older(id, write_.id);
+    const Text out =
+        (won ? named(id) : "NOT FOUND") + (other == nullptr ? ": "
+                                           : is_older       ? ", though that is older: "
+                                                            : ", which is concurrent with it: ");
+    const StoreOptions& store = log_.options().store;
+    if (log_.world().is_fixed()) return out + kUnknown;
+    if (store.versions == VersionScheme::none && in_read)
+      return out + "without versions, the coordinator cannot tell which copy is newer";
+    if (store.versions == VersionScheme::none)
+      return out + "without versions, whatever arrives last stays";
+    if (other == nullptr) return out + kUnknown;
+    if (orders_totally(store.versions)) return out + later_stamp(log_.write(id), is_older);
+    const bool chooses = store.conflict != "natural" && store.conflict != "siblings";
+    if (!chooses || log_.world().seen_by(id, write_.id)) return out + kUnknown;
+    return out + "neither writer had read the other's value, and the conflict rule `" +
+           store.conflict + "` chose that one";
+  }
+
+ private:
+  // The copy is that of the write, or of a newer one. An external system does not say which delete
+  // removed a key.
+  [[nodiscard]] bool covers(const Copy& copy) const {
+    return std::ranges::any_of(copy.writes, [&](RequestId id) {
+      return id == write_.id || log_.world().older(write_.id, id) ||
+             (id.is_none() && copy.erased && write_.kind == OperationKind::remove);
+    });
+  }
+
+  // An index into copies_; its size if there is none.
+  [[nodiscard]] std::size_t last_holding() const {
+    for (std::size_t i = copies_.size(); i-- > 0;) {
+      if (covers(copies_[i])) return i;
+    }
+    return copies_.size();
+  }
+
+  template <class Predicate>
+  [[nodiscard]] const Noted* last_fact(Predicate is) const {
+    const Noted* out = nullptr;
+    for (const Noted& noted : log_.write(write_.id).facts) {
+      if (noted.event <= now_.event && is(noted)) out = &noted;
+    }
+    return out;
+  }
+
+  // The last span that began by `begun` and lasted until `lasted`, as far as it was known by now.
+  [[nodiscard]] std::optional<Span> span(const std::vector<Span>& spans, MonotonicTime begun,
+                                         MonotonicTime lasted) const {
+    std::optional<Span> out;
+    for (const Span& each : spans) {
+      if (each.from > std::min(begun, now_.at)) break;
+      const bool is_open = !each.until || *each.until > now_.at;
+      if (is_open) out = Span{.from = each.from, .until = {}};
+      if (!is_open && *each.until >= lasted && *each.until != each.from) out = each;
+    }
+    return out;
+  }
+  [[nodiscard]] std::optional<Span> during_write(const std::vector<Span>& spans) const {
+    return span(spans, write_.invoked, write_.returned.value_or(write_.invoked));
+  }
+
+  [[nodiscard]] Text named(RequestId id) const {
+    const Operation* const write = log_.world().find_write(id);
+    if (write == nullptr) return "a value that no client wrote";
+    return (write->kind == OperationKind::remove ? "the delete of " : "the value of ") +
+           seconds(write->invoked) + " (step " + write->label + ")";
+  }
+
+  [[nodiscard]] Text later_stamp(const CausalLog::Write& other, bool is_older) const {
+    const CausalLog::Write& ours = log_.write(write_.id);
+    if (ours.version == Version{} || other.version <= ours.version) return kUnknown;
+    const Duration behind =
+        (other.version.timestamp - ours.version.timestamp) + (ours.stamped - other.stamped);
+    if (!is_older || behind == Duration{}) return "that one has the higher version";
+    const Text out = "the older one has the later timestamp, because ";
+    if (other.stamped > ours.stamped)
+      return out + "a delayed or repeated request for it was stamped at " + seconds(other.stamped);
+    const bool is_hybrid = log_.options().store.versions == VersionScheme::hlc;
+    const Text clock = out + (is_hybrid ? "the hybrid clock of " : "the clock of ") +
+                       to_name(ours.version.writer) + ", which stamped ";
+    const Text by = seconds(MonotonicTime(behind));
+    return ours.version.writer == other.version.writer
+               ? clock + "both, was set back by " + by + " in between"
+               : clock + "the newer one, was " + by + " behind that of " +
+                     to_name(other.version.writer);
+  }
+
+  // `node-3 stored it at 5.002s`: the last time that it came in a message, up to copies_[held].
+  [[nodiscard]] Text stored(std::size_t held, const Text& it) const {
+    for (std::size_t i = held + 1; i-- > 0;) {
+      const auto* const written = std::get_if<fact::RecordWritten>(&copies_[i].cause.fact);
+      if (written == nullptr || written->cause == fact::WriteCause::collection) continue;
+      if (!covers(copies_[i])) continue;
+      const auto& writes = copies_[i].writes;
+      const bool is_it = written->origin.is_none() || std::ranges::count(writes, write_.id) != 0;
+      const Text what = is_it ? it : "the newer " + version_text(written->origin, log_.world());
+      const Text when = " at " + seconds(copies_[i].cause.at);
+      if (log_.world().is_fixed()) return name_ + " had " + what + when;
+      if (written->cause == fact::WriteCause::repair)
+        return name_ + " got " + what + " by a repair" + when;
+      return name_ + (written->erased ? " applied " : " stored ") + what + when;
+    }
+    return name_ + " had " + it;
+  }
+
+  [[nodiscard]] Lack lost(std::size_t held, const Text& it) const {
+    const Noted& end = copies_[held + 1].cause;
+    const Text had = stored(held, it);
+    const Text when = " at " + seconds(end.at);
+    if (const auto* const written = std::get_if<fact::RecordWritten>(&end.fact)) {
+      const bool by_repair = written->cause == fact::WriteCause::repair;
+      if (log_.world().is_fixed()) {
+        return {{end.at, had + ", but" + when +
+                             (written->erased ? " it removed the key: " + Text(kUnknown)
+                                              : " it stored " + preferred(written->origin))}};
+      }
+      if (written->cause == fact::WriteCause::collection)
+        return {{end.at, had + ", but discarded it with a tombstone" + when}};
+      if (copies_[held].erased) {
+        return {{end.at,
+                 had + " but " + no_tombstone() + ", so nothing opposed " + named(written->origin) +
+                     (by_repair ? " when a repair brought that" : " when that arrived") + when}};
+      }
+      return {{end.at, had + ", but" + when + (by_repair ? " a repair" : " another write") +
+                           " replaced it with " + preferred(written->origin)}};
+    }
+    Text how = (is_any<fact::ProcessHalted>(end.fact) ? " and halted" : " and crashed") + when +
+               ", before it was safe on its disk";
+    if (is_any<fact::DiskWiped>(end.fact)) how = ", but its data was wiped" + when;
+    if (is_any<fact::PartitionDropped>(end.fact))
+      how = ", but dropped its copy of the partition" + when;
+    if (is_any<fact::StoreRecovered>(end.fact)) {
+      how = (log_.world().is_fixed() ? ", but no longer showed it after the restart"
+                                     : ", but did not find it on its disk after the restart") +
+            when;
+    }
+    return {{end.at, had + how}, since(end.at)};
+  }
+
+  [[nodiscard]] Lack never_stored(const Text& it) const {
+    const CausalLog::Node& node = log_.node(node_);
+    const MonotonicTime done = std::min(now_.at, write_.returned.value_or(write_.invoked));
+    const std::optional<Span> down = during_write(node.down);
+    if (log_.world().is_fixed()) {
+      return {{done, down ? was_down(node_, *down) + ", during the " + noun_of(write_) +
+                                ", and has not stored it since"
+                          : name_ + " has not stored " + it + "; " + kUnknown +
+                                ", because rejoin does not interpret the messages of this system"}};
+    }
+    const Transfer* sent = nullptr;
+    bool arrived = false;
+    for (const Transfer& each : log_.write(write_.id).transfers) {
+      if (each.to != node_ || each.sent.event > now_.event || arrived) continue;
+      sent = &each;
+      arrived = each.ended.event <= now_.event &&
+                (each.fate == Transfer::Fate::arrived || each.fate == Transfer::Fate::declined);
+    }
+    if (sent != nullptr && !arrived && !(down && is_long(*down, write_)) &&
+        (sent->fate == Transfer::Fate::under_way || sent->ended.event > now_.event))
+      return {{sent->sent.at, sending(*sent, it) + ", and it was still on its way"}};
+    if (down && !arrived) return {{done, never_reached(node_, *down, write_)}, since(done)};
+    if (sent != nullptr) return {{sent->ended.at, fate_of(*sent, it)}, since(sent->ended.at)};
+    if (const std::optional<Span> out = during_write(node.outside)) {
+      const Text from = out->from == MonotonicTime{} ? "" : " from " + seconds(out->from);
+      const Text until = out->until ? " until " + seconds(*out->until) : from.empty() ? "" : " on";
+      return {{done, name_ + " was not a member of the cluster" + from + until +
+                         ", so nobody sent it the " + noun_of(write_)},
+              since(done, true)};
+    }
+    const std::vector<NodeId>& owners = log_.write(write_.id).owners;
+    const bool owned = owners.empty() || std::ranges::count(owners, node_) != 0;
+    return {{done, owned ? "nobody sent " + it + " to " + name_ + " (" + kUnknown + ")"
+                         : name_ + " did not own " + to_name(partition()) +
+                               " then, so nobody sent it the " + noun_of(write_)},
+            since(done)};
+  }
+
+  [[nodiscard]] Text sending(const Transfer& sent, const Text& it) const {
+    return to_name(sent.from) + " sent " + it + " to " + name_ + " at " + seconds(sent.sent.at);
+  }
+
+  [[nodiscard]] Text fate_of(const Transfer& sent, const Text& it) const {
+    const Text out = sending(sent, it);
+    const CausalLog::Node& node = log_.node(node_);
+    if (sent.fate == Transfer::Fate::declined)
+      return out + ", which rejected it because their partition maps differed";
+    if (sent.fate == Transfer::Fate::arrived) {
+      if (last_fact([this](const Noted& noted) { return noted.who == "twin of " + name_; }))
+        return out + ", but another process that runs as " + name_ + " took it";
+      if (span(node.down, sent.ended.at, sent.ended.at))
+        return out + ", which went down before it had stored it";
+      if (span(node.starting, sent.ended.at, sent.ended.at))
+        return out + ", which was still starting and did not take it";
+      return out + ", which received it and did not store it (" + kUnknown + ")";
+    }
+    if (!sent.reason) return out + ", but the message was corrupted";
+    switch (*sent.reason) {
+      case DropReason::loss:
+        return out + ", but the message was lost";
+      case DropReason::partition:
+        return out + ", but the network between them was cut";
+      case DropReason::host_down:
+        if (const std::optional<Span> down = span(node.down, sent.ended.at, sent.sent.at))
+          return never_reached(node_, *down, write_);
+        return out + ", but no process was running at that address";
+      case DropReason::too_large:
+        return out + ", but the network drops messages of that size";
+      case DropReason::queue_full:
+        return out + ", but the message met a full queue and was dropped";
+      case DropReason::reset:
+        return out + ", but the connection broke";
+    }
+    return out;
+  }
+
+  [[nodiscard]] PartitionId partition() const { return log_.world().partition_of_key(write_.key); }
+
+  // What could have brought the write after `broke`. `said_outside`: the cause already says that
+  // the node was not a member.
+  [[nodiscard]] Text since(MonotonicTime broke, bool said_outside = false) const {
+    if (log_.world().is_fixed()) return ", and has not stored it since";
+    const std::vector<Span>& outside = log_.node(node_).outside;
+    const std::optional<Span> out = span(outside, now_.at, kForever);
+    if (out && !said_outside) {
+      return (out->from == MonotonicTime{}
+                  ? "; it has not joined the cluster yet, and "
+                  : "; it was removed from the cluster at " + seconds(out->from) +
+                        " and is not back yet, and ") +
+             Text(kNothingSince);
+    }
+    if (Text repair = last_repair(broke); !repair.empty()) return repair;
+    const Noted* const hint = last_fact([&](const Noted& noted) {
+      const auto* const kept = std::get_if<fact::HintStored>(&noted.fact);
+      const auto* const ended = std::get_if<fact::HintEnded>(&noted.fact);
+      return (kept != nullptr && kept->owner == node_) ||
+             (ended != nullptr && ended->owner == node_);
+    });
+    if (hint != nullptr && is_any<fact::HintStored>(hint->fact))
+      return "; " + hint->who + " stored a hint for it, and has not finished delivering that";
+    if (hint != nullptr && hint->at >= broke && !ever_had()) {
+      return "; the hint that " + hint->who + " kept for it ended at " + seconds(hint->at) + ": " +
+             std::get<fact::HintEnded>(hint->fact).how;
+    }
+    const bool got_no_hint =
+        hint == nullptr && !said_outside && !ever_had() && during_write(outside) &&
+        std::ranges::any_of(log_.options().sync.mechanisms,
+                            [](const auto& each) { return each.name == "hinted-handoff"; });
+    return (got_no_hint ? "; it was not a member then, so nobody kept a hint for it" : "") +
+           (", and " + Text(kNothingSince));
+  }
+
+  // Empty if the node has not repaired the partition since `broke`.
+  [[nodiscard]] Text last_repair(MonotonicTime broke) const {
+    const auto repairs = log_.node(node_).repairs.find(partition());
+    if (repairs == log_.node(node_).repairs.end()) return {};
+    const Noted* start = nullptr;
+    const Noted* end = nullptr;
+    for (const Noted& noted : repairs->second) {
+      if (noted.event > now_.event) break;
+      if (is_any<fact::RepairStarted>(noted.fact)) start = &noted;
+      end = start == &noted ? nullptr : end == nullptr ? &noted : end;
+    }
+    if (start == nullptr || (end != nullptr && end->at < broke)) return {};
+    const std::vector<NodeId>& sources = std::get<fact::RepairStarted>(start->fact).sources;
+    const Text repair = "; the repair" + (sources.empty() ? "" : " from " + list_text(sources));
+    if (end == nullptr) return repair + " that began at " + seconds(start->at) + " had not ended";
+    const Text ended = repair + " that ended at " + seconds(end->at);
+    if (const auto* const failed = std::get_if<fact::RepairFailed>(&end->fact))
+      return ended + " failed: " + failed->reason;
+    Text reason = ": no source had it when the repair began";
+    for (const NodeId id : sources) {
+      const Replica source(log_, write_, id, {start->at, start->event});
+      if (!source.has()) continue;
+      if (source.has_record()) return ended + " did not bring it (" + kUnknown + ")";
+      reason = ": " + to_name(id) + " " + source.no_tombstone();
+    }
+    return ended + " did not bring it" + (sources.empty() ? "" : reason);
+  }
+
+  const CausalLog& log_;
+  const Operation& write_;
+  NodeId node_;
+  Instant now_;
+  Text name_;
+  std::span<const Copy> copies_;  // from the invocation of the write until now
+  bool has_record_ = false;
+};
+
+Cause cause_of(const Replica& replica, const Operation& write) {
+  return replica.lack(noun_of(write) + " " + to_name(write.id)).cause;
+}
+
+// The nodes whose copies made the answer.
+std::vector<NodeId> copies_read(const CausalLog& log, const Operation& read) {
+  const auto& quorums = log.read(read.id).quorums;
+  const auto quorum = quorums.find(read.served_by);
+  if (read.direct || quorum == quorums.end()) return {read.served_by};
+  std::set<NodeId> out = quorum->second.heard;
+  if (out.size() < replicas_needed(read.level, log.options().partitioning.replication))
+    out.insert(read.served_by);
+  return {out.begin(), out.end()};
+}
+
+// Why this node's copy did not make the read return the write, which the text calls `it`.
+Text of_copy(const CausalLog& log, const Operation& read, const Operation& missed, NodeId node,
+             const Text& it, std::vector<Cause>& causes) {
+  const CausalLog::Read& noted = log.read(read.id);
+  if (!noted.looks.contains(node)) return "the log does not show which copy was read";
+  const CausalLog::Look& look = noted.looks.at(node);
+  const Replica replica(log, missed, node, look.when);
+  if (replica.has() && !replica.has_record() && !log.world().is_fixed()) {
+    return to_name(node) + " had applied " +
+           (missed.kind == OperationKind::remove ? it : "a newer delete") + " but " +
+           replica.no_tombstone() + ", so nothing there opposed the older value";
+  }
+  if (replica.has()) {
+    const auto seen = read.observed.empty() ? std::nullopt : std::optional(read.observed.front());
+    return to_name(node) + " had " + it + ", but the answer was " + replica.preferred(seen, true);
+  }
+  if (std::vector<NodeId> owners = look.owners; !owners.empty()) {
+    std::stable_sort(owners.begin(), owners.end());
+    return to_name(node) + " does not own " + to_name(noted.partition) + " (" + list_text(owners) +
+           (owners.size() == 1 ? " does" : " do") + "), so nobody keeps a copy up to date there";
+  }
+  causes.push_back(cause_of(replica, missed));
+  const Replica::Lack lack = replica.lack(it);
+  if (!Replica(log, missed, node, noted.returned).has()) return lack.cause.says + lack.later;
+  return lack.cause.says + ", and " + to_name(node) + " got it only after its copy was read";
+}
+
+}  // namespace
+}  // namespace why
+
+Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Operation& missed) {
+  Diagnosis out{.summary = why::opening(missed) + "; "};
+  if (!log.world().shows_stores() || log.read(read.id).returned.at != read.returned) {
+    out.summary += why::kUnknown;
+    out.summary += log.world().shows_stores()
+                       ? ", because a replay of the run went differently"
+                       : ", because this system does not show what its nodes store";
+    return out;
+  }
+  if (read.direct || log.world().is_fixed()) {
+    out.summary += why::of_copy(log, read, missed, read.served_by, "it", out.causes);
+    return out;
+  }
+  const std::vector<NodeId> nodes = why::copies_read(log, read);
+  out.summary += to_name(read.served_by) + " coordinated the read and answered from " +
+                 (nodes == std::vector<NodeId>{read.served_by}
+                      ? "its own copy"
+                      : (nodes.size() == 1 ? "the copy of " : "the copies of ") + list_text(nodes));
+  for (const NodeId node : nodes) {
+    out.summary += why::sentence(
+        why::of_copy(log, read, missed, node, "the " + why::noun_of(missed), out.causes));
+  }
+  return out;
+}
+
+Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write, const Violation& violation) {
+  constexpr std::size_t kNodesMax = 5;
+  Diagnosis out;
+  if (!log.world().shows_stores() || !changes_key(write.kind)) return out;
+  const PartitionId partition = log.world().partition_of_key(write.key);
+  const CausalLog::Instant now{violation.at, violation.event};
+  const bool is_of_node =
+      !violation.node.is_none() && !why::Replica(log, write, violation.node, now).has();
+  for (const auto& [id, node] : log.world().nodes()) {
+    const why::Replica replica(log, write, id, now);
+    const bool matters = is_of_node ? id == violation.node
+                                    : replica.ever_had() || log.world().map().owns(id, partition);
+    // Holding nothing is as good as holding a delete.
+    const bool lacks =
+        !replica.has() && (write.kind != OperationKind::remove || replica.has_record());
+    if (!matters || !lacks || out.causes.size() == kNodesMax) continue;
+    const why::Replica::Lack lack = replica.lack("the " + why::noun_of(write));
+    if (out.summary.empty()) out.summary = why::opening(write);
+    out.summary += why::sentence(lack.cause.says + lack.later);
+    out.causes.push_back(why::cause_of(replica, write));
+  }
+  return out;
+}
+
+std::string why_without_log(const Schedule& schedule, const World& world, const Span& down,
+                            const Operation& read) {
+  if (!read.direct || world.is_fixed() || !schedule.node.sync.mechanisms.empty()) return {};
+  const KeyHistory& history = *world.history_of(read.key);
+  const Operation& write = history.writes.front();
+  const bool should_have_it =
+      world.node(read.served_by).member && world.map().owns(read.served_by, history.partition);
+  if (history.writes.size() != 1 || !should_have_it || !why::is_long(down, write)) return {};
+  return why::opening(write) + "; " + why::never_reached(read.served_by, down, write) + ", and " +
+         why::kNothingSince;
+}
+
+void explain(const Schedule& schedule, const RunOptions& options,
+             const std::vector<WrongRead>& wrong, RunRecord& record) {
+  if (wrong.empty()) return;
+  std::map<RequestId, const Operation*> operations;
+  for (const Operation& each : record.history) operations[each.id] = &each;
+  std::set<Key> keys;
+  MonotonicTime end{};
+  for (const WrongRead& each : wrong) {
+    keys.insert(each.key);
+    end = std::max(end, operations.at(each.read)->returned.value_or(end));
+  }
+  CausalLog log(schedule, {.keys = std::move(keys)});
+  if (record.shows_keys) {
+    Schedule replay = schedule;
+    replay.limits.virtual_time = end.time_since_epoch();
+    (void)run(replay, {.expectations = false,
+                       .trace = &log,
+                       .dispatch = options.dispatch,
+                       .weather = options.weather,
+                       .verdict_only = true});
+  }
+  std::map<RequestId, std::string> texts;
+  for (const WrongRead& each : wrong) {
+    const std::string& text = texts[each.read] =
+        why_read_missed(log, *operations.at(each.read), *operations.at(each.missed)).summary;
+    if (options.events != nullptr) options.events->stale_reads.at(each.read).why = text;
+  }
+  for (ReadRecord& read : record.reads) {
+    if (texts.contains(read.operation.id)) read.why = texts.at(read.operation.id);
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,185 @@
+// The built-in node as one system among others: the only file that joins it to the kernel.
+#include <algorithm>
+
+#include "model/random.hpp"
+#include "protocols/membership/detector.hpp"
+#include "protocols/node/node.hpp"
+#include "protocols/partitioning/placement.hpp"
+#include "protocols/sync/mechanism.hpp"
+#include "protocols/versions/conflict.hpp"
+#include "sim/run/systems/cluster.hpp"
+#include "sim/run/systems/system.hpp"
+#include "sim/run/validate/doubts.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// Of a cluster of any size: enough that some are up, few enough that nobody asks a thousand.
+constexpr std::size_t kSeedsMax = 16;
+
+class BuiltinNode final : public System {
+ public:
+  explicit BuiltinNode(const Schedule& schedule) : schedule_(schedule), options_(schedule.node) {}
+
+  void add_nodes(Kernel& kernel, bool* /*dispatching*/) const override {
+    std::vector<Founder> founders;
+    for (std::uint32_t n = 1; n <= founder_count(schedule_); ++n) {
+      founders.push_back({.node = NodeId(n), .address = node_address(NodeId(n))});
+    }
+    // Any number will do, as long as no other cluster has it.
+    const ClusterId cluster(mix(hash64(schedule_.name), schedule_.seed));
+    const auto commons = std::make_shared<Commons>();
+    const Founding founding(cluster, founders, options_, commons.get());
+    for (std::uint32_t n = 1; n <= schedule_.cluster.nodes; ++n) {
+      kernel.add_host(host_of(NodeId(n), commons));
+      if (n > founders.size()) continue;
+      for (const DiskFile& file : founding.files_of(NodeId(n))) {
+        kernel.provision(node_address(NodeId(n)), file.name, file.content);
+      }
+    }
+  }
+
+  [[nodiscard]] ClientOptions client_options() const override {
+    ClientOptions options = schedule_.client;
+    options.conflict = options_.store.conflict;
+    return options;
+  }
+  [[nodiscard]] ClusterShape shape() const override {
+    return {.nodes = schedule_.cluster.nodes,
+            .partitions = options_.partitioning.partitions,
+            .copies = options_.partitioning.replication};
+  }
+  [[nodiscard]] FactSet publishes() const override { return ~FactSet{0}; }
+
+  // Measured; tests/scale holds them to it.
+  [[nodiscard]] std::uint64_t memory_bytes() const override {
+    constexpr std::uint64_t kNodeBytes = 28'000;
+    constexpr std::uint64_t kPartitionBytes = 260;  // on each node, owner or not
+    // Each change of members is a list of all, of some 8 bytes each, in the log on every disk. A
+    // node that is removed and returns makes two, and files grow by doubling.
+    constexpr std::uint64_t kPairBytes = 32;
+    const std::uint64_t nodes = schedule_.cluster.nodes;
+    const bool may_change = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
+      return std::holds_alternative<action::Inject>(step.action);
+    });
+    return nodes * (kNodeBytes + kPartitionBytes * options_.partitioning.partitions +
+                    (may_change ? kPairBytes * nodes : 0));
+  }
+
+  [[nodiscard]] std::vector<Promise> promises() const override { return promises_of(schedule_); }
+  [[nodiscard]] std::vector<std::string> doubts() const override { return doubts_about(schedule_); }
+
+  [[nodiscard]] std::vector<Complaint> complaints() const override {
+    std::vector<Complaint> out;
+    const auto complain = [&out](std::string what, std::string allowed = {}) {
+      out.push_back({.where = {}, .what = std::move(what), .allowed = std::move(allowed)});
+    };
+    const PartitioningOptions& partitioning = options_.partitioning;
+    if (partitioning.partitions == 0) complain("a cluster has at least one partition");
+    const ConflictSpec* const conflict = Conflicts::find(options_.store.conflict);
+    const bool merges = conflict != nullptr && conflict->change != nullptr;
+    if (schedule_.client.read_first && !merges && !tracks_causality(options_.store.versions)) {
+      complain("read-first replaces what was read, which takes versions that track causality",
+               "version-vector or dvv, or a conflict whose values are changed, such as set");
+    }
+    if (partitioning.shortage == MapShortage::refuse &&
+        founder_count(schedule_) < partitioning.replication && partitioning.founded_with_map) {
+      complain(
+          "with shortage: refuse, at least as many nodes found the cluster as replication asks");
+    }
+    if (Placements::find(partitioning.placement) == nullptr) {
+      complain("unknown placement " + partitioning.placement);
+    }
+    const std::string& detector = options_.membership.detector;
+    if (Detectors::find(detector) == nullptr) complain("unknown failure detector " + detector);
+    const auto& mechanisms = options_.sync.mechanisms;
+    for (const SyncOptions::Mechanism& mechanism : mechanisms) {
+      if (Mechanisms::find(mechanism.name) == nullptr) {
+        complain("unknown mechanism " + mechanism.name);
+      }
+    }
+    const bool keeps_hints =
+        std::any_of(mechanisms.begin(), mechanisms.end(),
+                    [](const auto& each) { return each.name == "hinted-handoff"; });
+    if (options_.coordinator.sloppy && !keeps_hints) {
+      complain(
+          "with coordinator.sloppy a write is kept for an owner that is down, and nothing here "
+          "would give it to that owner later",
+          "add hinted-handoff to `sync`");
+    }
+    if (auto wrong = level_problem("client.write", schedule_.client.write)) out.push_back(*wrong);
+    if (auto wrong = level_problem("client.read", schedule_.client.read)) out.push_back(*wrong);
+    return out;
+  }
+  [[nodiscard]] std::vector<Complaint> complaints(const Step& /*step*/) const override {
+    return {};
+  }
+
+ private:
+  // Whom it asks to join.
+  [[nodiscard]] std::vector<Address> seeds_of(NodeId node) const {
+    const bool one = options_.membership.join_through_founder;
+    const std::uint32_t count = one ? 1 : founder_count(schedule_);
+    std::vector<Address> seeds;
+    for (std::uint32_t n = 1; n <= count && seeds.size() < kSeedsMax; ++n) {
+      if (NodeId(n) != node) seeds.push_back(node_address(NodeId(n)));
+    }
+    return seeds;
+  }
+
+  [[nodiscard]] HostSpec host_of(NodeId node, const std::shared_ptr<Commons>& commons) const {
+    const NodeConfig config{
+        .node = node, .seeds = seeds_of(node), .options = options_, .commons = commons};
+    return {.address = node_address(node),
+            .name = to_name(node),
+            .node = node,
+            .client = {},
+            // What a wipe of data takes: what was stored, and what was repaired when.
+            .is_data =
+                [](std::string_view file) {
+                  const std::string_view component = file.substr(0, file.find('.'));
+                  return component == "store" || component == "sync";
+                },
+            .make = [config](Env& env, Observer& observer,
+                             const Installed& installed) -> std::unique_ptr<Process> {
+              NodeConfig running = config;
+              // Software of version v reads and speaks wire formats 1 to v.
+              running.reads = static_cast<WireFormat>(
+                  std::min<std::uint32_t>(installed.version, kNewestFormat));
+              auto& partitions = running.options.partitioning.partitions;
+              partitions = installed.partitions.value_or(partitions);
+              return std::make_unique<Node>(env, observer, running);
+            }};
+  }
+
+  [[nodiscard]] std::optional<Complaint> level_problem(const std::string& where,
+                                                       Consistency level) const {
+    const std::uint32_t copies = options_.partitioning.replication;
+    const std::uint32_t nodes = schedule_.cluster.nodes;
+    const std::uint32_t needed = replicas_needed(level, copies);
+    if (needed > copies) {
+      return Complaint{.where = {},
+                       .what = where + " asks for " + std::string(to_name(level)) +
+                               " replicas of a key that has " + std::to_string(copies),
+                       .allowed = "one, quorum, all, or a number up to cluster.replication"};
+    }
+    if (needed <= nodes) return std::nullopt;
+    return Complaint{.where = {},
+                     .what = where + " asks for " + std::to_string(needed) + " of " +
+                             std::to_string(copies) + " copies in a cluster of " +
+                             std::to_string(nodes) + (nodes == 1 ? " node" : " nodes"),
+                     .allowed = "a weaker level, more nodes, or a smaller cluster.replication"};
+  }
+
+  const Schedule& schedule_;
+  const NodeOptions& options_;
+};
+
+}  // namespace
+
+std::unique_ptr<System> builtin_node(const Schedule& schedule) {
+  return std::make_unique<BuiltinNode>(schedule);
+}
+
+}  // namespace rejoin::sim

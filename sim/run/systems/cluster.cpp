@@ -1,0 +1,56 @@
+#include "sim/run/systems/cluster.hpp"
+
+#include "model/check.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+HostSpec client_host(ClientId client, const ClientOptions& options,
+                     const std::vector<NodeAddress>& nodes) {
+  return {.address = client_address(client),
+          .name = to_name(client),
+          .node = {},
+          .client = client,
+          .make = [client, nodes, options](Env& env, Observer& observer,
+                                           const Installed&) -> std::unique_ptr<Process> {
+            return std::make_unique<Client>(env, observer, client, options, nodes);
+          },
+          .diskless = true};
+}
+
+}  // namespace
+
+std::uint32_t founder_count(const Schedule& schedule) {
+  return schedule.cluster.founders == 0 ? schedule.cluster.nodes : schedule.cluster.founders;
+}
+
+std::vector<NodeAddress> nodes_of(const Schedule& schedule) {
+  std::vector<NodeAddress> nodes;
+  for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) {
+    nodes.push_back({.node = NodeId(n), .address = node_address(NodeId(n))});
+  }
+  return nodes;
+}
+
+void build_cluster(Kernel& kernel, const System& system, const Schedule& schedule,
+                   bool* dispatching) {
+  system.add_nodes(kernel, dispatching);
+  for (std::uint32_t n = 1; n <= founder_count(schedule); ++n) {
+    kernel.start(node_address(NodeId(n)));
+  }
+  const ClientOptions options = system.client_options();
+  const std::vector<NodeAddress> nodes = nodes_of(schedule);
+  for (std::uint32_t c = 1; c <= schedule.cluster.clients; ++c) {
+    kernel.add_host(client_host(ClientId(c), options, nodes));
+    kernel.start(client_address(ClientId(c)));
+  }
+}
+
+Client& client_program(Kernel& kernel, ClientId client) {
+  Process* const process = kernel.process(client_address(client));
+  CHECK_THAT(process != nullptr);
+  return static_cast<Client&>(*process);
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,468 @@
+#include "sim/run/systems/own_replica.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "model/check.hpp"
+#include "model/hash.hpp"
+#include "model/message.hpp"
+#include "model/random.hpp"
+#include "model/system.hpp"
+#include "model/text/printable.hpp"
+#include "model/value_name.hpp"
+#include "protocols/client/messages.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// Of one process, without virtual time passing: then it never ends.
+constexpr std::uint64_t kAtOnceMax = 10'000;
+
+// Tables of the kernel have this for nothing.
+constexpr std::uint64_t kNoTimer = ~std::uint64_t{0};
+
+struct SystemMessage {
+  static constexpr MessageKind kind = kOwnMessage;
+  NodeId from;
+  std::string name;
+  std::string body;
+  REJOIN_FIELDS(from, name, body)
+};
+[[maybe_unused]] const bool registered_message =
+    register_message({.kind = SystemMessage::kind,
+                      .name = "SystemMessage",
+                      .purpose = Purpose::foreground,
+                      .describe = [](ByteView body) -> std::optional<std::string> {
+                        const auto message = decode<SystemMessage>(body);
+                        if (!message) return std::nullopt;
+                        return ' ' + printable(message->body);
+                      },
+                      .name_of =
+                          [](ByteView body) {
+                            const auto message = decode<SystemMessage>(body);
+                            return message ? message->name : std::string("SystemMessage");
+                          }});
+
+// The draws of one life: the n-th for a purpose, whatever is drawn for others.
+class Draws {
+ public:
+  Draws(Env& env, std::uint64_t life) : env_(env), life_(life) {}
+  [[nodiscard]] std::uint64_t next(std::string_view purpose) {
+    return env_.random(purpose, life_, ++drawn_[std::string(purpose)]);
+  }
+
+ private:
+  Env& env_;
+  const std::uint64_t life_;
+  std::map<std::string, std::uint64_t> drawn_;
+};
+
+// ---- What a replica asked for, as text -----------------------------------------------------
+
+// Of a long one the beginning, and a hash, so that two are alike only if they are the same.
+std::string text_of(std::string_view text) {
+  constexpr std::size_t kLongest = 200;
+  if (text.size() <= kLongest) return '"' + std::string(text) + '"';
+  return '"' + std::string(text.substr(0, kLongest)) + "...\" (hash " +
+         std::to_string(hash64(text)) + ")";
+}
+std::string text_of(ByteView bytes) {
+  return text_of(std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
+}
+std::string text_of(std::uint64_t number) {
+  return std::to_string(number);
+}
+std::string text_of(NodeId node) {
+  return to_name(node);
+}
+std::string text_of(const SystemAnswer& answer) {
+  if (answer.result == ResultKind::none) return "ask " + to_name(answer.instead);
+  return std::string(to_name(answer.result)) +
+         (answer.value.empty() ? "" : " " + text_of(answer.value));
+}
+
+// `send(node-2, "vote", "7")`
+template <class... T>
+std::string call_text(std::string_view name, const T&... arguments) {
+  std::string out(name);
+  out += '(';
+  ((out += (out.back() == '(' ? "" : ", ") + text_of(arguments)), ...);
+  return out + ')';
+}
+
+using Calls = std::vector<std::string>;
+
+// ---- The second replica --------------------------------------------------------------------
+
+// The machine of a second replica of the same life: what it asks for is written down, and not done.
+class Shadow final : public Machine {
+ public:
+  Shadow(const Machine& machine, Env& env, std::uint64_t life, const SystemSpec& spec,
+         const SystemOptions& options)
+      : machine_(machine), draws_(env, life), replica_(spec.make(*this, options)) {}
+
+  [[nodiscard]] Replica& replica() { return *replica_; }
+  [[nodiscard]] Calls take() { return std::exchange(calls_, {}); }
+
+  [[nodiscard]] NodeId node() const override { return machine_.node(); }
+  [[nodiscard]] const std::vector<NodeId>& nodes() const override { return machine_.nodes(); }
+  [[nodiscard]] MonotonicTime now() const override { return machine_.now(); }
+  [[nodiscard]] WallTime wall_now() const override { return machine_.wall_now(); }
+  [[nodiscard]] std::uint64_t random(std::string_view purpose) override {
+    return draws_.next(purpose);
+  }
+  void send(NodeId to, std::string_view kind, std::string body) override {
+    note("send", to, kind, body);
+  }
+  void arm(std::uint64_t timer, Duration after) override {
+    note("arm", timer, static_cast<std::uint64_t>(after.count()));
+  }
+  void disarm(std::uint64_t timer) override { note("disarm", timer); }
+  void send_datagram(NodeId to, std::string_view kind, std::string body) override {
+    note("send_datagram", to, kind, body);
+  }
+  void append(std::string_view file, ByteView data) override { note("append", file, data); }
+  void sync(std::string_view file, std::uint64_t token) override { note("sync", file, token); }
+  [[nodiscard]] bool has_room(std::string_view file, std::uint64_t bytes) const override {
+    return machine_.has_room(file, bytes);
+  }
+  void read(std::string_view file, std::uint64_t token) override { note("read", file, token); }
+  void replace(std::string_view file, ByteView data, std::uint64_t token) override {
+    note("replace", file, data, token);
+  }
+  void answer(const SystemRequest& request, const SystemAnswer& answer) override {
+    note("answer", std::string_view(to_name(request.id)), answer);
+  }
+  void halt(std::string_view reason) override { note("halt", reason); }
+  void fail(std::string_view what) override { note("fail", what); }
+  void claim(std::string_view what, std::string_view value) override { note("claim", what, value); }
+  void show_leading(bool leads) override { note("show_leading", std::uint64_t{leads}); }
+  void show_stored(const Key& key, const Value& value) override {
+    note("show_stored", std::string_view(key), std::string_view(value));
+  }
+  void show_removed(const Key& key) override { note("show_removed", std::string_view(key)); }
+  void log(std::string_view text) override { note("log", text); }
+  void doubt(std::string_view why) override { note("doubt", why); }
+
+ private:
+  template <class... T>
+  void note(std::string_view name, const T&... arguments) {
+    calls_.push_back(call_text(name, arguments...));
+  }
+
+  const Machine& machine_;
+  Draws draws_;
+  Calls calls_;
+  std::unique_ptr<Replica> replica_;
+};
+
+// ---- The process ---------------------------------------------------------------------------
+
+class OwnReplica final : public Process, public Machine {
+ public:
+  OwnReplica(Env& env, Observer& observer, OwnReplicaOptions options)
+      : env_(env), observer_(observer), options_(std::move(options)), draws_(env, options_.life) {
+    for (const NodeAddress& each : options_.nodes) nodes_.push_back(each.node);
+    const SystemSpec* const spec = spec_of(options_.system);
+    CHECK_THAT(spec != nullptr);
+    is_outside_ = spec->is_outside;
+    refusal_ = spec->is_program ? rejoin::Refusal::wanted : rejoin::Refusal::silent;
+    const Outside outside(*this);
+    const bool is_node = options_.self != kServices;
+    has_services_ = spec->make_services != nullptr;
+    const auto make = is_node ? spec->make : spec->make_services;
+    CHECK_THAT(make != nullptr);
+    replica_ = make(*this, options_.system);
+    if (options_.is_checked) {
+      shadow_ = std::make_unique<Shadow>(*this, env, options_.life, *spec, options_.system);
+    }
+  }
+
+  // ---- Process ----
+  void start() override {
+    // It shows what it has read back, and nothing counts that it had shown before.
+    publish(fact::StoreRecovered{});
+    tell([] { return std::string("its start"); }, [](Replica& replica) { replica.start(); });
+  }
+  void on_message(Address from, ByteView bytes) override {
+    const std::optional<Frame> frame = decode_frame(bytes);
+    if (!frame || !take(from, *frame)) publish(fact::MessageRejected{describe_frame(bytes)});
+  }
+  void on_timer(TimerId timer) override {
+    tell([timer] { return "timer " + std::to_string(timer.value); },
+         [timer](Replica& replica) { replica.on_timer(timer.value); });
+  }
+  void on_io(const IoDone& done) override {
+    tell([&done] { return "the end of file operation " + std::to_string(done.token.value); },
+         [&done](Replica& replica) { replica.on_io(done.token.value, done.status, done.data); });
+  }
+
+  void on_refused(Address by, MessageKind /*kind*/) override {
+    const auto at = std::find_if(options_.nodes.begin(), options_.nodes.end(),
+                                 [by](const NodeAddress& each) { return each.address == by; });
+    if (at == options_.nodes.end()) return;
+    tell([] { return std::string("a refusal"); },
+         [node = at->node](Replica& replica) { replica.on_refused(node); });
+  }
+  void on_killed() override {
+    const Outside outside(*this);
+    has_ended_ = true;
+    replica_->on_killed();
+  }
+
+  // ---- Machine ----
+  [[nodiscard]] NodeId node() const override { return options_.self; }
+  [[nodiscard]] const std::vector<NodeId>& nodes() const override { return nodes_; }
+  [[nodiscard]] MonotonicTime now() const override { return env_.now(); }
+  [[nodiscard]] WallTime wall_now() const override { return env_.wall_now(); }
+  [[nodiscard]] std::uint64_t random(std::string_view purpose) override {
+    return draws_.next(purpose);
+  }
+  void send(NodeId to, std::string_view kind, std::string body) override {
+    note("send", to, kind, body);
+    send_by(Transport::stream, to, kind, std::move(body));
+  }
+  void send_datagram(NodeId to, std::string_view kind, std::string body) override {
+    note("send_datagram", to, kind, body);
+    send_by(Transport::datagram, to, kind, std::move(body));
+  }
+  void arm(std::uint64_t timer, Duration after) override {
+    note("arm", timer, static_cast<std::uint64_t>(after.count()));
+    if (timer == kNoTimer) return fail("it armed timer 2^64 - 1, the one number that no timer has");
+    env_.arm(TimerId(timer), env_.now() + std::max(after, Duration{}));
+  }
+  void disarm(std::uint64_t timer) override {
+    note("disarm", timer);
+    if (timer != kNoTimer) env_.disarm(TimerId(timer));
+  }
+  void append(std::string_view file, ByteView data) override {
+    note("append", file, data);
+    env_.append(file, data);
+  }
+  void sync(std::string_view file, std::uint64_t token) override {
+    note("sync", file, token);
+    env_.sync(file, IoToken(token));
+  }
+  [[nodiscard]] bool has_room(std::string_view file, std::uint64_t bytes) const override {
+    return env_.has_room(file, bytes);
+  }
+  void read(std::string_view file, std::uint64_t token) override {
+    note("read", file, token);
+    env_.read(file, IoToken(token));
+  }
+  void replace(std::string_view file, ByteView data, std::uint64_t token) override {
+    note("replace", file, data, token);
+    env_.replace(file, data, IoToken(token));
+  }
+  void answer(const SystemRequest& request, const SystemAnswer& answer) override {
+    note("answer", std::string_view(to_name(request.id)), answer);
+    if (answer.result == ResultKind::none && address_of(answer.instead).is_none()) {
+      return fail("it told " + to_name(request.id.client) + " to ask node " +
+                  std::to_string(answer.instead.value) + ", and there is none");
+    }
+    if (!answer.redirect.empty()) {
+      (*options_.redirects)[{request.id, request.attempt + 1, answer.instead}] = answer.redirect;
+    }
+    ClientReply reply{.id = request.id,
+                      .attempt = request.attempt,
+                      .result = answer.result,
+                      .value = answer.value,
+                      .served_by = options_.self,
+                      .leader = address_of(answer.instead)};
+    if (const auto writer = writer_of(answer.value)) reply.observed = {*writer};
+    send_for_request(env_, client_address(request.id.client), reply);
+  }
+  void halt(std::string_view reason) override {
+    note("halt", reason);
+    has_ended_ = true;
+    env_.halt(reason);
+  }
+  void fail(std::string_view what) override {
+    note("fail", what);
+    if (std::exchange(has_ended_, true)) return;
+    // What it said last stands behind a line of its own.
+    const std::size_t end = std::min(what.find('\n'), what.size());
+    publish(fact::ProgramFailed{
+        .how = with_excerpts(what.substr(0, end)),
+        .last_words = std::string(what.substr(std::min(end + 1, what.size())))});
+    env_.halt(what.substr(0, end));
+  }
+
+  void claim(std::string_view what, std::string_view value) override {
+    note("claim", what, value);
+    publish(fact::Claimed{std::string(what), std::string(value)});
+  }
+  void show_leading(bool leads) override {
+    note("show_leading", std::uint64_t{leads});
+    if (std::exchange(leads_, leads) != leads) publish(fact::LeadingShown{leads});
+  }
+  void show_stored(const Key& key, const Value& value) override {
+    note("show_stored", std::string_view(key), std::string_view(value));
+    show(key, value, false);
+  }
+  void show_removed(const Key& key) override {
+    note("show_removed", std::string_view(key));
+    show(key, {}, true);
+  }
+  void log(std::string_view text) override {
+    note("log", text);
+    publish(fact::Logged{std::string(text)});
+  }
+  void doubt(std::string_view why) override {
+    note("doubt", why);
+    publish(fact::ReplayMayDiffer{std::string(why)});
+  }
+
+ private:
+  // While it lives, nobody forbids the real world to what is asked outside.
+  class Outside {
+   public:
+    explicit Outside(const OwnReplica& self)
+        : flag_(self.is_outside_ ? self.options_.dispatching : nullptr),
+          was_(flag_ != nullptr && std::exchange(*flag_, false)) {}
+    Outside(const Outside&) = delete;
+    Outside& operator=(const Outside&) = delete;
+    ~Outside() {
+      if (flag_ != nullptr) *flag_ = was_;
+    }
+
+   private:
+    bool* flag_;
+    bool was_;
+  };
+
+  // `what` says which event it is, for people.
+  template <class What, class Event>
+  void tell(const What& what, const Event& event) {
+    if (has_ended_) return;
+    const MonotonicTime now = env_.now();
+    at_once_ = now == last_ ? at_once_ + 1 : 1;
+    last_ = now;
+    if (at_once_ > kAtOnceMax) {
+      return fail("it never lets time pass: " + std::to_string(kAtOnceMax) +
+                  " events of it at one instant, the last of them " + what());
+    }
+    const Outside outside(*this);
+    event(*replica_);
+    if (!shadow_) return;
+    event(shadow_->replica());
+    compare(what(), std::exchange(calls_, {}), shadow_->take());
+  }
+
+  void compare(const std::string& what, const Calls& first, const Calls& second) {
+    if (has_ended_) return;
+    const auto [a, b] = std::mismatch(first.begin(), first.end(), second.begin(), second.end());
+    if (a == first.end() && b == second.end()) return;
+    const auto text = [](auto at, auto end) { return at == end ? "nothing more" : *at; };
+    fail("it does not always do the same: told twice of " + what + ", it asked for " +
+         text(a, first.end()) + " and for " + text(b, second.end()));
+  }
+
+  template <class... T>
+  void note(std::string_view name, const T&... arguments) {
+    if (options_.is_checked) calls_.push_back(call_text(name, arguments...));
+  }
+
+  void send_by(Transport transport, NodeId to, std::string_view kind, std::string body) {
+    const Address address = address_of(to);
+    if (address.is_none()) {
+      return fail("it sent `" + std::string(kind) + "` to node " + std::to_string(to.value) +
+                  ", and there is none");
+    }
+    // The n-th of its name to that node is the same draw in another schedule.
+    const std::uint64_t what = mix(hash64(kind), to.value);
+    env_.send(address, transport,
+              encode_message(SystemMessage{options_.self, std::string(kind), std::move(body)}),
+              {.kind = SystemMessage::kind,
+               .purpose = Purpose::foreground,
+               .identity = mix(what, ++sent_[what]),
+               .refusal = refusal_});
+  }
+
+  template <class F>
+  void publish(F fact) {
+    if (options_.self == kServices) return;  // what it does is nobody's state
+    observer_.on_fact({.node = options_.self, .client = {}, .incarnation = Incarnation{1}},
+                      Fact(std::move(fact)));
+  }
+
+  [[nodiscard]] Address address_of(NodeId node) const {
+    if (node == kServices && has_services_) return Address(kServices.value);
+    const auto at = std::find_if(options_.nodes.begin(), options_.nodes.end(),
+                                 [node](const NodeAddress& each) { return each.node == node; });
+    return at == options_.nodes.end() ? Address{} : at->address;
+  }
+
+  void show(const Key& key, const Value& value, bool removed) {
+    fact::RecordWritten written;
+    written.key = key;
+    written.origin = writer_of(value).value_or(RequestId{});
+    written.deleted = written.erased = removed;
+    written.stored = true;
+    written.seq = ++shown_;
+    publish(std::move(written));
+    publish(fact::StoreDurable{.up_to = shown_});
+  }
+
+  bool take(Address from, const Frame& frame) {
+    if (frame.kind == SystemMessage::kind) {
+      const auto message = decode<SystemMessage>(frame.body);
+      if (!message || is_client(from)) return false;
+      tell(
+          [&message] {
+            return "the message `" + message->name + "` from " + to_name(message->from);
+          },
+          [&message](Replica& replica) {
+            replica.on_message(message->from, message->name, message->body);
+          });
+      return true;
+    }
+    if (frame.kind == ClientRequest::kind) {
+      const auto request = decode<ClientRequest>(frame.body);
+      if (!request) return false;
+      const Redirects& redirects = *options_.redirects;
+      const auto redirect = redirects.find({request->id, request->attempt, options_.self});
+      const SystemRequest asked{.id = request->id,
+                                .attempt = request->attempt,
+                                .kind = request->operation,
+                                .key = request->key,
+                                .value = request->value,
+                                .direct = request->direct,
+                                .redirect = redirect == redirects.end() ? "" : redirect->second};
+      tell([&asked] { return "request " + to_name(asked.id); },
+           [&asked](Replica& replica) { replica.on_request(asked); });
+      return true;
+    }
+    // Nodes do not move here, and nobody has to know where they are.
+    return frame.kind == LocateRequest::kind;
+  }
+
+  Env& env_;
+  Observer& observer_;
+  const OwnReplicaOptions options_;
+  std::vector<NodeId> nodes_;
+  Draws draws_;
+  bool is_outside_ = false;
+  bool has_services_ = false;
+  rejoin::Refusal refusal_{};  // another one is in this namespace
+  bool has_ended_ = false;
+  std::map<std::uint64_t, std::uint64_t> sent_;
+  std::uint64_t shown_ = 0;
+  bool leads_ = false;
+  MonotonicTime last_{};
+  std::uint64_t at_once_ = 0;
+  Calls calls_;  // of the event under way, when they are compared
+  std::unique_ptr<Replica> replica_;
+  std::unique_ptr<Shadow> shadow_;
+};
+
+}  // namespace
+
+std::unique_ptr<Process> make_own_replica(Env& env, Observer& observer, OwnReplicaOptions options) {
+  return std::make_unique<OwnReplica>(env, observer, std::move(options));
+}
+
+}  // namespace rejoin::sim

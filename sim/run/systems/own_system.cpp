@@ -1,0 +1,307 @@
+// Registered systems (model/system.hpp) as what sim/run knows of any system.
+#include <algorithm>
+#include <array>
+#include <memory>
+
+#include "model/check.hpp"
+#include "model/system.hpp"
+#include "protocols/client/client.hpp"
+#include "sim/faults/fault.hpp"
+#include "sim/invariants/evidence.hpp"
+#include "sim/run/systems/cluster.hpp"
+#include "sim/run/systems/own_replica.hpp"
+#include "sim/run/systems/system.hpp"
+#include "sim/run/timeline/targets.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// One run in so many tells every event to a second replica, too: those of the first seed, and then
+// now and then.
+constexpr std::uint64_t kCheckedEvery = 16;
+
+// By the machine, clients and the world, whatever runs on the nodes.
+constexpr FactSet kOfMachines =
+    fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
+             fact::FaultInjected, fact::FaultEnded, fact::SyncRequested, fact::SyncCompleted,
+             fact::MessageRejected, fact::OperationInvoked, fact::OperationReturned,
+             fact::OperationAbandoned>();
+constexpr FactSet kOfReplicas =
+    fact_set<fact::Claimed, fact::LeadingShown, fact::Logged, fact::ProgramFailed,
+             fact::ReplayMayDiffer, fact::RecordWritten, fact::StoreDurable,
+             fact::StoreRecovered>();
+
+// Invariants.
+constexpr std::array<std::string_view, 4> kOfSeveralValues = {
+    "merge-never-regresses", "monotonic-writes", "siblings-bounded", "writes-follow-reads"};
+
+bool is_of_builtin(const Selector& selector) {
+  using Kind = Selector::Kind;
+  return selector.kind == Kind::member || selector.kind == Kind::members ||
+         selector.kind == Kind::owner || selector.kind == Kind::owners;
+}
+
+// Whether a step could ever be told of it.
+bool is_shown(trigger::When::What what) {
+  using What = trigger::When::What;
+  switch (what) {
+    case What::leader:
+    case What::started:
+    case What::sync_requested:
+    case What::sync_completed:
+    case What::ended:
+    case What::crashed:
+    case What::halted:
+    case What::logged:
+      return true;
+    case What::removed:
+    case What::joined:
+    case What::rebalanced:
+    case What::repair_started:
+    case What::repair_completed:
+    case What::storage_corrupt:
+    case What::gate_opened:
+    case What::hook_fired:
+    case What::upgraded:
+    case What::committed_index:
+    case What::committed_count:
+      return false;
+  }
+  CHECK_THAT(false);
+  return false;
+}
+
+class OwnSystem final : public System {
+ public:
+  explicit OwnSystem(const Schedule& schedule)
+      : schedule_(schedule),
+        options_(schedule.cluster.system),
+        spec_(spec_of(schedule.cluster.system)) {}
+
+  void add_nodes(Kernel& kernel, bool* dispatching) const override {
+    CHECK_THAT(spec_ != nullptr);
+    const bool is_checked = schedule_.seed % kCheckedEvery == 1 && !spec_->is_program;
+    const auto redirects = std::make_shared<Redirects>();
+    for (const NodeAddress& each : nodes_of(schedule_)) {
+      OwnReplicaOptions options{.system = options_,
+                                .self = each.node,
+                                .nodes = nodes_of(schedule_),
+                                .is_checked = is_checked,
+                                .dispatching = dispatching,
+                                .redirects = redirects};
+      kernel.add_host({.address = each.address,
+                       .name = to_name(each.node),
+                       .node = each.node,
+                       .client = {},
+                       .make = [options = std::move(options)](Env& env, Observer& observer,
+                                                              const Installed& /*none*/) mutable {
+                         ++options.life;
+                         return make_own_replica(env, observer, options);
+                       }});
+    }
+    if (spec_->make_services != nullptr) add_services(kernel, dispatching);
+  }
+
+  [[nodiscard]] ClientOptions client_options() const override {
+    ClientOptions options = schedule_.client;
+    if (!recognises_retries()) options.tries = 1;
+    options.changes_are_refused = true;
+    options.conflict.clear();  // values go as they are: to merge them is the system's work
+    options.read = options.write = kUnstatedConsistency;
+    return options;
+  }
+  [[nodiscard]] ClusterShape shape() const override {
+    const std::uint32_t nodes = schedule_.cluster.nodes;
+    return {.nodes = nodes, .partitions = 1, .copies = nodes, .is_fixed = true};
+  }
+  [[nodiscard]] FactSet publishes() const override { return kOfMachines | kOfReplicas; }
+
+  [[nodiscard]] std::vector<std::string> always_checked() const override {
+    return {"programs-behave"};
+  }
+
+  [[nodiscard]] std::vector<std::string> doubts() const override {
+    if (spec_ == nullptr) return {};
+    std::vector<std::string> out;
+    if (spec_->doubts != nullptr) out = spec_->doubts(options_);
+    if (const Step* const step = spec_->is_program ? first_step_at_leader(schedule_) : nullptr) {
+      out.push_back(
+          "step " + step->label +
+          " targets `leader`, which matches no node: rejoin cannot tell which program leads");
+    }
+    return out;
+  }
+
+  [[nodiscard]] std::vector<Complaint> complaints() const override {
+    std::vector<Complaint> out;
+    const auto complain = [&out](std::string what, std::string allowed) {
+      out.push_back({.where = {}, .what = std::move(what), .allowed = std::move(allowed)});
+    };
+    if (spec_ == nullptr) {
+      complain("unknown system " + options_.name, "`rejoin list systems` names them");
+      return out;
+    }
+    for (const ParamSpec& param : spec_->params) {
+      if (!options_.params.has(param.name)) {
+        complain(options_.name + " lacks its parameter " + std::string(param.name),
+                 std::string(param.help));
+      }
+    }
+    if (out.empty() && spec_->problem != nullptr) {
+      if (std::string wrong = spec_->problem(options_); !wrong.empty()) {
+        complain(options_.name + ": " + wrong, "");
+      }
+    }
+    if (!schedule_.node.sync.mechanisms.empty()) {
+      complain("sync mechanisms are those of the built-in node, and `cluster.system` runs " +
+                   options_.name + " in its place",
+               "drop `sync`");
+    }
+    for (const std::string& name : schedule_.check) {
+      const auto known = std::find(kOfSeveralValues.begin(), kOfSeveralValues.end(), name);
+      if (known == kOfSeveralValues.end()) continue;
+      complain(name + " judges reads that return several values, and " + options_.name +
+                   " answers with one",
+               "linearizable, read-your-writes, monotonic-reads, or another");
+    }
+    if (schedule_.client.tries > 1 && !recognises_retries()) {
+      complain("client.tries asks clients to try again, and " + options_.name +
+                   " does not say that it recognises a request that comes again",
+               "drop `tries`, or say `retries: true` of a system that does");
+    }
+    return out;
+  }
+
+  [[nodiscard]] std::vector<Complaint> complaints(const Step& step) const override {
+    std::vector<Complaint> out;
+    const auto complain = [&](std::string what, std::string allowed) {
+      out.push_back({.where = step.where, .what = std::move(what), .allowed = std::move(allowed)});
+    };
+    if (spec_ == nullptr) return out;
+    const auto* const when = std::get_if<trigger::When>(&step.trigger);
+    if (when != nullptr && !is_shown(when->what)) {
+      complain(
+          "step " + step.label + " waits for what only the built-in node shows",
+          "leader, logged, started, ended, crashed, halted, sync-requested, sync-completed, quiet");
+    }
+    if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
+      const FaultSpec* const fault = Faults::find(inject->fault);
+      if (fault != nullptr && fault->of_builtin_node) {
+        complain(inject->fault + " is for the built-in node", "another fault");
+      }
+      for (const auto& [name, value] : inject->params.all()) {
+        const auto* const whom = std::get_if<Selectors>(&value);
+        if (whom == nullptr || std::none_of(whom->begin(), whom->end(), is_of_builtin)) continue;
+        complain("members and owners are those of the built-in node",
+                 "nodes, random, leader, node-1, or other names of hosts");
+      }
+      const auto wipe = inject->params.all().find("wipe");
+      const bool by_part = wipe != inject->params.all().end() &&
+                           (wipe->second == ParamValue(std::string("consensus")) ||
+                            wipe->second == ParamValue(std::string("data")));
+      if (by_part) {
+        complain("only the built-in node's files are told apart as consensus and data",
+                 "wipe: true, or half");
+      }
+    }
+    std::set<OperationKind> kinds;
+    bool has_level = false;
+    if (const auto* operate = std::get_if<action::Operate>(&step.action)) {
+      kinds.insert(operate->kind);
+      has_level = operate->level.has_value();
+    } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
+      for (const auto& [kind, share] : workload->mix) kinds.insert(kind);
+      has_level = workload->read_level || workload->write_level;
+    }
+    for (const OperationKind kind : kinds) {
+      if (!takes(kind)) {
+        complain(options_.name + " knows no " + std::string(to_name(kind)), operations_text());
+      } else if (spec_->lacks != nullptr) {
+        const std::string lacks = spec_->lacks(options_, kind);
+        if (!lacks.empty()) complain("`system` does not say " + lacks, "");
+      }
+    }
+    if (has_level) complain("levels are those of the built-in node", "drop the level");
+    return out;
+  }
+
+ private:
+  void add_services(Kernel& kernel, bool* dispatching) const {
+    OwnReplicaOptions options{.system = options_,
+                              .self = kServices,
+                              .nodes = nodes_of(schedule_),
+                              .life = 1,
+                              .is_checked = false,
+                              .dispatching = dispatching};
+    const Address address = node_address(kServices);
+    kernel.add_host({.address = address,
+                     .name = to_name(kServices),
+                     .node = {},
+                     .client = {},
+                     .make =
+                         [options = std::move(options)](Env& env, Observer& observer,
+                                                        const Installed& /*none*/) {
+                           return make_own_replica(env, observer, options);
+                         },
+                     .diskless = true});
+    kernel.start(address);
+  }
+
+  [[nodiscard]] bool recognises_retries() const {
+    if (spec_->recognises_retries) return true;
+    const auto given = options_.params.all().find("retries");
+    return given != options_.params.all().end() && given->second == ParamValue(true);
+  }
+  [[nodiscard]] bool takes(OperationKind kind) const {
+    const auto& more = spec_->operations;
+    return kind == OperationKind::read || kind == OperationKind::write ||
+           std::find(more.begin(), more.end(), kind) != more.end();
+  }
+  [[nodiscard]] std::string operations_text() const {
+    std::string out = "read, write";
+    for (const OperationKind kind : spec_->operations) out += ", " + std::string(to_name(kind));
+    return out;
+  }
+
+  const Schedule& schedule_;
+  const SystemOptions& options_;
+  const SystemSpec* spec_;  // null: it is not registered
+};
+
+}  // namespace
+
+std::unique_ptr<System> own_system(const Schedule& schedule) {
+  return std::make_unique<OwnSystem>(schedule);
+}
+
+std::unique_ptr<System> system_of(const Schedule& schedule) {
+  return schedule.cluster.system.name.empty() ? builtin_node(schedule) : own_system(schedule);
+}
+
+// Of a host of programs: the program. The others by their name.
+std::string words_of(const SystemOptions& options) {
+  const SystemSpec* const spec = spec_of(options);
+  if (spec == nullptr) return options.name;
+  std::string out = options.name;
+  std::string more;
+  for (const ParamSpec& param : spec->params) {
+    const auto given = options.params.all().find(param.name);
+    if (given == options.params.all().end()) continue;
+    const std::string text = to_text(given->second);
+    if (spec->takes_settings || spec->is_program) {
+      // A real program's options say little about which one it is.
+      if (&param == &spec->params.front()) {
+        out = spec->is_program ? text.substr(0, std::min(text.find(" -"), text.find(" {"))) : text;
+      }
+    } else if (text != param.fallback) {
+      more += (more.empty() ? "" : ", ") + std::string(param.name) + ": " + text;
+    }
+  }
+  for (const auto& [name, value] : options.settings) {
+    more += (more.empty() ? "" : ", ") + name + ": " + value;
+  }
+  return more.empty() ? out : out + " (" + more + ")";
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,64 @@
+// What sim/run knows of a system: the programs that a schedule starts on its nodes, how clients
+// talk to them, and what they publish for judges to go by. The built-in node is one
+// (builtin_node.cpp), a registered system of somebody else another (own_system.cpp), and neither
+// has privileges.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "model/options.hpp"
+#include "model/schedule.hpp"
+#include "sim/invariants/invariant.hpp"
+#include "sim/kernel/kernel.hpp"
+#include "sim/run/systems/promises.hpp"
+#include "sim/run/validate/check.hpp"
+
+namespace rejoin::sim {
+
+class System {
+ public:
+  System() = default;
+  System(const System&) = delete;
+  System& operator=(const System&) = delete;
+  virtual ~System() = default;
+
+  // A host for each node, down, with what its disk holds before it first starts. The schedule must
+  // outlive the kernel. `dispatching`: as KernelOptions has it.
+  virtual void add_nodes(Kernel& kernel, bool* dispatching) const = 0;
+  [[nodiscard]] virtual ClientOptions client_options() const = 0;
+
+  // What judges know before anything has happened.
+  [[nodiscard]] virtual ClusterShape shape() const = 0;
+  // Which facts its nodes can publish: a judge that watches others would see nothing.
+  [[nodiscard]] virtual FactSet publishes() const = 0;
+  // About how much memory its nodes take before any data, in bytes; 0: nobody can tell.
+  [[nodiscard]] virtual std::uint64_t memory_bytes() const { return 0; }
+
+  // Invariants that its parts promise, beside those that a file asks for.
+  [[nodiscard]] virtual std::vector<Promise> promises() const { return {}; }
+  // Invariants that are judged whatever a file asks for.
+  [[nodiscard]] virtual std::vector<std::string> always_checked() const { return {}; }
+  // What is right, and does less than one may think: a sentence each.
+  [[nodiscard]] virtual std::vector<std::string> doubts() const { return {}; }
+  // What these settings, or this step, ask of it that it cannot do.
+  [[nodiscard]] virtual std::vector<Complaint> complaints() const = 0;
+  [[nodiscard]] virtual std::vector<Complaint> complaints(const Step& step) const = 0;
+};
+
+[[nodiscard]] std::unique_ptr<System> system_of(const Schedule& schedule);
+
+// For system_of alone. The schedule must outlive them.
+[[nodiscard]] std::unique_ptr<System> builtin_node(const Schedule& schedule);
+[[nodiscard]] std::unique_ptr<System> own_system(const Schedule& schedule);
+
+// What it is called in reports: `primary-backup (acks: 2)`, `python3 node.py`. Empty: the built-in
+// node.
+[[nodiscard]] std::string words_of(const SystemOptions& options);
+
+[[nodiscard]] inline Address node_address(NodeId node) {
+  return Address(node.value);
+}
+
+}  // namespace rejoin::sim

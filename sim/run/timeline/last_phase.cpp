@@ -1,0 +1,182 @@
+#include "sim/run/timeline/last_phase.hpp"
+
+#include <algorithm>
+
+#include "model/unmet.hpp"
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/invariant.hpp"
+#include "sim/kernel/network/network.hpp"
+#include "sim/run/timeline/targets.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+constexpr std::string_view kLabel = "last phase";  // no step has it: labels have no spaces
+
+std::string joined(const std::vector<std::string>& names) {
+  std::string out;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (i != 0) out += i + 1 == names.size() ? " and " : ", ";
+    out += names[i];
+  }
+  return out;
+}
+
+}  // namespace
+
+void LastPhase::on_fact(const FactSource& source, const Fact& fact) {
+  constexpr FactSet kInterests =
+      fact_set<fact::ProcessStarted, fact::ProcessHalted, fact::StorageCorrupt, fact::DiskWiped,
+               fact::RepairFailed, fact::RepairCompleted>();
+  if ((kInterests >> fact.index() & 1U) == 0 || source.node.is_none() || source.twin) return;
+  Past& past = past_[source.node];
+  if (std::holds_alternative<fact::ProcessStarted>(fact)) {
+    past.started = true;
+    past.halted.clear();
+    past.failed.clear();
+  } else if (const auto* halted = std::get_if<fact::ProcessHalted>(&fact)) {
+    past.halted = halted->reason;
+  } else if (std::holds_alternative<fact::StorageCorrupt>(fact)) {
+    past.corrupt = true;
+  } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
+    if (wiped->part == "all") past.corrupt = false;
+  } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
+    past.failed.insert(failed->partition);
+  } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
+    past.failed.erase(completed->partition);
+  }
+}
+
+void LastPhase::begin() {
+  begun_ = true;
+  began_ = quiet_from_ = kernel_.now();
+  if (!schedule_.limits.heal) return;
+  timeline_.take_back_all();
+  const std::vector<Address> hosts =
+      resolve(schedule_.limits.core,
+              {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = kLabel});
+  for (const auto& [node, past] : past_) {
+    const bool named =
+        std::find(hosts.begin(), hosts.end(), kernel_.address_of(node)) != hosts.end();
+    if (named && past.started) core_.push_back(node);
+  }
+  (void)revive();
+}
+
+MonotonicTime LastPhase::quiet_at() const {
+  return std::max(quiet_from_, world_.last_change()) + schedule_.limits.settle_quiet;
+}
+
+bool LastPhase::is_over() {
+  // Without a fact nothing has changed, and a large cluster is not looked at for each event.
+  if (looked_at_ == world_.order()) return false;
+  if (revive()) {
+    quiet_from_ = kernel_.now();
+    return false;
+  }
+  looked_at_ = world_.order();
+  return !somebody_lags() &&
+         std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
+}
+
+bool LastPhase::can_talk(NodeId a, NodeId b) const {
+  if (!schedule_.limits.heal) return false;
+  const auto has_twin = [this](NodeId node) {
+    const std::vector<Address> twins = kernel_.twins_of(node);
+    return std::any_of(twins.begin(), twins.end(), [this](Address t) { return kernel_.is_up(t); });
+  };
+  if (has_twin(a) || has_twin(b)) return false;  // who answers is anybody's guess
+  const Address from = kernel_.address_of(a);
+  const Address to = kernel_.address_of(b);
+  return !kernel_.network().is_cut(from, to) && !kernel_.network().is_cut(to, from);
+}
+
+// By the log of the cluster: a leader applies what it commits at once.
+bool LastPhase::somebody_lags() const {
+  const NodeId leader = world_.leader();
+  if (leader.is_none()) return false;
+  const LogIndex committed = world_.node(leader).applied;
+  return std::any_of(world_.nodes().begin(), world_.nodes().end(), [&](const auto& item) {
+    const auto& [id, node] = item;
+    return node.up && node.member && node.applied < committed && can_talk(leader, id);
+  });
+}
+
+// Starts who is down and may be tried once more.
+bool LastPhase::revive() {
+  bool any = false;
+  for (const NodeId node : core_) {
+    Past& past = past_.at(node);
+    const Address host = kernel_.address_of(node);
+    if (kernel_.is_up(host) || past.tries == kTriesMax) continue;
+    ++past.tries;
+    // Of other systems nobody knows that they replace a node whose disk is lost.
+    const bool wipe = schedule_.cluster.system.name.empty() &&
+                      (past.corrupt || (past.tries == kTriesMax && !past.halted.empty()));
+    if (!kernel_.start(host, {.wipe = wipe ? Wipe::all : Wipe::none})) continue;
+    started_.push_back(to_name(node) + (wipe ? " (on an empty disk)" : ""));
+    any = true;
+  }
+  return any;
+}
+
+bool LastPhase::repairs(NodeId node) const {
+  if (!world_.node(node).repairing.empty()) return true;
+  const std::set<PartitionId>& failed = past_.at(node).failed;
+  return std::any_of(failed.begin(), failed.end(), [&](PartitionId partition) {
+    return partition.value < world_.map().partition_count() && world_.map().owns(node, partition);
+  });
+}
+
+bool LastPhase::is_whole(NodeId node) const {
+  const ShadowNode& shadow = world_.node(node);
+  return shadow.up && shadow.member && !repairs(node);
+}
+
+// A node outside the cluster serves nothing, so no invariant notices it.
+void LastPhase::warn_of_outsiders(RunRecord& record, bool must_recover) const {
+  std::vector<NodeId> outside;
+  for (const auto& [id, node] : world_.nodes()) {
+    const bool fails_anyway = must_recover && std::ranges::binary_search(core_, id);
+    if (node.up && !node.member && !fails_anyway) outside.push_back(id);
+  }
+  if (outside.empty()) return;
+  record.warnings.push_back(list_text(outside) + (outside.size() == 1 ? " is" : " are") +
+                            " up, but not in the cluster at the end of the run");
+}
+
+void LastPhase::finish(RunRecord& record) const {
+  if (!begun_) return;
+  const std::string lost = world_.voters().lost_majority();
+  if (!lost.empty()) {
+    record.warnings.push_back(lost +
+                              ": no leader can be elected again, so recovery is not checked");
+  }
+  const bool must_recover = schedule_.limits.promises && lost.empty();
+  warn_of_outsiders(record, must_recover);
+  if (core_.empty()) return;
+  Transition& row = record.transitions.emplace_back();
+  row.at = began_;
+  row.completed = kernel_.now();
+  row.label = kLabel;
+  row.what = "all faults end";
+  if (!started_.empty()) {
+    row.what += "; " + joined(started_) + (started_.size() == 1 ? " starts" : " start");
+  }
+  row.nodes = world_.snapshots();
+  if (!must_recover) return;
+  for (const NodeId node : core_) {
+    if (is_whole(node)) continue;
+    const ShadowNode& shadow = world_.node(node);
+    const std::string& halted = past_.at(node).halted;
+    const Phrase& lacks = !shadow.up       ? unmet::kCoreDown
+                          : !shadow.member ? unmet::kCoreRemoved
+                                           : unmet::kCoreUnrepaired;
+    std::string after = to_seconds_text(MonotonicTime(kernel_.now() - began_));
+    if (!shadow.up && !halted.empty()) after.insert(0, "(" + halted + ") ");
+    record.unmet.push_back(lacks.text({to_name(node), after}));
+  }
+}
+
+}  // namespace rejoin::sim

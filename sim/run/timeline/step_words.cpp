@@ -1,0 +1,204 @@
+#include "sim/run/timeline/step_words.hpp"
+
+#include <algorithm>
+#include <variant>
+
+#include "model/text/excerpt.hpp"
+#include "model/text/listing.hpp"
+#include "sim/faults/fault.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// Each once.
+std::vector<Key> distinct(std::vector<Key> keys) {
+  // As numbered keys come: key-9 before key-10.
+  const auto is_before = [](const Key& a, const Key& b) {
+    return a.size() != b.size() ? a.size() < b.size() : a < b;
+  };
+  if (!std::ranges::is_sorted(keys, is_before)) std::ranges::stable_sort(keys, is_before);
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  return keys;
+}
+
+std::string list_keys(const std::vector<Key>& keys) {
+  return keys.empty() ? "nothing" : name_ranges(distinct(keys));
+}
+
+// ` (8 keys, 16 operations)`; nothing of one.
+std::string says_how_many(const std::vector<Key>& keys) {
+  if (keys.size() < 2) return {};
+  const std::size_t different = distinct(keys).size();
+  std::string out = " (" + std::to_string(different) + (different == 1 ? " key" : " keys");
+  if (different != keys.size()) out += ", " + std::to_string(keys.size()) + " operations";
+  return out + ")";
+}
+
+bool is_one(const Selectors& who) {
+  using Kind = Selector::Kind;
+  constexpr Kind kOnes[] = {Kind::node,   Kind::leader, Kind::follower,
+                            Kind::member, Kind::owner,  Kind::twin};
+  if (who.size() != 1) return false;
+  const Selector& only = who.front();
+  return std::find(std::begin(kOnes), std::end(kOnes), only.kind) != std::end(kOnes) ||
+         (only.kind == Kind::random && only.count == 1);
+}
+
+// `node-3`, `the leader`, `one of node-1 and node-2`, `some node`.
+std::string says_whom(const trigger::When& when) {
+  if (!when.node.is_none()) return to_name(when.node);
+  if (when.who.empty()) return "some node";
+  Params params;
+  params.set("who", when.who);
+  return (is_one(when.who) ? "" : "one of ") + says_hosts(params, "who");
+}
+
+// What a step that does nothing waited for.
+std::string says(const Trigger& trigger) {
+  using What = trigger::When::What;
+  if (const auto* quiet = std::get_if<trigger::Quiet>(&trigger)) {
+    return "nothing has changed for " + to_text(quiet->length);
+  }
+  const auto* when = std::get_if<trigger::When>(&trigger);
+  if (when == nullptr) return "wait";
+  const std::string node = says_whom(*when);
+  switch (when->what) {
+    case What::removed:
+      return node + " is removed";
+    case What::joined:
+      return node + " has joined";
+    case What::leader:
+      return when->node.is_none() && when->who.empty() ? "there is a leader" : node + " leads";
+    case What::rebalanced:
+      return "partitions are rebalanced";
+    case What::repair_started:
+      return node + " begins to repair";
+    case What::repair_completed:
+      return node + " has repaired a partition";
+    case What::started:
+      return when->text + " has begun";
+    case What::ended:
+      return when->text + " has ended";
+    case What::crashed:
+      return node + " has crashed";
+    case What::halted:
+      return node + " has stopped by itself";
+    case What::storage_corrupt:
+      return node + " finds its disk corrupt";
+    case What::gate_opened:
+      return node + " opens a gate";
+    case What::hook_fired:
+      return "a hook has run on " + node;
+    case What::upgraded:
+      return node + " runs other software";
+    case What::logged:
+      return "a program writes `" + when->text + "`";
+    case What::committed_index:
+      return "entry " + std::to_string(when->count) + " is committed";
+    case What::committed_count:
+      return std::to_string(when->count) + " more entries are committed";
+    case What::sync_requested:
+      return node + " begins its sync " + std::to_string(when->count);
+    case What::sync_completed:
+      return node + " ends its sync " + std::to_string(when->count);
+  }
+  return "wait";
+}
+
+std::string says(const action::Workload& workload) {
+  std::string out = "workload of ";
+  out += workload.operations ? std::to_string(*workload.operations) + " operations"
+                             : to_text(workload.lasts.value_or(Duration{}));
+  out += " on " + list_keys(workload.keys);
+  if (workload.keep) out += ", as far as it is kept";
+  return out;
+}
+
+}  // namespace
+
+std::string words_of(const Step& step) {
+  if (const auto* workload = std::get_if<action::Workload>(&step.action)) return says(*workload);
+  if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
+    return Faults::find(inject->fault)->says(inject->params);
+  }
+  if (const auto* end = std::get_if<action::End>(&step.action)) return "end of " + end->label;
+  const auto* operate = std::get_if<action::Operate>(&step.action);
+  if (operate == nullptr) return says(step.trigger);
+  std::string out;
+  switch (operate->kind) {
+    case OperationKind::write:
+      out = "write ";
+      break;
+    case OperationKind::remove:
+      out = "delete ";
+      break;
+    case OperationKind::read:
+      out = "read ";
+      break;
+    case OperationKind::configure:
+      out = "set ";
+      break;
+    case OperationKind::increment:
+      out = "count " + (operate->value.empty() ? std::string("1") : operate->value) + " on ";
+      break;
+    case OperationKind::add:
+      out = "add " + (operate->value.empty() ? "an element" : excerpt(operate->value)) + " to ";
+      break;
+    case OperationKind::discard:
+      out = "discard " + excerpt(operate->value) + " from ";
+      break;
+  }
+  if (operate->kind == OperationKind::configure) {
+    for (const auto& [name, value] : operate->settings) out += name + "=" + excerpt(value) + " ";
+    out.pop_back();
+  } else {
+    out += list_keys(operate->keys);
+    out += says_how_many(operate->keys);
+  }
+  if (!operate->via.is_none()) out += (operate->direct ? " at " : " via ") + to_name(operate->via);
+  if (!operate->client.is_none()) out += " by " + to_name(operate->client);
+  return out;
+}
+
+// ---- Answers -------------------------------------------------------------------------------
+
+namespace {
+
+constexpr std::array<std::string_view, 5> kAnswers = {"no answer", "acknowledged", "found",
+                                                      "NOT FOUND", "refused"};
+
+constexpr std::size_t place(ResultKind result) {
+  return static_cast<std::size_t>(result);
+}
+
+}  // namespace
+
+void Answers::count(const Operation& operation) {
+  ++by_result_[place(operation.result)];
+}
+
+std::string Answers::words() const {
+  const auto of = [this](ResultKind result) { return by_result_[place(result)]; };
+  std::uint64_t all = 0;
+  for (const std::uint64_t count : by_result_) all += count;
+  const std::uint64_t writes = of(ResultKind::ok);
+  if (writes == all) return {};
+  const bool reads = of(ResultKind::value) + of(ResultKind::not_found) != 0;
+  const bool mixed = writes != 0 && reads;
+  std::string out;
+  for (const ResultKind result : {ResultKind::ok, ResultKind::value, ResultKind::not_found,
+                                  ResultKind::unavailable, ResultKind::none}) {
+    const std::uint64_t count = of(result);
+    const std::string name(kAnswers[place(result)]);
+    if (count == all) return name;
+    const bool failed = result == ResultKind::unavailable || result == ResultKind::none;
+    if (count == 0 || (mixed && !failed)) continue;
+    out += (out.empty() ? "" : ", ") + std::to_string(count) + " ";
+    if (mixed && out.find(" of ") == std::string::npos) out += "of " + std::to_string(all) + " ";
+    out += name;
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,75 @@
+#include "sim/run/timeline/workload.hpp"
+
+#include <algorithm>
+
+namespace rejoin::sim {
+
+namespace {
+
+Consistency level_of(const action::Operate& operate, const ClientOptions& options) {
+  if (operate.level) return *operate.level;
+  return operate.kind == OperationKind::read ? options.read : options.write;
+}
+
+}  // namespace
+
+std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& step,
+                                                                  const action::Operate& operate) {
+  std::map<ClientId, std::vector<OperationRequest>> out;
+  std::size_t i = 0;
+  const auto add = [&](const Key& key, const Value& value) {
+    const ClientId turn(static_cast<std::uint32_t>(i++ % operate.clients) + 1);
+    const ClientId client = operate.client.is_none() ? turn : operate.client;
+    const RequestId id = next_id(client, operate.kind);
+    // Every value written is unique, so that a value that is read names its write.
+    const bool named = operate.kind == OperationKind::write || operate.kind == OperationKind::add;
+    Value otherwise = named                                      ? to_name(id)
+                      : operate.kind == OperationKind::increment ? "1"
+                                                                 : Value{};
+    std::vector<OperationRequest>& its = out[client];
+    its.reserve(operate.keys.size() / operate.clients + 1);
+    its.push_back({.id = id,
+                   .kind = operate.kind,
+                   .key = key,
+                   .value = value.empty() ? std::move(otherwise) : Value(value),
+                   .level = level_of(operate, options_),
+                   .direct = operate.direct,
+                   .via = operate.via,
+                   .pause = operate.every,
+                   .label = step.label});
+  };
+  if (operate.kind == OperationKind::configure) {
+    for (const auto& [name, value] : operate.settings) add(name, value);
+  } else {
+    for (const Key& key : operate.keys) add(key, operate.value);
+  }
+  return out;
+}
+
+OperationRequest Workload::begin(const Load& load, const action::Workload& workload,
+                                 ClientId client, std::uint64_t number) {
+  OperationRequest out = load.request(client, number);
+  out.id = next_id(client, out.kind);
+  const bool reads = out.kind == OperationKind::read;
+  out.level = reads ? workload.read_level.value_or(options_.read)
+                    : workload.write_level.value_or(options_.write);
+  // Padded to its size behind its name, which stays unique, for no name has a point in it.
+  if (out.kind == OperationKind::write) {
+    const std::string name = to_name(out.id);
+    out.value.replace(0, std::min(name.size(), out.value.size()), name);
+  }
+  return out;
+}
+
+void Workload::skip(const Load& load, ClientId client, std::uint64_t number) {
+  (void)next_id(client, load.request(client, number).kind);
+}
+
+// A client that reads first has an id for the read, too.
+RequestId Workload::next_id(ClientId client, OperationKind kind) {
+  std::uint64_t& last = last_n_[client];
+  last += options_.read_first && changes_key(kind) ? 2 : 1;
+  return {.client = client, .n = last};
+}
+
+}  // namespace rejoin::sim

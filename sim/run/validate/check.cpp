@@ -1,0 +1,276 @@
+#include "sim/run/validate/check.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "model/text/listing.hpp"
+#include "sim/faults/fault.hpp"
+#include "sim/invariants/invariant.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/systems/system.hpp"
+#include "sim/run/timeline/workload.hpp"
+#include "sim/run/validate/contradictions.hpp"
+#include "sim/run/validate/value_memory.hpp"
+
+namespace rejoin::sim {
+namespace {
+
+MonotonicTime after(MonotonicTime time, Duration lasts) {
+  return lasts > kForever - time ? kForever : time + lasts;
+}
+
+class Checker {
+ public:
+  explicit Checker(const Schedule& schedule) : schedule_(schedule), system_(system_of(schedule)) {}
+
+  std::vector<Complaint> check() {
+    check_cluster();
+    for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) {
+      const Step& step = schedule_.timeline[s];
+      if (!by_label_.emplace(step.label, s).second) {
+        complain(step, "two steps are labelled " + step.label);
+      }
+    }
+    for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) check_step(s);
+    if (out_.empty()) out_ = contradictions_in(schedule_);
+    return std::move(out_);
+  }
+
+ private:
+  void complain(const Step& step, std::string what, std::string allowed = {}) {
+    out_.push_back({.where = step.where, .what = std::move(what), .allowed = std::move(allowed)});
+  }
+  void complain(std::string what, std::string allowed = {}) {
+    out_.push_back({.where = {}, .what = std::move(what), .allowed = std::move(allowed)});
+  }
+
+  void check_cluster() {
+    if (schedule_.cluster.nodes == 0) complain("a cluster has at least one node");
+    if (schedule_.cluster.founders > schedule_.cluster.nodes) complain("more founders than nodes");
+    for (Complaint& each : system_->complaints()) out_.push_back(std::move(each));
+    for (const std::string& name : schedule_.check) {
+      const InvariantSpec* const spec = Invariants::find(name);
+      if (spec == nullptr) {
+        complain("unknown invariant " + name);
+      } else if (!is_shown(*spec)) {
+        complain(
+            name + " judges what " + words_of(schedule_.cluster.system) + " does not show",
+            "an invariant that goes by what clients are told, by `claim`, or by what is stored");
+      }
+    }
+    for (const auto& [name, params] : schedule_.check_params) check_invariant(name, params);
+  }
+
+  [[nodiscard]] bool is_shown(const InvariantSpec& spec) const {
+    const FactSet publishes = system_->publishes();
+    if (publishes == ~FactSet{0}) return true;
+    const auto given = schedule_.check_params.find(std::string(spec.name));
+    const Params params =
+        given == schedule_.check_params.end() ? default_params(spec.params) : given->second;
+    return params.all().size() != spec.params.size() ||  // told below
+           (spec.make(params)->interests() & ~publishes) == 0;
+  }
+
+  // Complete, nothing else, and of the types that are declared (which defaults show).
+  void check_invariant(const std::string& name, const Params& params) {
+    const auto& chosen = schedule_.check;
+    if (std::find(chosen.begin(), chosen.end(), name) == chosen.end()) {
+      return complain("parameters of " + name + ", which is not to be checked");
+    }
+    const InvariantSpec* spec = Invariants::find(name);
+    if (spec == nullptr) return;  // told above
+    const Params defaults = default_params(spec->params);
+    std::set<std::string> unknown;
+    for (const auto& [param, value] : params.all()) unknown.insert(param);
+    std::set<std::string> declared;
+    for (const ParamSpec& param : spec->params) declared.insert(normal_name(param.name));
+    for (const std::string& called : declared) {
+      const auto given = params.all().find(called);
+      const auto usual = defaults.all().find(called);
+      if (given == params.all().end()) {
+        complain(name + " lacks its parameter " + called);
+      } else if (usual != defaults.all().end() && given->second.index() != usual->second.index()) {
+        complain("the parameter " + called + " of " + name + " is of another type");
+      }
+      unknown.erase(called);
+    }
+    for (const std::string& param : unknown) complain(name + " has no parameter " + param);
+  }
+
+  void check_step(std::size_t s) {
+    const Step& step = schedule_.timeline[s];
+    for (Complaint& each : system_->complaints(step)) out_.push_back(std::move(each));
+    if (const auto* when = std::get_if<trigger::When>(&step.trigger)) check_when(step, *when);
+    if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
+      check_fault(step, *inject);
+    } else if (const auto* end = std::get_if<action::End>(&step.action)) {
+      check_end(s, *end);
+    } else if (const auto* operate = std::get_if<action::Operate>(&step.action)) {
+      if (operate->clients == 0 || operate->clients > schedule_.cluster.clients) {
+        complain(step, "the cluster has " + std::to_string(schedule_.cluster.clients) + " clients");
+      }
+      if (operate->client.value > schedule_.cluster.clients) {
+        complain(step, "there is no " + to_name(operate->client) + ": the cluster has " +
+                           std::to_string(schedule_.cluster.clients) + " clients");
+      }
+      if (!operate->client.is_none() && operate->clients != 1) {
+        complain(step, "either one client is named, or several take turns");
+      }
+      if (operate->direct && operate->via.is_none()) complain(step, "a direct read names its node");
+    } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
+      if (auto problem = problem_of(*workload)) complain(step, *std::move(problem));
+      if (workload->clients > schedule_.cluster.clients) {
+        complain(step, "the cluster has " + std::to_string(schedule_.cluster.clients) + " clients");
+      }
+    }
+  }
+
+  void check_when(const Step& step, const trigger::When& when) {
+    using What = trigger::When::What;
+    const bool of_members =
+        when.what == What::removed || when.what == What::joined || when.what == What::leader;
+    for (const Selector& each : when.who) {
+      if (each.kind == Selector::Kind::twin && of_members) {
+        complain(step, "a twin is no member of its own, and never leads its node's cluster");
+      }
+    }
+    if (when.what != What::started && when.what != What::ended) return;
+    const auto found = by_label_.find(when.text);
+    if (found == by_label_.end()) return complain(step, "no step has the label " + when.text);
+    if (when.what == What::ended) (void)ending_fault(step, found->second);
+  }
+
+  void check_fault(const Step& step, const action::Inject& inject) {
+    const FaultSpec* const fault = Faults::find(inject.fault);
+    if (fault == nullptr) return complain(step, "unknown fault " + inject.fault);
+    for (const ParamSpec& spec : fault->params) {
+      if (inject.params.has(spec.name)) continue;
+      return complain(step, inject.fault + " lacks its parameter " + std::string(spec.name));
+    }
+    if (inject.lasts && !fault->ends) {
+      complain(step, inject.fault + " does not last: it has no end to be given a duration to",
+               "drop `for`");
+    }
+    if (fault->needs_disk && names_client(*fault, inject.params)) {
+      complain(step, inject.fault + " needs a disk, and clients have none",
+               "name nodes; `nodes` is all of them");
+    }
+    if (fault->of_nodes && names_client(*fault, inject.params)) {
+      complain(step, inject.fault + " is for nodes: a client that stops forgets what it was to do",
+               "name nodes; `isolate` cuts a client off");
+    }
+    if (fault->problem == nullptr) return;
+    if (auto problem = fault->problem(inject.params, schedule_)) complain(step, problem->says);
+  }
+
+  // Whether the step is a fault that ends; complains about `of`, which assumes it.
+  bool ending_fault(const Step& of, std::size_t s) {
+    const Step& step = schedule_.timeline[s];
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    const FaultSpec* const fault = inject == nullptr ? nullptr : Faults::find(inject->fault);
+    if (inject == nullptr) {
+      complain(of, "step " + step.label + " injects no fault that could end");
+    } else if (fault != nullptr && !fault->ends) {
+      complain(of, inject->fault + " of step " + step.label + " does not last: it has no end");
+    }
+    return fault != nullptr && fault->ends;
+  }
+
+  void check_end(std::size_t s, const action::End& end) {
+    const Step& step = schedule_.timeline[s];
+    const auto found = by_label_.find(end.label);
+    if (found == by_label_.end()) return complain(step, "no step has the label " + end.label);
+    if (!ending_fault(step, found->second)) return;
+    const Step& fault = schedule_.timeline[found->second];
+    const auto* const begins = std::get_if<trigger::At>(&fault.trigger);
+    const auto* const ends = std::get_if<trigger::At>(&step.trigger);
+    const auto& lasts = std::get<action::Inject>(fault.action).lasts;
+    const bool early =
+        begins != nullptr && ends != nullptr ? ends->time <= begins->time : s < found->second;
+    if (early && (begins == nullptr || ends != nullptr)) {
+      complain(step, "the fault of step " + end.label + " begins only after this ends it",
+               "end it later than it begins");
+    } else if (begins != nullptr && ends != nullptr && lasts &&
+               ends->time > after(begins->time, *lasts)) {
+      complain(step,
+               "the fault of step " + end.label + " is over by then: it lasts " + to_text(*lasts) +
+                   " from " + to_seconds_text(begins->time) + " on",
+               "end it earlier, or drop its `for`");
+    }
+  }
+
+  static bool names_client(const FaultSpec& fault, const Params& params) {
+    for (const ParamSpec& spec : fault.params) {
+      if (spec.type != ParamType::hosts) continue;
+      for (const Selector& host : params.get<Selectors>(spec.name)) {
+        using Kind = Selector::Kind;
+        if (host.kind == Kind::client || host.kind == Kind::clients || host.kind == Kind::all) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  const Schedule& schedule_;
+  const std::unique_ptr<System> system_;
+  std::map<std::string, std::size_t> by_label_;
+  std::vector<Complaint> out_;
+};
+
+std::string memory_text(std::uint64_t bytes) {
+  if (bytes >> 30U == 0) return grouped(bytes >> 20U) + " MiB";
+  const std::uint64_t tenths = ((bytes >> 20U) * 10 + 512) >> 10U;
+  return grouped(tenths / 10) + (tenths < 1'000 ? "." + std::to_string(tenths % 10) : "") + " GiB";
+}
+
+}  // namespace
+
+std::string to_clause(const MemoryLimit& limit) {
+  return std::string(limit.of) + " " + memory_text(limit.bytes);
+}
+
+std::optional<Complaint> lack_of_memory(const Schedule& schedule, const MemoryLimit& limit) {
+  const std::unique_ptr<System> system = system_of(schedule);
+  const std::uint64_t bytes = system->memory_bytes();
+  if (bytes <= limit.bytes) {
+    // An external system, which has no estimate for its nodes, stores values in its own way.
+    const std::uint32_t copies =
+        bytes == 0 ? 0 : std::min(schedule.node.partitioning.replication, schedule.cluster.nodes);
+    const ValueMemory values = value_memory(schedule, copies, limit.bytes - bytes);
+    if (values.largest == nullptr || values.bytes <= limit.bytes - bytes) return std::nullopt;
+    return Complaint{
+        .where = values.largest->where,
+        .what = "the values of this scenario (" + memory_text(values.written_bytes) + " in " +
+                grouped(values.writes) + " writes) need about " +
+                memory_text(bytes + values.bytes) + " of memory, and " + to_clause(limit),
+        .allowed =
+            "lower `value-size`, or the number of operations or keys; the history keeps "
+            "each value that is written or read, and each replica stores its own copy"};
+  }
+  return Complaint{.where = {},
+                   .what = grouped(std::uint64_t{schedule.cluster.nodes}) + " nodes with " +
+                           grouped(std::uint64_t{schedule.node.partitioning.partitions}) +
+                           " partitions need about " + memory_text(bytes) + " of memory, and " +
+                           to_clause(limit),
+                   .allowed =
+                       "lower cluster.nodes or cluster.partitions; with faults, memory grows with "
+                       "the square of the nodes"};
+}
+
+std::vector<Complaint> complaints_about(const Schedule& schedule) {
+  return Checker(schedule).check();
+}
+
+std::vector<std::string> check_schedule(const Schedule& schedule) {
+  std::vector<std::string> out;
+  for (const Complaint& each : complaints_about(schedule)) {
+    out.push_back((each.where.empty() ? "" : each.where + ": ") + each.what +
+                  (each.allowed.empty() ? "" : " (" + each.allowed + ")"));
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,182 @@
+#include "sim/run/validate/doubts.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "model/text/listing.hpp"
+#include "protocols/partitioning/placement.hpp"
+#include "protocols/sync/mechanism.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+template <class Predicate>
+bool any_mechanism(const Schedule& schedule, Predicate predicate) {
+  const auto& chosen = schedule.node.sync.mechanisms;
+  return std::any_of(chosen.begin(), chosen.end(), [&](const SyncOptions::Mechanism& each) {
+    const MechanismSpec* const spec = Mechanisms::find(each.name);
+    return spec != nullptr && predicate(*spec, each.params);
+  });
+}
+
+void add_gate(const Schedule& schedule, std::vector<std::string>& out) {
+  if (schedule.node.sync.gate == GateMode::open) return;
+  const bool waits = any_mechanism(schedule, [](const MechanismSpec& spec, const Params& params) {
+    return spec.repairs != nullptr && spec.repairs(params);
+  });
+  if (waits) return;
+  out.emplace_back(
+      "`gate` has no effect: no mechanism of `sync` repairs a node that returns or gains a "
+      "partition, so it opens at once");
+}
+
+// The delays are each for one rule.
+void add_delays(const StoreOptions& store, std::vector<std::string>& out) {
+  const StoreOptions usual;
+  const auto add = [&](TombstoneRule rule, const char* key, bool changed, const char* name) {
+    if (!changed || store.tombstones == rule) return;
+    out.push_back("`tombstones." + std::string(key) + "` is for rule " + name +
+                  ", and another rule is set");
+  };
+  add(TombstoneRule::grace, "grace", store.tombstone_grace != usual.tombstone_grace, "grace");
+  add(TombstoneRule::after_repair, "repair-delay",
+      store.tombstone_repair_delay != usual.tombstone_repair_delay, "after-repair");
+  add(TombstoneRule::all_ack, "ack-delay", store.tombstone_ack_delay != usual.tombstone_ack_delay,
+      "all-ack");
+}
+
+void add_tombstones(const Schedule& schedule, std::vector<std::string>& out) {
+  const StoreOptions& store = schedule.node.store;
+  add_delays(store, out);
+  if (store.tombstones == TombstoneRule::keep || store.tombstones == TombstoneRule::none) return;
+  if (store.versions == VersionScheme::none) {
+    out.emplace_back(
+        "`tombstones` are kept for ever: without `versions` nobody can tell a forgotten one from "
+        "one that never came");
+    return;
+  }
+  // Who has only taken does not know what the other lacks.
+  const bool gives = any_mechanism(schedule, [](const MechanismSpec&, const Params& params) {
+    return params.has("direction") && params.get<std::string>("direction") != "pull";
+  });
+  if (store.tombstones != TombstoneRule::after_repair || gives) return;
+  out.emplace_back(
+      "`tombstones` are kept for ever: rule after-repair waits for comparisons that give others "
+      "what they lack (direction both or push), and no mechanism of `sync` makes any");
+}
+
+// What puts one value in place of another without knowing which is newer.
+void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
+  const auto& chosen = schedule.node.sync.mechanisms;
+  const bool copies = std::any_of(chosen.begin(), chosen.end(),
+                                  [](const auto& each) { return each.name == "hook-copy"; });
+  for (const SyncOptions::Mechanism& each : chosen) {
+    const MechanismSpec* const spec = Mechanisms::find(each.name);
+    const bool merges =
+        spec != nullptr &&
+        std::any_of(spec->conditions.begin(), spec->conditions.end(),
+                    [](const Condition& takes) { return takes.name == "versions"; });
+    if (!merges) continue;
+    if (schedule.node.store.versions == VersionScheme::none) {
+      out.push_back("`" + each.name +
+                    "` merges by version, and there are none, so what it fetches replaces newer "
+                    "data, too: set `versions: timestamp`, or a better one");
+    } else if (copies) {
+      out.push_back("`hook-copy` overwrites what `" + each.name + "` has merged by version");
+    }
+  }
+}
+
+// The sites that fail as a whole at one level of the topology.
+struct FailureDomains {
+  std::map<std::uint32_t, const TopologyOptions::Site*> of_node;  // lacks nodes without a site
+  std::size_t count = 0;  // a node without a site counts as one
+};
+
+// The domain of a node is the outermost site around it that is no larger than `level`, or else the
+// site that lists it.
+FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind level) {
+  using Site = TopologyOptions::Site;
+  std::map<std::string, const Site*> by_name;
+  for (const Site& site : schedule.topology.sites) by_name[site.name] = &site;
+  FailureDomains out;
+  std::set<std::string> names;
+  for (const Site& site : schedule.topology.sites) {
+    const Site* domain = &site;
+    for (auto above = by_name.find(domain->within);
+         above != by_name.end() && above->second->kind >= level &&
+         above->second->kind < domain->kind;
+         above = by_name.find(domain->within)) {
+      domain = above->second;
+    }
+    for (const Address host : site.hosts) {
+      if (host.value < 1 || host.value > schedule.cluster.nodes) continue;
+      out.of_node[host.value] = domain;
+      names.insert(domain->name);
+    }
+  }
+  out.count = names.size() + schedule.cluster.nodes - out.of_node.size();
+  return out;
+}
+
+// Empty if every partition spans as many domains as it can.
+std::string crowding_in(const PartitionMap& map, const FailureDomains& domains) {
+  std::uint64_t crowded = 0;
+  std::string example;
+  std::size_t most = 0;
+  for (std::uint32_t p = 0; p < map.partition_count(); ++p) {
+    const std::vector<NodeId>& owners = map.owners[p];
+    std::map<std::string, std::size_t> copies;
+    std::size_t spanned = 0;
+    for (const NodeId owner : owners) {
+      const auto domain = domains.of_node.find(owner.value);
+      if (domain == domains.of_node.end() || ++copies[domain->second->name] == 1) ++spanned;
+    }
+    if (spanned >= std::min(owners.size(), domains.count)) continue;
+    ++crowded;
+    for (const auto& [site, count] : copies) {
+      if (count <= most) continue;
+      most = count;
+      example = to_name(PartitionId(p)) + " has " + std::to_string(count) + " of its " +
+                std::to_string(owners.size()) + " copies in `" + site + "`";
+    }
+  }
+  if (crowded == 0) return {};
+  return grouped(crowded) + " of " + grouped(std::uint64_t{map.partition_count()}) +
+         " partitions span fewer sites than they could (" + example + ")";
+}
+
+}  // namespace
+
+// A placement does not receive the topology, but a plugin may know it by node ids: so check the
+// map.
+std::optional<std::string> placement_warning(const Schedule& schedule) {
+  if (schedule.topology.sites.empty() || !schedule.cluster.system.name.empty()) return std::nullopt;
+  std::vector<NodeId> nodes;
+  for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes.emplace_back(n);
+  const PartitioningOptions& options = schedule.node.partitioning;
+  const auto map = make_map(Epoch{}, options, std::move(nodes));
+  if (!map) return std::nullopt;
+  using Kind = TopologyOptions::Kind;
+  for (const Kind level : {Kind::region, Kind::zone, Kind::rack}) {
+    const std::string crowding = crowding_in(*map, failure_domains(schedule, level));
+    if (crowding.empty()) continue;
+    return "placement `" + options.placement + "` ignores zones: " + crowding +
+           ", so the loss of one site can make keys unavailable or lose them";
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> doubts_about(const Schedule& schedule) {
+  std::vector<std::string> out;
+  add_blind(schedule, out);
+  add_gate(schedule, out);
+  add_tombstones(schedule, out);
+  if (auto warning = placement_warning(schedule)) out.push_back(*std::move(warning));
+  return out;
+}
+
+}  // namespace rejoin::sim
