@@ -13,7 +13,7 @@
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/explore/findings.hpp"
-#include "sim/scenario/tree.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::app {
 namespace explaining {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "sim/app/commands.hpp"
-#include "sim/scenario/text.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::app {
 

@@ -20,7 +20,7 @@
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/metrics/metrics.hpp"
-#include "sim/scenario/selectors.hpp"
+#include "sim/scenario/format/selectors.hpp"
 
 namespace rejoin::app {
 

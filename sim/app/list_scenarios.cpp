@@ -8,9 +8,9 @@
 #include "sim/app/load.hpp"
 #include "sim/app/terminal.hpp"
 #include "sim/scenario/builtin.hpp"
-#include "sim/scenario/mistaken_file.hpp"
+#include "sim/scenario/hints/mistaken_file.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/scenario/text.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::app {
 

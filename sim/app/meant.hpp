@@ -5,7 +5,7 @@
 #include <string>
 
 #include "model/params.hpp"
-#include "sim/scenario/respell.hpp"
+#include "sim/scenario/hints/respell.hpp"
 
 namespace rejoin::app {
 

@@ -9,7 +9,7 @@
 #include "sim/app/results_folder.hpp"
 #include "sim/explore/findings.hpp"
 #include "sim/scenario/builtin.hpp"
-#include "sim/scenario/tree.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::app {
 

@@ -1,5 +1,5 @@
 // `rejoin schema`: what editors know of scenario files.
-#include "sim/scenario/schema.hpp"
+#include "sim/scenario/format/schema.hpp"
 
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"

@@ -5,7 +5,7 @@
 
 #include "model/params.hpp"
 #include "sim/app/load.hpp"
-#include "sim/scenario/schema.hpp"
+#include "sim/scenario/format/schema.hpp"
 
 namespace rejoin::app {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/explore/guide.hpp"
-#include "sim/scenario/tree.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::sim {
 

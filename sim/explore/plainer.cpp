@@ -6,7 +6,7 @@
 
 #include "sim/explore/reductions.hpp"
 #include "sim/faults/fault.hpp"
-#include "sim/scenario/fields.hpp"
+#include "sim/scenario/format/fields.hpp"
 
 namespace rejoin::sim {
 

@@ -12,10 +12,10 @@
 #include "sim/explore/reductions.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/verdict.hpp"
-#include "sim/scenario/fields.hpp"
-#include "sim/scenario/pick.hpp"
-#include "sim/scenario/read.hpp"
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/format/fields.hpp"
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/format/write.hpp"
+#include "sim/scenario/yaml/pick.hpp"
 
 namespace rejoin::sim {
 

@@ -10,7 +10,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/verify/canonical.hpp"
-#include "sim/scenario/fields.hpp"
+#include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {

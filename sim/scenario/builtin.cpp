@@ -6,7 +6,7 @@
 #include "sim/scenario/builtin_data.hpp"
 #include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/path.hpp"
-#include "sim/scenario/text.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 

@@ -10,9 +10,9 @@
 
 #include "model/params.hpp"
 #include "sim/scenario/builtin.hpp"
-#include "sim/scenario/mistaken_file.hpp"
-#include "sim/scenario/respell.hpp"
-#include "sim/scenario/yaml.hpp"
+#include "sim/scenario/hints/mistaken_file.hpp"
+#include "sim/scenario/hints/respell.hpp"
+#include "sim/scenario/yaml/yaml.hpp"
 
 namespace rejoin::sim {
 

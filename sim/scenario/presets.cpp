@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "model/params.hpp"
-#include "sim/scenario/merge.hpp"
-#include "sim/scenario/yaml.hpp"
+#include "sim/scenario/yaml/merge.hpp"
+#include "sim/scenario/yaml/yaml.hpp"
 
 namespace rejoin::sim {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/tree.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::sim {
 

@@ -6,15 +6,15 @@
 #include <utility>
 
 #include "sim/scenario/builtin.hpp"
-#include "sim/scenario/merge.hpp"
+#include "sim/scenario/format/print.hpp"
+#include "sim/scenario/format/read.hpp"
 #include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/path.hpp"
-#include "sim/scenario/pick.hpp"
 #include "sim/scenario/presets.hpp"
-#include "sim/scenario/print.hpp"
-#include "sim/scenario/read.hpp"
-#include "sim/scenario/tree.hpp"
-#include "sim/scenario/yaml.hpp"
+#include "sim/scenario/yaml/merge.hpp"
+#include "sim/scenario/yaml/pick.hpp"
+#include "sim/scenario/yaml/tree.hpp"
+#include "sim/scenario/yaml/yaml.hpp"
 
 namespace rejoin::sim {
 

@@ -38,7 +38,7 @@ struct Diagnostic {
 
 using Diagnostics = std::vector<Diagnostic>;
 
-struct Tree;  // sim/scenario/tree.hpp
+struct Tree;  // sim/scenario/yaml/tree.hpp
 
 struct Override {
   std::string path;   // timeline.T4.after

@@ -8,8 +8,8 @@
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
-#include "sim/scenario/nemesis.hpp"
-#include "sim/scenario/nemesis_hosts.hpp"
+#include "sim/scenario/nemesis/hosts.hpp"
+#include "sim/scenario/nemesis/nemesis.hpp"
 #include "support.hpp"
 
 namespace nemesis_test {

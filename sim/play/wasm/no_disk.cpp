@@ -1,5 +1,5 @@
 // sim/scenario/on_disk.hpp in a page, which has the built-in scenarios and no other file.
-#include "sim/scenario/mistaken_file.hpp"
+#include "sim/scenario/hints/mistaken_file.hpp"
 #include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/path.hpp"
 

@@ -37,7 +37,7 @@ wasm_library(rejoin_play sim/play *)
 # Small rather than fast: they take little of a replay.
 target_compile_options(rejoin_scenario PRIVATE -Oz)
 target_compile_options(rejoin_explore PRIVATE -Oz)
-set_source_files_properties(sim/scenario/yaml.cpp PROPERTIES COMPILE_OPTIONS -fexceptions)
+set_source_files_properties(sim/scenario/yaml/yaml.cpp PROPERTIES COMPILE_OPTIONS -fexceptions)
 
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.cpp)
 add_executable(engine.wasm ${sources})

@@ -12,7 +12,7 @@
 
 #include "model/check.hpp"
 #include "sim/play/wasm/page.hpp"
-#include "sim/scenario/yaml_error.hpp"
+#include "sim/scenario/yaml/yaml_error.hpp"
 
 namespace {
 

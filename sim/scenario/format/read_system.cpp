@@ -1,0 +1,142 @@
+// `cluster.system`: what runs on the nodes, and what else a file may say of it.
+#include <algorithm>
+
+#include "sim/scenario/builtin.hpp"
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/format/system_value.hpp"
+#include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/path.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// Text parameters that a file may also write as a list, or headers as a map.
+bool takes_lines(std::string_view system, std::string_view param) {
+  const std::string name = normal_name(param);
+  return system == "program" && (name == "headers" || name == "acknowledged" ||
+                                 name == "not_found" || name == "definitely_failed");
+}
+
+// One line for each item, or `key: value` for each entry.
+Tree as_lines(const Entry& param, Problems& problems) {
+  const Tree& value = param.value;
+  const bool is_headers = same_name(param.key, "headers");
+  if (!value.is_list() && !(is_headers && value.is_map() && !is_pick(value))) return value;
+  Tree out = make_scalar("", value.mark);
+  out.quoted = true;
+  const auto add = [&](const std::string& prefix, const Tree& item) {
+    if (!item.is_scalar() || item.text.find('\n') != std::string::npos) {
+      problems.add(item.mark, "each item of `" + param.key + "` must be one line of text",
+                   is_headers ? "put it in quotes" : "");
+    }
+    out.text += (out.text.empty() ? "" : "\n") + prefix + item.text;
+  };
+  for (const Tree& item : value.items) add("", item);
+  for (const Entry& entry : value.entries) {
+    if (is_ignored(entry.key)) {
+      problems.add(entry.mark, "a key that starts with `x-` is a comment, and would not be sent",
+                   "start the name of the header with `X-`");
+    }
+    add(entry.key + ": ", entry.value);
+  }
+  if (out.text.empty()) out.text = "none";
+  return out;
+}
+
+}  // namespace
+
+void ScheduleReader::read_system(const Tree& value) {
+  const Tree system = flat_system(value, vocabulary_);
+  const std::vector<std::string> known = names_of(vocabulary_.systems);
+  if (!system.is_map() || system.entries.empty() || is_pick(system)) {
+    if (system.is_scalar()) {
+      problems_.add(value.mark, "unknown system `" + value.text + "`",
+                    known_hint(value.text, known));
+    } else {
+      wrong(value, "system", "the name of a system, or a map of it to its parameters");
+    }
+    return;
+  }
+  const Entry& named = system.entries.front();
+  const Vocabulary::Plugin* const plugin = find_plugin(vocabulary_.systems, named.key);
+  if (plugin == nullptr) {
+    problems_.add(named.mark, "unknown system `" + named.key + "`", known_hint(named.key, known));
+    return;
+  }
+  Tree params = make_map({}, system.mark);
+  const Tree* settings = nullptr;
+  if (named.value.kind != Tree::Kind::null) {
+    if (plugin->params.empty()) {
+      wrong(named.value, plugin->name, "no parameters");
+    } else {
+      params.entries.push_back(
+          {std::string(plugin->params.front().name), named.value.mark, named.value});
+    }
+  }
+  for (const Entry& entry : system.entries) {
+    if (&entry == &named) continue;
+    if (plugin->takes_settings && normal_name(entry.key) == "settings") {
+      settings = &entry.value;
+    } else if (takes_lines(plugin->name, entry.key)) {
+      params.entries.push_back({entry.key, entry.mark, as_lines(entry, problems_)});
+    } else {
+      params.entries.push_back(entry);
+    }
+  }
+  SystemOptions& out = schedule_.cluster.system;
+  out.name = plugin->name;
+  out.params = read_params(params, *plugin, named.mark, false);
+  if (settings != nullptr && want_map(*settings, "settings")) {
+    for (const Entry& entry : settings->entries) {
+      if (is_ignored(entry.key)) continue;
+      if (const auto text = read_as<std::string>(entry.value, entry.key, ParamType::text)) {
+        out.settings.insert_or_assign(entry.key, *text);
+      }
+    }
+  }
+  if (!problems_.empty() || !plugin->problem) return;
+  if (const auto problem = plugin->problem(out.params, schedule_)) {
+    problems_.add(named.mark, "`" + plugin->name + "`: " + problem->says);
+  }
+}
+
+// A folder that a file names is beside the file; an override is beside the scenario. A scenario
+// that travels in the program lies nowhere: then it is where the program was started.
+std::string ScheduleReader::folder_at(const Mark& mark, const std::string& given) const {
+  const auto is_file = [](const Mark& each) {
+    return each.source != nullptr && !each.source->file.starts_with("--");
+  };
+  const Mark& at = is_file(mark) ? mark : home_;
+  std::string path = file_beside(is_file(at) ? at.source->file : "", given);
+  if (is_builtin(path)) path = given;
+  return normal_path(absolute_path(path));
+}
+
+// What is about the built-in node, where another system runs in its place: nobody would hear of it.
+void ScheduleReader::check_system(const Tree& file) {
+  if (schedule_.cluster.system.name.empty()) return;
+  const auto refuse = [this](const Entry& entry, const std::string& key) {
+    problems_.add(entry.mark,
+                  "`" + key + "` is for the built-in node, and `cluster.system` runs " +
+                      schedule_.cluster.system.name + " in its place",
+                  "drop it");
+  };
+  for (const Entry& entry : file.entries) {
+    const std::string key = normal_name(entry.key);
+    const bool is_none = key == "sync" && entry.value.is_scalar() && entry.value.text == "none";
+    if (is_none) continue;
+    if (key == "profile" && schedule_.profile == "clusterkit") refuse(entry, entry.key);
+    if (is_of_builtin_node("", key) || is_of_builtin_node(key, "")) {
+      const bool has_parts = key == "cluster" || key == "client";
+      if (!has_parts) refuse(entry, entry.key);
+      for (const Entry& part : entry.value.entries) {
+        if (has_parts && !is_ignored(part.key) && is_of_builtin_node(key, part.key)) {
+          refuse(part, entry.key + "." + part.key);
+        }
+      }
+    }
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,280 @@
+// Where hosts are: sites, what holds them, the links between them.
+#include <algorithm>
+#include <numeric>
+
+#include "model/distribution.hpp"
+#include "model/text/lookalikes.hpp"
+#include "sim/scenario/format/read.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+using Site = TopologyOptions::Site;
+using Link = TopologyOptions::Link;
+
+std::vector<std::string> names_of(const std::vector<Site>& sites) {
+  std::vector<std::string> out;
+  for (const Site& site : sites) out.push_back(site.name);
+  return out;
+}
+
+std::optional<std::size_t> index_of(const std::vector<Site>& sites, std::string_view name) {
+  const auto at =
+      std::find_if(sites.begin(), sites.end(), [&](const Site& site) { return site.name == name; });
+  if (at == sites.end()) return std::nullopt;
+  return static_cast<std::size_t>(at - sites.begin());
+}
+
+bool joins(const Link& link, std::string_view a, std::string_view b) {
+  return (link.a == a && link.b == b) || (link.a == b && link.b == a);
+}
+
+// Which sites are joined, whatever the way.
+class Groups {
+ public:
+  explicit Groups(std::size_t sites) : parents_(sites) {
+    std::iota(parents_.begin(), parents_.end(), std::size_t{0});
+  }
+  [[nodiscard]] std::size_t find(std::size_t site) const {
+    while (parents_[site] != site) site = parents_[site];
+    return site;
+  }
+  void join(std::size_t a, std::size_t b) { parents_[find(a)] = find(b); }
+
+ private:
+  std::vector<std::size_t> parents_;
+};
+
+// Sites that links without delay join: each to its holder, unless that link was declared.
+Groups joined_for_free(const TopologyOptions& topology) {
+  Groups out(topology.sites.size());
+  for (std::size_t s = 0; s < topology.sites.size(); ++s) {
+    const Site& site = topology.sites[s];
+    const auto holder = index_of(topology.sites, site.within);
+    const bool declared =
+        std::any_of(topology.links.begin(), topology.links.end(),
+                    [&](const Link& link) { return joins(link, site.name, site.within); });
+    if (holder && !declared) out.join(s, *holder);
+  }
+  return out;
+}
+
+std::string name_of(TopologyOptions::Kind kind) {
+  return std::string(kSiteKinds.at(static_cast<std::size_t>(kind)));
+}
+
+}  // namespace
+
+// Links name sites, so the sites are read first.
+const Form<TopologyOptions> ScheduleReader::kTopology = {
+    {"sites", "sites", nullptr},
+    {"links", "site-links", nullptr},
+};
+
+void ScheduleReader::read_topology(const Tree& topology) {
+  if (!want_map(topology, "topology")) return;
+  read_form(topology, "`topology`", kTopology, schedule_.topology);
+  const Tree nothing = make_list({});
+  const Tree* sites = topology.find("sites");
+  if (sites == nullptr || !want_map(*sites, "sites")) sites = &nothing;
+  const Tree* links = topology.find("links");
+  if (links == nullptr) links = &nothing;
+  if (!links->is_list()) wrong(*links, "links", "a list of { between: [site, site], latency }");
+  for (const Entry& entry : sites->entries) {
+    if (!is_ignored(entry.key)) read_site(entry);
+  }
+  check_site_tree(*sites);
+  for (const Tree& item : links->items) read_site_link(item);
+  check_site_links(*sites, *links);
+}
+
+// ---- Sites ---------------------------------------------------------------------------------
+
+const Form<TopologyOptions::Site> ScheduleReader::kSite = {
+    {"kind", "site-kind", by<&Self::read_site_kind>},
+    {"within", "string", into<&Site::within>, "the site that holds it"},
+    {"nodes", "strings", by<&Self::read_site_hosts>, "node-1, or node-1..node-50, or a list"},
+    {"clients", "strings", by<&Self::read_site_hosts>, "client-1, or client-1..client-5"},
+};
+
+void ScheduleReader::read_site_kind(const Tree& value, TopologyOptions::Site& site) {
+  site.kind = read_enum<TopologyOptions::Kind>(value, "kind", kSiteKinds).value_or(site.kind);
+}
+
+void ScheduleReader::read_site(const Entry& entry) {
+  Site site{.name = entry.key};
+  if (const auto odd = find_lookalike(entry.key); odd && !odd->of_script && !written_here_) {
+    notes_.insert(to_text(entry.mark) + ": the site `" + entry.key + "` has " + odd->name);
+  }
+  const Tree& value = entry.value;
+  if (!value.is_map()) {
+    read_site_hosts(entry, site);
+  } else if (is_pick(value)) {
+    return wrong(value, entry.key, "a map");
+  }
+  read_form(value, "a site", kSite, site);
+  std::sort(site.hosts.begin(), site.hosts.end());
+  schedule_.topology.sites.push_back(std::move(site));
+}
+
+// Names, and ranges of them such as node-1..node-50.
+void ScheduleReader::read_site_hosts(const Entry& entry, Site& site) {
+  const auto& [name, mark, value] = entry;
+  const std::string key = normal_name(name);
+  const auto wanted = key == "nodes"     ? "nodes such as node-1, or node-1..node-50"
+                      : key == "clients" ? "clients such as client-1, or client-1..client-5"
+                                         : "a map, or hosts such as node-1, or node-1..node-50";
+  if (!value.is_list() && !value.is_scalar()) return wrong(value, name, wanted);
+  for (const Tree& item : one_or_many(value)) {
+    if (!item.is_scalar()) {
+      wrong(item, name, wanted);
+      continue;
+    }
+    const std::size_t dots = item.text.find("..");
+    const auto first = read_address(make_scalar(item.text.substr(0, dots), item.mark), name);
+    const auto last = dots == std::string::npos
+                          ? first
+                          : read_address(make_scalar(item.text.substr(dots + 2), item.mark), name);
+    if (!first || !last) continue;
+    const bool clients = is_client(*first);
+    if (first->is_none() || is_client(*last) != clients || *last < *first ||
+        (key == "nodes" && clients) || (key == "clients" && !clients)) {
+      wrong(item, name, wanted);
+      continue;
+    }
+    for (Address host = *first; host <= *last; host = host.next()) {
+      const auto [at, is_new] = site_of_.emplace(host, site.name);
+      if (is_new) {
+        site.hosts.push_back(host);
+      } else {
+        problems_.add(item.mark, to_name(host) + " is in `" + at->second + "` already",
+                      "a host is in one site at most, and so in all that hold it");
+      }
+    }
+  }
+}
+
+void ScheduleReader::check_site_tree(const Tree& sites) {
+  const std::vector<Site>& all = schedule_.topology.sites;
+  for (const Site& site : all) {
+    if (site.within.empty()) continue;
+    const Tree* const declared = sites.find(site.name)->find("within");
+    const Mark& mark = declared->mark;
+    const auto holder = index_of(all, site.within);
+    if (!holder) {
+      problems_.add(mark, "there is no site `" + site.within + "`",
+                    known_hint(site.within, names_of(all)));
+      continue;
+    }
+    std::string way = "`" + site.name + "`";
+    auto at = holder;
+    for (std::size_t steps = 0; at && all[*at].name != site.name && steps < all.size(); ++steps) {
+      way += " within `" + all[*at].name + "`";
+      at = index_of(all, all[*at].within);
+    }
+    if (at && all[*at].name == site.name) {
+      problems_.add(mark,
+                    "`" + site.name + "` is within itself: " + way + " within `" + site.name + "`");
+    } else if (all[*holder].kind >= site.kind) {
+      problems_.add(mark,
+                    "a " + name_of(site.kind) + " cannot be within the " +
+                        name_of(all[*holder].kind) + " `" + site.within + "`",
+                    "a region holds zones and racks, a zone holds racks");
+    }
+  }
+}
+
+// ---- Links ---------------------------------------------------------------------------------
+
+const Form<TopologyOptions::Link> ScheduleReader::kSiteLink = {
+    {"between", "two-sites", by<&Self::read_ends>, "two sites", kRequired},
+    {"name", "string", into<&Link::name>, "for cuts; `a--b` unless it has one"},
+    {"latency", "latency", into<&Link::latency>, "", kRequired},
+    {"back", "latency", into<&Link::back>, "the other way, where it differs"},
+    {"bandwidth", "size", by<&Self::read_bandwidth>, "a second, each way"},
+    {"loss", "share", into<&Link::loss>},
+};
+
+void ScheduleReader::read_bandwidth(const Tree& value, TopologyOptions::Link& link) {
+  const auto size = read_as<Size>(value, "bandwidth", ParamType::size);
+  if (size) link.bandwidth_bytes_per_s = size->bytes;
+}
+
+void ScheduleReader::read_site_link(const Tree& item) {
+  if (!want_map(item, "links")) return;
+  Link link;
+  read_form(item, "a link of the topology", kSiteLink, link);
+  if (link.name.empty()) link.name = link.a + "--" + link.b;
+  schedule_.topology.links.push_back(std::move(link));
+}
+
+void ScheduleReader::read_ends(const Tree& ends, Link& link) {
+  constexpr std::string_view wanted = "two sites such as [eu, us]";
+  if (!ends.is_list() || ends.items.size() != 2) return wrong(ends, "between", wanted);
+  for (std::size_t i = 0; i < 2; ++i) {
+    const Tree& end = ends.items[i];
+    if (!end.is_scalar()) {
+      wrong(end, "between", wanted);
+    } else if (!index_of(schedule_.topology.sites, end.text)) {
+      problems_.add(end.mark, "there is no site `" + end.text + "`",
+                    known_hint(end.text, names_of(schedule_.topology.sites)));
+    }
+    (i == 0 ? link.a : link.b) = end.text;
+  }
+  if (link.a == link.b && !link.a.empty()) {
+    problems_.add(ends.mark, "a link from `" + link.a + "` to itself",
+                  "hosts of one site are next to each other");
+  }
+}
+
+void ScheduleReader::check_site_links(const Tree& sites, const Tree& links) {
+  if (!problems_.empty()) return;  // names may be wrong
+  const TopologyOptions& topology = schedule_.topology;
+  const Groups free = joined_for_free(topology);
+  Groups joined = free;
+  for (std::size_t l = 0; l < topology.links.size(); ++l) {
+    const Link& link = topology.links[l];
+    const Mark& mark = links.items[l].mark;
+    for (std::size_t before = 0; before < l; ++before) {
+      const Link& other = topology.links[before];
+      if (joins(other, link.a, link.b)) {
+        problems_.add(mark, "`" + link.a + "` and `" + link.b + "` are linked already, by `" +
+                                other.name + "`");
+      } else if (other.name == link.name) {
+        problems_.add(mark, "two links are called `" + link.name + "`");
+      }
+    }
+    const std::size_t a = index_of(topology.sites, link.a).value();
+    const std::size_t b = index_of(topology.sites, link.b).value();
+    if (free.find(a) == free.find(b)) {
+      problems_.add(mark,
+                    "this link would never be used: `" + link.a + "` and `" + link.b +
+                        "` are joined without delay by what holds them",
+                    "link a site to its holder, such as between: [" + link.a + ", " +
+                        (topology.sites[a].within.empty() ? link.b : topology.sites[a].within) +
+                        "], to give that way a delay");
+    }
+    for (const LatencyOptions* const latency :
+         {&link.latency, link.back ? &*link.back : &link.latency}) {
+      if (make_distribution(*latency)->mean()) continue;
+      problems_.add(mark,
+                    "the latency of a link needs a mean, by which ways are chosen: this " +
+                        latency->distribution + " has none",
+                    "a pareto has one when its shape is above 1");
+      break;
+    }
+    joined.join(a, b);
+  }
+  for (std::size_t s = 1; s < topology.sites.size(); ++s) {
+    if (joined.find(s) == joined.find(0)) continue;
+    const std::string& name = topology.sites[s].name;
+    const Tree& site = *sites.find(name);
+    problems_.add(
+        site.mark, "`" + name + "` cannot reach `" + topology.sites[0].name + "`",
+        "link it: { between: [" + topology.sites[0].name + ", " + name + "], latency: 40ms }");
+    return;
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,432 @@
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "model/text/lookalikes.hpp"
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/format/selectors.hpp"
+#include "sim/scenario/hints/bit_units.hpp"
+#include "sim/scenario/hints/respell.hpp"
+
+namespace rejoin::sim {
+
+std::optional<ParamText> as_param_text(const Tree& tree) {
+  if (tree.is_scalar()) return ParamText{tree.text};
+  if (!tree.is_list()) return std::nullopt;
+  const bool nested = !tree.items.empty() && tree.items[0].is_list();
+  std::vector<std::string> flat;
+  std::vector<std::vector<std::string>> sets;
+  for (const Tree& item : tree.items) {
+    if (item.is_list() != nested) return std::nullopt;
+    if (!nested) {
+      if (!item.is_scalar()) return std::nullopt;
+      flat.push_back(item.text);
+      continue;
+    }
+    auto& set = sets.emplace_back();
+    for (const Tree& inner : item.items) {
+      if (!inner.is_scalar()) return std::nullopt;
+      set.push_back(inner.text);
+    }
+  }
+  if (nested) return ParamText{std::move(sets)};
+  return ParamText{std::move(flat)};
+}
+
+namespace {
+
+bool is_bare_number(std::string_view text) {
+  return !text.empty() && std::all_of(text.begin(), text.end(),
+                                      [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
+}
+
+// 2 of `client-2`.
+std::optional<std::int64_t> client_number(std::string_view text) {
+  constexpr std::string_view prefix = "client-";
+  if (!text.starts_with(prefix)) return std::nullopt;
+  const auto number = parse_integer(text.substr(prefix.size()));
+  return number ? std::optional(*number) : std::nullopt;
+}
+
+// `[node-1, node-2]` as a list; any other text as it is.
+ParamText as_written(const std::string& text) {
+  if (!text.starts_with('[')) return {text};
+  std::vector<std::string> items(1);
+  for (const char c : text.substr(1, text.size() - 2)) {
+    if (c == ',') {
+      items.emplace_back();
+    } else if (c != ' ') {
+      items.back() += c;
+    }
+  }
+  return {std::move(items)};
+}
+
+// A host that a set before its own has named already; null: there is none.
+const Tree* in_two_sets(const Tree& value, const ParamSpec& spec) {
+  if (spec.type != ParamType::host_sets || !value.is_list()) return nullptr;
+  std::set<std::string> seen;
+  for (const Tree& set : value.items) {
+    for (const Tree& host : set.items) {
+      if (host.is_scalar() && !seen.insert(host.text).second) return &host;
+    }
+  }
+  return nullptr;
+}
+
+// The first item that names no host; null: it is no list of names, or each does.
+const Tree* no_host(const Tree& value, ParamType type) {
+  const bool sets = type == ParamType::host_sets;
+  if ((type != ParamType::hosts && !sets) || !value.is_list()) return nullptr;
+  for (const Tree& item : value.items) {
+    if (sets && item.is_list()) {
+      if (const Tree* const inner = no_host(item, ParamType::hosts)) return inner;
+    } else if (!sets && item.is_scalar() && !parse_selector(item.text)) {
+      return &item;
+    }
+  }
+  return nullptr;
+}
+
+// What made a map of a value: `{ pick: 3, 5 }`, or a `pick` in quotes of a word processor.
+std::string hint_for_map(const Tree& map) {
+  for (const Entry& entry : map.entries) {
+    if (const auto odd = find_lookalike(entry.key)) return "`" + entry.key + "` has " + odd->name;
+  }
+  const bool is_cut = map.entries.size() > 1 && normal_name(map.entries[0].key) == "pick";
+  return is_cut ? "what is picked from stands in brackets: { pick: [3, 5] }" : "";
+}
+
+// `[node-3]` where one value stands, and `[node-1, others]` where sets do.
+std::string hint_for_list(const Tree& list, const ParamSpec& spec) {
+  if (spec.type != ParamType::host_sets) {
+    const bool one = list.items.size() == 1 && list.items[0].is_scalar();
+    const bool right = one && parse_param(spec, {list.items[0].text}).has_value();
+    return right ? "did you mean `" + list.items[0].text + "`? one value has no brackets" : "";
+  }
+  Tree sets = list;
+  std::string out;
+  for (Tree& item : sets.items) {
+    if (!item.is_list()) item = make_list({item}, item.mark);
+    std::string names;
+    for (const Tree& name : item.items) names += (names.empty() ? "" : ", ") + name.text;
+    out += (out.empty() ? "[" : ", [") + names + "]";
+  }
+  const std::optional<ParamText> text = as_param_text(sets);
+  if (sets.items.size() < 2 || !text || !parse_param(spec, *text)) return {};
+  return "did you mean `[" + out + "]`? each set has its own brackets";
+}
+
+}  // namespace
+
+std::string ScheduleReader::hint_for(const Tree& value, const ParamSpec& spec) {
+  if (value.is_list()) return hint_for_list(value, spec);
+  if (!value.is_scalar()) return {};
+  const std::string& text = value.text;
+  if (std::string split = split_by_comma(value); !split.empty()) return split;
+  const bool is_size = spec.type == ParamType::size;
+  const bool is_time = spec.type == ParamType::duration || spec.type == ParamType::duration_range ||
+                       spec.type == ParamType::latency || spec.type == ParamType::offset;
+  if ((is_time || is_size) && is_bare_number(text) && text.size() < 20) {
+    return "the unit is missing: " + text + (is_time ? "s or " : "B or ") + text +
+           (is_time ? "ms?" : "KiB?");
+  }
+  if (is_size && (spec.name.ends_with("bandwidth") || spec.name == "rate")) {
+    if (std::string bits = hint_for_bits(text, true); !bits.empty()) return bits;
+  }
+  std::string meant = did_you_mean(text, [&spec](const std::string& other) {
+    return parse_param(spec, as_written(other)).has_value();
+  });
+  if (!meant.empty()) return meant;
+  std::string near;
+  if (spec.type == ParamType::choice) {
+    near = nearest_name(text, {spec.choices.begin(), spec.choices.end()});
+  } else if (spec.type == ParamType::hosts) {
+    near = nearest_name(text, selector_words());
+  } else if (spec.type == ParamType::flag) {
+    near = nearest_name(text, {"true", "false"});
+  }
+  return near.empty() ? "" : "did you mean `" + near + "`?";
+}
+
+void ScheduleReader::wrong(const Tree& value, std::string_view name, std::string_view wanted,
+                           std::string hint) {
+  // A pick that could not be resolved was complained about already.
+  if (is_pick(value)) return;
+  if (hint.empty() && value.is_map()) hint = hint_for_map(value);
+  problems_.add(
+      value.mark,
+      "`" + written_name(name) + "` takes " + std::string(wanted) + ", not " + found(value),
+      std::move(hint));
+}
+
+void ScheduleReader::unknown_key(const Entry& entry, std::string_view where,
+                                 const std::vector<std::string>& known) {
+  const std::string stray = hint_for_stray(entry);
+  problems_.add(entry.mark, "unknown key `" + entry.key + "` in " + std::string(where),
+                stray.empty() ? known_hint(entry.key, known) : stray);
+}
+
+bool ScheduleReader::want_map(const Tree& value, std::string_view name) {
+  if (value.is_map() && !is_pick(value)) return true;
+  wrong(value, name, "a map");
+  return false;
+}
+
+std::optional<ParamValue> ScheduleReader::read_value(const Tree& value, const ParamSpec& spec) {
+  if (spec.type == ParamType::latency && value.is_map() && !is_pick(value)) {
+    const std::size_t before = problems_.size();
+    LatencyOptions latency;
+    read_latency(value, latency);
+    if (problems_.size() != before) return std::nullopt;
+    return Delay(std::move(latency));
+  }
+  if (spec.type == ParamType::text && value.kind == Tree::Kind::null) {
+    wrong(value, spec.name, "a text");
+    return std::nullopt;
+  }
+  const std::optional<ParamText> text = as_param_text(value);
+  // The sentence of a type for a value of no type at all.
+  const ParamText nothing{std::vector<std::string>{}};
+  auto read = parse_param(spec, text ? *text : nothing);
+  if (read && text) {
+    check_hosts(value, spec, *read);
+    return *std::move(read);
+  }
+  if (const Tree* const twice = in_two_sets(value, spec)) {
+    problems_.add(twice->mark, "`" + twice->text + "` is in two sets of `" +
+                                   written_name(spec.name) + "`: each host is in one");
+    return std::nullopt;
+  }
+  if (const Tree* const item = no_host(value, spec.type)) {
+    const ParamSpec hosts{spec.name, ParamType::hosts, {}, {}, {}, {}};
+    wrong(*item, spec.name, parse_selector(item->text).error(), hint_for(*item, hosts));
+    return std::nullopt;
+  }
+  wrong(value, spec.name, read ? "one value" : read.error(), hint_for(value, spec));
+  return std::nullopt;
+}
+
+std::optional<Consistency> ScheduleReader::read_level(const Tree& value, std::string_view name) {
+  return read_enum<Consistency>(value, name, {kConsistencyNames.begin(), kConsistencyNames.end()});
+}
+
+std::uint32_t ScheduleReader::read_count(const Tree& value, std::string_view name,
+                                         std::uint32_t most, const std::string& most_called) {
+  const std::int64_t count = read_as<std::int64_t>(value, name, ParamType::integer).value_or(1);
+  if (count >= 1 && count <= most) return static_cast<std::uint32_t>(count);
+  wrong(value, name, "a number from 1 to " + most_called + std::to_string(most));
+  return 1;
+}
+
+bool ScheduleReader::check_bounds(const Tree& value, const Field& field, const ParamValue& read) {
+  std::int64_t number = 0;
+  if (const auto* integer = std::get_if<std::int64_t>(&read)) {
+    number = *integer;
+  } else if (const auto* duration = std::get_if<Duration>(&read)) {
+    number = duration->count();
+  } else if (const auto* range = std::get_if<DurationRange>(&read)) {
+    number = range->min.count();
+  } else if (const auto* size = std::get_if<Size>(&read)) {
+    number = static_cast<std::int64_t>(size->bytes);
+  } else {
+    return true;
+  }
+  const bool is_integer = field.type == ParamType::integer;
+  const bool is_time = field.type == ParamType::duration || field.type == ParamType::duration_range;
+  const std::string name = "`" + std::string(field.key) + "`";
+  if (number < field.bounds.least) {
+    std::string wanted = " must be above zero, not ";
+    if (is_integer) wanted = " is at least " + std::to_string(field.bounds.least) + ", not ";
+    if (is_time && field.bounds.least > 1) {
+      wanted = " is at least " + rejoin::to_text(Duration(field.bounds.least)) + ", not ";
+    }
+    problems_.add(value.mark, name + wanted + found(value));
+    return false;
+  }
+  if (number > field.bounds.most) {
+    problems_.add(value.mark, name + " is at most " + std::to_string(field.bounds.most) + ", not " +
+                                  found(value));
+    return false;
+  }
+  return true;
+}
+
+// Who is named must exist. Each complaint is placed at the name, where that has a place of its own.
+void ScheduleReader::check_hosts(const Tree& value, const ParamSpec& spec, const ParamValue& read) {
+  const auto check_all = [&](const Tree& names, const Selectors& hosts) {
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+      check_host(names.is_list() ? names.items[i].mark : names.mark, hosts[i], spec.type);
+    }
+  };
+  if (const auto* node = std::get_if<NodeId>(&read)) {
+    if (!node->is_none()) check_host(value.mark, select(*node), spec.type);
+  } else if (const auto* hosts = std::get_if<Selectors>(&read)) {
+    check_all(value, *hosts);
+  } else if (const auto* sets = std::get_if<std::vector<Selectors>>(&read)) {
+    for (std::size_t i = 0; i < sets->size(); ++i) check_all(value.items[i], (*sets)[i]);
+  }
+}
+
+void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamType type) {
+  using Kind = Selector::Kind;
+  const ClusterOptions& cluster = schedule_.cluster;
+  switch (host.kind) {
+    case Kind::node:
+      if (!cluster_known_ || host.node.value <= cluster.nodes) return;
+      return problems_.add(mark, "there is no " + to_name(host.node),
+                           "the cluster has node-1 to " + to_name(NodeId(cluster.nodes)));
+    case Kind::client:
+      if (!cluster_known_ || host.client.value <= cluster.clients) return;
+      return problems_.add(mark, "there is no " + to_name(host.client),
+                           "the cluster has client-1 to " + to_name(ClientId(cluster.clients)) +
+                               " (cluster.clients)");
+    case Kind::random:
+      if (!cluster_known_ || host.count <= cluster.nodes) return;
+      return problems_.add(
+          mark, "`" + to_text(host) + "` of " + std::to_string(cluster.nodes) + " nodes");
+    case Kind::owner:
+    case Kind::owners:
+      return asked_for_.push_back({mark, {host.argument}});
+    case Kind::zone:
+      return sites_.push_back({mark, host.argument});
+    case Kind::others:
+      if (type == ParamType::host_sets) return;
+      return problems_.add(mark, "`others` are those that no other set names: it needs sets",
+                           "such as partition: [[node-1], [others]]");
+    case Kind::twin:
+      return check_host(mark, select(host.node), type);
+    case Kind::leader:
+    case Kind::follower:
+    case Kind::followers:
+    case Kind::member:
+    case Kind::members:
+    case Kind::majority:
+    case Kind::minority:
+    case Kind::nodes:
+    case Kind::clients:
+    case Kind::all:
+      return;
+  }
+}
+
+// Clients keep nothing on disk.
+void ScheduleReader::check_disks(const Tree& value, const ParamSpec& spec,
+                                 const Vocabulary::Plugin& fault) {
+  if (!fault.needs_disk || spec.type != ParamType::hosts) return;
+  for (const Tree& name : one_or_many(value)) {
+    const auto host =
+        name.is_scalar() ? parse_selector(name.text) : tl::expected<Selector, std::string>{};
+    if (!host) continue;
+    using Kind = Selector::Kind;
+    if (host->kind != Kind::client && host->kind != Kind::clients && host->kind != Kind::all) {
+      continue;
+    }
+    problems_.add(name.mark, "`" + fault.name + "` needs a disk, and clients have none",
+                  "`nodes` is every node");
+  }
+}
+
+// One of the cluster's, by its name.
+std::optional<ClientId> ScheduleReader::read_client(const Tree& value) {
+  const std::string text = value.is_scalar() ? value.text : "";
+  const std::uint32_t count = schedule_.cluster.clients;
+  const std::string there =
+      count == 1 ? "client-1 alone" : "client-1 to " + to_name(ClientId(count));
+  const std::string known = "the cluster has " + there + " (cluster.clients)";
+  if (const auto number = client_number(text)) {
+    if (*number >= 1 && *number <= count) return ClientId(static_cast<std::uint32_t>(*number));
+    // A wrong number of clients was complained about already.
+    if (cluster_known_) problems_.add(value.mark, "there is no " + text, known);
+  } else if (!node_from_name(text).is_none()) {
+    wrong(value, "client", "a client", known + "; `via` names the node that is asked");
+  } else {
+    const std::string typed = is_bare_number(text) ? "client " + text : text;
+    const std::string meant = did_you_mean(typed, [count](const std::string& other) {
+      return client_number(other).value_or(0) >= 1 && *client_number(other) <= count;
+    });
+    wrong(value, "client", "one client by name", meant.empty() ? known : meant);
+  }
+  return std::nullopt;
+}
+
+std::optional<Address> ScheduleReader::read_address(const Tree& value, std::string_view name) {
+  if (value.is_scalar() && client_number(value.text)) {
+    const auto client = read_client(value);
+    if (!client) return std::nullopt;
+    return client_address(*client);
+  }
+  const auto node = read_as<NodeId>(value, name, ParamType::node);
+  if (!node) return std::nullopt;
+  return Address(node->value);
+}
+
+std::map<std::string, Mark, std::less<>> ScheduleReader::marks_of(
+    const Tree& value, const Vocabulary::Plugin& plugin) {
+  std::map<std::string, Mark, std::less<>> out;
+  for (const ParamSpec& spec : plugin.params) {
+    const Tree* const given = value.is_map() ? value.find(spec.name) : nullptr;
+    if (given != nullptr) out.emplace(spec.name, given->mark);
+  }
+  const bool alone = value.is_scalar() || value.is_list();
+  if (alone && !plugin.params.empty()) out.emplace(plugin.params.front().name, value.mark);
+  return out;
+}
+
+Params ScheduleReader::read_params(const Tree& value, const Vocabulary::Plugin& plugin,
+                                   const Mark& name, bool first_alone) {
+  Params out = default_params(plugin.params);
+  std::set<std::string_view> given;
+  const auto read = [&](const Tree& text, const ParamSpec& spec) {
+    const auto odd = spec.type == ParamType::text && text.is_scalar() && !text.quoted
+                         ? find_lookalike(text.text)
+                         : std::nullopt;
+    if (odd && !odd->of_script) {
+      wrong(text, spec.name, "plain text", "with such characters it stands in quotes");
+      return out.set(spec.name, false);
+    }
+    if (auto parsed = read_value(text, spec)) {
+      check_disks(text, spec, plugin);
+      if (spec.type == ParamType::folder) {
+        parsed = folder_at(text.mark, std::get<std::string>(*parsed));
+      }
+      out.set(spec.name, *std::move(parsed));
+      given.insert(spec.name);
+    } else {
+      out.set(spec.name, false);  // wrong, but not missing
+    }
+  };
+  const bool nothing = value.kind == Tree::Kind::null ||
+                       (value.is_scalar() && value.text == "true" && plugin.params.empty());
+  if (value.is_map() && !is_pick(value)) {
+    for (const Entry& entry : value.entries) {
+      if (is_ignored(entry.key)) continue;
+      if (const ParamSpec* const spec = find_named(plugin.params, entry.key)) {
+        read(entry.value, *spec);
+        continue;
+      }
+      std::vector<std::string> known;
+      for (const ParamSpec& each : plugin.params) known.push_back(written_name(each.name));
+      if (plugin.takes_settings) known.emplace_back("settings");
+      unknown_key(entry, "`" + plugin.name + "`", known);
+    }
+  } else if (!nothing) {
+    if (first_alone && !plugin.params.empty()) {
+      read(value, plugin.params.front());
+    } else {
+      wrong(value, plugin.name, plugin.params.empty() ? "no parameters" : "a map of parameters");
+    }
+  }
+  for (const ParamSpec& spec : plugin.params) {
+    if (out.has(spec.name)) {
+      const bool is_beside = spec.type == ParamType::folder && !given.contains(spec.name);
+      if (is_beside) out.set(spec.name, folder_at(name, std::string(spec.fallback)));
+      continue;
+    }
+    problems_.add(name, "`" + plugin.name + "` needs `" + written_name(spec.name) +
+                            "`: " + std::string(spec.help));
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim

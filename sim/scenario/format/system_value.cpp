@@ -1,0 +1,117 @@
+#include "sim/scenario/format/system_value.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "model/params.hpp"
+#include "sim/scenario/format/write.hpp"
+#include "sim/scenario/yaml/pick.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+template <std::size_t N>
+bool is_among(const std::array<std::string_view, N>& names, std::string_view name) {
+  return std::find(names.begin(), names.end(), normal_name(name)) != names.end();
+}
+
+Tree nothing_at(const Mark& mark) {
+  Tree out;
+  out.mark = mark;
+  return out;
+}
+
+void set(Tree& map, const Entry& entry) {
+  const Tree* const old = map.find(entry.key);
+  const auto at = std::find_if(map.entries.begin(), map.entries.end(),
+                               [old](const Entry& each) { return &each.value == old; });
+  if (at != map.entries.end()) {
+    *at = entry;  // with the place of its key, for complaints
+  } else {
+    map.entries.push_back(entry);
+  }
+}
+
+}  // namespace
+
+Tree flat_system(const Tree& system, const Vocabulary& vocabulary) {
+  const auto names_one = [&vocabulary](const Entry& entry) {
+    return find_plugin(vocabulary.systems, entry.key) != nullptr;
+  };
+  Tree out = make_map({}, system.mark);
+  if (system.is_scalar()) {
+    out.entries.push_back({system.text, system.mark, nothing_at(system.mark)});
+    return names_one(out.entries.front()) ? out : system;
+  }
+  if (!system.is_map() || is_pick(system)) return system;
+  const auto named = std::find_if(system.entries.begin(), system.entries.end(), names_one);
+  if (named == system.entries.end()) return system;
+  const bool has_params = named->value.is_map() && !is_pick(named->value);
+  out.entries.push_back(
+      {named->key, named->mark, has_params ? nothing_at(named->value.mark) : named->value});
+  for (const Entry& entry : system.entries) {
+    if (&entry != &*named) set(out, entry);
+  }
+  // Last: an override of one of them may stand beside those that the file gave.
+  if (has_params) {
+    for (const Entry& entry : named->value.entries) set(out, entry);
+  }
+  return out;
+}
+
+Tree merge_system(const Tree& base, const Tree& over, const Vocabulary& vocabulary) {
+  Tree was = flat_system(base, vocabulary);
+  const Tree is = flat_system(over, vocabulary);
+  if (!was.is_map() || !is.is_map() || was.entries.empty() || is.entries.empty()) return over;
+  const std::string& now = is.entries.front().key;
+  const bool names_one = find_plugin(vocabulary.systems, now) != nullptr;
+  const bool is_same = normal_name(now) == normal_name(was.entries.front().key);
+  if (names_one && (!is_same || over.is_scalar())) return over;
+  for (const Entry& entry : is.entries) {
+    const bool is_name = names_one && &entry == &is.entries.front();
+    if (is_name && entry.value.kind == Tree::Kind::null) continue;
+    Tree* const old = was.find(entry.key);
+    const bool are_maps = old != nullptr && old->is_map() && entry.value.is_map();
+    if (are_maps && !is_pick(*old) && !is_pick(entry.value)) {
+      for (const Entry& part : entry.value.entries) set(*old, part);
+    } else {
+      set(was, entry);
+    }
+  }
+  return was;
+}
+
+bool is_of_builtin_node(std::string_view section, std::string_view key) {
+  constexpr std::array<std::string_view, 7> kSections = {
+      "membership", "raft", "store", "coordinator", "tombstones", "fetch", "sync"};
+  constexpr std::array<std::string_view, 3> kFileKeys = {"versions", "conflict", "gate"};
+  constexpr std::array<std::string_view, 4> kOfAnyCluster = {"nodes", "founders", "clients",
+                                                             "system"};
+  constexpr std::array<std::string_view, 4> kOfAnyClient = {"try_timeout", "timeout",
+                                                            "avoid_silent", "tries"};
+  if (section.empty()) return is_among(kFileKeys, key);
+  if (normal_name(section) == "cluster") return !is_among(kOfAnyCluster, key);
+  if (normal_name(section) == "client") return !is_among(kOfAnyClient, key);
+  return is_among(kSections, section);
+}
+
+Tree system_tree(const SystemOptions& system, const Vocabulary* vocabulary) {
+  const Tree plugin = plugin_tree(system.name, system.params,
+                                  vocabulary == nullptr ? nullptr : &vocabulary->systems);
+  if (system.settings.empty()) return plugin;
+  Tree out = make_map({});
+  const bool is_named = plugin.is_scalar();
+  out.set(system.name, is_named ? make_map({}) : plugin.entries.front().value);
+  Tree settings = make_map({});
+  for (const auto& [name, value] : system.settings) {
+    Tree text = make_scalar(value);
+    text.quoted = true;
+    settings.set(name, std::move(text));
+  }
+  out.find(system.name)->set("settings", std::move(settings));
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,30 @@
+// `cluster.system`: what runs on the nodes, and how a file says it.
+//
+//   system: primary-backup
+//   system: { primary-backup: { acks: 2 } }
+//   system: { handler: "python3 node.py", retries: true, settings: { acks: 2 } }
+#pragma once
+
+#include <string_view>
+
+#include "model/schedule.hpp"
+#include "sim/scenario/vocabulary.hpp"
+#include "sim/scenario/yaml/tree.hpp"
+
+namespace rejoin::sim {
+
+// As the last of these: one map, first the name with the first parameter (null: not given), then
+// parameters by name. What names no system stays as it is.
+[[nodiscard]] Tree flat_system(const Tree& system, const Vocabulary& vocabulary);
+
+// `over` on top of `base`: parameters of the same system merge, another system replaces it.
+[[nodiscard]] Tree merge_system(const Tree& base, const Tree& over, const Vocabulary& vocabulary);
+
+// Of keys of a file: whether they are about the built-in node, which no other system listens to.
+// `section` is empty for a key of the file itself.
+[[nodiscard]] bool is_of_builtin_node(std::string_view section, std::string_view key);
+
+// As a file has it; with `vocabulary` without what it has anyway.
+[[nodiscard]] Tree system_tree(const SystemOptions& system, const Vocabulary* vocabulary);
+
+}  // namespace rejoin::sim

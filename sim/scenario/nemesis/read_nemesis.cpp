@@ -1,0 +1,68 @@
+// The `nemesis` section as part of a file: its steps join the timeline, and what a hostile world
+// asks of the end of a run is the default.
+#include <set>
+
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/nemesis/nemesis.hpp"
+
+namespace rejoin::sim {
+
+void ScheduleReader::read_nemesis_section(const Tree& file) {
+  const Tree* const section = file.find("nemesis");
+  // A wrong timeline or cluster would be blamed on the nemesis.
+  if (section == nullptr || section->text == "none" || !cluster_known_ || !problems_.empty())
+    return;
+  nemesis_ = read_nemesis(*section, vocabulary_, schedule_, problems_);
+  if (!nemesis_) return;
+  const Tree* const limits = file.find("limits");
+  const auto given = [&](std::string_view key) {
+    return limits != nullptr && limits->find(key) != nullptr;
+  };
+  if (!given("core")) schedule_.limits.core = {{.kind = Selector::Kind::nodes}};
+  const bool unbounded = nemesis_->mode == Nemesis::Mode::unbounded;
+  if (unbounded && !given("promises")) schedule_.limits.promises = false;
+  if (unbounded && schedule_.limits.promises) {
+    problems_.add(limits->find("promises")->mark,
+                  "an unbounded nemesis does more than any mechanism promises to survive",
+                  "leave `promises` out, or say `mode: bounded` or `mode: outages`");
+  }
+  if (variation_ != nullptr) return read_drawn(*nemesis_, *section);
+  // Whatever the seed: each alternative is read once, and thrown away.
+  for (const Tree& step : steps_to_check(*nemesis_)) (void)read_step(step);
+}
+
+Schedule ScheduleReader::complete(const Undrawn& undrawn, const Tree& file) {
+  if (!undrawn.nemesis) return undrawn.schedule;
+  home_ = file.mark;
+  schedule_ = undrawn.schedule;
+  for (const Step& step : schedule_.timeline) labels_.push_back(step.label);
+  read_drawn(*undrawn.nemesis, *file.find("nemesis"));
+  check_steps();
+  return std::move(schedule_);
+}
+
+void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
+  const auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
+  if (!drawn) {
+    const Tree* const until = section.find("until");
+    problems_.add(until != nullptr ? until->mark : section.mark,
+                  "seed " + std::to_string(variation_->strikes) + " draws more than " +
+                      std::to_string(kDrawnMax) + " steps",
+                  "let `every` be longer, name fewer faults, or let `until` be earlier");
+    return;
+  }
+  std::set<std::string> labels;
+  for (const Step& step : schedule_.timeline) labels.insert(normal_name(step.label));
+  for (const Tree& tree : *drawn) {
+    const std::string& label = tree.find("label")->text;
+    if (!labels.insert(normal_name(label)).second) {
+      problems_.add(section.mark, "a step of the timeline is labelled `" + label +
+                                      "`, as one of the nemesis would be");
+      return;
+    }
+    labels_.push_back(label);  // what ends it comes later
+    if (auto step = read_step(tree)) schedule_.timeline.push_back(*std::move(step));
+  }
+}
+
+}  // namespace rejoin::sim

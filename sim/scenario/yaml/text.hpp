@@ -1,0 +1,28 @@
+// From the bytes of a file to text: encodings, line ends, and bytes that no text has.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/yaml/tree.hpp"
+
+namespace rejoin::sim {
+
+// What a file is that is no plain text, by how it begins: `a PDF document`. Empty: it may be text.
+[[nodiscard]] std::string_view other_kind_of(std::string_view bytes);
+
+// In UTF-8 with `\n` between lines, whatever the file has: UTF-8, UTF-16 or UTF-32, with or without
+// a byte-order mark (YAML 1.2, section 5.2), and the line ends of any system. Bytes that are none
+// of these stay, for check_text. None: UTF-16 or UTF-32 that is damaged.
+[[nodiscard]] std::optional<std::string> decoded(std::string_view bytes);
+
+[[nodiscard]] std::vector<std::string> split_lines(const std::string& text);
+
+// Complains about the first thing that YAML would misread or report obscurely: a byte that is not
+// text, or tabs as indentation. True: there is none.
+[[nodiscard]] bool check_text(const std::shared_ptr<Source>& source, Problems& problems);
+
+}  // namespace rejoin::sim
