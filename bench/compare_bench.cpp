@@ -8,7 +8,7 @@
 #include "model/check.hpp"
 #include "reports/comparison.hpp"
 #include "sim/app/load.hpp"
-#include "sim/explore/compare.hpp"
+#include "sim/explore/compare/compare.hpp"
 
 namespace rejoin {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "model/check.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/explore/campaign.hpp"
-#include "sim/explore/shrink.hpp"
+#include "sim/explore/fuzz/campaign.hpp"
+#include "sim/explore/shrink/shrink.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
 

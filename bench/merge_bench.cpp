@@ -7,8 +7,8 @@
 #include <fstream>
 
 #include "model/check.hpp"
-#include "sim/explore/fuzz.hpp"
-#include "sim/explore/master.hpp"
+#include "sim/explore/campaign/master.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/run/vocabulary.hpp"
 
 namespace rejoin::sim {

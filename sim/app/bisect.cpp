@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "sim/app/guard.hpp"
-#include "sim/explore/findings.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/trial.hpp"
 
 namespace rejoin::app {

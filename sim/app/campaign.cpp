@@ -8,8 +8,8 @@
 #include "sim/app/browser.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/findings.hpp"
-#include "sim/explore/ledger.hpp"
+#include "sim/explore/campaign/ledger.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 
 namespace rejoin::app {
 

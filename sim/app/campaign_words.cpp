@@ -10,7 +10,7 @@
 #include "sim/app/command_help.hpp"
 #include "sim/app/explore_words.hpp"
 #include "sim/app/out_words.hpp"
-#include "sim/explore/master.hpp"
+#include "sim/explore/campaign/master.hpp"
 
 namespace rejoin::app {
 

@@ -15,9 +15,9 @@
 
 #include "model/release.hpp"
 #include "sim/app/commit.hpp"
-#include "sim/explore/campaign.hpp"
-#include "sim/explore/engines.hpp"
-#include "sim/explore/space_bounds.hpp"
+#include "sim/explore/campaign/engines.hpp"
+#include "sim/explore/enumerate/space_bounds.hpp"
+#include "sim/explore/fuzz/campaign.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::app {

@@ -15,7 +15,7 @@
 #include "sim/app/load.hpp"
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/compare.hpp"
+#include "sim/explore/compare/compare.hpp"
 #include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/doubts.hpp"

@@ -1,5 +1,5 @@
 // `rejoin enumerate`: every schedule of a bounded space.
-#include "sim/explore/enumerate.hpp"
+#include "sim/explore/enumerate/enumerate.hpp"
 
 #include <cstdio>
 #include <filesystem>
@@ -16,7 +16,7 @@
 #include "sim/app/shell.hpp"
 #include "sim/app/sound.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/beside.hpp"
+#include "sim/explore/fuzz/beside.hpp"
 
 namespace rejoin::app {
 

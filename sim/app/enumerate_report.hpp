@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/explore/enumerate.hpp"
+#include "sim/explore/enumerate/enumerate.hpp"
 
 namespace rejoin::app {
 

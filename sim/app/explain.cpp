@@ -1,6 +1,6 @@
 // `rejoin explain FILE`: why a run fails.
 #include "model/text/printable.hpp"
-#include "sim/explore/explain.hpp"
+#include "sim/explore/explain/explain.hpp"
 
 #include "reports/explanation.hpp"
 #include "reports/html.hpp"
@@ -12,7 +12,7 @@
 #include "sim/app/results_folder.hpp"
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/findings.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::app {

@@ -8,7 +8,7 @@
 
 #include "model/hash.hpp"
 #include "sim/app/results_folder.hpp"
-#include "sim/explore/findings.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 
 namespace rejoin::app {
 namespace {

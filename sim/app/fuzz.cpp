@@ -20,7 +20,7 @@
 #include "sim/app/sound.hpp"
 #include "sim/app/spread.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/fuzz.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::app {

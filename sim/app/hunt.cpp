@@ -20,7 +20,7 @@
 #include "sim/app/results_folder.hpp"
 #include "sim/app/sound.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/hunt.hpp"
+#include "sim/explore/fuzz/hunt.hpp"
 
 namespace rejoin::app {
 

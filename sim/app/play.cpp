@@ -7,7 +7,7 @@
 #include "reports/html.hpp"
 #include "sim/app/browser.hpp"
 #include "sim/app/results_folder.hpp"
-#include "sim/explore/findings.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 

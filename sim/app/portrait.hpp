@@ -3,7 +3,7 @@
 #pragma once
 
 #include "model/schedule.hpp"
-#include "sim/explore/fuzz.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 
 namespace rejoin::app {
 

@@ -10,7 +10,7 @@
 #include "sim/app/shell.hpp"
 #include "sim/app/sound.hpp"
 #include "sim/app/terminal.hpp"
-#include "sim/explore/fuzz.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 
 namespace rejoin::app {
 

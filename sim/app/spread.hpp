@@ -7,8 +7,8 @@
 
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"
-#include "sim/explore/fuzz.hpp"
-#include "sim/explore/master.hpp"
+#include "sim/explore/campaign/master.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 
 namespace rejoin::app {
 

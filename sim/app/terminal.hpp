@@ -4,7 +4,7 @@
 #include <csignal>
 #include <string>
 
-#include "sim/explore/fuzz.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 
 namespace rejoin::app {
 

@@ -6,7 +6,7 @@
 #include "model/release.hpp"
 #include "model/text/printable.hpp"
 #include "reports/run_page.hpp"
-#include "sim/explore/shrink.hpp"
+#include "sim/explore/shrink/shrink.hpp"
 #include "sim/play/controls.hpp"
 #include "sim/run/observers/why.hpp"
 #include "sim/run/verify/canonical.hpp"

@@ -1,5 +1,5 @@
 // Tallies, chunk files, the ledger and the master, with made-up trials and an engine in memory.
-#include "sim/explore/master.hpp"
+#include "sim/explore/campaign/master.hpp"
 
 #include <doctest/doctest.h>
 #include <unistd.h>
@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "model/hash.hpp"
-#include "sim/explore/findings.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 
 namespace rejoin::sim::master_test {
 

@@ -1,6 +1,6 @@
 // Fresh weather, the two searches against brute force, and what `rejoin explain` says of failures
 // whose causes are known because they were made so.
-#include "sim/explore/explain.hpp"
+#include "sim/explore/explain/explain.hpp"
 
 #include <doctest/doctest.h>
 

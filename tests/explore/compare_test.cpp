@@ -1,4 +1,4 @@
-#include "sim/explore/compare.hpp"
+#include "sim/explore/compare/compare.hpp"
 
 #include <doctest/doctest.h>
 #include <signal.h>

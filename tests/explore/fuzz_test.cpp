@@ -1,4 +1,4 @@
-#include "sim/explore/fuzz.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 
 #include <doctest/doctest.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "sim/explore/hunt.hpp"
+#include "sim/explore/fuzz/hunt.hpp"
 
 #include <doctest/doctest.h>
 

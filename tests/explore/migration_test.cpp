@@ -1,11 +1,11 @@
 // tests/campaign/saved.py tests whole save directories and their history.
-#include "sim/explore/migration.hpp"
+#include "sim/explore/fuzz/migration.hpp"
 
 #include <doctest/doctest.h>
 
 #include <fstream>
 
-#include "sim/explore/findings.hpp"
+#include "sim/explore/fuzz/findings.hpp"
 
 namespace rejoin::sim::migration_test {
 

@@ -1,5 +1,5 @@
 // Ways to make a workload smaller.
-#include "sim/explore/reductions.hpp"
+#include "sim/explore/shrink/reductions.hpp"
 
 #include <doctest/doctest.h>
 
@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "sim/explore/shrink.hpp"
+#include "sim/explore/shrink/shrink.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"

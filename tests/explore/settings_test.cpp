@@ -1,5 +1,5 @@
 // tests/campaign/saved.py tests the same through `rejoin fuzz`.
-#include "sim/explore/settings.hpp"
+#include "sim/explore/fuzz/settings.hpp"
 
 #include <doctest/doctest.h>
 

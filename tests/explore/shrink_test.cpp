@@ -1,4 +1,4 @@
-#include "sim/explore/shrink.hpp"
+#include "sim/explore/shrink/shrink.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Guided search: mutants stay within their nemesis, repeat their parents, hit what they aim at, and
 // depend neither on the workers nor on chunks.
-#include "sim/explore/guide.hpp"
+#include "sim/explore/fuzz/guide.hpp"
 
 #include <doctest/doctest.h>
 
@@ -11,7 +11,7 @@
 #include "model/wire.hpp"
 #include "reports/campaign.hpp"
 #include "reports/strike_table.hpp"
-#include "sim/explore/fuzz.hpp"
+#include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/explain.hpp"
+#include "sim/explore/explain/explain.hpp"
 #include "sim/explore/explain/variant.hpp"
 #include "sim/explore/workers.hpp"
 

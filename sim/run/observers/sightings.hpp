@@ -1,7 +1,7 @@
 // What a search learns from one run: which fault struck in which phase of which protocol, which
 // states the run came through, and which nodes each acknowledgement depended on.
 //
-// Not here: how it is observed (phase_watch.hpp), and what is made of it (sim/explore/guide.hpp).
+// Not here: how it is observed (phase_watch.hpp), and what is made of it (sim/explore/fuzz/guide.hpp).
 #pragma once
 
 #include <array>

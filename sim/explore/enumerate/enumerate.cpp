@@ -1,0 +1,280 @@
+#include "sim/explore/enumerate/enumerate.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/wire.hpp"
+#include "sim/explore/checked_run.hpp"
+
+namespace rejoin::sim {
+
+namespace enumerating {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using Group = EnumerationProgress::Group;
+
+constexpr std::chrono::seconds kSaveEvery{1};
+
+struct Outcome {
+  Trial trial;  // only what broke, and what was judged
+  bool diverged = false;
+  REJOIN_FIELDS(trial, diverged)
+};
+
+Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
+  const Schedule schedule = space.origin().with(space.faults_of(index));
+  options.verdict_only = true;
+  RunRecord record = checked_run(schedule, options);
+  Outcome out;
+  out.trial.judged = std::move(record.judged);
+  out.trial.served = std::move(record.served);
+  out.trial.signatures = signatures_of(record);
+  for (const Signature& signature : out.trial.signatures) {
+    out.trial.broke.push_back(sentence_of(signature, record));
+  }
+  for (std::size_t i = space.origin().schedule.timeline.size(); i < schedule.timeline.size(); ++i) {
+    const auto its =
+        std::ranges::find(record.faults, schedule.timeline[i].label, &FaultRecord::label);
+    if (its == record.faults.end() || its->did == 0) out.diverged = true;
+  }
+  return out;
+}
+
+std::string head_of(ByteView body) {
+  return "rejoin enumerate " + to_hex(hash128(body)) + "\n";
+}
+
+class Enumerator {
+ public:
+  Enumerator(const Space& space, const Vocabulary& vocabulary, Findings& findings,
+             const FuzzOptions& options)
+      : space_(space), vocabulary_(vocabulary), findings_(findings), options_(options) {}
+
+  Enumeration run(EnumerationProgress from) {
+    progress_ = std::move(from);
+    out_.resumed_at = progress_.ran;
+    failed_before_ = progress_.failed;
+    for (const Group& group : progress_.groups) save_as_found(group);
+    run_schedules();
+    out_.seconds = seconds();
+    save_progress();
+    if (progress_.ran == space_.size()) {
+      out_.stopped.clear();
+      out_.exhausted = progress_.diverged == 0 && space_.sizes().unsurveyed == 0;
+      out_.never_served = never_served(progress_.served);
+      for (const auto& [name, count] : progress_.judged) {
+        if (count == 0) out_.never_judged.push_back(name);
+      }
+    }
+    started_ = Clock::now();
+    for (std::size_t i = 0; i < progress_.groups.size(); ++i) {
+      if (options_.shrinks && why_stop().empty()) shrink_group(progress_.groups[i], out_.kept[i]);
+    }
+    return std::move(out_);
+  }
+
+ private:
+  [[nodiscard]] double seconds() const {
+    return std::chrono::duration<double>(Clock::now() - started_).count();
+  }
+  // Empty: there is no reason.
+  [[nodiscard]] std::string why_stop() const {
+    if (options_.interrupted()) return "interrupted";
+    const bool is_late = options_.time_max && Clock::now() - started_ >= *options_.time_max;
+    return is_late ? "the time is over" : out_.trouble.value_or("");
+  }
+  bool went_well(const std::optional<std::string>& problem) {
+    if (!out_.trouble) out_.trouble = problem;
+    return !problem;
+  }
+
+  void run_schedules() {
+    Workers workers({.count = options_.jobs, .patience = options_.patience}, [this](ByteView task) {
+      return encode(run_one(space_, decode<std::uint64_t>(task).value(), options_.run));
+    });
+    (void)work_in_order(workers, {.first = progress_.ran,
+                                  .end = space_.size(),
+                                  .make = [](std::uint64_t index) { return encode(index); },
+                                  .take = [this](const auto& answer) { return take(answer); },
+                                  .tick = [this] { return tick(); }});
+    if (workers.failed()) {
+      out_.stopped = "cannot start a process for the runs";
+      went_well(out_.stopped);
+    }
+  }
+
+  bool tick() {
+    if (Clock::now() - saved_ >= kSaveEvery) save_progress();
+    if (options_.on_progress) {
+      FuzzProgress now{.doing = "schedules",
+                       .done = progress_.ran - out_.resumed_at,
+                       .all = space_.size() - out_.resumed_at,
+                       .seconds = seconds()};
+      for (const Group& group : progress_.groups) now.failures[group.signature.what] += group.count;
+      options_.on_progress(now);
+    }
+    out_.stopped = why_stop();
+    return out_.stopped.empty();
+  }
+
+  bool take(const Workers::Answer& answer) {
+    const Outcome outcome = answer.death ? Outcome{.trial = trial_of(0, *answer.death)}
+                                         : decode<Outcome>(answer.reply).value();
+    const Trial& trial = outcome.trial;
+    const Schedule& file = space_.origin().schedule;
+    ++progress_.ran;
+    progress_.diverged += outcome.diverged ? 1U : 0U;
+    for (const auto& [name, count] : trial.judged) {
+      const bool is_due = std::ranges::count(file.check, name) != 0 && !file.expect.nothing &&
+                          std::ranges::count(file.expect.vacuous, name) == 0;
+      if (is_due) progress_.judged[name] += count;
+    }
+    for (const auto& [kind, count] : trial.served) {
+      if (!file.expect.nothing) progress_.served[kind] += count;
+    }
+    for (const std::string& name : file.expect.violates) {
+      const bool broke = std::ranges::count(trial.signatures, name, &Signature::what) != 0;
+      if (broke && (answer.task == 0 || progress_.expected.contains(name))) {
+        ++progress_.expected[name];
+      }
+    }
+    bool failed = false;
+    for (std::size_t i = 0; i < trial.signatures.size(); ++i) {
+      if (progress_.expected.contains(trial.signatures[i].what)) continue;
+      count_failure(answer.task, trial.signatures[i], trial.broke[i]);
+      failed = true;
+    }
+    if (!failed || ++progress_.failed - failed_before_ != options_.failures_max) return true;
+    out_.stopped = "the limit of failures was reached";
+    return false;
+  }
+
+  void count_failure(std::uint64_t index, const Signature& signature, const std::string& says) {
+    auto group = std::ranges::find(progress_.groups, signature, &Group::signature);
+    if (group == progress_.groups.end()) {
+      group =
+          progress_.groups.insert(group, {.signature = signature, .says = says, .first = index});
+      findings_.set_aside(signature);
+      save_as_found(*group);
+    }
+    ++group->count;
+    group->unreduced += space_.weight_of(index);
+  }
+
+  void save_progress() {
+    const Bytes body = encode(progress_);
+    went_well(write_file(progress_file_in(findings_.folder()),
+                         head_of(body) + std::string(body.begin(), body.end())));
+    saved_ = Clock::now();
+  }
+
+  [[nodiscard]] Schedule schedule_of(const Group& group) const {
+    Schedule out = space_.origin().with(space_.faults_of(group.first));
+    out.expect = {};
+    return out;
+  }
+  [[nodiscard]] Provenance provenance_of(const Group& group) const {
+    return {.signature = group.signature,
+            .says = group.says,
+            .file = options_.file,
+            .seed = space_.origin().schedule.seed,
+            .flags = options_.flags,
+            .version = options_.version,
+            .commit = options_.commit,
+            .folder = findings_.folder_of(group.signature)};
+  }
+
+  void save_as_found(const Group& group) {
+    const Provenance from = provenance_of(group);
+    const std::string yaml =
+        failure_file(schedule_of(group), from, {"As `rejoin enumerate` found it."}, {}, nullptr);
+    const bool is_saved = went_well(findings_.save_schedule(group.signature, yaml));
+    out_.kept.push_back({.file = is_saved ? from.folder + "/schedule.yaml" : "", .shrunk_to = {}});
+  }
+
+  void shrink_group(const Group& group, Enumeration::Kept& kept) {
+    const Signature& signature = group.signature;
+    if (waits_for_program(signature)) {
+      kept.shrunk_to = "not shrunk: each run would wait for the program that does not answer";
+      return;
+    }
+    Workers workers({.count = options_.jobs, .patience = options_.patience},
+                    trial_work(options_.run, options_.portray));
+    std::optional<Workers> sound;
+    if (options_.sound) sound.emplace(WorkerOptions{.patience = options_.patience}, options_.sound);
+    const auto show = [&](const Schedule& /*smaller*/, std::uint64_t runs) {
+      if (!options_.on_progress) return;
+      options_.on_progress({.doing = "shrinking " + signature.what, .done = runs});
+    };
+    const auto found = shrink(schedule_of(group), signature, vocabulary_, workers,
+                              {.runs_max = options_.shrink_runs_max,
+                               .stop = [this] { return !why_stop().empty(); },
+                               .progress = show,
+                               .sound = sound ? &*sound : nullptr});
+    if (!found) {
+      if (why_stop().empty()) kept.shrunk_to = "not shrunk: it did not show again";
+      return;
+    }
+    workers.abandon();
+    kept.shrunk_to = to_text(*found);
+    Provenance from = provenance_of(group);
+    from.says = found->trial.says_of(signature);
+    from.minimal = found->minimal;
+    const bool is_safe = signature.what != "crash" && signature.what != "hang";
+    const Portrait look = is_safe ? portrait(workers, found->schedule, signature)
+                                  : Portrait{.trace = from.says, .notes = {}};
+    const std::string yaml = failure_file(
+        found->schedule, from,
+        {"Shrunk to " + kept.shrunk_to + ".", "Found by enumerating " + options_.file + "."},
+        look.notes, &vocabulary_);
+    if (went_well(findings_.save_shrunk(signature, yaml, look.trace))) {
+      kept.file = from.folder + "/shrunk.yaml";
+    }
+  }
+
+  const Space& space_;
+  const Vocabulary& vocabulary_;
+  Findings& findings_;
+  const FuzzOptions& options_;
+  Enumeration out_;
+  EnumerationProgress& progress_ = out_.progress;
+  std::uint64_t failed_before_ = 0;           // it was resumed
+  Clock::time_point started_ = Clock::now();  // the schedules, and then shrinking
+  Clock::time_point saved_ = started_;
+};
+
+}  // namespace
+}  // namespace enumerating
+
+std::string progress_file_in(const std::string& folder) {
+  return folder + "/progress";
+}
+
+tl::expected<EnumerationProgress, std::string> load_progress(const std::string& folder,
+                                                             const SpaceFingerprint& must_be) {
+  const std::string path = progress_file_in(folder);
+  const std::string content = content_of(path);
+  if (content.empty()) return tl::unexpected("`" + path + "` is missing or empty");
+  const ByteView body = as_bytes(std::string_view(content).substr(content.find('\n') + 1));
+  auto out = content.starts_with(enumerating::head_of(body)) ? decode<EnumerationProgress>(body)
+                                                             : std::nullopt;
+  if (!out) return tl::unexpected("`" + path + "` is damaged");
+  std::string changes;
+  for (const auto& [name, value] : must_be) {
+    const std::string& was = out->fingerprint[name];
+    if (was == value) continue;
+    changes +=
+        (changes.empty() ? "" : "; ") + name + " changed from `" + was + "` to `" + value + "`";
+  }
+  if (changes.empty()) return *std::move(out);
+  return tl::unexpected("`" + path + "` belongs to another enumeration: " + changes);
+}
+
+Enumeration enumerate(const Space& space, EnumerationProgress progress,
+                      const Vocabulary& vocabulary, Findings& findings,
+                      const FuzzOptions& options) {
+  return enumerating::Enumerator(space, vocabulary, findings, options).run(std::move(progress));
+}
+
+}  // namespace rejoin::sim

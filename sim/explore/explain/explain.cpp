@@ -1,0 +1,274 @@
+#include "sim/explore/explain/explain.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "model/text/listing.hpp"
+#include "sim/explore/explain/lab.hpp"
+#include "sim/explore/explain/recording.hpp"
+#include "sim/explore/explain/searches.hpp"
+#include "sim/run/timeline/step_words.hpp"
+
+namespace rejoin::sim {
+namespace explaining {
+namespace {
+
+using Result = Explanation::Result;
+
+Labels faults_of(const Schedule& schedule) {
+  Labels out;
+  for (const Step& step : schedule.timeline) {
+    if (std::holds_alternative<action::Inject>(step.action)) out.push_back(step.label);
+  }
+  return out;
+}
+
+bool only_looks(const Step& step) {
+  const auto* const operate = std::get_if<action::Operate>(&step.action);
+  return std::holds_alternative<action::Wait>(step.action) ||
+         (operate != nullptr && operate->kind == OperationKind::read);
+}
+
+std::optional<Explanation::Failure> failure_to_explain(const Summary& run,
+                                                       const ExplainOptions& options) {
+  const std::string& wanted = options.failure.empty() ? options.preferred : options.failure;
+  for (const Explanation::Failure& each : run.failures) {
+    if (normal_name(each.name) == normal_name(wanted)) return each;
+  }
+  // A missed expectation is often good news: with --sync merkle, T5 finds its key.
+  std::vector<Explanation::Failure> broken = run.failures;
+  std::erase_if(broken, [](const auto& each) { return each.name.starts_with("expect-"); });
+  if (broken.empty() || !options.failure.empty()) return std::nullopt;
+  const auto surprise = std::ranges::find(broken, false, &Explanation::Failure::expected);
+  return surprise == broken.end() ? broken.front() : *surprise;
+}
+
+// Fills in the parts of an explanation, the cheap ones first: an interrupt then leaves the most.
+class Inquiry {
+ public:
+  Inquiry(const Schedule& schedule, const ExplainOptions& options, Lab& lab, Explanation& out)
+      : schedule_(schedule),
+        options_(options),
+        lab_(lab),
+        out_(out),
+        faults_(faults_of(schedule)),
+        fired_(lab.original().fired) {}
+
+  void hold(const Explanation::Failure& failure) {
+    find_causes();
+    if (lab_.original().digest.empty() && failure.event == 0) {
+      out_.notes.emplace_back(
+          "The run leaves no record of its events, so only its faults were examined.");
+      return;
+    }
+    lab_.announce("following the messages");
+    out_.chain = lab_.chain(causing_);
+    if (out_.chain.links.empty() && !lab_.stopped()) {
+      out_.notes.emplace_back("There is no chain: the process that recorded the run died.");
+    }
+    if (const Labels without = twin_lacks(); !without.empty()) make_twin({.without = without});
+    if (options_.weathers == 0) return;
+    find_last_chance(failure.event);
+    if (!out_.last_chance) {
+      find_decisive_step(failure.event);
+    } else if (!out_.twin) {
+      make_twin(lucky_.at(out_.last_chance->event - 1));
+    }
+  }
+
+ private:
+  void find_causes() {
+    lab_.announce("removing faults");
+    std::vector<Variant> singles;
+    for (const std::string& fault : faults_) singles.push_back({.without = {fault}});
+    const std::vector<Explanation::Outcome> alone = lab_.outcomes(singles);
+    auto causes = causes_among(faults_, [this](const Labels& kept) {
+      return lab_.without(except(faults_, kept)).result == Result::fails;
+    });
+    if (lab_.stopped()) return;
+    out_.causes = std::move(causes);
+    if (out_.causes.size() == kCausesMax) {
+      out_.notes.push_back("The search stopped at " + std::to_string(kCausesMax) +
+                           " sets of faults that cause the failure; there may be more. `rejoin "
+                           "shrink` reduces the file to one.");
+    }
+    for (const Step& step : schedule_.timeline) {
+      if (!has(faults_, step.label)) continue;
+      Explanation::Fault fault{
+          .label = step.label, .what = words_of(step), .without = alone[out_.faults.size()]};
+      if (const auto fired = fired_.find(step.label); fired != fired_.end()) {
+        fault.at = fired->second.at;
+        fault.what = fired->second.what;
+      }
+      if (std::ranges::any_of(out_.causes,
+                              [&step](const Labels& cause) { return has(cause, step.label); })) {
+        causing_.push_back(step.label);
+        fault.need = fault.without.result == Result::fails ? Explanation::Need::redundant
+                                                           : Explanation::Need::necessary;
+      }
+      out_.faults.push_back(std::move(fault));
+    }
+    if (!causing_.empty()) return;
+    // The invariant breaks without any fault too, but this violation of it came of these.
+    for (const Explanation::Fault& fault : out_.faults) {
+      if (fault.without.result == Result::passes) causing_.push_back(fault.label);
+    }
+  }
+
+  // As few faults as make the run pass; failing that, as make the failure go.
+  Labels twin_lacks() {
+    if (!options_.without.empty() || causing_.empty()) return options_.without;
+    std::vector<Labels> choices;
+    for (const std::string& fault : causing_) choices.push_back({fault});
+    choices.insert(choices.end(), {causing_, faults_});
+    for (const Result wanted : {Result::passes, Result::undecided}) {
+      for (const Labels& choice : choices) {
+        if (lab_.without(choice).result == wanted) return choice;
+      }
+    }
+    return {};
+  }
+
+  void make_twin(const Variant& variant) {
+    lab_.announce("running the twin");
+    Explanation::Twin twin{.without = variant.without, .outcome = lab_.outcomes({variant}).front()};
+    twin.contrast = lab_.contrast(variant, twin.outcome.pinned);
+    if (!lab_.stopped()) out_.twin = std::move(twin);
+  }
+
+  std::uint32_t measure(std::uint64_t event) {
+    lab_.announce("trying weathers from event " + grouped(event) + " (point " +
+                  std::to_string(points_.size() + 1) + ")");
+    std::vector<Variant> variants;
+    for (std::uint32_t n = 1; n <= options_.weathers; ++n)
+      variants.push_back({.weather = n, .after_event = event});
+    const std::vector<Explanation::Outcome> outcomes = lab_.outcomes(variants);
+    Explanation::Point& point = points_[event] = {.event = event};
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+      if (outcomes[i].result == Result::undecided) ++point.undecided;
+      if (outcomes[i].result == Result::passes && point.passed++ == 0) lucky_[event] = variants[i];
+    }
+    return point.passed;
+  }
+
+  // Luck can come back after it has run out, so bisection alone would miss the last chance. These
+  // points come first: evenly spread, just before the causes, and ever closer to the failure.
+  [[nodiscard]] std::set<std::uint64_t> first_points(std::uint64_t end) const {
+    constexpr std::size_t kPointsMax = 12;
+    std::set<std::uint64_t> out{0, end / 4, end / 2, end / 4 * 3, end};
+    for (const std::uint64_t back : {4U, 64U}) out.insert(end - std::min(end, back));
+    for (auto fault = causing_.rbegin(); fault != causing_.rend() && out.size() < kPointsMax;
+         ++fault) {
+      if (fired_.contains(*fault)) out.insert(std::min(end, fired_.at(*fault).event - 1));
+    }
+    return out;
+  }
+
+  void find_last_chance(std::uint64_t end) {
+    const auto measured = [this](std::uint64_t event) { return measure(event); };
+    Passes passes;
+    for (const std::uint64_t event : first_points(end)) passes[event] = measure(event);
+    // What is judged over the whole history can still be excused by what comes later.
+    if (const std::uint64_t all = lab_.original().events; passes[end] != 0 && all > end)
+      passes[all] = measure(all);
+    const std::optional<std::uint64_t> last = last_fall(passes, 0, measured);
+    std::uint32_t best = 0;
+    for (const auto& [event, passed] : passes) best = std::max(best, passed);
+    std::optional<std::uint64_t> halved;
+    if (last && passes[*last - 1] * 4 < best) halved = last_fall(passes, best / 2, measured);
+    std::vector<std::uint64_t> events;
+    for (const auto& [event, passed] : passes) events.push_back(event);
+    const std::vector<EventTold> told = lab_.tell(events);
+    if (lab_.stopped()) return;
+    for (std::size_t i = 0; i < events.size(); ++i) {
+      const std::uint64_t event = events[i];
+      out_.curve.emplace_back(points_.at(event)).at = told[i].at;
+      if (event != last && event != halved) continue;
+      (event == last ? out_.last_chance : out_.halved) =
+          Explanation::Turn{.event = event,
+                            .at = told[i].at,
+                            .before = passes[event - 1],
+                            .after = passes[event],
+                            .what = told[i].what};
+    }
+    if (schedule_.cluster.system.name == "program") {
+      out_.notes.emplace_back(
+          "A real program seeds its thread order and random bytes when it starts. Fresh weather "
+          "changes its network and disk at once, and those two at its next start.");
+    }
+    if (end > Recording::kEventsMax) {
+      out_.notes.push_back("Only the first " + grouped(std::uint64_t{Recording::kEventsMax}) +
+                           " events were recorded; the times and descriptions of later ones are "
+                           "not reliable. Shrink the file first.");
+    }
+  }
+
+  void find_decisive_step(std::uint64_t end) {
+    lab_.announce("removing steps");
+    Labels steps;
+    for (const Step& step : schedule_.timeline) {
+      if (!only_looks(step) && fired_.contains(step.label)) steps.push_back(step.label);
+    }
+    std::ranges::stable_sort(steps, {},
+                             [this](const std::string& label) { return fired_.at(label).event; });
+    const auto with_first = [&](std::uint64_t count) {
+      return lab_.without({steps.begin() + static_cast<std::ptrdiff_t>(count), steps.end()});
+    };
+    const auto escapes = [&](std::uint64_t count) {
+      return with_first(count).result == Result::fails ? 0U : 1U;
+    };
+    Passes passes{{0, escapes(0)}, {steps.size(), 0}};
+    const std::optional<std::uint64_t> count = last_fall(passes, 0, escapes);
+    if (!count || lab_.stopped()) return;
+    const std::string& label = steps[*count - 1];
+    const Fired& step = fired_.at(label);
+    if (step.event > end) return;
+    out_.step = Explanation::DecisiveStep{
+        .label = label, .what = step.what, .at = step.at, .without = with_first(*count - 1)};
+  }
+
+  const Schedule& schedule_;
+  const ExplainOptions& options_;
+  Lab& lab_;
+  Explanation& out_;
+  const Labels faults_;
+  const std::map<std::string, Fired>& fired_;
+  Labels causing_;  // the faults of all causes
+  std::map<std::uint64_t, Explanation::Point> points_;
+  std::map<std::uint64_t, Variant> lucky_;  // by event: a weather that passes from there
+};
+
+}  // namespace
+}  // namespace explaining
+
+tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule,
+                                                        const ExplainOptions& options) {
+  using Why = NotExplained::Why;
+  const explaining::Labels faults = explaining::faults_of(schedule);
+  if (const auto unknown = explaining::except(options.without, faults); !unknown.empty()) {
+    return tl::unexpected(NotExplained{Why::no_such_fault, unknown.front(), faults});
+  }
+  explaining::Lab lab(schedule, options);
+  Explanation out{.scenario = schedule.name,
+                  .file = schedule.file,
+                  .seed = schedule.seed,
+                  .verdict_says = lab.original().verdict_says,
+                  .failures = lab.original().failures,
+                  .failure = explaining::failure_to_explain(lab.original(), options),
+                  .weathers = options.weathers};
+  if (out.failure) {
+    lab.choose(*out.failure);
+    if (!lab.repeats()) return tl::unexpected(NotExplained{Why::replays_differ});
+    explaining::Inquiry(schedule, options, lab, out).hold(*out.failure);
+  } else if (!options.failure.empty() && !lab.stopped()) {
+    NotExplained error{Why::no_such_failure, options.failure};
+    for (const Explanation::Failure& each : out.failures) error.known.push_back(each.name);
+    return tl::unexpected(error);
+  }
+  if (lab.has_no_process()) return tl::unexpected(NotExplained{Why::no_process});
+  out.runs = lab.runs();
+  out.interrupted = lab.stopped();
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,477 @@
+#include "sim/explore/fuzz/fuzz.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/explore/fuzz/saved_failures.hpp"
+#include "sim/run/observers/coverage.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+double seconds_since(Clock::time_point time) {
+  return std::chrono::duration<double>(Clock::now() - time).count();
+}
+
+Work work_of_fuzz(const Scenario& scenario, const FuzzOptions& options) {
+  return options.work ? options.work : trial_work(scenario, options.run, options.portray);
+}
+
+class Fuzz final : public CampaignListener, public ChunkListener {
+ public:
+  Fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
+       const FuzzOptions& options)
+      : vocabulary_(vocabulary),
+        findings_(place.findings),
+        journal_(place.journal),
+        options_(options),
+        work_(work_of_fuzz(scenario, options)),
+        workers_({.count = options.jobs, .patience = options.patience}, work_),
+        aside_({.count = 1, .patience = options.patience}, work_),
+        saved_(place.findings, scenario, vocabulary) {
+    if (options.sound) {
+      sound_.emplace(WorkerOptions{.count = 1, .patience = options.patience}, options.sound);
+    }
+    CampaignRecord& record = result_.record;
+    record.scenario = scenario.name();
+    record.file = options.file;
+    record.system = options.system;
+    record.sync = options.sync;
+    record.commit = options.commit;
+    record.first_seed = options.seeds.first;
+    record.last_seed = options.seeds.last;
+  }
+
+  FuzzResult run() {
+    replay_saved();
+    started_ = Clock::now();
+    run_seeds();
+    result_.record.seconds = seconds_since(started_);
+    tally_.fill(result_.record);
+    if (options_.shrinks) shrink_all();
+    if (no_process()) fail("cannot start a process for the runs");
+    if (journal_.failure()) fail(*journal_.failure());
+    // What it did not finish, it did not want; unless it could not.
+    if (!no_process()) journal_.close(options_.file);
+    for (Group& group : groups_) result_.record.groups.push_back(std::move(group.report));
+    for (Saved& saved : saved_.replayed())
+      result_.record.replayed.push_back(std::move(saved.report));
+    if (result_.record.stopped.empty()) {
+      result_.record.unreached =
+          unreached({.phases = result_.record.reached, .messages = result_.record.messages_sent});
+    }
+    return std::move(result_);
+  }
+
+  void on_begin(std::uint64_t seed) override { journal_.begin(options_.file, seed); }
+
+  bool on_trial(const Trial& trial) override {
+    take(trial);
+    if (options_.failures_max == 0 || tally_.failing.size() < options_.failures_max) return true;
+    result_.record.stopped = std::to_string(options_.failures_max) +
+                             (options_.failures_max == 1 ? " failure" : " failures") + " is enough";
+    return false;
+  }
+
+  bool on_chunk(const SeedChunk& chunk) override {
+    result_.record.skipped = chunk.first - options_.seeds.first - tally_.ran;
+    const std::uint64_t failed = tally_.failing.size() + chunk.tally.failing.size();
+    if (options_.failures_max != 0 && failed >= options_.failures_max) {
+      last_chunk_ = chunk;
+      return false;
+    }
+    take(chunk);
+    return true;
+  }
+
+  bool on_tick() override { return on_wait(tally_.ran); }
+
+  bool on_wait(std::uint64_t done) override {
+    if (options_.on_progress) {
+      FuzzProgress progress{.doing = "seeds",
+                            .done = done,
+                            .all = options_.seeds.count(),
+                            .seconds = seconds_since(started_),
+                            .seconds_max = seconds_max(),
+                            .failed = tally_.failing.size()};
+      for (const Group& group : groups_) progress.failures[group.report.what] += group.report.count;
+      options_.on_progress(progress);
+    }
+    if (options_.interrupted()) {
+      interrupt();
+    } else if (options_.time_max && Clock::now() - started_ >= *options_.time_max) {
+      result_.record.stopped = "the time is over";
+    } else if (journal_.failure()) {
+      result_.record.stopped = *journal_.failure();
+    } else if (const auto trouble = options_.trouble()) {
+      result_.record.stopped = *trouble;
+    } else {
+      return true;
+    }
+    return false;
+  }
+
+ private:
+  // A way of failing that seeds showed.
+  struct Group {
+    Signature signature;
+    FailureGroup report;
+    std::optional<Schedule> schedule;  // the smallest that shows it; none: nothing can be saved
+    bool minimal = false;              // it is known to be
+  };
+  using Saved = SavedFailures::Replay;
+
+  [[nodiscard]] bool no_process() const { return workers_.failed() || aside_.failed(); }
+  void fail(const std::string& why) {
+    if (!result_.failure) result_.failure = why;
+  }
+  void interrupt() {
+    result_.interrupted = true;
+    result_.record.interrupted = true;
+    result_.record.stopped = "interrupted";
+  }
+  [[nodiscard]] double seconds_max() const {
+    return options_.time_max ? std::chrono::duration<double>(*options_.time_max).count() : 0;
+  }
+
+  // ---- What was saved before ----
+
+  void replay_saved() {
+    for (const Findings::Saved& saved : findings_.saved()) {
+      if (options_.interrupted() || no_process()) break;
+      saved_.replay(saved, workers_);
+    }
+    result_.record.not_replayed = saved_.skipped();
+    for (Saved& saved : saved_.replayed()) {
+      const bool fails = saved.report.outcome != ReplayedFailure::Outcome::mended;
+      if (fails && options_.reproduce)
+        saved.report.reproduce = options_.reproduce(saved.report.file);
+    }
+  }
+
+  // ---- The seeds ----
+
+  void run_seeds() {
+    for (const std::uint64_t seed : journal_.unfinished(options_.file)) {
+      const bool is_in_range = seed >= options_.seeds.first && seed <= options_.seeds.last;
+      if (is_in_range || options_.interrupted() || no_process()) continue;
+      journal_.begin(options_.file, seed);
+      Left left(*this);
+      (void)run_campaign({.first = seed, .last = seed}, workers_, left);
+    }
+    if (no_process()) return;
+    if (options_.elsewhere) {
+      run_elsewhere();
+    } else {
+      run_here(options_.seeds);
+    }
+  }
+
+  void run_here(const SeedRange& seeds) {
+    (void)run_campaign(seeds, workers_, *this, options_.guide);
+  }
+
+  void run_elsewhere() {
+    std::string& stopped = result_.record.stopped;
+    if (!options_.elsewhere(*this) && stopped.empty()) {
+      break_off("the chunks could not all be merged");
+    } else if (tally_.ran == 0 && !last_chunk_ && !stopped.empty() && !result_.interrupted) {
+      stopped += ", and no chunk had finished (a smaller --chunk-size gives results sooner)";
+    }
+    if (!last_chunk_) return;
+    if (!stopped.empty()) return take(*last_chunk_);
+    // A tally cannot be cut, and the campaign is to end at the seed where one process would.
+    const SeedRange seeds{.first = last_chunk_->first, .last = last_chunk_->last};
+    run_here(seeds);
+    if (!stopped.empty()) return;
+    break_off("seeds of chunk " + seeds_word(seeds) + " failed on its node, but not here");
+    fail(stopped + "; if the code has changed since, --restart runs all chunks again");
+  }
+
+  void break_off(const std::string& why) {
+    result_.record.stopped = why;
+    result_.record.broke_off = true;
+  }
+
+  // A seed that is not in the range: its failure counts, the seed does not.
+  class Left final : public CampaignListener {
+   public:
+    explicit Left(Fuzz& fuzz) : fuzz_(fuzz) {}
+    bool on_trial(const Trial& trial) override {
+      fuzz_.journal_.end(fuzz_.options_.file, trial);
+      CampaignRecord& record = fuzz_.result_.record;
+      ++record.left_ran;
+      if (trial.failed()) ++record.left_failed;
+      if (fuzz_.options_.on_trial) fuzz_.options_.on_trial(trial);
+      fuzz_.tally_.add_failures(trial);
+      fuzz_.take_failures();
+      return true;
+    }
+
+   private:
+    Fuzz& fuzz_;
+  };
+
+  void take(const Trial& trial) {
+    journal_.end(options_.file, trial);
+    tally_.add(trial);
+    if (options_.on_trial) options_.on_trial(trial);
+    if (trial.failed()) take_failures();
+  }
+
+  void take(const SeedChunk& chunk) {
+    tally_.add(chunk.tally);
+    if (options_.on_chunk) options_.on_chunk(chunk);
+    take_failures();
+  }
+
+  // Groups follow the failures of the tally, place by place. A new one is saved at once.
+  void take_failures() {
+    for (std::size_t i = 0; i < tally_.failures.size(); ++i) {
+      const auto& [signature, count, trial] = tally_.failures[i];
+      if (i < groups_.size()) {
+        groups_[i].report.count = count;
+        continue;
+      }
+      Group group{.signature = signature,
+                  .report = {.slug = saved_.place(signature),
+                             .what = signature.what,
+                             .role = signature.role,
+                             .says = trial.says_of(signature),
+                             .first_seed = trial.seed,
+                             .count = count,
+                             .saved = {},
+                             .shrunk_to = {},
+                             .reproduce = {},
+                             .code = signature.code},
+                  .schedule = {}};
+      save_as_found(group, trial.variation);
+      groups_.push_back(std::move(group));
+    }
+  }
+
+  [[nodiscard]] Provenance provenance_of(const Signature& signature, std::uint64_t seed) const {
+    return {.signature = signature,
+            .says = {},
+            .file = options_.file,
+            .seed = seed,
+            .flags = options_.flags,
+            .version = options_.version,
+            .commit = options_.commit};
+  }
+
+  // Of what an earlier campaign saved and what was found now, the smaller one stays; but only what
+  // still shows it is saved at all.
+  void save_as_found(Group& group, const Bytes& variation) {
+    group.report.mutant = !variation.empty();
+    if (options_.reproduce_seed && variation.empty()) {
+      group.report.reproduce = options_.reproduce_seed(group.report.first_seed);
+    }
+    if (group.signature.what == "no-schedule") return;
+    auto schedule = drawn(aside_, group.report.first_seed, variation);
+    if (!schedule) return;  // drawing it is what fails
+    schedule->expect = {};
+    if (const Saved* before = saved_.still_shown(group.signature)) {
+      if (weight_of(*before->schedule) <= weight_of(*schedule)) {
+        group.schedule = before->schedule;
+        group.minimal = before->minimal;
+        point_at(group, before->report.file);
+        return;
+      }
+    } else {
+      findings_.set_aside(group.signature);
+    }
+    Provenance from = provenance_of(group.signature, group.report.first_seed);
+    from.says = group.report.says;
+    from.folder = findings_.folder_of(group.signature);
+    const std::string yaml = failure_file(*schedule, from, {"As it was found."}, {}, nullptr);
+    if (const auto problem = findings_.save_schedule(group.signature, yaml)) {
+      fail(*problem);
+      return;
+    }
+    group.schedule = *std::move(schedule);
+    point_at(group, findings_.folder_of(group.signature) + "/schedule.yaml");
+  }
+
+  void point_at(Group& group, const std::string& file) {
+    group.report.saved = file;
+    if (options_.reproduce) group.report.reproduce = options_.reproduce(file);
+  }
+
+  // ---- Shrinking ----
+
+  void shrink_all() {
+    shrinking_since_ = Clock::now();
+    std::vector<Group*> groups;
+    for (Group& group : groups_) {
+      if (group.minimal)
+        group.report.shrunk_to = "the saved file, of which nothing more can be left out";
+      if (group.schedule && !group.minimal) groups.push_back(&group);
+    }
+    std::vector<Saved*> rest;
+    for (Saved& saved : saved_.replayed()) {
+      const bool is_grouped = std::any_of(groups_.begin(), groups_.end(), [&](const Group& group) {
+        return saved.shows == group.signature;
+      });
+      if (saved.shows && !saved.minimal && !is_grouped) rest.push_back(&saved);
+    }
+    behind_ = groups.size() + rest.size();
+    for (Group* group : groups) {
+      if (!may_go_on()) return;
+      shrink_group(*group);
+      --behind_;
+    }
+    for (Saved* saved : rest) {
+      if (!may_go_on()) return;
+      shrink_saved(*saved);
+      --behind_;
+    }
+    (void)may_go_on();
+  }
+
+  // False: interrupted, now or while the last one was shrunk; or the time is over.
+  bool may_go_on() {
+    if (options_.interrupted()) interrupt();
+    return !result_.interrupted && !no_process() && !is_time_over();
+  }
+  [[nodiscard]] bool is_time_over() const {
+    return options_.time_max && Clock::now() - shrinking_since_ >= *options_.time_max;
+  }
+
+  struct Smaller {
+    std::string text;  // for reports
+    std::string file;  // empty: what is there stays
+  };
+
+  void shrink_group(Group& group) {
+    const Saved* before = saved_.still_shown(group.signature);
+    const bool is_saved = before != nullptr && before->report.file == group.report.saved;
+    Provenance from =
+        provenance_of(group.signature, is_saved ? before->seed : group.report.first_seed);
+    from.says = group.report.says;
+    const Smaller smaller = shrunk(*group.schedule, from);
+    group.report.shrunk_to = smaller.text;
+    if (!smaller.file.empty()) point_at(group, smaller.file);
+  }
+
+  // What an earlier campaign found and had no time to shrink.
+  void shrink_saved(Saved& saved) {
+    saved_.place(saved);
+    Provenance from = provenance_of(*saved.shows, saved.seed);
+    from.says = saved.report.says;
+    const Smaller smaller = shrunk(*saved.schedule, from);
+    saved.report.shrunk_to = smaller.text;
+    if (smaller.file.empty()) return;
+    saved.report.file = smaller.file;
+    if (options_.reproduce) saved.report.reproduce = options_.reproduce(smaller.file);
+  }
+
+  Smaller shrunk(const Schedule& schedule, Provenance from) {
+    const Signature signature = from.signature;
+    if (waits_for_program(signature)) {
+      return {.text = "not shrunk: each run would wait for the program that does not answer",
+              .file = {}};
+    }
+    FuzzProgress progress{.doing = "shrinking " + signature.what,
+                          .seconds_max = seconds_max(),
+                          .behind = behind_ - 1};
+    const auto show = [&](const Schedule&, std::uint64_t runs) {
+      progress.done = runs;
+      progress.seconds = seconds_since(shrinking_since_);
+      if (options_.on_progress) options_.on_progress(progress);
+    };
+    const std::optional<Shrunk> found =
+        shrink(schedule, signature, vocabulary_, workers_,
+               {.runs_max = options_.shrink_runs_max,
+                .stop = [this] { return options_.interrupted() || is_time_over(); },
+                .progress = show,
+                .sound = sound_ ? &*sound_ : nullptr});
+    if (!found) return {.text = "not shrunk: it did not show again", .file = {}};
+    const std::string file = findings_.folder_of(signature) + "/shrunk.yaml";
+    Smaller out{.text = to_text(*found), .file = file};
+    const std::size_t weight = weight_of(found->schedule);
+    if (!found->minimal && weight >= weight_of(schedule)) return {.text = out.text, .file = {}};
+    if (const Saved* before = saved_.still_shown(signature)) {
+      const std::size_t there = weight_of(*before->schedule);
+      if (there < weight || (there == weight && before->minimal)) return {out.text, {}};
+    }
+    Portrait look;
+    const bool is_safe = signature.what != "crash" && signature.what != "hang";
+    if (is_safe) look = portrait(aside_, found->schedule, signature);
+    from.says = found->trial.says_of(signature);
+    from.minimal = found->minimal;
+    from.folder = findings_.folder_of(signature);
+    if (!is_safe) look.trace = from.says;
+    const std::string yaml =
+        failure_file(found->schedule, from,
+                     {"Shrunk to " + out.text + ".", "Found in " + options_.file + " with seed " +
+                                                         std::to_string(from.seed) + "."},
+                     look.notes, &vocabulary_);
+    if (const auto problem = findings_.save_shrunk(signature, yaml, look.trace)) {
+      fail(*problem);
+      out.file.clear();
+    }
+    return out;
+  }
+
+  const Vocabulary& vocabulary_;
+  Findings& findings_;
+  Journal& journal_;
+  const FuzzOptions& options_;
+  Work work_;
+  Workers workers_;
+  Workers aside_;                 // for draws and portraits, while the others are at work
+  std::optional<Workers> sound_;  // none: no bug is planted
+  Clock::time_point started_{};
+  Clock::time_point shrinking_since_{};
+  std::size_t behind_ = 0;  // to be shrunk, with what is being shrunk
+  SavedFailures saved_;
+  std::vector<Group> groups_;
+  SeedTally tally_;
+  std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
+  FuzzResult result_;
+};
+
+struct SeedTallier final : CampaignListener {
+  explicit SeedTallier(const FuzzOptions& given) : options(given) {}
+  bool on_trial(const Trial& trial) override {
+    tally.add(trial);
+    if (options.on_trial) options.on_trial(trial);
+    return true;
+  }
+  bool on_tick() override { return !options.interrupted(); }
+
+  const FuzzOptions& options;
+  SeedTally tally;
+};
+
+}  // namespace
+
+tl::expected<FuzzPlace, std::string> FuzzPlace::open(const std::string& folder) {
+  auto findings = Findings::open(folder);
+  if (!findings) return tl::unexpected(findings.error());
+  auto journal = Journal::open(folder);
+  if (!journal) return tl::unexpected(journal.error());
+  if (journal->is_alone()) findings->remove_parts();
+  return FuzzPlace{.findings = *std::move(findings), .journal = *std::move(journal)};
+}
+
+FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
+                const FuzzOptions& options) {
+  return Fuzz(scenario, vocabulary, place, options).run();
+}
+
+std::optional<SeedTally> tally_seeds(const Scenario& scenario, const FuzzOptions& options) {
+  Workers workers({.count = options.jobs, .patience = options.patience},
+                  work_of_fuzz(scenario, options));
+  SeedTallier tallier(options);
+  const CampaignEnd end = run_campaign(options.seeds, workers, tallier, options.guide);
+  // An engine signals hosted programs, too. Their deaths are no failures of the seeds.
+  if (end != CampaignEnd::all_seeds || options.interrupted()) return std::nullopt;
+  return std::move(tallier.tally);
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,150 @@
+#include "sim/explore/fuzz/saved_failures.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "sim/explore/shrink/reductions.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// A saved file, if it still is a schedule; else why not.
+tl::expected<Schedule, std::string> load_saved_schedule(const std::string& file,
+                                                        const Vocabulary& vocabulary) {
+  const auto scenario = load_scenario(file, vocabulary);
+  if (!scenario) return tl::unexpected(scenario.error().front().message);
+  auto schedule = scenario->materialise(scenario->seed());
+  if (!schedule) return tl::unexpected(schedule.error().front().message);
+  const std::vector<std::string> complaints = check_schedule(*schedule);
+  if (!complaints.empty()) return tl::unexpected(complaints.front());
+  return *std::move(schedule);
+}
+
+std::string folder_of_saved(const std::string& file) {
+  return file.substr(0, file.rfind('/'));
+}
+
+}  // namespace
+
+struct SavedFailures::Loaded {
+  std::string yaml;
+  tl::expected<Schedule, std::string> schedule;
+  std::optional<Schedule> as_found{};
+  bool has_origin = false;
+  std::string mismatch{};  // empty: it applies
+};
+
+SavedFailures::Loaded SavedFailures::load(const Findings::Saved& saved) const {
+  Loaded out{.yaml = content_of(saved.file),
+             .schedule = load_saved_schedule(saved.file, vocabulary_)};
+  const std::optional<Signature> failure = found_failure(out.yaml);
+  out.has_origin = failure && names_its_scenario(out.yaml);
+  if (!out.has_origin) return out;
+  auto as_found = load_saved_schedule(folder_of_saved(saved.file) + "/schedule.yaml", vocabulary_);
+  if (as_found) out.as_found = *std::move(as_found);
+  if (out.schedule) {
+    out.mismatch = settings_.mismatch(*failure, *out.schedule, out.as_found);
+  } else if (out.as_found) {
+    out.mismatch = settings_.mismatch(*failure, *out.as_found, out.as_found);
+  }
+  return out;
+}
+
+void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
+  using Outcome = ReplayedFailure::Outcome;
+  Loaded loaded = load(saved);
+  if (!loaded.mismatch.empty()) {
+    skipped_.push_back(
+        {.slug = saved.slug, .folder = folder_of_saved(saved.file), .why = loaded.mismatch});
+    return;
+  }
+  Replay& out = replayed_.emplace_back();
+  out.report.slug = saved.slug;
+  out.report.file = saved.file;
+  out.report.outcome = Outcome::no_longer_fits;
+  if (!loaded.schedule) {
+    out.report.says = loaded.schedule.error();
+    return;
+  }
+  const Schedule& schedule = *loaded.schedule;
+  const std::optional<Workers::Answer> answer = ask(workers, task_of_schedule(schedule));
+  if (!answer) {
+    out.report.says = "it could not be run";
+    return;
+  }
+  const Trial trial = trial_of(schedule.seed, *answer);
+  // By hand, a file may be saved without what it showed: then any failure is what it is for.
+  const std::optional<std::string> found = found_signature(loaded.yaml);
+  const auto own = std::ranges::find_if(
+      trial.signatures, [&](const Signature& each) { return !found || to_slug(each) == *found; });
+  // The file may also break an invariant that is no longer checked, for example. But a run that
+  // was cut short must not pass for one that shows a fix.
+  const auto other = std::ranges::find_if(trial.signatures, [&](const Signature& each) {
+    return !loaded.has_origin || each.what == "step-never-fired" || each.what == "unbounded" ||
+           each.what == "hang" || waits_for_program(each) ||
+           settings_.mismatch(each, schedule, loaded.as_found).empty();
+  });
+  if (own != trial.signatures.end()) {
+    out.report.outcome = Outcome::fails;
+    out.report.says = trial.says_of(*own);
+    out.shows = *own;
+    out.seed = found_seed(loaded.yaml).value_or(schedule.seed);
+    out.minimal = is_minimal(loaded.yaml);
+  } else if (other != trial.signatures.end()) {
+    // Something that it is anchored to happens no more; or it fails, but not as it did.
+    const bool fits = other->what != "step-never-fired";
+    out.report.outcome = fits ? Outcome::differs : Outcome::no_longer_fits;
+    out.report.says = trial.says_of(*other);
+  } else {
+    out.report.outcome = Outcome::mended;
+  }
+  out.schedule = schedule;
+}
+
+std::string SavedFailures::place(const Signature& signature) {
+  const std::string slug = to_slug(signature);
+  // Several old signatures may have become this one. The smallest file that still fails stays.
+  const Replay* best = nullptr;
+  for (const Replay& each : replayed_) {
+    if (each.shows != signature || without_settings(each.report.slug) != slug) continue;
+    if (best == nullptr || weight_of(*each.schedule) < weight_of(*best->schedule)) best = &each;
+  }
+  if (best != nullptr) {
+    place(*best);
+    return best->report.slug;
+  }
+  // Read again, because another campaign may have saved a file in the meantime.
+  bool is_taken = false;
+  for (const Findings::Saved& each : findings_.saved()) {
+    if (without_settings(each.slug) != slug) continue;
+    if (load(each).mismatch.empty()) {
+      findings_.assign(signature, folder_of_saved(each.file));
+      return each.slug;
+    }
+    is_taken = is_taken || each.slug == slug;
+  }
+  std::string name = is_taken ? slug + kSettingsMark + settings_.fingerprint() : slug;
+  findings_.assign(signature, findings_.folder() + "/" + name);
+  return name;
+}
+
+void SavedFailures::place(const Replay& replay) {
+  if (!replay.shows) return;
+  if (without_settings(replay.report.slug) == to_slug(*replay.shows)) {
+    findings_.assign(*replay.shows, folder_of_saved(replay.report.file));
+  } else {
+    place(*replay.shows);  // a folder that a user has named is never written to
+  }
+}
+
+const SavedFailures::Replay* SavedFailures::still_shown(const Signature& signature) const {
+  const auto found = std::ranges::find_if(replayed_, [&](const Replay& each) {
+    return each.shows == signature &&
+           folder_of_saved(each.report.file) == findings_.folder_of(signature);
+  });
+  return found == replayed_.end() ? nullptr : &*found;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,58 @@
+// The failures that earlier campaigns saved, as one search sees them: it replays those that apply
+// to its settings (settings.hpp), and chooses the folders of new ones.
+//
+// Invariants:
+// 1. A failure that does not apply is never run, changed or replaced, and has no part in the
+//    verdict or the history.
+// 2. A file that does not say which scenario it came from was put there by hand, and applies.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/records/campaign_record.hpp"
+#include "sim/explore/fuzz/findings.hpp"
+#include "sim/explore/fuzz/settings.hpp"
+
+namespace rejoin::sim {
+
+class SavedFailures {
+ public:
+  // The findings and the vocabulary must outlive it.
+  SavedFailures(Findings& findings, const Scenario& scenario, const Vocabulary& vocabulary)
+      : findings_(findings), vocabulary_(vocabulary), settings_(scenario, vocabulary) {}
+
+  struct Replay {
+    ReplayedFailure report;            // without `reproduce`
+    std::optional<Signature> shows;    // its own, in this campaign
+    std::optional<Schedule> schedule;  // what it holds
+    std::uint64_t seed = 0;            // of the scenario that it was drawn from
+    bool minimal = false;
+  };
+  // Runs the file, and adds the result to replayed() or skipped().
+  void replay(const Findings::Saved& saved, Workers& workers);
+  [[nodiscard]] std::vector<Replay>& replayed() { return replayed_; }
+  [[nodiscard]] const std::vector<SkippedFailure>& skipped() const { return skipped_; }
+
+  // Chooses Findings::folder_of for a failure of this search, and returns its slug. If the plain
+  // slug belongs to other settings, it gets a suffix.
+  std::string place(const Signature& signature);
+  // The same for a file that still fails and is to be shrunk: it keeps its folder.
+  void place(const Replay& replay);
+  // The file in the folder of that signature, if it showed the failure in this campaign.
+  [[nodiscard]] const Replay* still_shown(const Signature& signature) const;
+
+ private:
+  struct Loaded;
+  [[nodiscard]] Loaded load(const Findings::Saved& saved) const;
+
+  Findings& findings_;
+  const Vocabulary& vocabulary_;
+  SearchSettings settings_;
+  std::vector<Replay> replayed_;
+  std::vector<SkippedFailure> skipped_;
+};
+
+}  // namespace rejoin::sim

@@ -1,0 +1,224 @@
+#include "sim/explore/fuzz/settings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <initializer_list>
+#include <utility>
+
+#include "model/hash.hpp"
+#include "model/system.hpp"
+#include "sim/explore/shrink/reductions.hpp"
+#include "sim/invariants/invariant.hpp"
+#include "sim/run/verdict.hpp"
+#include "sim/scenario/format/fields.hpp"
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/format/write.hpp"
+#include "sim/scenario/yaml/pick.hpp"
+
+namespace rejoin::sim {
+
+namespace settings {
+namespace {
+
+using Values = std::map<std::string, std::string>;
+
+constexpr const char* kSystem = "cluster.system";
+
+// Whether the path is one of these, or lies below one.
+bool is_below(std::string_view path, std::initializer_list<std::string_view> sections) {
+  return std::ranges::any_of(sections, [path](std::string_view each) {
+    return path.starts_with(each) && (path.size() == each.size() || path[each.size()] == '.');
+  });
+}
+
+std::string path_of(const Field& field) {
+  return fmt::format("{}{}{}", field.section, field.section.empty() ? "" : ".", field.key);
+}
+
+std::string value_at(const Values& values, const std::string& path) {
+  const auto found = values.find(path);
+  return found == values.end() ? "" : found->second;
+}
+
+void add_params(const std::string& path, const Params& params, const std::vector<ParamSpec>& specs,
+                Values& out) {
+  for (const auto& [name, value] : params.all()) {
+    out[path + "." + written_name(name)] = rejoin::to_text(value);
+  }
+  // A saved file names folders relative to itself.
+  for (const ParamSpec& spec : specs) {
+    if (spec.type != ParamType::folder || !params.has(spec.name)) continue;
+    std::error_code error;
+    const auto folder = std::filesystem::canonical(params.get<std::string>(spec.name), error);
+    if (!error) out[path + "." + written_name(spec.name)] = folder.string();
+  }
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): the tree is written from a schedule, a few levels deep.
+void add_leaves(const std::string& path, const Tree& tree, Values& out) {
+  if (tree.is_scalar()) out[path] = tree.text;
+  for (const Entry& entry : tree.entries) {
+    add_leaves(path.empty() ? entry.key : path + "." + entry.key, entry.value, out);
+  }
+  for (std::size_t i = 0; i < tree.items.size(); ++i) {
+    add_leaves(fmt::format("{}.{}", path, i), tree.items[i], out);
+  }
+}
+
+Values values_of(const Schedule& schedule) {
+  Values out;
+  for (const Field& field : fields()) {
+    out[path_of(field)] = rejoin::to_text(field.get(schedule, field));
+  }
+  // These describe the workload and the faults, as the timeline does.
+  for (const char* path :
+       {"seed", "fifo", "cluster.clients", "limits.core", "limits.heal", "limits.promises"}) {
+    out.erase(path);
+  }
+  const SystemOptions& system = schedule.cluster.system;
+  out[kSystem] = system.name.empty() ? "built-in" : system.name;
+  const std::string below_system = std::string(kSystem) + "." + system.name;
+  if (const SystemSpec* const spec = spec_of(system)) {
+    add_params(below_system, system.params, spec->params, out);
+  }
+  for (const auto& [name, value] : system.settings) out[below_system + ".settings." + name] = value;
+  std::set<std::string> mechanisms;
+  for (const auto& mechanism : schedule.node.sync.mechanisms) {
+    mechanisms.insert(mechanism.name);
+    add_params("sync." + mechanism.name, mechanism.params, {}, out);
+  }
+  out["sync"] = mechanisms.empty() ? "none" : fmt::format("{}", fmt::join(mechanisms, "+"));
+  for (const InvariantSpec& spec : Invariants::all()) {
+    const auto given = schedule.check_params.find(std::string(spec.name));
+    add_params(fmt::format("check.{}", spec.name),
+               given == schedule.check_params.end() ? default_params(spec.params) : given->second,
+               spec.params, out);
+  }
+  Tree structures = make_map({});
+  add_network(schedule.network, structures);
+  add_topology(schedule.topology, structures);
+  add_leaves("", structures, out);
+  return out;
+}
+
+// Whether a bound on time, events or memory ended the run or its check.
+bool is_out_of_bounds(const Signature& failure) {
+  return is_below(failure.what, {"unbounded", "hang", "step-never-fired"}) ||
+         is_below(failure.code, {kCodeNoAnswer, "no-verdict", "undecided", "busy-loop"});
+}
+
+bool depends_on_timing(const Signature& failure) {
+  const InvariantSpec* const spec = Invariants::find(failure.what);
+  return (spec != nullptr && spec->liveness) || is_out_of_bounds(failure) ||
+         is_below(failure.what, {"unmet", "bounded-staleness"});
+}
+
+bool matters(const std::string& path, const Signature& failure) {
+  if (is_below(path, {"check"})) {
+    if (!is_below(path, {"check." + failure.what})) return false;
+    if (path.ends_with(".memory")) return is_out_of_bounds(failure);
+  }
+  if (is_below(path, {"limits.settle", "limits.settle-quiet", "network", "topology.links", "disk",
+                      "host"})) {
+    return depends_on_timing(failure);
+  }
+  if (is_below(path, {"limits"}) || path.ends_with(".patience")) return is_out_of_bounds(failure);
+  return true;
+}
+
+// Whether the shrinker may have given the setting the value that it has (reductions.hpp).
+bool may_be_shrunk(const std::string& path, const std::string& value, const Schedule& schedule) {
+  if (is_below(path, {kSystem, "sync", "check", "profile"})) return false;
+  if (is_below(path, {"cluster.nodes", "cluster.founders"})) return true;
+  const auto field = std::ranges::find(fields(), path, path_of);
+  if (field == fields().end()) return true;  // latencies, links and sites
+  Schedule defaults;
+  defaults.profile = schedule.profile;
+  apply_profile(defaults);
+  return !is_subject(*field) && value == rejoin::to_text(field->get(defaults, *field));
+}
+
+// Saved files hold presets expanded, so a corrected preset would look like a change by the user.
+bool is_preset_correction(const std::string& path, const std::string& was, const std::string& now) {
+  if (path == "sync.hinted-handoff.throttle-shared") return was == "false";  // cassandra
+  const bool is_of_riak = path == "sync.merkle.visits" || path == "sync.merkle.concurrency";
+  return is_of_riak && was == "2" && now == "1";
+}
+
+bool is_at_most(const std::string& low, const std::string& high) {
+  Problems ignored;
+  return alternatives_of(make_scalar(low + ".." + high), false, ignored).has_value();
+}
+
+}  // namespace
+}  // namespace settings
+
+SearchSettings::SearchSettings(const Scenario& scenario, const Vocabulary& vocabulary) {
+  const std::size_t rounds = pick_rounds(scenario.tree());
+  for (std::size_t round = 0; round < rounds; ++round) {
+    Problems none;  // loading the scenario has read the same rounds
+    Tree tree = scenario.tree();
+    resolve_picks_of_round(tree, round, none);
+    const Schedule schedule = ScheduleReader(vocabulary, none).read(tree);
+    variants_.push_back(settings::values_of(schedule));
+    checked_.insert(schedule.check.begin(), schedule.check.end());
+    for (std::string& name : invariants_to_check(schedule)) checked_.insert(std::move(name));
+  }
+}
+
+bool SearchSettings::allows(const std::string& path, const std::string& value) const {
+  bool has_lower = false;
+  bool has_higher = false;
+  for (const Values& variant : variants_) {
+    const std::string own = settings::value_at(variant, path);
+    if (own == value || settings::is_preset_correction(path, value, own)) return true;
+    has_lower = has_lower || settings::is_at_most(own, value);
+    has_higher = has_higher || settings::is_at_most(value, own);
+  }
+  return has_lower && has_higher;
+}
+
+// What a mechanism promises depends on the timeline too, so the saved schedule decides that.
+bool SearchSettings::is_checked(const std::string& invariant, const Schedule& saved) const {
+  if (checked_.contains(invariant) || std::ranges::count(saved.check, invariant) == 0) return true;
+  Schedule unlisted = saved;
+  std::erase(unlisted.check, invariant);
+  return std::ranges::count(invariants_to_check(unlisted), invariant) != 0;
+}
+
+std::string SearchSettings::mismatch(const Signature& failure, const Schedule& saved,
+                                     const std::optional<Schedule>& as_found) const {
+  const Values values = settings::values_of(saved);
+  const Values original = as_found ? settings::values_of(*as_found) : values;
+  // Another system or mechanism explains many other differences, so those come first.
+  std::vector<std::string> paths = {settings::kSystem, "sync", "profile"};
+  for (const Values* each : {&values, &variants_.front()}) {
+    for (const auto& [path, value] : *each) paths.push_back(path);
+  }
+  const auto shown = [](const std::string& value) { return value.empty() ? "not set" : value; };
+  const bool is_checked_now = is_checked(failure.what, saved);
+  for (const std::string& path : paths) {
+    if (!settings::matters(path, failure)) continue;
+    if (!is_checked_now && path.starts_with("check.")) continue;
+    const std::string value = settings::value_at(values, path);
+    const std::string was = settings::value_at(original, path);
+    if (allows(path, value) || allows(path, was)) continue;
+    if (!as_found && settings::may_be_shrunk(path, value, saved)) continue;
+    std::set<std::string> now;
+    for (const Values& variant : variants_) now.insert(shown(settings::value_at(variant, path)));
+    return fmt::format("another `{}` ({}, now {})", path, shown(was), fmt::join(now, " or "));
+  }
+  return is_checked_now ? "" : fmt::format("another `check` ({}, now not checked)", failure.what);
+}
+
+std::string SearchSettings::fingerprint() const {
+  std::string all = fmt::format("{}\n", fmt::join(checked_, " "));
+  for (const Values& variant : variants_) {
+    for (const auto& [path, value] : variant) all += fmt::format("{}={}\n", path, value);
+  }
+  return fmt::format("{:08x}", hash64(all) >> 32U);
+}
+
+}  // namespace rejoin::sim

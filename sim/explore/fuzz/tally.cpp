@@ -1,0 +1,106 @@
+#include "sim/explore/fuzz/tally.hpp"
+
+#include <algorithm>
+
+#include "sim/explore/fuzz/guide.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// Adds one for each name that a seed has counted. Both maps have nearly the same names in the same
+// order, so the hint saves the search.
+void count_seed(const SeedTally::Counts& counts, SeedTally::Counts& seeds) {
+  auto at = seeds.begin();
+  for (const auto& [name, count] : counts) {
+    if (at == seeds.end() || at->first != name) at = seeds.try_emplace(at, name);
+    (at++)->second += count == 0 ? 0U : 1U;
+  }
+}
+
+void sum_by_name(const SeedTally::Counts& counts, SeedTally::Counts& sums) {
+  for (const auto& [name, count] : counts) sums[name] += count;
+}
+
+// What a trial and a tally count alike.
+template <class Part>
+void sum_into_tally(const Part& part, SeedTally& tally) {
+  tally.events += part.events;
+  sum_by_name(part.judged, tally.judged);
+  tally.unjudged.insert(part.unjudged.begin(), part.unjudged.end());
+  sum_by_name(part.injected, tally.injected);
+  sum_by_name(part.served, tally.served);
+  sum_by_name(part.missed, tally.missed);
+  for (const auto& [fault, phases] : part.injected_in) {
+    if (!phases.empty()) sum_by_name(phases, tally.injected_in[fault]);
+  }
+}
+
+SeedTally::Failure& tallied_failure(SeedTally& tally, const Signature& signature,
+                                    const Trial& first) {
+  const auto known = std::ranges::find(tally.failures, signature, &SeedTally::Failure::signature);
+  if (known != tally.failures.end()) return *known;
+  tally.failures.push_back({.signature = signature, .count = 0, .first = first});
+  return tally.failures.back();
+}
+
+}  // namespace
+
+void SeedTally::add(const Trial& trial) {
+  ++ran;
+  if (trial.verdict == Verdict::vacuous) ++vacuous;
+  if (trial.failed()) failing.push_back(trial.seed);
+  sum_into_tally(trial, *this);
+  count_seed(trial.reached, reached);
+  count_seed(trial.messages_sent, messages_sent);
+  for (const std::string& warning : trial.warnings) {
+    warnings.try_emplace(shape_of(warning), "seed " + std::to_string(trial.seed) + ": " + warning);
+  }
+  tally_guidance(trial, *this);
+  add_failures(trial);
+}
+
+void SeedTally::add(const SeedTally& later) {
+  ran += later.ran;
+  vacuous += later.vacuous;
+  failing.insert(failing.end(), later.failing.begin(), later.failing.end());
+  sum_into_tally(later, *this);
+  sum_by_name(later.reached, reached);
+  sum_by_name(later.messages_sent, messages_sent);
+  for (const auto& [fault, phases] : later.struck_in) sum_by_name(phases, struck_in[fault]);
+  sum_by_name(later.phases_entered, phases_entered);
+  sum_by_name(later.mutations, mutations);
+  warnings.insert(later.warnings.begin(), later.warnings.end());
+  for (const Failure& each : later.failures) {
+    tallied_failure(*this, each.signature, each.first).count += each.count;
+  }
+}
+
+// Each way in which it failed counts: one that is frequent hides none that is rare.
+void SeedTally::add_failures(const Trial& trial) {
+  for (const Signature& each : trial.signatures) ++tallied_failure(*this, each, trial).count;
+}
+
+void SeedTally::fill(CampaignRecord& record) const {
+  record.ran = ran;
+  record.failed = failing.size();
+  record.passed = ran - failing.size();
+  record.vacuous = vacuous;
+  record.events = events;
+  record.failing = failing;
+  record.judged = judged;
+  record.unjudged = unjudged;
+  record.injected = injected;
+  record.injected_in = injected_in;
+  record.reached = reached;
+  record.messages_sent = messages_sent;
+  record.struck_in = struck_in;
+  record.phases_entered = phases_entered;
+  record.mutations = mutations;
+  record.served = served;
+  record.missed = missed;
+  record.warnings.clear();
+  for (const auto& [shape, first] : warnings) record.warnings.push_back(first);
+}
+
+}  // namespace rejoin::sim
