@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/check.hpp"
-#include "reports/comparison.hpp"
+#include "reports/comparison/comparison.hpp"
 #include "sim/app/load.hpp"
 #include "sim/explore/compare/compare.hpp"
 

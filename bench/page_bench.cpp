@@ -7,7 +7,7 @@
 
 #include "model/records/run_events.hpp"
 #include "reports/html.hpp"
-#include "reports/run_page.hpp"
+#include "reports/run/run_page.hpp"
 #include "sim/run/run.hpp"
 #include "tests/support/seed_schedule.hpp"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "model/text/utf8.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {

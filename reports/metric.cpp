@@ -6,7 +6,7 @@
 #include <map>
 
 #include "model/time.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
 

@@ -6,7 +6,7 @@
 //    the other, of each its cells, of each its seeds from `first_seed` on.
 // 2. A run that came to no good end is in it like any other, without metrics.
 //
-// Not here: what follows from it (reports/comparison.hpp).
+// Not here: what follows from it (reports/comparison/comparison.hpp).
 #pragma once
 
 #include <cstddef>

@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "model/text/printable.hpp"
+#include "reports/campaign/project_history.hpp"
 #include "reports/html.hpp"
-#include "reports/project_history.hpp"
 #include "sim/app/browser.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/terminal.hpp"

@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 
 #include "model/text/printable.hpp"
-#include "reports/campaign.hpp"
-#include "reports/campaign_page.hpp"
+#include "reports/campaign/campaign.hpp"
+#include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
 #include "sim/app/results_folder.hpp"
 #include "sim/app/run_sarif.hpp"

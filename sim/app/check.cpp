@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "reports/page.hpp"
-#include "reports/sections.hpp"
+#include "reports/run/sections.hpp"
+#include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/history_judges.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/terminal.hpp"
 
 namespace rejoin::app {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "model/records/comparison_record.hpp"
-#include "reports/comparison.hpp"
+#include "reports/comparison/comparison.hpp"
 #include "sim/app/commands.hpp"
 
 namespace rejoin::app {

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/shell.hpp"
 #include "sim/app/terminal.hpp"

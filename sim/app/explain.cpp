@@ -2,9 +2,9 @@
 #include "model/text/printable.hpp"
 #include "sim/explore/explain/explain.hpp"
 
-#include "reports/explanation.hpp"
+#include "reports/explanation/explanation.hpp"
 #include "reports/html.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/browser.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"

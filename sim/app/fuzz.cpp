@@ -6,8 +6,8 @@
 
 #include "model/hash.hpp"
 #include "model/wire.hpp"
-#include "reports/campaign.hpp"
-#include "reports/page.hpp"
+#include "reports/campaign/campaign.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/browser.hpp"
 #include "sim/app/campaign_outputs.hpp"
 #include "sim/app/chronicle.hpp"

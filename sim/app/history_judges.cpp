@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/invariants/judges.hpp"
 
 namespace rejoin::app {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "model/text/excerpt.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/history_judges.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/linearizability.hpp"

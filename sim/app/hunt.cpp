@@ -11,9 +11,9 @@
 
 #include "model/mutant.hpp"
 #include "model/text/listing.hpp"
-#include "reports/campaign_page.hpp"
+#include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/load.hpp"

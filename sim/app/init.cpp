@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/init_program.hpp"
 #include "sim/app/new_files.hpp"

@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/new_files.hpp"
 #include "sim/app/program_look.hpp"
 #include "sim/app/shell.hpp"

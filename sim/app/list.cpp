@@ -14,7 +14,7 @@
 #include "protocols/sync/preset.hpp"
 #include "protocols/sync/promises.hpp"
 #include "protocols/versions/conflict.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"
 #include "sim/faults/fault.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/scenario/builtin.hpp"
 

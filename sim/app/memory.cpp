@@ -7,7 +7,7 @@
 #include <fstream>
 #include <new>
 
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/explore/workers.hpp"
 

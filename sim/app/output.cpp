@@ -6,7 +6,7 @@
 #include "model/params.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/printable.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 
 namespace rejoin::app {

@@ -12,12 +12,12 @@
 #include <utility>
 
 #include "model/text/printable.hpp"
+#include "reports/export/pictures.hpp"
 #include "reports/history.hpp"
 #include "reports/html.hpp"
-#include "reports/pictures.hpp"
-#include "reports/report.hpp"
-#include "reports/run_page.hpp"
-#include "reports/tables.hpp"
+#include "reports/run/report.hpp"
+#include "reports/run/run_page.hpp"
+#include "reports/run/tables.hpp"
 #include "sim/app/results_folder.hpp"
 #include "sim/app/run_sarif.hpp"
 

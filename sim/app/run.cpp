@@ -4,8 +4,8 @@
 
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
-#include "reports/page.hpp"
-#include "reports/report.hpp"
+#include "reports/run/report.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/bisect.hpp"
 #include "sim/app/browser.hpp"
 #include "sim/app/commands.hpp"

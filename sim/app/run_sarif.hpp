@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/sarif.hpp"
+#include "reports/export/sarif.hpp"
 #include "sim/app/outputs.hpp"
 
 namespace rejoin::app {

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "model/text/printable.hpp"
-#include "reports/page.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/commands.hpp"
 #include "sim/app/load.hpp"
 #include "sim/run/systems/system.hpp"

@@ -5,7 +5,7 @@
 #include "model/check.hpp"
 #include "model/release.hpp"
 #include "model/text/printable.hpp"
-#include "reports/run_page.hpp"
+#include "reports/run/run_page.hpp"
 #include "sim/explore/shrink/shrink.hpp"
 #include "sim/play/controls.hpp"
 #include "sim/run/observers/why.hpp"

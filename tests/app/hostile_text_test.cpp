@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "reports/page.hpp"
 #include "reports/shell_word.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/app/campaign_words.hpp"
 #include "sim/app/compare_words.hpp"
 #include "sim/app/explain_words.hpp"

@@ -9,8 +9,8 @@
 #include <set>
 
 #include "model/wire.hpp"
-#include "reports/campaign.hpp"
-#include "reports/strike_table.hpp"
+#include "reports/campaign/campaign.hpp"
+#include "reports/campaign/strike_table.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/vocabulary.hpp"

@@ -1,4 +1,4 @@
-#include "reports/campaign.hpp"
+#include "reports/campaign/campaign.hpp"
 
 #include <doctest/doctest.h>
 
@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "reports/campaign_page.hpp"
+#include "reports/campaign/campaign_page.hpp"
 #include "tests/support/golden.hpp"
 
 namespace rejoin::reports::campaign_test {

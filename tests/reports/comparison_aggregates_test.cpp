@@ -14,8 +14,8 @@
 #include <sstream>
 
 #include "model/random.hpp"
-#include "reports/aggregate.hpp"
-#include "reports/comparison.hpp"
+#include "reports/comparison/comparison.hpp"
+#include "reports/run/aggregate.hpp"
 
 namespace rejoin::reports::comparison_aggregates_test {
 namespace {

@@ -1,5 +1,5 @@
 // What a comparison comes to, and its reports, from records that were written by hand.
-#include "reports/comparison.hpp"
+#include "reports/comparison/comparison.hpp"
 
 #include <doctest/doctest.h>
 
@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "model/random.hpp"
-#include "reports/comparison_words.hpp"
+#include "reports/comparison/words.hpp"
 
 namespace rejoin::reports::comparison_test {
 namespace {

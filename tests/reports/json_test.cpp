@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "reports/report.hpp"
+#include "reports/run/report.hpp"
 #include "tests/reports/hand_record.hpp"
 #include "tests/support/golden.hpp"
 

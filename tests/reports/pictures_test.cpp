@@ -1,5 +1,5 @@
 // What other programs read: each picture keeps the rules of its reader.
-#include "reports/pictures.hpp"
+#include "reports/export/pictures.hpp"
 
 #include <doctest/doctest.h>
 
@@ -10,10 +10,10 @@
 #include <set>
 #include <sstream>
 
-#include "reports/campaign_page.hpp"
+#include "reports/campaign/campaign_page.hpp"
 #include "reports/csv_row.hpp"
-#include "reports/run_page.hpp"
-#include "reports/tables.hpp"
+#include "reports/run/run_page.hpp"
+#include "reports/run/tables.hpp"
 #include "tests/reports/hand_record.hpp"
 
 namespace pictures_test {

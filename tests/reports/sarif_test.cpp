@@ -1,4 +1,4 @@
-#include "reports/sarif.hpp"
+#include "reports/export/sarif.hpp"
 
 #include <doctest/doctest.h>
 

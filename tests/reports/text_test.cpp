@@ -2,10 +2,10 @@
 
 #include "model/text/excerpt.hpp"
 #include "reports/metric.hpp"
-#include "reports/page.hpp"
-#include "reports/report.hpp"
-#include "reports/spark.hpp"
-#include "reports/tables.hpp"
+#include "reports/run/report.hpp"
+#include "reports/run/tables.hpp"
+#include "reports/terminal/page.hpp"
+#include "reports/terminal/spark.hpp"
 #include "tests/reports/hand_record.hpp"
 #include "tests/support/golden.hpp"
 

@@ -12,8 +12,8 @@
 
 #include "model/hash.hpp"
 #include "model/text/printable.hpp"
-#include "reports/page.hpp"
 #include "reports/shell_word.hpp"
+#include "reports/terminal/page.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 
 namespace rejoin::sim {

@@ -8,7 +8,7 @@
 // 3. A run that takes its process along is an answer like any other.
 // 4. One that is stopped has whole seeds only: every strategy has met each of them in every cell.
 //
-// Not here: what the runs say (reports/comparison.hpp).
+// Not here: what the runs say (reports/comparison/comparison.hpp).
 #pragma once
 
 #include <cstdint>

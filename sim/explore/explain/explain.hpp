@@ -5,7 +5,7 @@
 // 1. The explanation is a function of the schedule and the options, whatever the number of jobs.
 // 2. Every run is made in a worker, so that a run that crashes can be explained too.
 //
-// Not here: how an explanation is shown (reports/explanation.hpp).
+// Not here: how an explanation is shown (reports/explanation/explanation.hpp).
 #pragma once
 
 #include <cstdint>

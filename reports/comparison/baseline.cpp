@@ -1,0 +1,165 @@
+// What has changed since a comparison that was kept.
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+#include <string>
+
+#include "model/check.hpp"
+#include "model/params.hpp"
+#include "reports/comparison/parts.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+// Where a strategy of both is in the baseline, by cell of the record; npos where it is not.
+struct InBaseline {
+  const ComparisonBaseline& baseline;
+  std::size_t strategy = 0;
+  std::vector<std::size_t> cells;
+
+  [[nodiscard]] const ComparedRun* run(std::size_t cell, std::uint64_t seed) const {
+    const std::size_t at = cells[cell];
+    if (at == std::string::npos || seed < baseline.first_seed) return nullptr;
+    const std::uint64_t index = seed - baseline.first_seed;
+    if (index >= baseline.seeds) return nullptr;
+    return &baseline.runs[(strategy * baseline.cells.size() + at) * baseline.seeds + index];
+  }
+};
+
+// Of the seeds that have the metric in both.
+BaselineSummary against(const ComparisonRecord& record, std::size_t strategy,
+                        const InBaseline& before, const std::string& metric, std::size_t cell) {
+  MetricValues now;
+  MetricValues then;
+  for (std::uint64_t i = 0; i < record.seeds; ++i) {
+    const ComparedRun& run = record.run(strategy, cell, i);
+    const ComparedRun* const other = before.run(cell, record.first_seed + i);
+    if (other == nullptr || !metric_of(run, metric) || !metric_of(*other, metric)) continue;
+    // Equal digests mean the same run: only the way of measuring it can have changed.
+    const bool remeasured = before.baseline.older_metrics && other->digest == run.digest;
+    now.push_back(metric_of(run, metric));
+    then.push_back(metric_of(remeasured ? run : *other, metric));
+  }
+  BaselineSummary out;
+  out.strategy = record.strategies[strategy];
+  out.metric = metric;
+  out.cell = cell;
+  if (now.empty()) return out;
+  const std::size_t seeds = now.size();
+  const MetricSummary found = summarise(now, then, seeds);
+  out.before = summarise(then, {}, seeds).median;
+  out.after = found.median;
+  out.pairs = found.pairs;
+  out.difference = found.difference;
+  out.interval = found.interval;
+  const std::vector<Paired> differences = differences_of(now, then, seeds);
+  out.signs = signs_of(differences);
+  std::vector<std::int64_t> changed;
+  for (const Paired& each : differences) {
+    if (each.value != 0) changed.push_back(each.value);
+  }
+  std::sort(changed.begin(), changed.end());
+  if (!changed.empty()) out.by = nearest_rank(changed, 50);
+  out.change = found.all_equal ? Change::same : Change::different;
+  return out;
+}
+
+// Less than 1% of what it was, where it has changed.
+bool is_slight(const BaselineSummary& each) {
+  constexpr std::int64_t kPart = 100;
+  if (!each.before || *each.before == kNever || std::abs(each.by) == kNever) return false;
+  return std::abs(each.by) < (*each.before + kPart - 1) / kPart;
+}
+
+Change change_of(const BaselineSummary& each) {
+  if (is_slight(each)) return Change::slight;
+  const bool more = each.signs.more > each.signs.less;
+  switch (better_of(each.metric)) {
+    case Better::less:
+      return more ? Change::worse : Change::better;
+    case Better::more:
+      return more ? Change::better : Change::worse;
+    case Better::neither:
+      return Change::different;
+  }
+  CHECK_THAT(false);
+}
+
+// Holm 1979: the least likely first, each against 5% shared among those that are left; from the
+// first that chance may have made, nothing more is told. What is the same to the last bit is no
+// question.
+void judge(const std::vector<std::string>& shown, std::vector<BaselineSummary>& all) {
+  constexpr double kDoubt = 0.05;
+  std::vector<BaselineSummary*> judged;
+  for (BaselineSummary& each : all) {
+    const bool is_shown = std::find(shown.begin(), shown.end(), each.metric) != shown.end();
+    if (is_shown && each.change != Change::same) judged.push_back(&each);
+  }
+  std::stable_sort(judged.begin(), judged.end(),
+                   [](const BaselineSummary* a, const BaselineSummary* b) {
+                     return chance_of(a->signs) < chance_of(b->signs);
+                   });
+  std::size_t left = judged.size();
+  bool told = true;
+  for (BaselineSummary* const each : judged) {
+    told = told && chance_of(each->signs) * static_cast<double>(left--) <= kDoubt;
+    each->change = told ? change_of(*each) : Change::inconclusive;
+  }
+}
+
+void note_gaps(const ComparisonRecord& record, const std::set<std::string>& metrics,
+               Analysis& analysis) {
+  const ComparisonBaseline& baseline = *record.baseline;
+  std::vector<std::string>& notes = analysis.baseline_notes;
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    const std::string name = record.name_of(cell);
+    if (std::ranges::find(baseline.cells, name) != baseline.cells.end()) continue;
+    notes.push_back("The baseline has no runs with " + name + ".");
+  }
+  for (const std::string& metric : metrics) {
+    const auto has = [&metric](const ComparedRun& run) { return run.metrics.contains(metric); };
+    if (std::ranges::any_of(baseline.runs, has)) continue;
+    notes.push_back("The baseline does not have the metric " + metric + ".");
+  }
+  if (!baseline.older_metrics) return;
+  notes.emplace_back(
+      "An older version saved the baseline, and measured converged_after_ns and min_copies "
+      "differently. Runs with the same digest count as unchanged. Save the baseline again.");
+}
+
+}  // namespace
+
+void compare_with_baseline(const ComparisonRecord& record, const std::set<std::string>& metrics,
+                           Analysis& analysis) {
+  if (!record.baseline) return;
+  const ComparisonBaseline& baseline = *record.baseline;
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    const auto at = std::find_if(baseline.strategies.begin(), baseline.strategies.end(),
+                                 [&](const std::string& name) {
+                                   return normal_name(name) == normal_name(record.strategies[s]);
+                                 });
+    if (at == baseline.strategies.end()) {
+      analysis.baseline_lacks.push_back(record.strategies[s]);
+      continue;
+    }
+    InBaseline before{baseline, static_cast<std::size_t>(at - baseline.strategies.begin()), {}};
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      const auto same =
+          std::find(baseline.cells.begin(), baseline.cells.end(), record.name_of(cell));
+      before.cells.push_back(same == baseline.cells.end()
+                                 ? std::string::npos
+                                 : static_cast<std::size_t>(same - baseline.cells.begin()));
+    }
+    for (const std::string& metric : metrics) {
+      for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+        const BaselineSummary figure = against(record, s, before, metric, cell);
+        if (figure.pairs != 0) analysis.baseline.push_back(figure);
+      }
+    }
+  }
+  note_gaps(record, metrics, analysis);
+  judge(analysis.metrics, analysis.baseline);
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,341 @@
+#include "reports/comparison/comparison.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <span>
+#include <string_view>
+
+#include "model/check.hpp"
+#include "model/params.hpp"
+#include "reports/comparison/parts.hpp"
+#include "reports/shell_word.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+// Shown when any run has something else than 0 of them.
+constexpr std::string_view kTold[] = {
+    "stale_reads",   "missing_reads",        "phantom_reads",      "unavailable_reads",
+    "lost_writes",   "resurrections",        "conflicts_lost",     "failed_operations",
+    "repair_rounds", "repair_messages",      "foreground_bytes",   "disk_bytes",
+    "hints_dropped", "write_latency_p99_ns", "read_latency_p99_ns"};
+// Less of what is told is better, too; of what is in no list, more is only different.
+constexpr std::string_view kMoreIsBetter[] = {"min_copies", "operations_per_s",
+                                              "acknowledged_writes"};
+constexpr std::string_view kLessIsBetter[] = {"abandoned_operations",
+                                              "bytes",
+                                              "consensus_bytes",
+                                              "membership_bytes",
+                                              "messages",
+                                              "missing_keys",
+                                              "repairs_failed",
+                                              "stale_copies_max",
+                                              "stale_keys",
+                                              "stale_ns",
+                                              "staleness_max_ns",
+                                              "staleness_versions_max",
+                                              "hints_stored",
+                                              "read_latency_p50_ns",
+                                              "write_latency_p50_ns"};
+
+template <class List>
+bool holds(const List& list, std::string_view name) {
+  return std::find(std::begin(list), std::end(list), name) != std::end(list);
+}
+
+std::set<std::string> metric_names(const ComparisonRecord& record) {
+  std::set<std::string> out;
+  for (const ComparedRun& run : record.runs) {
+    for (const auto& [name, value] : run.metrics) out.insert(name);
+  }
+  return out;
+}
+
+std::vector<std::string> worth_showing(const ComparisonRecord& record) {
+  if (!record.metrics.empty()) return record.metrics;
+  const std::set<std::string> known = metric_names(record);
+  std::vector<std::string> out;
+  using Names = std::span<const char* const>;
+  const Names first = record.subject == "system" ? Names(kServiceMetrics) : Names(kFrontMetrics);
+  for (const char* const name : first) {
+    if (known.contains(name)) out.emplace_back(name);
+  }
+  constexpr std::size_t kAlways =
+      8;  // of kTold: what is wrong with answers; the rest is on request
+  for (std::size_t i = 0; i < kAlways; ++i) {
+    const std::string name(kTold[i]);
+    const bool any =
+        std::any_of(record.runs.begin(), record.runs.end(), [&name](const ComparedRun& run) {
+          const auto value = metric_of(run, name);
+          return value && *value != 0;
+        });
+    if (any && !holds(out, name)) out.push_back(name);
+  }
+  return out;
+}
+
+// ---- Of one strategy ---------------------------------------------------------------------------
+
+void count_broken(const ComparedRun& run, std::uint64_t seed, std::size_t cell,
+                  std::map<std::string, BrokenSummary>& broken) {
+  for (const BrokenInvariant& each : run.broken) {
+    BrokenSummary& entry = broken[each.invariant];
+    // The first to look at is one in which it was promised.
+    const bool first = entry.runs == 0 || (each.promised && entry.promised == 0);
+    ++entry.runs;
+    entry.promised += each.promised ? 1U : 0U;
+    if (!first) continue;
+    entry.invariant = each.invariant;
+    entry.first_seed = seed;
+    entry.first_cell = cell;
+  }
+}
+
+void take_lags(const ComparisonRecord& record, std::size_t strategy,
+               std::optional<std::size_t> only, Outcome& out) {
+  std::vector<std::string> order;
+  std::map<std::string, std::vector<std::int64_t>> copies;
+  std::size_t runs = 0;
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    if (only && cell != *only) continue;
+    for (std::uint64_t i = 0; i < record.seeds; ++i) {
+      const ComparedRun& run = record.run(strategy, cell, i);
+      if (run.end != RunEnd::whole) continue;
+      ++runs;
+      for (const StepLag& lag : run.lags) {
+        std::vector<std::int64_t>& of = copies[lag.label];
+        if (of.empty()) order.push_back(lag.label);
+        of.push_back(static_cast<std::int64_t>(lag.copies));
+      }
+    }
+  }
+  for (const std::string& label : order) {
+    std::vector<std::int64_t>& of = copies[label];
+    if (of.size() < runs) continue;  // nemeses and picks may leave steps out
+    std::sort(of.begin(), of.end());
+    out.lags.push_back({label, static_cast<std::uint64_t>(nearest_rank(of, 50))});
+  }
+}
+
+Outcome outcome_of(const ComparisonRecord& record, std::size_t strategy,
+                   std::optional<std::size_t> only, const std::set<std::string>& metrics) {
+  Outcome out;
+  std::map<std::string, BrokenSummary> broken;
+  for (std::uint64_t i = 0; i < record.seeds; ++i) {
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      if (only && cell != *only) continue;
+      const ComparedRun& run = record.run(strategy, cell, i);
+      ++out.runs;
+      if (run.end != RunEnd::whole) ++out.failed[run.end];
+      out.promising += run.promises != 0 ? 1U : 0U;
+      out.checked += run.promises_checked != 0 ? 1U : 0U;
+      const std::int64_t peak = metric_of(run, "stale_copies_max").value_or(0);
+      out.peak = std::max(out.peak, static_cast<std::uint64_t>(peak));
+      count_broken(run, record.first_seed + i, cell, broken);
+    }
+  }
+  for (auto& [name, entry] : broken) out.broken.push_back(std::move(entry));
+  for (const std::string& metric : metrics) {
+    const bool is_reference = strategy == record.reference;
+    out.metrics[metric] =
+        summarise(values_of(record, strategy, metric, only),
+                  is_reference ? MetricValues{} : values_of(record, record.reference, metric, only),
+                  record.seeds);
+  }
+  take_lags(record, strategy, only, out);
+  return out;
+}
+
+// ---- Thresholds --------------------------------------------------------------------------------
+
+std::size_t percent_of(Threshold::Of of) {
+  switch (of) {
+    case Threshold::Of::min:
+      return 0;
+    case Threshold::Of::p10:
+      return 10;
+    case Threshold::Of::median:
+      return 50;
+    case Threshold::Of::p90:
+      return 90;
+    case Threshold::Of::p99:
+      return 99;
+    case Threshold::Of::max:
+      return 100;
+  }
+  return 50;
+}
+
+void judge_threshold(const ComparisonRecord& record, const Threshold& threshold,
+                     std::size_t strategy, Analysis& analysis) {
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    const std::vector<std::int64_t> values =
+        sorted_of(values_of(record, strategy, threshold.metric, cell));
+    ThresholdSummary& out = analysis.thresholds.emplace_back();
+    out.threshold = &threshold;
+    out.strategy = record.strategies[strategy];
+    out.cell = cell;
+    if (values.empty()) continue;
+    out.actual = nearest_rank(values, percent_of(threshold.of));
+    out.held = *out.actual != kNever &&
+               (!threshold.at_least || *out.actual >= *threshold.at_least) &&
+               (!threshold.at_most || *out.actual <= *threshold.at_most);
+  }
+}
+
+void judge_thresholds(const ComparisonRecord& record, Analysis& analysis) {
+  for (const Threshold& threshold : record.thresholds) {
+    const std::vector<std::string>& only = threshold.strategies;
+    bool any = false;
+    for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+      const bool asked =
+          only.empty() || std::any_of(only.begin(), only.end(), [&](const std::string& name) {
+            return normal_name(name) == normal_name(record.strategies[s]);
+          });
+      if (!asked) continue;
+      any = true;
+      judge_threshold(record, threshold, s, analysis);
+    }
+    if (any) continue;
+    std::string names;
+    for (const std::string& name : only) names += (names.empty() ? "" : ", ") + name;
+    analysis.idle_thresholds.push_back(threshold.metric + " of " + names);
+  }
+}
+
+}  // namespace
+
+std::optional<std::int64_t> metric_of(const ComparedRun& run, const std::string& name) {
+  const auto found = run.metrics.find(name);
+  if (found == run.metrics.end()) return std::nullopt;
+  return found->second.value_or(kNever);
+}
+
+MetricValues values_of(const ComparisonRecord& record, std::size_t strategy,
+                       const std::string& metric, std::optional<std::size_t> only) {
+  MetricValues out;
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    if (only && cell != *only) continue;
+    for (std::uint64_t i = 0; i < record.seeds; ++i) {
+      out.push_back(metric_of(record.run(strategy, cell, i), metric));
+    }
+  }
+  return out;
+}
+
+std::vector<std::int64_t> sorted_of(const MetricValues& values) {
+  std::vector<std::int64_t> out;
+  for (const auto& value : values) {
+    if (value) out.push_back(*value);
+  }
+  std::sort(out.begin(), out.end());
+  return out;
+}
+
+std::vector<Paired> differences_of(const MetricValues& values, const MetricValues& reference,
+                                   std::size_t seeds) {
+  CHECK_THAT(reference.size() == values.size());
+  std::vector<Paired> out;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!values[i] || !reference[i]) continue;
+    out.push_back({difference(*values[i], *reference[i]), i % seeds});
+  }
+  return out;
+}
+
+bool Outcome::kept_its_word() const {
+  return failed.empty() && promises() != Promises::broken;
+}
+
+Promises Outcome::promises() const {
+  if (std::ranges::any_of(broken, [](const auto& each) { return each.promised != 0; })) {
+    return Promises::broken;
+  }
+  if (!failed.empty()) return Promises::unknown;
+  if (promising == 0) return Promises::none;
+  return checked == 0 ? Promises::unchecked : Promises::kept;
+}
+
+Better better_of(std::string_view metric) {
+  if (holds(kFrontMetrics, metric) || holds(kTold, metric) || holds(kLessIsBetter, metric)) {
+    return Better::less;
+  }
+  return holds(kMoreIsBetter, metric) ? Better::more : Better::neither;
+}
+
+MetricSummary summarise(const MetricValues& values, const MetricValues& reference,
+                        std::size_t seeds) {
+  MetricSummary out;
+  const std::vector<std::int64_t> sorted = sorted_of(values);
+  out.n = sorted.size();
+  out.never = static_cast<std::size_t>(std::count(sorted.begin(), sorted.end(), kNever));
+  if (sorted.empty()) return out;
+  out.median = nearest_rank(sorted, 50);
+  out.p10 = nearest_rank(sorted, 10);
+  out.p90 = nearest_rank(sorted, 90);
+  out.p99 = nearest_rank(sorted, 99);
+  if (reference.empty()) return out;
+  std::vector<Paired> pairs = differences_of(values, reference, seeds);
+  out.pairs = pairs.size();
+  if (pairs.empty()) return out;
+  std::vector<std::int64_t> differences;
+  for (const Paired& each : pairs) differences.push_back(each.value);
+  std::sort(differences.begin(), differences.end());
+  out.all_equal = differences.front() == 0 && differences.back() == 0;
+  out.difference = middle(differences);
+  out.interval = median_interval(std::move(pairs));
+  return out;
+}
+
+Analysis analyse(const ComparisonRecord& record) {
+  CHECK_THAT(record.seeds != 0 && record.reference < record.strategies.size());
+  CHECK_THAT(record.runs.size() == record.strategies.size() * record.cells() * record.seeds);
+  Analysis out;
+  const std::set<std::string> metrics = metric_names(record);
+  out.metrics = worth_showing(record);
+  std::set<std::string> shown(out.metrics.begin(), out.metrics.end());
+  shown.insert(std::begin(kFrontMetrics), std::end(kFrontMetrics));
+  if (record.subject == "system") {
+    shown.insert(std::begin(kServiceMetrics), std::end(kServiceMetrics));
+  }
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    StrategySummary& strategy = out.strategies.emplace_back();
+    strategy.name = record.strategies[s];
+    strategy.all = outcome_of(record, s, {}, metrics);
+    if (record.cells() == 1) continue;
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      strategy.cells.push_back(outcome_of(record, s, cell, shown));
+    }
+  }
+  mark_fronts(record, out);
+  add_curves(record, out);
+  add_fits(record, out);
+  judge_thresholds(record, out);
+  compare_with_baseline(record, metrics, out);
+  for (const StrategySummary& strategy : out.strategies) {
+    out.failed = out.failed || !strategy.all.kept_its_word();
+  }
+  for (const ThresholdSummary& each : out.thresholds) out.failed = out.failed || !each.held;
+  for (const BaselineSummary& each : out.baseline) {
+    out.failed = out.failed || each.change == Change::worse;
+  }
+  return out;
+}
+
+std::string command_of(const ComparisonRecord& record, std::size_t strategy, std::size_t cell,
+                       std::uint64_t seed) {
+  std::string out = program_words() + " run " + shell_word(record.file);
+  if (!record.flag.empty())
+    out += " " + record.flag + " " + shell_word(record.strategies[strategy]);
+  if (!record.flags.empty()) out += record.flags[strategy];
+  const std::vector<std::string> values = record.values_of(cell);
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!record.vary[i].is_had_by(strategy)) continue;
+    out += " --set " + shell_word(record.vary[i].path + "=" + values[i]);
+  }
+  return out + " --no-expect --seed " + std::to_string(seed);
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,54 @@
+// The runs of a comparison as CSV (RFC 4180), for spreadsheets.
+#include <set>
+
+#include "reports/comparison/comparison.hpp"
+#include "reports/csv_row.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+std::string names_of(const std::vector<BrokenInvariant>& broken, bool promised) {
+  std::string out;
+  for (const BrokenInvariant& each : broken) {
+    if (promised && !each.promised) continue;
+    out += (out.empty() ? "" : " ") + each.invariant;
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string comparison_csv(const ComparisonRecord& record) {
+  std::set<std::string> metrics;
+  for (const ComparedRun& run : record.runs) {
+    for (const auto& [name, value] : run.metrics) metrics.insert(name);
+  }
+  CsvRows csv;
+  csv.field("scenario").field("strategy");
+  for (const VariedPath& each : record.vary) csv.field(each.path);
+  for (const char* const name : {"seed", "verdict", "broke", "broke_promised"}) csv.field(name);
+  for (const std::string& metric : metrics) csv.field(metric);
+  csv.end_row();
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      for (std::uint64_t i = 0; i < record.seeds; ++i) {
+        const ComparedRun& run = record.run(s, cell, i);
+        csv.field(record.scenario).field(record.strategies[s]);
+        for (const std::string& value : record.values_of(cell)) csv.field(value);
+        csv.field(record.first_seed + i);
+        csv.field(run.end == RunEnd::whole ? to_name(run.verdict) : to_name(run.end));
+        csv.field(names_of(run.broken, false)).field(names_of(run.broken, true));
+        for (const std::string& metric : metrics) {
+          const auto found = run.metrics.find(metric);
+          const bool known = found != run.metrics.end() && found->second;
+          csv.field(known ? std::to_string(*found->second) : "");
+        }
+        csv.end_row();
+      }
+    }
+  }
+  return csv.take();
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,130 @@
+// How costs grow with what is varied, and how staleness comes and goes over time.
+#include <algorithm>
+#include <map>
+
+#include "reports/comparison/parts.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+// The cells of one value of a path, and of all others one: what differs in that path alone is a
+// group.
+struct Place {
+  std::size_t value = 0;
+  std::size_t group = 0;
+};
+Place place_of(const ComparisonRecord& record, std::size_t path, std::size_t cell) {
+  std::size_t below_it = 1;  // cells that differ in later paths alone
+  for (std::size_t i = path + 1; i < record.vary.size(); ++i) {
+    below_it *= record.vary[i].values.size();
+  }
+  const std::size_t values = record.vary[path].values.size();
+  return {.value = cell / below_it % values,
+          .group = cell / (below_it * values) * below_it + cell % below_it};
+}
+
+// Of each seed; what never came about has no size.
+std::vector<std::vector<Sample>> samples_of(const ComparisonRecord& record, std::size_t strategy,
+                                            const std::string& metric, std::size_t path) {
+  std::vector<std::vector<Sample>> out(record.seeds);
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+    const Place place = place_of(record, path, cell);
+    const double size = *record.vary[path].sizes[place.value];
+    for (std::uint64_t i = 0; i < record.seeds; ++i) {
+      const auto value = metric_of(record.run(strategy, cell, i), metric);
+      if (!value || *value == kNever) continue;
+      out[i].push_back({.size = size, .value = *value, .group = place.group});
+    }
+  }
+  return out;
+}
+
+bool is_sized(const VariedPath& varied) {
+  return varied.values.size() > 1 &&
+         std::all_of(varied.sizes.begin(), varied.sizes.end(),
+                     [](const auto& size) { return size && *size > 0; });
+}
+
+// Copies behind, on average over each of `slots` slots, in thousandths. Slots of runs are powers of
+// two, so they fit each other. A run that has ended keeps its last count.
+std::vector<std::int64_t> curve_of(const ComparedRun& run, Duration slot, std::size_t slots) {
+  const StaleCurve& staleness = run.staleness;
+  const auto joined = static_cast<std::size_t>(slot / staleness.slot);
+  std::vector<std::uint64_t> sums(slots);
+  for (std::size_t i = 0; i < staleness.copies_ns.size() && i / joined < slots; ++i) {
+    sums[i / joined] += staleness.copies_ns[i];
+  }
+  const std::int64_t left =
+      metric_of(run, "stale_keys").value_or(0) + metric_of(run, "missing_keys").value_or(0);
+  const auto thousandth = static_cast<std::uint64_t>(slot.count() / 1'000);
+  std::vector<std::int64_t> out;
+  Duration end{};
+  for (const std::uint64_t during : sums) {
+    end += slot;
+    const Duration after = std::clamp(end - run.length, Duration(), slot);
+    const std::uint64_t sum = during + static_cast<std::uint64_t>(left * after.count());
+    out.push_back(static_cast<std::int64_t>((sum + thousandth - 1) / thousandth));
+  }
+  return out;
+}
+
+// As long as the longest of the runs.
+std::vector<std::uint64_t> median_curve(const std::vector<const ComparedRun*>& runs,
+                                        Duration slot) {
+  Duration longest{};
+  for (const ComparedRun* run : runs) longest = std::max(longest, run->length);
+  if (longest == Duration()) return {};
+  const auto slots = static_cast<std::size_t>((longest + slot - Duration(1)) / slot);
+  std::vector<std::vector<std::int64_t>> curves;
+  for (const ComparedRun* run : runs) curves.push_back(curve_of(*run, slot, slots));
+  std::vector<std::uint64_t> out;
+  for (std::size_t i = 0; i < slots; ++i) {
+    std::vector<std::int64_t> at;
+    for (const auto& curve : curves) at.push_back(curve[i]);
+    std::sort(at.begin(), at.end());
+    out.push_back(static_cast<std::uint64_t>(nearest_rank(at, 50)));
+  }
+  return out;
+}
+
+}  // namespace
+
+void add_fits(const ComparisonRecord& record, Analysis& analysis) {
+  for (std::size_t path = 0; path < record.vary.size(); ++path) {
+    if (!is_sized(record.vary[path])) continue;
+    for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+      if (!record.vary[path].is_had_by(s)) continue;
+      for (const std::string& metric : analysis.metrics) {
+        const std::vector<std::vector<Sample>> samples = samples_of(record, s, metric, path);
+        const bool any = std::any_of(samples.begin(), samples.end(), [](const auto& of_seed) {
+          return std::any_of(of_seed.begin(), of_seed.end(),
+                             [](const Sample& each) { return each.value != 0; });
+        });
+        if (!any) continue;
+        analysis.fits.push_back(
+            {record.strategies[s], metric, record.vary[path].path, fit_growth(samples)});
+      }
+    }
+  }
+}
+
+void add_curves(const ComparisonRecord& record, Analysis& analysis) {
+  for (const ComparedRun& run : record.runs) {
+    if (!run.staleness.copies_ns.empty()) {
+      analysis.slot = std::max(analysis.slot, run.staleness.slot);
+    }
+  }
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      std::vector<const ComparedRun*> runs;
+      for (std::uint64_t i = 0; i < record.seeds; ++i) {
+        const ComparedRun& run = record.run(s, cell, i);
+        if (!run.staleness.copies_ns.empty()) runs.push_back(&run);
+      }
+      analysis.strategies[s].in(cell).curve = median_curve(runs, analysis.slot);
+    }
+  }
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,28 @@
+// The parts of analyse() (comparison.hpp): each reads the record and adds its own to the analysis.
+#pragma once
+
+#include <set>
+
+#include "reports/comparison/comparison.hpp"
+
+namespace rejoin::reports {
+
+// Of a cell, or of all of them in order.
+[[nodiscard]] MetricValues values_of(const ComparisonRecord& record, std::size_t strategy,
+                                     const std::string& metric,
+                                     std::optional<std::size_t> only = {});
+[[nodiscard]] std::optional<std::int64_t> metric_of(const ComparedRun& run,
+                                                    const std::string& name);
+// Those that there are, in ascending order.
+[[nodiscard]] std::vector<std::int64_t> sorted_of(const MetricValues& values);
+// Where both have one.
+[[nodiscard]] std::vector<Paired> differences_of(const MetricValues& values,
+                                                 const MetricValues& reference, std::size_t seeds);
+
+void mark_fronts(const ComparisonRecord& record, Analysis& analysis);
+void add_fits(const ComparisonRecord& record, Analysis& analysis);
+void add_curves(const ComparisonRecord& record, Analysis& analysis);
+void compare_with_baseline(const ComparisonRecord& record, const std::set<std::string>& metrics,
+                           Analysis& analysis);
+
+}  // namespace rejoin::reports

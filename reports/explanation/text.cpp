@@ -1,0 +1,147 @@
+// An explanation for a terminal.
+#include <algorithm>
+
+#include "reports/explanation/explanation.hpp"
+#include "reports/terminal/page.hpp"
+
+namespace rejoin::reports {
+namespace explaining {
+namespace {
+
+// Of faults and of steps; JSON and the page have them all.
+constexpr std::size_t kRowsMax = 12;
+
+void put_paragraphs(Page& page, const std::vector<std::string>& texts) {
+  for (const std::string& text : texts) page.paragraph(text, 2);
+}
+
+void put_faults(Page& page, const std::vector<Explanation::Fault>& faults) {
+  Table table{.columns = {{"step"},
+                          {"time", Align::right},
+                          {"fault"},
+                          {"role"},
+                          {"with only this one removed"}},
+              .rows = {}};
+  std::vector<std::string> others;
+  for (const Explanation::Fault& fault : faults) {
+    const bool matters = fault.need != Explanation::Need::unneeded;
+    if (!matters && faults.size() > kRowsMax) {
+      others.push_back(fault.label);
+      continue;
+    }
+    table.rows.push_back({{fault.label},
+                          {fault.at ? to_seconds_text(*fault.at) : "never"},
+                          {fault.what},
+                          {std::string(need_name(fault.need)), matters ? Paint::bad : Paint::dim},
+                          {fault.without.says}});
+  }
+  if (!table.rows.empty()) {
+    page.blank();
+    page.table(table);
+  }
+  if (!others.empty()) page.paragraph("Unneeded: " + name_ranges(others) + ".", 2);
+}
+
+void put_curve(Page& page, const Explanation& all) {
+  constexpr std::uint32_t kBarColumns = 30;
+  Table table{.columns = {{"after event", Align::right},
+                          {"time", Align::right},
+                          {"pass", Align::right},
+                          {"of " + std::to_string(all.weathers)}},
+              .rows = {}};
+  for (std::size_t i = 0; i < all.curve.size(); ++i) {
+    const Explanation::Point& point = all.curve[i];
+    const auto is_like = [&](std::size_t other) {
+      return all.curve[other].passed == point.passed &&
+             all.curve[other].undecided == point.undecided;
+    };
+    if (i != 0 && i + 1 != all.curve.size() && is_like(i - 1) && is_like(i + 1)) continue;
+    std::string bar((point.passed * kBarColumns + all.weathers - 1) / all.weathers, '#');
+    bar.resize(kBarColumns, '.');
+    if (point.undecided != 0) bar += " " + std::to_string(point.undecided) + " undecided";
+    if (all.last_chance && point.event + 1 == all.last_chance->event) bar += " <- last chance";
+    table.rows.push_back({{grouped(point.event)},
+                          {to_seconds_text(point.at)},
+                          {std::to_string(point.passed)},
+                          {bar}});
+  }
+  page.blank();
+  page.table(table);
+  if (table.rows.size() < all.curve.size())
+    page.paragraph("Points that equal both of their neighbours are not shown.", 2, 2, Paint::dim);
+}
+
+void put_chain(Page& page, const Explanation::Chain& chain) {
+  Table table{.columns = {{"", Align::right}, {""}, {""}}, .rows = {}};
+  for (const Explanation::Link& link : chain.links) {
+    const bool is_bad = link.kind == "fault" || link.kind == "lost" || link.kind == "violation";
+    table.rows.push_back(
+        {{to_seconds_text(link.at)}, {link.kind, is_bad ? Paint::bad : Paint::dim}, {link.says}});
+  }
+  page.table(table);
+}
+
+void put_pairs(Page& page, const std::string& title, const std::vector<Explanation::Pair>& pairs) {
+  if (pairs.empty()) return;
+  Table table{.columns = {{title}, {"this run"}, {"the twin"}}, .rows = {}};
+  std::size_t shown = 0;
+  for (const Explanation::Pair& pair : pairs) {
+    if (shown == kRowsMax || (pairs.size() > kRowsMax && !pair.differs)) continue;
+    ++shown;
+    for (std::size_t i = 0; i < std::max(pair.original.size(), pair.twin.size()); ++i) {
+      const auto line = [&](const std::vector<std::string>& lines) {
+        return Cell{i < lines.size() ? lines[i] : "", pair.differs ? Paint::plain : Paint::dim};
+      };
+      table.rows.push_back({{i == 0 ? pair.title : ""}, line(pair.original), line(pair.twin)});
+    }
+  }
+  page.blank();
+  page.table(table);
+  if (shown < pairs.size())
+    page.paragraph(
+        "These are the first that differ; --open shows all " + std::to_string(pairs.size()) + ".",
+        2, 2, Paint::dim);
+}
+
+}  // namespace
+}  // namespace explaining
+
+std::string explanation_text(const Explanation& explanation, const ExplanationOptions& options) {
+  const ExplanationWords words = explanation_words(explanation, options);
+  Page page(options.width, options.colour);
+  const auto begin = [&page](const char* title, const std::vector<std::string>& texts) {
+    if (!texts.empty()) page.section(title);
+    explaining::put_paragraphs(page, texts);
+    return !texts.empty();
+  };
+  page.paragraph(explanation.scenario + ", " + words.headline, 0, 2, Paint::strong);
+  explaining::put_paragraphs(page, words.failure);
+  if (begin("Which faults are necessary?", words.faults))
+    explaining::put_faults(page, explanation.faults);
+  if (begin("When could it still have gone well?", words.weather))
+    explaining::put_curve(page, explanation);
+  if (!explanation.chain.links.empty()) {
+    page.section("How did it happen?");
+    explaining::put_paragraphs(page, words.chain);
+    if (!words.chain.empty()) page.blank();
+    explaining::put_chain(page, explanation.chain);
+  }
+  if (begin("What would have happened otherwise?", words.twin) && explanation.twin) {
+    const Explanation::Contrast& contrast = explanation.twin->contrast;
+    explaining::put_pairs(page, "difference", contrast.partings);
+    explaining::put_pairs(page, "step", contrast.steps);
+    if (!contrast.steps.empty())
+      page.paragraph("Under each step are the nodes that differ once it is complete.", 2, 2,
+                     Paint::dim);
+    explaining::put_pairs(page, "request", contrast.operations);
+  }
+  begin("Notes", words.notes);
+  if (!words.next.empty()) page.section("Try next");
+  for (const ExplanationWords::Next& next : words.next) {
+    page.verbatim(next.command, 2);
+    page.paragraph(next.why, 6, 6, Paint::dim);
+  }
+  return page.take();
+}
+
+}  // namespace rejoin::reports

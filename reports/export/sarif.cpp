@@ -1,0 +1,244 @@
+#include "reports/export/sarif.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <string_view>
+
+#include "reports/campaign/campaign.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+// Ways of failing that are no invariant's.
+const std::vector<SarifRule>& other_rules() {
+  static const std::vector<SarifRule> all = {
+      {"crash", "no run ends the process that runs it", ""},
+      {"hang", "every run ends", "A run hangs when it takes a minute of a processor's time."},
+      {"inconclusive", "a search runs its seeds",
+       "The search broke off, or was stopped before any seed had a result."},
+      {"never-judged", "every invariant has something to judge",
+       "An invariant that never judged anything proves nothing: run more seeds, or leave it out of "
+       "`check`."},
+      {"no-longer-fits", "saved failures can be run",
+       "The scenario or the code has changed, so that the saved file no longer shows whether its "
+       "failure is gone. Delete the file, or change it."},
+      {"no-schedule", "every seed draws a schedule", "What this seed picked contradicts itself."},
+      {"step-never-fired", "every step of the timeline fires",
+       "A step waited for something that did not happen."},
+      {"unbounded", "every run ends within its bounds on events and virtual time", ""},
+      {"unmet", "the expectations of the file are met", ""},
+      {"vacuous", "every run proves something",
+       "An invariant never judged anything, or a fault touched nothing."}};
+  return all;
+}
+
+// Every rule, in the same place whatever failed.
+std::vector<SarifRule> rules_of(const std::vector<SarifFailure>& failures, const SarifTool& tool) {
+  std::vector<SarifRule> out = tool.invariants;
+  out.insert(out.end(), other_rules().begin(), other_rules().end());
+  for (const SarifFailure& failure : failures) {
+    const bool known = std::any_of(out.begin(), out.end(), [&failure](const SarifRule& rule) {
+      return rule.name == failure.rule;
+    });
+    if (!known) out.push_back({failure.rule, failure.rule, ""});
+  }
+  return out;
+}
+
+// SARIF 3.11.5 and 3.11.6: `{0}` would be a placeholder, and `[text](place)` a link.
+std::string message_text(std::string_view text) {
+  const bool links = text.find("](") != std::string_view::npos;
+  std::string out;
+  for (const char c : text) {
+    if (c == '{' || c == '}') out += c;
+    if (links && (c == '[' || c == ']' || c == '\\')) out += '\\';
+    out += c;
+  }
+  return out;
+}
+
+// RFC 3986, section 2.3: what stands for itself in any part of a path.
+std::string percent_encoded(std::string_view path) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  constexpr std::string_view kPlain = "-._~/";
+  std::string out;
+  for (const char c : path) {
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                       kPlain.find(c) != std::string_view::npos;
+    if (plain) {
+      out += c;
+      continue;
+    }
+    const auto byte = static_cast<unsigned char>(c);
+    out += '%';
+    out += kDigits[byte >> 4U];
+    out += kDigits[byte & 15U];
+  }
+  return out;
+}
+
+Json artifact_of(const std::string& file, const std::string& folder) {
+  std::filesystem::path path = std::filesystem::path(file).lexically_normal();
+  if (path.is_absolute() && !folder.empty()) {
+    const std::filesystem::path below = path.lexically_relative(folder);
+    if (!below.empty() && *below.begin() != "..") path = below;
+  }
+  if (path.is_absolute()) return {{"uri", "file://" + percent_encoded(path.string())}};
+  // The base is what GitHub takes for the root of the repository.
+  return {{"uri", percent_encoded(path.string())}, {"uriBaseId", "%SRCROOT%"}};
+}
+
+Json rule_json(const SarifRule& rule) {
+  const std::string details = rule.details.empty() ? rule.help : rule.details;
+  return {{"id", rule.name},
+          {"shortDescription", {{"text", message_text(rule.help)}}},
+          {"fullDescription", {{"text", message_text(details)}}},
+          {"help",
+           {{"text",
+             message_text(details + "\nThe `reproduce` command of a result replays the failure, "
+                                    "event for event; with `--open` as a page.")}}},
+          {"defaultConfiguration", {{"level", "error"}}}};
+}
+
+Json properties_of(const SarifFailure& failure, const SarifTool& tool) {
+  Json out{{"scenario", failure.scenario}};
+  if (failure.seed) out["seed"] = *failure.seed;
+  const auto add = [&out](const char* name, const std::string& value) {
+    if (!value.empty()) out[name] = value;
+  };
+  add("commit", tool.commit);
+  add("saved", failure.saved);
+  add("shrunk_to", failure.shrunk_to);
+  add("reproduce", failure.reproduce);
+  return out;
+}
+
+Json result_json(const SarifFailure& failure, std::size_t rule, const SarifTool& tool) {
+  Json place{{"artifactLocation", artifact_of(failure.file, tool.folder)}};
+  // GitHub requires a region, even for a result about the whole file.
+  place["region"] = {{"startLine", std::max(failure.line, 1)}};
+  // GitHub shows the message and no properties.
+  std::string says = failure.says;
+  if (!failure.reproduce.empty()) says += "\nreproduce: " + failure.reproduce;
+  return {
+      {"ruleId", failure.rule},
+      {"ruleIndex", rule},
+      {"level", "error"},
+      {"message", {{"text", message_text(says)}}},
+      {"locations", Json::array({{{"physicalLocation", place}}})},
+      // GitHub looks at the second alone, and would fill it with a hash of the line: then all
+      // that breaks one invariant in one file were one alert.
+      {"partialFingerprints",
+       {{"rejoinSignature/v1", failure.signature}, {"primaryLocationLineHash", failure.signature}}},
+      {"occurrenceCount", failure.count},
+      {"properties", properties_of(failure, tool)}};
+}
+
+// A signature begins with the name of what broke: `no-stale-read-restarted-1f3a90c2`.
+std::string rule_of(const std::string& signature, const SarifTool& tool) {
+  std::string out;
+  const auto look = [&](const std::vector<SarifRule>& rules) {
+    for (const SarifRule& rule : rules) {
+      if (rule.name.size() > out.size() && signature.starts_with(rule.name + "-")) out = rule.name;
+    }
+  };
+  look(tool.invariants);
+  look(other_rules());
+  return out.empty() ? signature : out;
+}
+
+void add_replayed(const CampaignRecord& record, const SarifTool& tool,
+                  std::vector<SarifFailure>& out) {
+  for (const ReplayedFailure& each : record.replayed) {
+    if (each.outcome == ReplayedFailure::Outcome::mended) continue;
+    // Seeds that showed it again have told of it.
+    const bool told = std::any_of(record.groups.begin(), record.groups.end(),
+                                  [&each](const auto& group) { return group.slug == each.slug; });
+    if (told && each.outcome == ReplayedFailure::Outcome::fails) continue;
+    SarifFailure& failure = out.emplace_back();
+    failure.rule = rule_of(each.slug, tool);
+    failure.signature = each.slug;
+    failure.says = each.says;
+    if (each.outcome == ReplayedFailure::Outcome::differs) {
+      failure.signature += "-differs";
+      failure.says = "a saved failure fails in another way: " + each.says;
+    } else if (each.outcome == ReplayedFailure::Outcome::no_longer_fits) {
+      failure.rule = "no-longer-fits";
+      failure.signature = "no-longer-fits-" + each.slug;
+    }
+    failure.saved = each.file;
+    failure.shrunk_to = each.shrunk_to;
+    failure.reproduce = each.reproduce;
+  }
+}
+
+void add_never_judged(const CampaignRecord& record, std::vector<SarifFailure>& out) {
+  for (const std::string& name : never_judged(record)) {
+    SarifFailure& failure = out.emplace_back();
+    failure.rule = "never-judged";
+    failure.signature = "never-judged-" + name;
+    failure.says = never_judged_text(record, name);
+  }
+}
+
+}  // namespace
+
+std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& tool) {
+  const std::vector<SarifRule> rules = rules_of(failures, tool);
+  Json described = Json::array();
+  for (const SarifRule& rule : rules) described.push_back(rule_json(rule));
+  Json results = Json::array();
+  for (const SarifFailure& failure : failures) {
+    const auto rule = std::find_if(rules.begin(), rules.end(), [&failure](const SarifRule& each) {
+      return each.name == failure.rule;
+    });
+    results.push_back(result_json(failure, static_cast<std::size_t>(rule - rules.begin()), tool));
+  }
+  const Json out{
+      {"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
+      {"version", "2.1.0"},
+      {"runs",
+       Json::array(
+           {{{"tool",
+              {{"driver", {{"name", "rejoin"}, {"version", tool.version}, {"rules", described}}}}},
+             {"results", results}}})}};
+  return out.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+std::string campaign_sarif(const std::vector<CampaignRecord>& records, const SarifTool& tool) {
+  std::vector<SarifFailure> all;
+  for (const CampaignRecord& record : records) {
+    const std::size_t first = all.size();
+    for (const FailureGroup& group : record.groups) {
+      SarifFailure& failure = all.emplace_back();
+      failure.rule = group.what;
+      failure.signature = group.slug;
+      failure.says = group.says;
+      if (!group.mutant) failure.seed = group.first_seed;
+      failure.count = group.count;
+      failure.saved = group.saved;
+      failure.shrunk_to = group.shrunk_to;
+      failure.reproduce = group.reproduce;
+    }
+    add_replayed(record, tool, all);
+    add_never_judged(record, all);
+    if (std::string why = why_inconclusive(record); !why.empty()) {
+      SarifFailure& failure = all.emplace_back();
+      failure.rule = failure.signature = "inconclusive";
+      failure.says = std::move(why);
+    }
+    for (std::size_t i = first; i < all.size(); ++i) {
+      all[i].scenario = record.scenario;
+      all[i].file = record.file;
+      const FailureHistory history = history_in(record, all[i].signature);
+      if (history.has_returned()) all[i].says += "\nregression: " + history.text();
+    }
+  }
+  return sarif(all, tool);
+}
+
+}  // namespace rejoin::reports

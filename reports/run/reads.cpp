@@ -1,0 +1,193 @@
+// What reads answered, what they should have, and why they did not.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "model/text/excerpt.hpp"
+#include "reports/run/sections.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+// Wrong reads that are told in full, and right ones of one step; the others are counted.
+constexpr std::size_t kWrongShown = 5;
+constexpr std::size_t kRightShown = 3;
+
+bool is_wrong(const ReadRecord& read) {
+  return read.stale || !read.expected_value.empty() || !read.why.empty();
+}
+
+bool is_answered(const ReadRecord& read) {
+  const ResultKind result = read.operation.result;
+  return result == ResultKind::value || result == ResultKind::not_found;
+}
+
+// Only the built-in node has levels.
+std::string at_level(const Operation& read) {
+  return read.level > kLastConsistency ? "" : " at level " + std::string(to_name(read.level));
+}
+
+std::string answer(const Operation& read) {
+  switch (read.result) {
+    case ResultKind::value:
+      return "answered " + excerpt(read.value, "\"") + " for " + read.key;
+    case ResultKind::not_found:
+      return "answered NOT FOUND for " + read.key;
+    case ResultKind::unavailable:
+      // Of several that were asked, none could.
+      if (read.served_by.is_none() && read.via.is_none()) {
+        return "could answer for " + read.key + at_level(read);
+      }
+      return "refused to answer for " + read.key;
+    case ResultKind::none:
+    case ResultKind::ok:
+      if (read.served_by.is_none() && read.via.is_none()) return "answered for " + read.key;
+      return "gave no answer for " + read.key;
+  }
+  return {};
+}
+
+std::string whom(const Operation& read) {
+  const NodeId node = read.served_by.is_none() ? read.via : read.served_by;
+  if (node.is_none()) return "no node";
+  if (read.direct) return to_name(node) + ", read directly,";
+  const std::string level = at_level(read);
+  return to_name(node) + (level.empty() ? "" : ", coordinating a read" + level + ",");
+}
+
+std::string event_of(const ReadRecord& read) {
+  const Operation& op = read.operation;
+  const std::string step = op.label.empty() ? "" : " (" + op.label + ")";
+  return "At " + to_seconds_text(op.invoked) + step + " " + whom(op) + " " + answer(op) + ".";
+}
+
+// Values are unique, so the value names the write.
+const Operation* write_of(const RunRecord& record, const Key& key, const std::string& value) {
+  const auto found =
+      std::find_if(record.history.begin(), record.history.end(), [&](const Operation& operation) {
+        return operation.kind == OperationKind::write && operation.key == key &&
+               operation.value == value;
+      });
+  return found == record.history.end() ? nullptr : &*found;
+}
+
+std::string told_of(const Operation& write) {
+  std::string out = to_name(write.id.client) + " wrote at " + to_seconds_text(write.invoked);
+  if (!write.label.empty()) out += " (" + write.label + ")";
+  if (!write.returned) return out + "; it was never acknowledged";
+  if (!write.served_by.is_none())
+    out += "; " + to_name(write.served_by);
+  else
+    out += "; the cluster";
+  return out + " acknowledged it at " + to_seconds_text(*write.returned);
+}
+
+std::string should_have(const RunRecord& record, const ReadRecord& read) {
+  const Operation& op = read.operation;
+  if (read.expected_value.empty()) return {};
+  const Operation* missed = write_of(record, op.key, read.expected_value);
+  if (missed == nullptr) return "It should have answered " + excerpt(read.expected_value) + ".";
+  const std::string through =
+      missed->served_by.is_none() ? "" : " through " + to_name(missed->served_by);
+  return "It should have answered " + excerpt(read.expected_value, "\"") + ", written" + through +
+         " at " + to_seconds_text(missed->invoked) + ".";
+}
+
+// Where an outdated value came from.
+std::string saw_instead(const RunRecord& record, const ReadRecord& read) {
+  if (read.operation.result != ResultKind::value) return {};
+  const Operation* seen = write_of(record, read.operation.key, read.operation.value);
+  if (seen == nullptr) return {};
+  return "It answered with what " + told_of(*seen) + ".";
+}
+
+void put_wrong(Page& page, const RunRecord& record, const ReadRecord& read) {
+  page.paragraph(event_of(read), 2, 4, Paint::bad);
+  for (const std::string& line : {should_have(record, read), saw_instead(record, read)}) {
+    if (!line.empty()) page.paragraph(line, 4, 4);
+  }
+  if (!read.why.empty()) page.paragraph("Why: " + read.why + ".", 4, 4);
+}
+
+std::string_view name_of(ResultKind result) {
+  if (result == ResultKind::none) return "no answer";
+  return result == ResultKind::unavailable ? "refused" : to_name(result);
+}
+
+struct Alike {
+  std::string step;
+  std::string node;
+  ResultKind result;
+  friend auto operator<=>(const Alike&, const Alike&) = default;
+};
+
+void put_rest(Page& page, const std::vector<const ReadRecord*>& rest) {
+  std::map<Alike, std::vector<std::string>> groups;
+  for (const ReadRecord* read : rest) {
+    const Operation& op = read->operation;
+    const NodeId node = op.served_by.is_none() ? op.via : op.served_by;
+    groups[{op.label, node.is_none() ? "nobody" : to_name(node), op.result}].push_back(op.key);
+  }
+  for (const auto& [alike, keys] : groups) {
+    page.paragraph(fmt::format("{} more like it in {}: {} answered {} for {}", grouped(keys.size()),
+                               alike.step, alike.node, to_name(alike.result), name_ranges(keys)),
+                   2, 4);
+  }
+}
+
+// Reads that were not wrong: those that were right, or those that got no answer.
+struct Told {
+  std::string_view as;  // what all of them are
+  Paint paint;
+};
+
+void put_by_step(Page& page, const std::vector<const ReadRecord*>& right, const Told& told) {
+  std::map<std::string, std::vector<const ReadRecord*>> by_step;
+  for (const ReadRecord* read : right) by_step[read->operation.label].push_back(read);
+  for (const auto& [step, reads] : by_step) {
+    if (reads.size() <= kRightShown) {
+      for (const ReadRecord* read : reads) page.paragraph(event_of(*read), 2, 4, told.paint);
+      continue;
+    }
+    std::map<ResultKind, std::uint64_t> results;
+    for (const ReadRecord* read : reads) ++results[read->operation.result];
+    std::string counts;
+    for (const auto& [result, count] : results) {
+      counts += fmt::format("{}{} {}", counts.empty() ? "" : ", ", grouped(count), name_of(result));
+    }
+    page.paragraph(
+        fmt::format("{}: {} {} ({})", step, counted(reads.size(), "read"), told.as, counts), 2, 4,
+        told.paint);
+  }
+}
+
+}  // namespace
+
+void put_reads(Page& page, const RunRecord& record) {
+  std::vector<const ReadRecord*> wrong;
+  std::vector<const ReadRecord*> right;
+  std::vector<const ReadRecord*> unanswered;
+  for (const ReadRecord& read : record.reads) {
+    (is_wrong(read) ? wrong : is_answered(read) ? right : unanswered).push_back(&read);
+  }
+  if (!wrong.empty()) {
+    page.section(
+        fmt::format("Wrong reads: {} of {}", grouped(wrong.size()), grouped(record.reads.size())));
+    const std::size_t shown = wrong.size() <= kWrongShown + 1 ? wrong.size() : kWrongShown;
+    for (std::size_t i = 0; i < shown; ++i) put_wrong(page, record, *wrong[i]);
+    put_rest(page, {wrong.begin() + static_cast<std::ptrdiff_t>(shown), wrong.end()});
+  }
+  if (!right.empty()) {
+    page.section(wrong.empty() ? "Reads: all correct" : "Correct reads");
+    put_by_step(page, right, {.as = "correct", .paint = Paint::good});
+  }
+  if (!unanswered.empty()) {
+    page.section(fmt::format("Reads without an answer: {} of {}", grouped(unanswered.size()),
+                             grouped(record.reads.size())));
+    put_by_step(page, unanswered, {.as = "without an answer", .paint = Paint::warn});
+  }
+}
+
+}  // namespace rejoin::reports
