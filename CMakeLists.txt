@@ -223,16 +223,16 @@ if(NOT REJOIN_CORE_ONLY)
     COMPILE_OPTIONS "-Wa,-I,${playground_folder};-Wa,-I,${PROJECT_SOURCE_DIR}"
     OBJECT_DEPENDS "${playground};${PROJECT_SOURCE_DIR}/reports/page/shell.html;${PROJECT_SOURCE_DIR}/reports/page/dist/page.css;${PROJECT_SOURCE_DIR}/reports/page/dist/page.js")
   # What `rejoin init` writes travels in the program, too, with the header that it includes.
-  file(GLOB_RECURSE templates CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/sim/app/init
-    ${PROJECT_SOURCE_DIR}/sim/app/init/*)
+  file(GLOB_RECURSE templates CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/sim/app/templates
+    ${PROJECT_SOURCE_DIR}/sim/app/templates/*)
   list(FILTER templates EXCLUDE REGEX "/(target|node_modules|__pycache__|results)/")  # of a trial
-  list(TRANSFORM templates REPLACE "^.+$" "REJOIN_TEMPLATE(\"\\0\", \"sim/app/init/\\0\")\n"
+  list(TRANSFORM templates REPLACE "^.+$" "REJOIN_TEMPLATE(\"\\0\", \"sim/app/templates/\\0\")\n"
     OUTPUT_VARIABLE lines)
   string(JOIN "" lines ${lines}
     "REJOIN_TEMPLATE(\"c/rejoin_system.h\", \"sim/hosting/rejoin_system.h\")\n")
   file(CONFIGURE OUTPUT builtin/init_files.inc CONTENT "${lines}" @ONLY)
-  list(TRANSFORM templates PREPEND ${PROJECT_SOURCE_DIR}/sim/app/init/)
-  set_source_files_properties(sim/app/init_data.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
+  list(TRANSFORM templates PREPEND ${PROJECT_SOURCE_DIR}/sim/app/templates/)
+  set_source_files_properties(sim/app/scaffold/init_data.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
     INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/builtin COMPILE_OPTIONS "-Wa,-I,${PROJECT_SOURCE_DIR}"
     OBJECT_DEPENDS "${templates};${PROJECT_SOURCE_DIR}/sim/hosting/rejoin_system.h")
   # The functions of libc that the guard replaces are its own in every program, called or not.

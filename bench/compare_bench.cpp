@@ -7,7 +7,7 @@
 
 #include "model/check.hpp"
 #include "reports/comparison/comparison.hpp"
-#include "sim/app/load.hpp"
+#include "sim/app/cli/load.hpp"
 #include "sim/explore/compare/compare.hpp"
 
 namespace rejoin {

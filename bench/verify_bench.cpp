@@ -8,7 +8,7 @@
 #include <string>
 
 #include "sim/app/guard.hpp"
-#include "sim/app/replay.hpp"
+#include "sim/app/verify/replay.hpp"
 #include "tests/support/seed_schedule.hpp"
 
 namespace rejoin {

@@ -8,7 +8,7 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/app/commands.hpp"
+#include "sim/app/cli/commands.hpp"
 #include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::app {

@@ -11,7 +11,7 @@
 
 #include "model/json_depth.hpp"
 #include "model/params.hpp"
-#include "sim/app/commands.hpp"
+#include "sim/app/cli/commands.hpp"
 #include "sim/app/history_file.hpp"
 
 namespace rejoin::app {

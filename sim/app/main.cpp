@@ -13,10 +13,10 @@
 
 #include "model/input_error.hpp"
 #include "model/mutant.hpp"
-#include "sim/app/command_line.hpp"
-#include "sim/app/commands.hpp"
+#include "sim/app/cli/command_line.hpp"
+#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/shell.hpp"
 #include "sim/app/memory.hpp"
-#include "sim/app/shell.hpp"
 
 namespace {
 

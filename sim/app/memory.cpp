@@ -8,7 +8,7 @@
 #include <new>
 
 #include "reports/terminal/page.hpp"
-#include "sim/app/commands.hpp"
+#include "sim/app/cli/commands.hpp"
 #include "sim/explore/workers.hpp"
 
 namespace rejoin::app {

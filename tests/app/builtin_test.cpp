@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "sim/app/list.hpp"
-#include "sim/app/load.hpp"
+#include "sim/app/cli/load.hpp"
+#include "sim/app/commands/list.hpp"
 #include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 

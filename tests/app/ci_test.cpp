@@ -169,8 +169,8 @@ TEST_CASE("ci: every advised container allows exact replays, and no action needs
   const std::regex outdated(
       R"((checkout|cache/\w+|upload-artifact)@v[1-4]\b|upload-sarif@v[1-3]\b)");
   for (const std::string& file : {kAction + "README.md", root + ".github/workflows/fuzz.yml",
-                                  root + "sim/app/init/common/dot-github/workflows/rejoin.yml",
-                                  root + "sim/app/init/cpp/dot-github/workflows/rejoin.yml"}) {
+                                  root + "sim/app/templates/common/dot-github/workflows/rejoin.yml",
+                                  root + "sim/app/templates/cpp/dot-github/workflows/rejoin.yml"}) {
     CAPTURE(file);
     CHECK(has(read_file(file), "options: --security-opt seccomp=unconfined"));
     CHECK_FALSE(std::regex_search(read_file(file), outdated));

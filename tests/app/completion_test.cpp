@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "protocols/sync/mechanism.hpp"
-#include "sim/app/command_help.hpp"
+#include "sim/app/cli/command_help.hpp"
 #include "tests/support/process.hpp"
 #include "tests/support/skip.hpp"
 

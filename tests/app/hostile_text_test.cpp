@@ -8,11 +8,11 @@
 
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/campaign_words.hpp"
-#include "sim/app/compare_words.hpp"
-#include "sim/app/explain_words.hpp"
-#include "sim/app/explore_words.hpp"
-#include "sim/app/outputs.hpp"
+#include "sim/app/flags/campaign_words.hpp"
+#include "sim/app/flags/compare_words.hpp"
+#include "sim/app/flags/explain_words.hpp"
+#include "sim/app/flags/explore_words.hpp"
+#include "sim/app/outputs/outputs.hpp"
 #include "tests/app/workspace.hpp"
 
 namespace rejoin::app::hostile_text_test {

@@ -2,8 +2,8 @@
 
 #include <sstream>
 
-#include "sim/app/command_help.hpp"
-#include "sim/app/manual.hpp"
+#include "sim/app/cli/command_help.hpp"
+#include "sim/app/cli/manual.hpp"
 #include "tests/support/process.hpp"
 #include "tests/support/skip.hpp"
 

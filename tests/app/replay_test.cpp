@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/app/replay.hpp"
-#include "sim/app/trace.hpp"
+#include "sim/app/outputs/trace.hpp"
+#include "sim/app/verify/replay.hpp"
 
 namespace rejoin::app::replay_test {
 

@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "protocols/sync/mechanism.hpp"
-#include "sim/app/command_help.hpp"
-#include "sim/app/command_line.hpp"
+#include "sim/app/cli/command_help.hpp"
+#include "sim/app/cli/command_line.hpp"
 #include "tests/support/process.hpp"
 
 namespace rejoin::usage_test {

@@ -1,0 +1,121 @@
+#include "sim/app/cli/load.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+
+#include "model/check.hpp"
+#include "model/text/printable.hpp"
+#include "sim/app/flags/sync_words.hpp"
+#include "sim/app/memory.hpp"
+#include "sim/run/validate/check.hpp"
+#include "sim/run/vocabulary.hpp"
+#include "sim/scenario/builtin.hpp"
+
+namespace rejoin::app {
+
+const sim::Vocabulary& vocabulary() {
+  static const sim::Vocabulary all = sim::linked_vocabulary();
+  return all;
+}
+
+namespace {
+
+// Which seeds are looked at, and whose memory their runs will have.
+enum class Seeds : std::uint8_t { unchecked, run_here, run_in_workers };
+
+std::string text_of(const sim::Diagnostics& diagnostics) {
+  std::string out;
+  for (const sim::Diagnostic& diagnostic : diagnostics) out += sim::to_text(diagnostic);
+  return out;
+}
+
+// Once: `compare` loads a file for every strategy and value.
+void print_note(const std::string& note) {
+  static std::set<std::string> told;
+  if (told.insert(note).second) print_error("note: " + escape_line(with_excerpts(note)) + "\n");
+}
+
+tl::expected<Job, std::string> load_file(const std::string& typed, const Selection& selection,
+                                         const std::vector<sim::Override>& overrides, Seeds seeds) {
+  const std::string file = sim::file_meant(typed);
+  auto scenario = sim::load_scenario(file, vocabulary(), overrides);
+  if (!scenario) return tl::unexpected(text_of(scenario.error()));
+  for (const std::string& note : scenario->notes()) print_note(note);
+  Job job{.file = file, .scenario = std::move(*scenario), .first_seed = 0, .trials = 1};
+  job.first_seed = selection.seed.value_or(job.scenario.seed());
+  job.trials = std::max<std::uint32_t>(1, job.scenario.trials());
+  if (job.first_seed > std::numeric_limits<std::uint64_t>::max() - (job.trials - 1)) {
+    return tl::unexpected(error_text(file + ": there are not " + std::to_string(job.trials) +
+                                     " seeds from " + std::to_string(job.first_seed) + " on"));
+  }
+  for (std::uint32_t trial = 0; trial < job.trials && seeds != Seeds::unchecked; ++trial) {
+    const std::string wrong =
+        problems_of(job.scenario, job.first_seed + trial, seeds == Seeds::run_in_workers);
+    if (!wrong.empty()) return tl::unexpected(wrong);
+  }
+  return job;
+}
+
+tl::expected<std::vector<Job>, std::string> load_files(const Selection& selection, Seeds seeds) {
+  if (selection.sync) {
+    // Here it is told once, not once a file.
+    const std::string wrong = problem_of_strategy(*selection.sync);
+    if (!wrong.empty()) return tl::unexpected(wrong);
+  }
+  const std::vector<sim::Override> overrides = overrides_of(selection);
+  std::vector<Job> jobs;
+  std::string wrong;
+  for (const std::string& file : selection.files) {
+    auto job = load_file(file, selection, overrides, seeds);
+    if (job) {
+      jobs.push_back(std::move(*job));
+    } else {
+      wrong += job.error();
+    }
+  }
+  if (!wrong.empty()) return tl::unexpected(wrong);
+  return jobs;
+}
+
+}  // namespace
+
+std::vector<sim::Override> overrides_of(const Selection& selection) {
+  std::vector<sim::Override> out;
+  if (selection.system) out.push_back({.path = "cluster.system", .value = *selection.system});
+  if (selection.sync) out.push_back({.path = "sync", .value = *selection.sync});
+  // Last: --set may say more of what the others name.
+  out.insert(out.end(), selection.overrides.begin(), selection.overrides.end());
+  return out;
+}
+
+std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool in_worker) {
+  const auto schedule = scenario.materialise(seed);
+  if (!schedule) return text_of(schedule.error());
+  std::string out;
+  for (const sim::Complaint& each : sim::complaints_about(*schedule)) {
+    out += sim::to_text(scenario.at(each.where, each.what, each.allowed));
+  }
+  const auto lack =
+      out.empty() ? sim::lack_of_memory(*schedule, memory_limit(in_worker)) : std::nullopt;
+  if (lack) return sim::to_text(scenario.at(lack->where, lack->what, lack->allowed));
+  return out;
+}
+
+Schedule Job::schedule(std::uint64_t seed) const {
+  auto schedule = scenario.materialise(seed);
+  CHECK_THAT(schedule.has_value());  // load() has tried
+  return std::move(*schedule);
+}
+
+tl::expected<std::vector<Job>, std::string> load(const Selection& selection) {
+  return load_files(selection, Seeds::run_here);
+}
+tl::expected<std::vector<Job>, std::string> load_for_workers(const Selection& selection) {
+  return load_files(selection, Seeds::run_in_workers);
+}
+tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection) {
+  return load_files(selection, Seeds::unchecked);
+}
+
+}  // namespace rejoin::app

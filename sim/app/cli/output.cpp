@@ -1,0 +1,61 @@
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+
+#include "model/params.hpp"
+#include "model/text/lookalikes.hpp"
+#include "model/text/printable.hpp"
+#include "reports/terminal/page.hpp"
+#include "sim/app/cli/commands.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+bool is_set(const char* variable) {
+  const char* value = std::getenv(variable);
+  return value != nullptr && *value != '\0';
+}
+
+}  // namespace
+
+std::string error_text(std::string_view what, std::string_view hint) {
+  std::string out = "error: " + with_excerpts(what) + "\n";
+  if (!hint.empty()) out += "  hint: " + with_excerpts(hint) + "\n";
+  return out;
+}
+
+std::string hint_of(std::string_view name, const std::vector<std::string>& known,
+                    std::string_view kind) {
+  const std::string nearest = nearest_name(name, known);
+  std::string out = nearest.empty() ? "" : "did you mean `" + nearest + "`? ";
+  out += std::string(kind) + ": ";
+  for (std::size_t i = 0; i < known.size(); ++i) out += (i == 0 ? "" : ", ") + known[i];
+  if (const auto odd = find_lookalike(name)) out += "; there is " + odd->name;
+  return out;
+}
+
+void print(std::string_view text) {
+  const bool is_coloured = text.find('\x1b') != std::string_view::npos && wants_colour();
+  const std::string safe =
+      is_coloured ? reports::escape_around_colours(text) : escape_controls(text);
+  std::fwrite(safe.data(), 1, safe.size(), stdout);
+}
+
+void print_error(std::string_view text) {
+  std::fflush(stdout);  // in the order in which they were said
+  const std::string safe = escape_controls(text);
+  std::fwrite(safe.data(), 1, safe.size(), stderr);
+}
+
+bool wants_colour() {
+  return ::isatty(STDOUT_FILENO) == 1 && !is_set("NO_COLOR");
+}
+
+ExitStatus execute(const PrintCommand& command) {
+  print(command.text);
+  return ExitStatus::as_expected;
+}
+
+}  // namespace rejoin::app

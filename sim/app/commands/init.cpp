@@ -1,0 +1,235 @@
+#include "sim/app/commands/init.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <map>
+#include <system_error>
+#include <utility>
+
+#include "model/check.hpp"
+#include "reports/terminal/page.hpp"
+#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/terminal.hpp"
+#include "sim/app/scaffold/init_program.hpp"
+#include "sim/app/scaffold/new_files.hpp"
+#include "sim/scenario/builtin.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kJsonManual =
+    "What it is told and what it can do is in `scenarios/systems/README.md` of rejoin.";
+
+// By path in the new folder.
+using Files = std::map<std::string, std::string>;
+
+std::string replaced(std::string text, std::string_view from, std::string_view to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size()) {
+    text.replace(at, from.size(), to);
+  }
+  return text;
+}
+
+std::string program_of(const Language& language) {
+  return language.name == "c++" ? "build/store" : program_words();
+}
+
+std::string filled(std::string_view text, const Language& language) {
+  const std::vector<std::pair<std::string_view, std::string>> values = {
+      {"@CODE@", std::string(language.code)},
+      {"@SYSTEM@", std::string(language.system)},
+      {"@BUILD@", std::string(language.build)},
+      {"@BUILT@", std::string(language.built)},
+      {"@PACKAGES@", std::string(language.packages)},
+      {"@MANUAL@", std::string(language.manual)},
+      {"@PROGRAM@", program_of(language)}};
+  std::string out;
+  while (!text.empty()) {
+    std::string line(text.substr(0, text.find('\n') + 1));
+    text.remove_prefix(line.size());
+    bool is_empty = false;
+    for (const auto& [name, value] : values) {
+      is_empty = is_empty || (value.empty() && line.find(name) != std::string::npos);
+      line = replaced(std::move(line), name, value);
+    }
+    if (!is_empty) out += line;
+  }
+  return out;
+}
+
+Files files_of(const Language& language) {
+  Files out;
+  const std::string own = std::string(language.folder) + "/";
+  for (const std::string& folder : {std::string("common/"), own}) {
+    for (const sim::BuiltinFile& file : sim::embedded_files(template_data())) {
+      if (!file.name.starts_with(folder)) continue;
+      const std::string name = replaced(std::string(file.name.substr(folder.size())), "dot-", ".");
+      out[name] = folder == own ? std::string(file.text) : filled(file.text, language);
+    }
+  }
+  return out;
+}
+
+// Of all but a new repository. Who may not look finds out when writing.
+bool is_vacant(const fs::path& folder) {
+  std::error_code error;
+  const fs::directory_iterator files(folder, error);
+  return error || std::all_of(begin(files), end(files),
+                              [](const auto& file) { return file.path().filename() == ".git"; });
+}
+
+// Where this program was built, if it still lies there.
+std::string own_sources() {
+  std::error_code error;
+  fs::path folder = fs::read_symlink("/proc/self/exe", error);
+  while (folder.has_relative_path()) {
+    folder = folder.parent_path();
+    if (fs::exists(folder / "model/system.hpp", error)) return folder.string();
+  }
+  return {};
+}
+
+void print_next(const Language& language, const std::string& folder, const Files& files) {
+  reports::Page page(report_width(), wants_colour());
+  std::error_code error;
+  const bool is_here = fs::equivalent(folder, ".", error);
+  page.paragraph("A small replicated store is in " + (is_here ? "this folder" : folder) +
+                 ", with a mistake to be found:");
+  std::string names;
+  for (const auto& [name, text] : files) names += (names.empty() ? "" : ", ") + name;
+  page.paragraph(names, 2);
+  page.section("Try next");
+  const auto suggest = [&page](const std::string& command, std::string_view what) {
+    page.verbatim(command, 2, reports::Paint::strong);
+    if (!what.empty()) page.paragraph(what, 6);
+  };
+  if (!is_here) suggest("cd " + shell_word(folder), "");
+  const std::string sources = language.name == "c++" ? own_sources() : "";
+  if (!sources.empty()) {
+    suggest("cmake -G Ninja -B build -DREJOIN=" + shell_word(sources) + " && cmake --build build",
+            "builds rejoin, too, which takes some minutes once");
+  } else if (!language.build.empty()) {
+    suggest(std::string(language.build), "");
+  }
+  suggest(program_of(language) + " fuzz scenario.yaml -x",
+          "searches for an outage that breaks the store, and says how to see it again");
+  print(page.take());
+}
+
+}  // namespace
+
+const std::vector<Language>& languages() {
+  static const std::vector<Language> all = {
+      {.name = "python",
+       .also = {"py", "python3"},
+       .folder = "python",
+       .code = "node.py",
+       .system = R"({ handler: "python3 node.py" })",
+       .build = "",
+       .built = "",
+       .packages = "python3",
+       .manual = kJsonManual},
+      {.name = "go",
+       .also = {"golang"},
+       .folder = "go",
+       .code = "main.go",
+       .system = "{ handler: ./store }",
+       .build = "go build",
+       .built = "/store",
+       .packages = "golang",
+       .manual = kJsonManual},
+      {.name = "rust",
+       .also = {"rs"},
+       .folder = "rust",
+       .code = "src/lib.rs",
+       .system = "{ library: target/release/libstore.so }",
+       .build = "cargo build --release",
+       .built = "target/",
+       .packages = "cargo",
+       .manual = "What it is told and what it can do is in `src/rejoin.rs`."},
+      {.name = "typescript",
+       .also = {"ts", "javascript", "js", "node"},
+       .folder = "typescript",
+       .code = "node.mjs",
+       .system = R"({ handler: "node node.mjs" })",
+       .build = "",
+       .built = "node_modules/",
+       .packages = "nodejs",
+       .manual = kJsonManual},
+      {.name = "c",
+       .also = {},
+       .folder = "c",
+       .code = "store.c",
+       .system = "{ library: ./libstore.so }",
+       .build = "make",
+       .built = "libstore.so",
+       .packages = "gcc libc6-dev make",
+       .manual = "What it is told and what it can do is in `rejoin_system.h`."},
+      {.name = "c++",
+       .also = {"cpp", "cxx", "cc"},
+       .folder = "cpp",
+       .code = "store.cpp",
+       .system = "store",
+       .build = "cmake -B build && cmake --build build",
+       .built = "build/",
+       .packages = "",
+       .manual = "What it is told and what it can do is in `model/system.hpp` of rejoin."},
+  };
+  return all;
+}
+
+std::vector<std::string> language_names() {
+  std::vector<std::string> out;
+  for (const Language& language : languages()) out.emplace_back(language.name);
+  return out;
+}
+
+const Language* find_language(std::string_view name) {
+  std::string wanted(name);
+  std::transform(wanted.begin(), wanted.end(), wanted.begin(),
+                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  for (const Language& language : languages()) {
+    const auto& also = language.also;
+    if (language.name == wanted || std::count(also.begin(), also.end(), wanted) != 0) {
+      return &language;
+    }
+  }
+  return nullptr;
+}
+
+ExitStatus execute(const InitCommand& command) {
+  if (!command.program.empty()) return init_program(command.program, command.folder);
+  const Language* const found =
+      command.language.empty() ? &languages().front() : find_language(command.language);
+  CHECK_THAT(found != nullptr);
+  const Language& language = *found;
+  const fs::path folder = command.folder;
+  std::error_code error;
+  if (fs::is_directory(folder, error) && !is_vacant(folder)) {
+    print_error(error_text("the folder `" + command.folder + "` is not empty",
+                           "name a new one: rejoin init my-store"));
+    return ExitStatus::bad_input;
+  }
+  const Files files = files_of(language);
+  NewFiles writing;
+  fs::path path = folder;
+  error = writing.make_folder(folder);
+  for (auto file = files.begin(); !error && file != files.end(); ++file) {
+    path = folder / file->first;
+    error = writing.write(path, file->second);
+  }
+  if (error) {
+    print_error(error_text("cannot write `" + path.string() + "`: " + error.message()));
+    return ExitStatus::bad_input;
+  }
+  writing.keep();
+  print_next(language, command.folder, files);
+  return ExitStatus::as_expected;
+}
+
+}  // namespace rejoin::app

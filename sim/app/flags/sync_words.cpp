@@ -1,0 +1,142 @@
+#include "sim/app/flags/sync_words.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "model/params.hpp"
+#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shell.hpp"
+#include "sim/scenario/builtin.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+const std::vector<std::string>& known_names() {
+  static const std::vector<std::string> all = [] {
+    std::vector<std::string> out = sim::names_of(vocabulary().mechanisms);
+    for (const auto& preset : vocabulary().presets) out.push_back(preset.name);
+    std::sort(out.begin(), out.end());
+    return out;
+  }();
+  return all;
+}
+
+bool is_known(std::string_view name) {
+  const std::vector<std::string>& all = known_names();
+  return normal_name(name) == "none" || std::any_of(all.begin(), all.end(), [&](const auto& each) {
+           return normal_name(each) == normal_name(name);
+         });
+}
+
+std::vector<std::string> parts_of(std::string_view strategy) {
+  std::vector<std::string> out;
+  for (std::size_t at = 0; at <= strategy.size();) {
+    const std::size_t plus = std::min(strategy.find('+', at), strategy.size());
+    out.emplace_back(strategy.substr(at, plus - at));
+    at = plus + 1;
+  }
+  return out;
+}
+
+// Any word of `+`, `merkle+`, `none,merkle`: each name in it is one.
+bool names_strategies(const std::string& word, bool near) {
+  if (word.find('/') != std::string::npos) return false;
+  for (const std::string& strategy : strategies_in(word)) {
+    for (const std::string& name : parts_of(strategy)) {
+      if (name.empty() || is_known(name)) continue;
+      if (!near || nearest_name(name, known_names()).empty()) return false;
+    }
+  }
+  return !word.empty();
+}
+
+std::string joined(const std::vector<std::string>& names, std::string_view between) {
+  std::string out;
+  for (const std::string& name : names) out += (out.empty() ? "" : std::string(between)) + name;
+  return out;
+}
+
+}  // namespace
+
+std::vector<std::string> strategies_in(std::string_view text) {
+  std::vector<std::string> out;
+  bool apart = true;  // what comes next is a name of its own
+  for (const char c : text) {
+    if (c == ' ' || c == ',') {
+      apart = apart || out.back().back() != '+';
+      continue;
+    }
+    // `A + B`: a `+` belongs to what stands before it.
+    if (apart && (c != '+' || out.empty())) out.emplace_back();
+    out.back() += c;
+    apart = false;
+  }
+  return out;
+}
+
+std::vector<std::string> take_strategies(std::vector<std::string>& files, bool near) {
+  std::vector<std::string> out;
+  std::vector<std::string> rest;
+  for (std::string& file : files) {
+    std::error_code error;
+    const bool is_scenario = !sim::builtins_named(file).empty();
+    const bool is_strategy =
+        names_strategies(file, near && !is_scenario) && !std::filesystem::exists(file, error);
+    (is_strategy ? out : rest).push_back(std::move(file));
+  }
+  // `run hook-copy`: a scenario has that name, too, and one is needed.
+  if (rest.empty() && !out.empty() && !sim::builtins_named(out.front()).empty()) {
+    rest.push_back(std::move(out.front()));
+    out.erase(out.begin());
+  }
+  files = std::move(rest);
+  return out;
+}
+
+std::string problem_of_strategy(const std::string& sync) {
+  std::string wrong;
+  for (const std::string& name : parts_of(sync)) {
+    if (is_known(name)) continue;
+    wrong += error_text("--sync: there is no mechanism `" + name + "`",
+                        hint_of(name, known_names(), "mechanisms and presets"));
+  }
+  return wrong;
+}
+
+std::string complain_of_several(const std::string& command, const std::string& file,
+                                const std::vector<std::string>& strategies) {
+  const std::string compare = "`rejoin compare " + (file.empty() ? "FILE" : shell_word(file)) +
+                              " --sync " + joined(strategies, ",") + "` compares them";
+  const bool can_join =
+      std::none_of(strategies.begin(), strategies.end(),
+                   [](const std::string& each) { return normal_name(each) == "none"; });
+  return error_text(
+      "`rejoin " + command + "` takes one --sync, not " + joined(strategies, " and "),
+      compare + (can_join ? "; --sync " + joined(strategies, "+") + " uses them together" : ""));
+}
+
+tl::expected<std::optional<std::string>, std::string> strategy_of(
+    const std::vector<std::string>& words, bool given, const std::string& command,
+    std::vector<std::string>& files) {
+  const std::vector<std::string> strays = take_strategies(files, given && files.size() > 1);
+  if (!given && strays.empty()) return std::nullopt;
+  if (!given) {
+    return tl::unexpected(
+        error_text("`" + strays.front() + "` is a sync mechanism or preset, not a scenario file",
+                   "--sync " + strays.front()));
+  }
+  std::string text;
+  for (const std::string& word : words) text += word + " ";
+  for (const std::string& word : strays) text += word + " ";
+  const std::vector<std::string> strategies = strategies_in(text);
+  if (strategies.size() <= 1) return strategies.empty() ? "" : strategies.front();
+  std::string wrong;
+  for (const std::string& each : strategies) wrong += problem_of_strategy(each);
+  if (!wrong.empty()) return tl::unexpected(wrong);
+  return tl::unexpected(
+      complain_of_several(command, files.empty() ? "" : files.front(), strategies));
+}
+
+}  // namespace rejoin::app

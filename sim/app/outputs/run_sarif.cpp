@@ -1,0 +1,97 @@
+#include "sim/app/outputs/run_sarif.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+
+#include "sim/explore/signature.hpp"
+#include "sim/invariants/invariant.hpp"
+#include "sim/run/timeline/step_words.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+// One way in which a run failed.
+struct Told {
+  std::string says;
+  std::optional<MonotonicTime> at;  // none: it belongs to no moment
+};
+
+Told told(const sim::Signature& signature, const RunRecord& record) {
+  for (const Violation& violation : record.violations) {
+    if (!violation.expected && sim::signature_of(violation) == signature) {
+      return {.says = violation.says, .at = violation.at};
+    }
+  }
+  return {.says = sim::sentence_of(signature, record), .at = {}};
+}
+
+// The line of the last step that had fired by then; 0 where another file or a flag wrote it.
+int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
+  const Transition* last = nullptr;
+  for (const Transition& each : record.transitions) {
+    if (each.label.ends_with(sim::kEndSuffix)) continue;
+    if (each.at <= at && (last == nullptr || last->at <= each.at)) last = &each;
+  }
+  if (last == nullptr) return 0;
+  const Schedule schedule = job.schedule(record.seed);
+  const auto step = std::find_if(schedule.timeline.begin(), schedule.timeline.end(),
+                                 [last](const Step& each) { return each.label == last->label; });
+  if (step == schedule.timeline.end()) return 0;
+  const sim::Diagnostic written = job.scenario.at(step->where, {});
+  return written.file == job.file ? written.line : 0;
+}
+
+std::vector<sim::Signature> failures_of(const RunRecord& record) {
+  if (record.verdict != Verdict::vacuous) return sim::signatures_of(record);
+  return {{.what = "vacuous", .role = {}, .shape = {}}};
+}
+
+void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out) {
+  const std::size_t first = out.size();
+  for (std::size_t trial = 0; trial < done.trials.size(); ++trial) {
+    const RunRecord& record = done.trials[trial];
+    for (const sim::Signature& signature : failures_of(record)) {
+      const std::string slug = sim::to_slug(signature);
+      const auto known = std::find_if(
+          out.begin() + static_cast<std::ptrdiff_t>(first), out.end(),
+          [&slug](const reports::SarifFailure& other) { return other.signature == slug; });
+      if (known != out.end()) {
+        ++known->count;
+        continue;
+      }
+      const Told what = told(signature, record);
+      out.push_back({.rule = signature.what,
+                     .signature = slug,
+                     .says = what.says,
+                     .scenario = record.scenario,
+                     .file = done.job->file,
+                     .line = what.at ? line_of_step(*done.job, record, *what.at) : 0,
+                     .seed = record.seed,
+                     .reproduce = done.commands[trial]});
+    }
+  }
+}
+
+}  // namespace
+
+reports::SarifTool sarif_tool() {
+  std::error_code ignored;  // without a folder, absolute paths stay absolute
+  reports::SarifTool out{.version = std::string(kVersion),
+                         .commit = build_commit(),
+                         .folder = std::filesystem::current_path(ignored).string()};
+  for (const sim::InvariantSpec& spec : sim::Invariants::all()) {
+    out.invariants.push_back(
+        {std::string(spec.name), std::string(spec.help), std::string(spec.details)});
+  }
+  return out;
+}
+
+std::string run_sarif(const std::vector<Finished>& all) {
+  std::vector<reports::SarifFailure> failures;
+  for (const Finished& done : all) add_failures(done, failures);
+  return reports::sarif(failures, sarif_tool());
+}
+
+}  // namespace rejoin::app

@@ -1,0 +1,259 @@
+#include "sim/app/scaffold/program_look.hpp"
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <string_view>
+
+#include "model/facts.hpp"
+#include "model/schedule.hpp"
+#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/load.hpp"
+#include "sim/app/cli/terminal.hpp"
+#include "sim/hosting/deep_json.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/validate/check.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+constexpr std::size_t kLastWords = 10;
+constexpr std::string_view kOwnLine = "rejoin: ";  // of the log, written by no program
+constexpr std::string_view kInexact = "a replay of this run may differ: ";  // of its warnings
+
+// `@` is the port. The plainest first; then those of known stores.
+struct UsualForms {
+  std::string_view write;
+  std::string_view read;
+};
+constexpr std::array<UsualForms, 14> kUsualForms = {{
+    {"PUT :@/{key} {value}", "GET :@/{key}"},
+    {"PUT :@/kv/{key} {value}", "GET :@/kv/{key}"},
+    {"POST :@/{key} {value}", "GET :@/{key}"},
+    {"POST :@/kv/{key} {value}", "GET :@/kv/{key}"},
+    {"PUT :@/keys/{key} {value}", "GET :@/keys/{key}"},
+    {"PUT :@/key/{key} {value}", "GET :@/key/{key}"},
+    {"PUT :@/v1/kv/{key} {value}", "GET :@/v1/kv/{key}?raw"},        // Consul
+    {"PUT :@/v2/keys/{key}?value={value}", "GET :@/v2/keys/{key}"},  // etcd 2
+    {R"(PUT :@/{key} {"value": "{value}"})", "GET :@/{key}"},
+    {R"(PUT :@/kv/{key} {"value": "{value}"})", "GET :@/kv/{key}"},
+    {R"(POST :@/kv {"key": "{key}", "value": "{value}"})", "GET :@/kv/{key}"},
+    {R"(POST :@/set {"key": "{key}", "value": "{value}"})", "GET :@/get?key={key}"},
+    {"POST :@/set?key={key}&value={value}", "GET :@/get?key={key}"},
+    {"GET :@/set?key={key}&value={value}", "GET :@/get?key={key}"},
+}};
+
+RequestForms with_port(const UsualForms& forms, std::uint16_t port) {
+  const auto filled = [port](std::string_view text) {
+    std::string out(text);
+    return out.replace(out.find('@'), 1, std::to_string(port));
+  };
+  return {.write = filled(forms.write), .read = filled(forms.read)};
+}
+
+// What is heard of node-1 while it runs, and of the first program that ends.
+class Listening final : public sim::TraceSink {
+ public:
+  std::vector<std::string> lines;
+  std::set<std::string> others;
+  std::string ended;  // how; empty: it did not
+
+  void on_event(const sim::TraceEvent& /*event*/) override {}
+  void on_fact(MonotonicTime /*at*/, std::uint64_t /*event*/, const FactSource& source,
+               const Fact& fact) override {
+    const auto* const logged = std::get_if<fact::Logged>(&fact);
+    if (logged != nullptr && source.node == NodeId(1)) lines.push_back(logged->text);
+    if (!ended.empty()) return;
+    if (const auto* const halted = std::get_if<fact::ProcessHalted>(&fact)) ended = halted->reason;
+    if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) ended = failed->how;
+  }
+  void on_send(MonotonicTime /*at*/, std::uint64_t /*event*/, Address from, Address to,
+               ByteView /*frame*/, const Tag& /*tag*/) override {
+    if (from == Address(1) && !is_client(to) && to != from)
+      others.insert(to_name(NodeId(to.value)));
+  }
+  void on_drop(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/, Address /*to*/,
+               const Tag& /*tag*/, sim::DropReason /*reason*/) override {}
+};
+
+// The nodes of the program, in runs that differ in how clients ask them.
+class TrialRuns {
+ public:
+  TrialRuns(const std::string& command, std::uint32_t nodes) : command_(command), nodes_(nodes) {}
+
+  // The error is text for standard error.
+  tl::expected<RunRecord, std::string> run(const RequestForms& forms, const std::string& timeline,
+                                           Listening& listening,
+                                           const std::string& more = {}) const {
+    std::string system = "program: " + quoted(command_) + more;
+    if (!forms.write.empty()) system += ", write: " + quoted(forms.write);
+    if (!forms.read.empty()) system += ", read: " + quoted(forms.read);
+    const std::string text = "format: 1\ncluster: { nodes: " + std::to_string(nodes_) +
+                             ", system: { " + system + " } }\ntimeline:\n" + timeline;
+    const auto scenario = sim::read_scenario("scenario.yaml", text, vocabulary());
+    if (!scenario) return tl::unexpected(problem_of(scenario.error()));
+    const auto schedule = scenario->materialise(scenario->seed());
+    if (!schedule) return tl::unexpected(problem_of(schedule.error()));
+    if (const auto all = sim::complaints_about(*schedule); !all.empty()) {
+      return tl::unexpected(error_text("--program: " + all.front().what, all.front().allowed));
+    }
+    return sim::run(*schedule, {.expectations = false, .trace = &listening});
+  }
+
+ private:
+  // The file is ours: where in it something is wrong helps nobody.
+  static std::string problem_of(const sim::Diagnostics& diagnostics) {
+    constexpr std::string_view kPlace = "`program`: ";
+    std::string what = diagnostics.front().message;
+    if (what.starts_with(kPlace)) what.erase(0, kPlace.size());
+    return error_text("--program: " + what, diagnostics.front().hint);
+  }
+
+  const std::string& command_;
+  const std::uint32_t nodes_;
+};
+
+// The first line of `how` says it; what the program wrote comes from the log.
+std::string ending_text(const Listening& heard) {
+  const std::string how = heard.ended.substr(0, heard.ended.find('\n'));
+  std::string out = "--program: " + how;
+  const std::vector<std::string>& lines = heard.lines;
+  if (lines.empty()) return error_text(out, "it wrote nothing");
+  const std::size_t first = lines.size() - std::min(lines.size(), kLastWords);
+  out += first == 0 ? "\n  it wrote:" : "\n  the last that it wrote:";
+  for (std::size_t n = first; n < lines.size(); ++n) out += "\n    " + lines[n];
+  return error_text(out);
+}
+
+std::optional<std::string> port_problem(const std::vector<sim::ProgramLife::Port>& ports) {
+  const auto is_reached = [](const auto& port) { return !port.is_local && !port.is_datagram; };
+  if (std::any_of(ports.begin(), ports.end(), is_reached)) return std::nullopt;
+  const auto local =
+      std::find_if(ports.begin(), ports.end(), [](const auto& port) { return !port.is_datagram; });
+  if (local == ports.end()) {
+    return error_text("--program: it listens on no TCP port, so no client can ask it",
+                      "name a server that stays in the foreground");
+  }
+  return error_text("--program: it listens on 127.0.0.1:" + std::to_string(local->number) +
+                        " alone, which no other machine reaches",
+                    "have it listen on 0.0.0.0, or on {address}, which is its node's own");
+}
+
+Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
+  const std::string at = ":" + std::to_string(port);
+  Listening ignored;
+  const auto record =
+      trials.run({.write = "GET " + at + "/{key}?{value}", .read = "redis " + at + " GET {key}"},
+                 "  - { label: http, at: 5s, write: key-1 }\n"
+                 "  - { label: redis, after: 1s, read: key-1 }\n",
+                 ignored, ", definitely-failed: 300..599");
+  if (!record) return Protocol::unknown;
+  for (const Operation& each : record->history) {
+    const bool is_answered =
+        each.result != ResultKind::none && each.result != ResultKind::unavailable;
+    if (each.label == "redis" && is_answered) return Protocol::redis;
+    // Done or refused: an answer in HTTP, whatever it says.
+    if (each.label == "http" && each.result != ResultKind::none) return Protocol::http;
+  }
+  return Protocol::unknown;
+}
+
+// Where in `answer` one of the values is; empty: nowhere.
+std::string place_in_json(const std::string& answer, const std::set<std::string>& values) {
+  sim::reject_deep_json(answer, "the server");
+  const auto json = nlohmann::json::parse(answer, nullptr, false);
+  if (!json.is_structured()) return {};
+  const auto all = json.flatten();
+  for (const auto& [place, value] : all.items()) {
+    if (value.is_string() && values.contains(value.get<std::string>())) return place;
+  }
+  return {};
+}
+
+// Whether a read finds what was written before; then `forms` say where in the answer.
+bool gives_back(const TrialRuns& trials, RequestForms& forms) {
+  Listening ignored;
+  const auto record = trials.run(
+      forms, "  - { label: ask, at: 5s, workload: { keys: key-1..key-2, for: 2s, think: 50ms } }\n",
+      ignored);
+  if (!record) return false;
+  std::set<std::string> written;
+  for (const Operation& each : record->history) {
+    if (each.kind == OperationKind::write) written.insert(each.value);
+  }
+  for (const Operation& each : record->history) {
+    if (each.kind != OperationKind::read || each.result != ResultKind::value) continue;
+    if (written.contains(each.value)) return true;
+    forms.value_at = place_in_json(each.value, written);
+    if (!forms.value_at.empty()) return true;
+  }
+  return false;
+}
+
+RequestForms forms_of(const TrialRuns& trials, const std::map<std::uint16_t, Protocol>& protocols) {
+  for (const auto& [port, protocol] : protocols) {
+    const std::string at = ":" + std::to_string(port);
+    RequestForms redis{.write = "redis " + at + " SET {key} {value}",
+                       .read = "redis " + at + " GET {key}"};
+    if (protocol == Protocol::redis && gives_back(trials, redis)) return redis;
+  }
+  for (const auto& [port, protocol] : protocols) {
+    if (protocol != Protocol::http) continue;
+    for (const UsualForms& usual : kUsualForms) {
+      RequestForms forms = with_port(usual, port);
+      if (gives_back(trials, forms)) return forms;
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string quoted(const std::string& text) {
+  const bool is_plain = text.find_first_of("\"\\") == std::string::npos;
+  const bool is_one_line = text.find_first_of("'\n\t") == std::string::npos;
+  return !is_plain && is_one_line ? "'" + text + "'" : nlohmann::json(text).dump();
+}
+
+tl::expected<ProgramLook, std::string> look_at_program(const std::string& command) {
+  ProgramLook out;
+  const std::array<std::string_view, 4> of_others = {"{peers", "{others", "node-2", "10.0.0.2"};
+  if (std::any_of(of_others.begin(), of_others.end(),
+                  [&](std::string_view each) { return command.find(each) != std::string::npos; })) {
+    out.nodes = 3;
+  }
+  ProgressLine progress;
+  progress.show("running it");
+  const TrialRuns trials(command, out.nodes);
+  {
+    const sim::ProgramWitness witness;
+    Listening heard;
+    const auto record = trials.run({}, "  - { label: look, at: 5s, wait: true }\n", heard);
+    if (!record) return tl::unexpected(record.error());
+    for (const std::string& warning : record->warnings) {
+      if (warning.starts_with(kInexact)) out.inexact = warning.substr(kInexact.size());
+    }
+    for (std::string& line : heard.lines) {
+      if (!line.starts_with(kOwnLine)) out.lines.push_back(std::move(line));
+    }
+    heard.lines = out.lines;
+    if (!heard.ended.empty()) return tl::unexpected(ending_text(heard));
+    const auto& lives = witness.lives();
+    const auto own = std::find_if(lives.begin(), lives.end(),
+                                  [](const auto& life) { return life.node == "node-1"; });
+    if (own != lives.end()) out.life = *own;
+    out.others = std::move(heard.others);
+  }
+  if (const auto problem = port_problem(out.life.ports)) return tl::unexpected(*problem);
+  for (const auto& port : out.life.ports) {
+    if (port.is_local || port.is_datagram) continue;
+    progress.show("asking port " + std::to_string(port.number));
+    out.protocols[port.number] = protocol_of(trials, port.number);
+  }
+  progress.show("writing and reading");
+  out.forms = forms_of(trials, out.protocols);
+  return out;
+}
+
+}  // namespace rejoin::app

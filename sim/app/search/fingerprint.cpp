@@ -1,0 +1,71 @@
+#include "sim/app/search/fingerprint.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <iomanip>
+#include <sstream>
+
+#include "model/hash.hpp"
+#include "sim/app/outputs/results_folder.hpp"
+#include "sim/explore/fuzz/findings.hpp"
+
+namespace rejoin::app {
+namespace {
+
+void add_named_files(const Params& params, std::map<std::string, std::string>& out) {
+  const auto folder = params.all().find("folder");
+  if (folder == params.all().end() || !std::holds_alternative<std::string>(folder->second)) return;
+  for (const auto& [name, value] : params.all()) {
+    const auto* const text = std::get_if<std::string>(&value);
+    // What follows a `>` is written by runs, not read.
+    std::istringstream words(text == nullptr ? "" : text->substr(0, text->find('>')));
+    for (std::string word; words >> std::quoted(word);) {
+      if (word.starts_with("/app/")) word.replace(0, 4, ".");  // as real programs see the folder
+      const std::filesystem::path file =
+          std::filesystem::path(std::get<std::string>(folder->second)) / word;
+      std::error_code error;
+      if (!std::filesystem::is_regular_file(file, error)) continue;
+      out[word] = short_hash(sim::content_of(file));
+    }
+  }
+}
+
+}  // namespace
+
+std::string short_hash(std::string_view bytes) {
+  return fmt::format("{:012x}", hash64(bytes) >> 16U);
+}
+
+std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
+  std::map<std::string, std::string> out;
+  add_named_files(schedule.cluster.system.params, out);
+  for (const auto& [name, params] : schedule.check_params) add_named_files(params, out);
+  return out;
+}
+
+std::string folder_below(const std::string& top, const std::string& scenario) {
+  const bool leads_out = ("/" + scenario + "/").find("/../") != std::string::npos;
+  return top + "/" + (leads_out ? folder_name(scenario) : scenario);
+}
+
+std::string folder_for(const std::string& folder, const Selection& selection) {
+  std::string words;
+  if (selection.sync) words = "sync=" + *selection.sync;
+  if (selection.system) words += (words.empty() ? "" : ",") + ("system=" + *selection.system);
+  for (const sim::Override& set : selection.overrides) {
+    words += (words.empty() ? "" : ",") + set.path + "=" + set.value;
+  }
+  if (words.empty()) return folder;
+  constexpr std::string_view kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.=,+";
+  constexpr std::size_t kLongest = 80;
+  std::string name = words.substr(0, kLongest);
+  for (char& c : name) {
+    if (kPlain.find(c) == std::string_view::npos) c = '-';
+  }
+  if (name != words) name += fmt::format("-{:08x}", hash64(words) >> 32U);
+  return folder + "/" + name;
+}
+
+}  // namespace rejoin::app

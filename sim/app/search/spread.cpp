@@ -1,0 +1,179 @@
+#include "sim/app/search/spread.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iomanip>
+#include <sstream>
+
+#include "model/check.hpp"
+#include "model/hash.hpp"
+#include "model/wire.hpp"
+#include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/terminal.hpp"
+#include "sim/app/outputs/campaign_outputs.hpp"
+#include "sim/app/search/fingerprint.hpp"
+
+namespace rejoin::app {
+
+namespace spreading {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kSelf = "/proc/self/exe";
+
+// ` --bug NAME` of rejoin-hunt, or nothing.
+std::string planted_words() {
+  constexpr std::string_view kHunt = "rejoin-hunt";
+  return program_words().starts_with("rejoin-hunt --bug ") ? program_words().substr(kHunt.size())
+                                                           : "";
+}
+
+bool wants_lines(const FuzzCommand& command) {
+  return std::ranges::count(command.outputs, CampaignOutKind::jsonl, &CampaignOut::kind) != 0;
+}
+
+// What a node must be told besides the file and its seeds.
+std::string chunk_flags(const FuzzCommand& command) {
+  std::string out = flags_of(command.selection);
+  if (command.guide == sim::Guide::random) out += " --guide random";
+  if (command.guide == sim::Guide::coverage) out += " --guide coverage";
+  if (wants_lines(command)) out += " --out jsonl";
+  return out;
+}
+
+// In a worker, as drawing a schedule runs code of plugins.
+std::string code_of(const sim::Scenario& scenario) {
+  sim::Workers worker({.count = 1}, [&scenario](ByteView) {
+    std::string out;
+    const auto schedule = scenario.materialise(scenario.seed());
+    if (!schedule) return encode(out);
+    for (const auto& [file, hash] : hashes_of_code(*schedule))
+      out += fmt::format("{}{} {}", out.empty() ? "" : ", ", file, hash);
+    return encode(out);
+  });
+  const auto answer = sim::ask(worker, Bytes(1));
+  return answer ? decode<std::string>(answer->reply).value_or("") : "";
+}
+
+// Builds of one commit differ by their plugins and by uncommitted changes, hence the hash.
+sim::ChunkOrigin origin_of(const FuzzCommand& command, const Job& job) {
+  return {.version = version_words() + ", build " + short_hash(sim::content_of(kSelf)),
+          .scenario = job.scenario.name() + " " + short_hash(job.scenario.merged()),
+          .flags = chunk_flags(command),
+          .code = code_of(job.scenario)};
+}
+
+// Shell text that sets `program`: to the copy on the volume if it runs there, else to this program
+// at the same path or in PATH.
+std::string find_program(const std::string& copy) {
+  const fs::path self = fs::read_symlink(kSelf);
+  std::string out = fmt::format("program={}\n[ -x \"$program\" ] || program={}\n", shell_word(self),
+                                shell_word(self.filename()));
+  if (copy.empty()) return out;
+  return out + fmt::format("if {0} --version >/dev/null; then program={0}; fi\n", shell_word(copy));
+}
+
+std::string node_command(const FuzzCommand& command, const Job& job,
+                         const sim::EngineOptions& engine) {
+  return fmt::format("cd {}\n{}exec \"$program\"{} fuzz {} {} -j {}",
+                     shell_word(fs::current_path()), find_program(engine.program), planted_words(),
+                     shell_word(job.file.starts_with('-') ? "./" + job.file : job.file),
+                     chunk_flags(command), engine.cores);
+}
+
+// In a worker, for the same reason as code_of.
+bool runs_real_program(const sim::Scenario& scenario) {
+  sim::Workers worker({.count = 1}, [&scenario](ByteView) {
+    const auto schedule = scenario.materialise(scenario.seed());
+    return encode(schedule ? schedule->cluster.system.name : std::string());
+  });
+  const auto answer = sim::ask(worker, Bytes(1));
+  return answer && decode<std::string>(answer->reply).value_or("") == "program";
+}
+
+}  // namespace
+}  // namespace spreading
+
+std::string version_words() {
+  const std::string commit = build_commit();
+  return std::string(kVersion) + (commit.empty() ? "" : " " + commit) + spreading::planted_words();
+}
+
+tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const Job& job,
+                                              const std::string& folder,
+                                              const sim::Project& project) {
+  CHECK_THAT(command.spread.has_value());
+  const Spread& spread = *command.spread;
+  const std::string saved = std::filesystem::canonical(folder);
+  const std::string& mount = spread.engine.mount;
+  for (const std::string& needed : {saved, std::filesystem::current_path().string()}) {
+    if ((needed + "/").starts_with(mount + "/")) continue;
+    return tl::unexpected(error_text(
+        fmt::format("--volume: pods would not see `{}`, which is outside `{}`", needed, mount),
+        "the current folder and --save-dir must be on the volume"));
+  }
+  const sim::ChunkOrigin origin = spreading::origin_of(command, job);
+  const std::string key =
+      short_hash(fmt::format("{} {} {} {}", hash64(encode(origin)), project.commit,
+                             sim::seeds_word(command.seeds), spread.chunk_size));
+  const std::string chunks = sim::chunk_folder(saved, key);
+  sim::EngineOptions options = spread.engine;
+  const bool in_pods = !mount.empty();
+  if (in_pods) {
+    options.program =
+        chunks + "/" + std::filesystem::read_symlink(spreading::kSelf).filename().string();
+  }
+  auto engine = sim::open_engine(options);
+  if (!engine)
+    return tl::unexpected(error_text("--on " + spread.engine.name + ": " + engine.error()));
+  if (in_pods && options.restricted && spreading::runs_real_program(job.scenario)) {
+    print_error(
+        "warning: restricted pods cannot turn off address space randomization, so runs of a real "
+        "program may not replay exactly; use --pod-security unconfined\n");
+  }
+  return Remote{.key = key,
+                .plan = {.origin = origin,
+                         .seeds = command.seeds,
+                         .size = spread.chunk_size,
+                         .attempts = spread.attempts,
+                         .restart = spread.restart,
+                         .folder = chunks,
+                         .command = spreading::node_command(command, job, options)},
+                .engine = *std::move(engine)};
+}
+
+ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOptions options) {
+  sim::SeedChunk chunk{.origin = spreading::origin_of(command, job),
+                       .first = command.seeds.first,
+                       .last = command.seeds.last};
+  std::error_code error;
+  if (std::filesystem::is_regular_file(command.chunk, error) &&
+      sim::read_chunk(sim::content_of(command.chunk), chunk.origin, command.seeds)) {
+    return ExitStatus::as_expected;
+  }
+  if (const auto problem = sim::try_to_write(command.chunk)) {
+    print_error(error_text("--chunk: " + *problem));
+    return ExitStatus::bad_input;
+  }
+  if (spreading::wants_lines(command)) {
+    options.on_trial = [&](const sim::Trial& trial) {
+      chunk.lines += json_line(job.scenario.name(), trial);
+    };
+  }
+  const Interruptible interruptible;
+  auto tally = sim::tally_seeds(job.scenario, options);
+  if (!tally) {
+    print_error(error_text(is_interrupted() ? "interrupted before the chunk was finished"
+                                            : "cannot start a process for the runs"));
+    return is_interrupted() ? ExitStatus::interrupted : ExitStatus::own_failure;
+  }
+  chunk.tally = *std::move(tally);
+  const auto problem = sim::write_file(command.chunk, sim::chunk_file(chunk));
+  if (problem) print_error(error_text(*problem));
+  return problem ? ExitStatus::own_failure : ExitStatus::as_expected;
+}
+
+}  // namespace rejoin::app
