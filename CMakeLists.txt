@@ -147,7 +147,7 @@ function(rejoin_library name kind folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   # These belong to other targets.
   list(FILTER sources EXCLUDE REGEX
-    "/(model/mutant|app/allocator|app/guard|app/main|app/init/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
+    "/(model/mutant|app/allocator|app/guard|app/main|app/templates/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
   if(NOT REJOIN_REAL)
     list(FILTER sources EXCLUDE REGEX "/hosting/real/")
   endif()
