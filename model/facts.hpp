@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/bit_set.hpp"
 #include "model/fields.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
@@ -433,17 +434,18 @@ template <class T, std::size_t I = 0>
 }
 
 // A set of kinds of facts, a bit each: fact_set<fact::BecameLeader, fact::Committed>().
-using FactSet = std::uint64_t;
-static_assert(std::variant_size_v<Fact> <= 64);
+using FactSet = BitSet<std::variant_size_v<Fact>>;
 template <class... T>
 [[nodiscard]] constexpr FactSet fact_set() {
-  return (FactSet{0} | ... | (FactSet{1} << fact_index<T>()));
+  FactSet set;
+  (set.insert(fact_index<T>()), ...);
+  return set;
 }
 
 template <class... T>
 [[nodiscard]] bool is_any(const Fact& fact) {
   constexpr FactSet kKinds = fact_set<T...>();
-  return (kKinds >> fact.index() & 1U) != 0;
+  return kKinds.contains(fact.index());
 }
 
 // Who published: a node, or a client (then `node` is none).

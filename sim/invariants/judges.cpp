@@ -25,7 +25,7 @@ Judges::Judges(const ClusterShape& shape, const std::vector<std::string>& invari
          spec->make(given == params.end() ? default_params(spec->params) : given->second)});
     for (std::size_t kind = 0; kind < interested_.size(); ++kind) {
       Invariant& invariant = *judges_.back().invariant;
-      if ((invariant.interests() >> kind & 1U) != 0) interested_[kind].push_back(&invariant);
+      if (invariant.interests().contains(kind)) interested_[kind].push_back(&invariant);
     }
   }
 }

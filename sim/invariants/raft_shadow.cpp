@@ -88,7 +88,7 @@ void RaftShadow::absorb_process(const FactEvent& event) {
 }
 
 void RaftShadow::absorb(const FactEvent& event) {
-  if ((kInterests >> event.fact.index() & 1U) == 0 || event.source.node.is_none()) return;
+  if (!kInterests.contains(event.fact.index()) || event.source.node.is_none()) return;
   if (event.source.twin) return;
   if (std::holds_alternative<fact::ProcessStarted>(event.fact) ||
       std::holds_alternative<fact::ProcessCrashed>(event.fact) ||

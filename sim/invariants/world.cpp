@@ -150,7 +150,7 @@ void World::absorb(MonotonicTime at, std::uint64_t /*event*/, const FactSource& 
     if (node->incarnation != source.incarnation) node->renewed |= !node->incarnation.is_none();
     node->incarnation = source.incarnation;
   }
-  if ((Voters::kInterests >> fact.index() & 1U) != 0) voters_.absorb(source, fact);
+  if (Voters::kInterests.contains(fact.index())) voters_.absorb(source, fact);
   if (!is_any<fact::SyncRequested, fact::SyncCompleted, fact::GateOpened>(fact))
     absorb_node(at, *node, fact);
 }

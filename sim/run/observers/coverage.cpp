@@ -116,7 +116,7 @@ void Coverage::watch(MonotonicTime at, const FactSource& source, const Fact& fac
                fact::MemberAdded, fact::MemberRemoved, fact::MapApplied, fact::RepairStarted,
                fact::RepairCompleted, fact::RepairFailed, fact::RecordWritten, fact::HintStored,
                fact::HintEnded, fact::LeadingShown, fact::OperationReturned>();
-  if ((kInterests >> fact.index() & 1U) == 0 || source.twin) return;
+  if (!kInterests.contains(fact.index()) || source.twin) return;
   if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact)) {
     return on_read(returned->operation, world);
   }

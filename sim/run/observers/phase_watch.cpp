@@ -117,17 +117,17 @@ NodePhases PhaseWatch::phases_of(NodeId id, MonotonicTime at, const World& world
 void PhaseWatch::watch(MonotonicTime at, const FactSource& source, const Fact& fact,
                        const World& world) {
   if (source.twin) return;
-  const FactSet kind = FactSet{1} << fact.index();
-  ++facts_[fact.index()];
-  if (guides_ && (kind & watching::kTurns) != 0) {
+  const std::size_t kind = fact.index();
+  ++facts_[kind];
+  if (guides_ && watching::kTurns.contains(kind)) {
     const std::uint64_t cluster = mix(std::min(down_, 3U), std::min(leaders_, 2U));
     see(mix(mix(watching::state, fact.index()), mix(phases_of(source.node, at, world), cluster)),
         at);
   }
-  if ((kind & watching::kCluster) != 0) return on_cluster(at, source.node, fact, world);
+  if (watching::kCluster.contains(kind)) return on_cluster(at, source.node, fact, world);
   if (source.node.is_none()) return;
-  if ((kind & watching::kMachine) != 0) return on_machine(at, source.node, fact);
-  if ((kind & watching::kConsensus) != 0) on_consensus(at, source.node, fact);
+  if (watching::kMachine.contains(kind)) return on_machine(at, source.node, fact);
+  if (watching::kConsensus.contains(kind)) on_consensus(at, source.node, fact);
 }
 
 void PhaseWatch::on_machine(MonotonicTime at, NodeId id, const Fact& fact) {

@@ -29,7 +29,7 @@ void LastPhase::on_fact(const FactSource& source, const Fact& fact) {
   constexpr FactSet kInterests =
       fact_set<fact::ProcessStarted, fact::ProcessHalted, fact::StorageCorrupt, fact::DiskWiped,
                fact::RepairFailed, fact::RepairCompleted>();
-  if ((kInterests >> fact.index() & 1U) == 0 || source.node.is_none() || source.twin) return;
+  if (!kInterests.contains(fact.index()) || source.node.is_none() || source.twin) return;
   Past& past = past_[source.node];
   if (std::holds_alternative<fact::ProcessStarted>(fact)) {
     past.started = true;
