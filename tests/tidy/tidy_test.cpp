@@ -70,22 +70,23 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"protocols", {"model"}},
     {"scenarios", {"model"}},
     {"sim/distributions", {"model"}},
+    {"sim/os", {"model"}},
     {"sim/kernel", {"model"}},
     {"sim/invariants", {"model"}},
     {"sim/scenario", {"model"}},
     {"reports", {"model"}},
     {"sim/faults", {"model", "sim/kernel"}},
-    {"sim/hosting", {"model", "sim/kernel", "sim/invariants"}},
+    {"sim/hosting", {"model", "sim/kernel", "sim/invariants", "sim/os"}},
     {"sim/run",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
       "reports"}},
     {"sim/explore",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults", "reports",
-      "sim/run"}},
+      "sim/os", "sim/run"}},
     {"sim/play", {"model", "sim/kernel", "sim/scenario", "reports", "sim/run", "sim/explore"}},
     {"sim/app",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
-      "sim/hosting", "reports", "sim/run", "sim/explore"}},
+      "sim/hosting", "reports", "sim/os", "sim/run", "sim/explore"}},
 };
 
 void check_includes(const Source& source, std::vector<std::string>& complaints) {
@@ -127,7 +128,9 @@ const std::vector<Ban> kBans = {
     {R"(\bstd::(log|exp|pow|sin|cos|tan|log2|log10|exp2|sqrt|cbrt|tgamma|lgamma)\s*\()",
      "libm differs between machines; see model/math",
      {}},
-    {R"(\bstd::sort\s*\()", "unstable: std::stable_sort, or say `no ties` and why above", {}},
+    {R"(\bstd::(ranges::)?sort\s*\()",
+     "unstable: std::stable_sort, or say `no ties` and why above",
+     {}},
     {R"(\b(throw|try|catch)\b)", "expected failure is a returned value", {}},
     {R"(\bthread_local\b)", "no hidden state", {}},
     {R"(#\s*include\s*<(yaml-cpp|fmt|nlohmann|CLI|Eigen|range|benchmark)/)",
@@ -281,6 +284,23 @@ TEST_CASE("files and lines stay within their bounds") {
   };
   for (const Source& source : sources_below(kCode)) check(source, 600);
   for (const Source& source : sources_below({"tests", "bench"})) check(source, 1000);
+  report(complaints);
+}
+
+TEST_CASE("no source folder holds more than 30 files") {
+  // Folders of plugins, the public headers and the simulated Linux.
+  const std::set<std::string> exempt = {"model", "protocols/sync", "sim/faults", "sim/invariants",
+                                        "sim/hosting/real"};
+  std::map<std::string, std::size_t> files;
+  for (const Source& source : sources_below(kCode)) {
+    ++files[fs::path(source.path).parent_path().generic_string()];
+  }
+  std::vector<std::string> complaints;
+  for (const auto& [folder, count] : files) {
+    if (count > 30 && !exempt.contains(folder)) {
+      complaints.push_back(folder + ": " + std::to_string(count) + " files");
+    }
+  }
   report(complaints);
 }
 
