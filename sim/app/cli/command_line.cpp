@@ -41,6 +41,7 @@ struct Words : SelectionWords {
   std::vector<std::string> outs;
   bool open = false;
   bool live = false;
+  bool verbose = false;
   bool resolved = false;
   std::string kind;
   std::string name;
@@ -188,6 +189,10 @@ void declare(Parser& parser) {
   parser.completion->add_option("SHELL", words.shell, "bash, zsh or fish");
   parser.manual = add_command(parser, "man");
   parser.manual->add_option("COMMAND", words.command, "the command that the page is about");
+  for (const char* name : {"run", "fuzz", "compare", "explain", "check"}) {
+    parser.app.get_subcommand(name)->add_flag("-v,--verbose", words.verbose,
+                                              "print the full report");
+  }
   for (CLI::App* command : parser.app.get_subcommands([](const CLI::App*) { return true; })) {
     command->allow_extras();
   }
@@ -546,7 +551,12 @@ tl::expected<Command, std::string> parse_command_line(const std::vector<std::str
   } catch (const CLI::ParseError& error) {
     return tl::unexpected(error_text(in_words(error.what()), "rejoin " + first + " --help"));
   }
-  return command_of(parser);
+  auto command = command_of(parser);
+  const auto set_verbose = [&parser](auto& chosen) {
+    if constexpr (requires { chosen.verbose; }) chosen.verbose = parser.words.verbose;
+  };
+  if (command) std::visit(set_verbose, *command);
+  return command;
 }
 
 }  // namespace rejoin::app

@@ -80,6 +80,7 @@ struct RunCommand {
   std::vector<OutRequest> outputs;
   bool open = false;  // the page, when it is written
   bool live = false;  // pages have the simulator in them
+  bool verbose = false;
 };
 struct PlayCommand {
   Selection selection;
@@ -136,6 +137,7 @@ struct FuzzCommand {
   bool open = false;               // the page, when it is written
   std::optional<Spread> spread{};  // none: the seeds run here
   std::string chunk{};             // the file for their tally; empty: this is a whole campaign
+  bool verbose = false;
 };
 struct ShrinkCommand {
   Selection selection;
@@ -150,6 +152,7 @@ struct ExplainCommand {
   std::uint32_t jobs = 0;
   std::vector<OutRequest> outputs{};  // text, json or html; one of them to standard output
   bool open = false;
+  bool verbose = false;
 };
 struct HuntCommand {
   std::vector<std::string> bugs{};  // empty: all
@@ -191,6 +194,7 @@ struct CompareCommand {
   std::string baseline{};              // a name; empty: none is compared with
   std::vector<CompareOut> outputs{};
   bool open = false;
+  bool verbose = false;
 };
 struct EnumerateCommand {
   FuzzCommand search;  // one file; no seeds, no outputs
@@ -211,6 +215,7 @@ struct CheckCommand {
   std::optional<std::string> initial{};   // what every key held at first; none: nothing
   bool nil_is_unknown = false;            // that was read
   Format format = Format::text;
+  bool verbose = false;
 };
 struct SchemaCommand {};
 struct PrintCommand {  // --help, --version
