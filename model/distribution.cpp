@@ -42,13 +42,13 @@ std::optional<ValueProblem> problem_of(const LatencyOptions& options) {
   const DistributionSpec* const spec = Distributions::find(options.distribution);
   if (spec == nullptr) return "there is no distribution `" + options.distribution + "`";
   if (options.floor < 0ns || options.floor > kLongestDelay) {
-    return ValueProblem("a `floor` is from 0s to " + to_text(kLongestDelay), "floor");
+    return ValueProblem("`floor` must be from 0s to " + to_text(kLongestDelay), "floor");
   }
   if (options.cap < options.floor) {
-    return ValueProblem("a `cap` is at least the `floor`", "cap");
+    return ValueProblem("`cap` must be at least `floor`", "cap");
   }
   if (options.cap > kNoCap) {
-    return ValueProblem("a `cap` is at most " + to_text(kNoCap), "cap");
+    return ValueProblem("`cap` must be at most " + to_text(kNoCap), "cap");
   }
   if (spec->problem != nullptr) {
     if (auto wrong = spec->problem(options)) return wrong;
@@ -75,7 +75,7 @@ std::optional<ValueProblem> problem_of_weights(std::string_view name,
   }
   for (std::size_t i = 0; i < weights.size(); ++i) {
     if (weights[i] >= 1 && weights[i] <= kHeaviest) continue;
-    return ValueProblem("a `weight` is from 1 to " + std::to_string(kHeaviest) + ", not " +
+    return ValueProblem("`weight` must be from 1 to " + std::to_string(kHeaviest) + ", not " +
                             std::to_string(weights[i]),
                         "weight", i);
   }

@@ -43,13 +43,13 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
 }
 
 std::string why_inconclusive(const CampaignRecord& record) {
-  if (record.broke_off) return "the search broke off: " + record.stopped;
+  if (record.broke_off) return "the search stopped early: " + record.stopped;
   const std::string never = never_served(record.served);
   if (!never.empty() && record.groups.empty()) {
     return "the search proves nothing: " + never + " in any seed";
   }
   if (record.ran != 0 || record.stopped.empty()) return {};
-  return "the search stopped without the result of any seed: " + record.stopped;
+  return "the search stopped before any seed had a result: " + record.stopped;
 }
 
 namespace {

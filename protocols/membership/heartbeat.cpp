@@ -21,7 +21,7 @@ class Heartbeat final : public FailureDetector {
 
 [[maybe_unused]] const bool registered = Detectors::add(
     {.name = "heartbeat",
-     .help = "a member is dead after `failures` failed health checks in a row",
+     .help = "a member is considered dead after `failures` consecutive failed health checks",
      .params = {},
      .make = [](const MembershipOptions& options) -> std::unique_ptr<FailureDetector> {
        return std::make_unique<Heartbeat>(options.failures);

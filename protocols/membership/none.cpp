@@ -8,7 +8,7 @@ namespace {
 
 [[maybe_unused]] const bool registered = Detectors::add(
     {.name = "none",
-     .help = "no health checks: the leader never takes a member for dead (ClusterKit's default)",
+     .help = "no health checks: the leader never considers a member dead (ClusterKit's default)",
      .params = {},
      .make = nullptr});
 

@@ -26,13 +26,13 @@ void MerkleTree::Change::apply_to(Node& node) const {
 
 std::optional<std::string> MerkleShape::problem() const {
   if (fanout < kFanoutMin || fanout > kFanoutMax || !std::has_single_bit(fanout)) {
-    return "fanout is a power of two, " + std::to_string(kFanoutMin) + " to " +
+    return "fanout must be a power of two, " + std::to_string(kFanoutMin) + " to " +
            std::to_string(kFanoutMax);
   }
   const auto bits = static_cast<std::uint32_t>(std::countr_zero(fanout));
   const auto bits_max = static_cast<std::uint32_t>(std::countr_zero(kLeavesMax));
   if (depth == 0 || depth > bits_max / bits) {
-    return "depth is 1 or more, and fanout^depth at most " + std::to_string(kLeavesMax);
+    return "depth must be at least 1, and fanout^depth at most " + std::to_string(kLeavesMax);
   }
   return std::nullopt;
 }

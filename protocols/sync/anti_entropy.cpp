@@ -104,45 +104,47 @@ std::vector<ParamSpec> anti_entropy_params(std::string_view period) {
        .type = ParamType::flag,
        .unit = "",
        .fallback = "true",
-       .help = "a node that returns or gains a partition compares before it counts as repaired; "
-               "false: the next pass repairs it",
+       .help = "a node that returns or gains a partition compares it before it counts as repaired; "
+               "false leaves that to the next periodic pass",
        .choices = {}},
       {.name = "source",
        .type = ParamType::choice,
        .unit = "",
        .fallback = "quorum",
-       .help = "what it compares with then: one replica, a majority, or all that answer",
+       .help = "the replicas to compare with on return: one, a majority, or all that answer",
        .choices = {"one", "quorum", "all"}},
       {.name = "period",
        .type = ParamType::duration,
        .unit = "",
        .fallback = period,
        .help =
-           "time between two passes over all partitions, or over `visits` of them; 0s: no passes",
+           "time between passes over all partitions, or over `visits` of them; 0s disables passes",
        .choices = {}},
       {.name = "visits",
        .type = ParamType::integer,
        .unit = "partitions",
        .fallback = "0",
-       .help = "partitions compared in each period, in turn; 0: all of them",
+       .help = "number of partitions compared in each period, in turn; 0 means all",
        .choices = {}},
       {.name = "jitter",
        .type = ParamType::duration,
        .unit = "",
        .fallback = "0s",
-       .help = "each period is longer by up to this, so that nodes do not all compare at once",
+       .help =
+           "longest random delay added to each period, so that nodes do not all compare at once",
        .choices = {}},
       {.name = "concurrency",
        .type = ParamType::integer,
        .unit = "partitions",
        .fallback = "1",
-       .help = "partitions compared at the same time; at most fetch.in-flight",
+       .help = "number of partitions compared at the same time; at most fetch.in-flight",
        .choices = {}},
       {.name = "direction",
        .type = ParamType::choice,
        .unit = "",
        .fallback = "both",
-       .help = "pull: what the other has and this one lacks comes here; push: the reverse",
+       .help = "`pull` fetches the records that this node lacks; `push` sends those that the peer "
+               "lacks",
        .choices = {"pull", "push", "both"}}};
 }
 
@@ -154,25 +156,25 @@ std::string pace_refusal(const NodeOptions& options, const Params& params) {
   constexpr Duration kPeriodMin = std::chrono::milliseconds(1);
   const Duration period = params.get<Duration>("period");
   if (period > Duration::zero() && period < kPeriodMin) {
-    return "period is 0s for none, or 1ms and more";
+    return "period must be 0s (no passes) or at least 1ms";
   }
   const std::int64_t visits = params.get<std::int64_t>("visits");
   if (visits < 0 || visits > kVisitsMax) {
-    return "visits is a number from 0, which is all, to " + std::to_string(kVisitsMax);
+    return "visits must be from 0 (all partitions) to " + std::to_string(kVisitsMax);
   }
   if (period == Duration::zero()) {
     if (params.get<Duration>("jitter") > Duration::zero()) {
-      return "jitter is added to each period, and there is none";
+      return "jitter needs a period";
     }
-    if (visits > 0) return "visits are those of a period, and there is none";
+    if (visits > 0) return "visits needs a period";
     if (!params.get<bool>("on_return")) {
-      return "with on-return false and no period nothing is ever compared";
+      return "with on-return false and no period, nothing is ever compared";
     }
   }
   const std::int64_t concurrency = params.get<std::int64_t>("concurrency");
   const std::int64_t most = options.sync.fetches_in_flight;
   if (concurrency < 1 || concurrency > most) {
-    return "concurrency is a number from 1 to " + std::to_string(most) + ", fetch.in-flight";
+    return "concurrency must be from 1 to " + std::to_string(most) + ", fetch.in-flight";
   }
   return {};
 }
@@ -205,9 +207,8 @@ namespace {
 Condition passes() {
   return {.name = "passes",
           .says =
-              "periodic passes over all partitions, often enough to compare all replicas before "
-              "the end: "
-              "(copies - 1) * (period + jitter) fits into limits.settle-quiet",
+              "periodic passes over all partitions are frequent enough to compare all replicas "
+              "before the run ends: (copies - 1) * (period + jitter) is within limits.settle-quiet",
           .met =
               [](const Terms& terms, const Params& params) {
                 const Duration period = params.get<Duration>("period");
@@ -230,7 +231,7 @@ std::vector<Condition> comparison_conditions(bool refuses_none) {
   out.push_back(condition::majority());
   out.push_back(
       {.name = "pull",
-       .says = "direction pull or both",
+       .says = "direction is pull or both",
        .met = [](const Terms& /*terms*/,
                  const Params& params) { return params.get<std::string>("direction") != "push"; },
        .promises = {"acknowledged-writes-survive", "no-stale-read-after-repair"}});

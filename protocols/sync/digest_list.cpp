@@ -16,12 +16,12 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 
 [[maybe_unused]] const bool registered = Mechanisms::add({
     .name = kName,
-    .help = "Compares lists of all keys with the replicas, and exchanges the records that differ",
-    .details =
-        "A replica sends the key and fingerprint of each record that it holds of a partition, and "
-        "the other answers what differs. That costs some 20 bytes and the key for each record, "
-        "however little differs: less than copying large values, more than trees when replicas are "
-        "nearly equal. It takes no memory between comparisons, and costs writes nothing.",
+    .help = "Compares lists of all keys between replicas, and exchanges the records that differ",
+    .details = "A replica sends the key and fingerprint of each of its records in a partition, and "
+               "the peer replies with the differences. This costs about 20 bytes plus the key for "
+               "each record, however few differ. It is cheaper than copying large values, and more "
+               "expensive than Merkle trees when replicas are nearly equal. It needs no memory "
+               "between comparisons, and adds no work to writes.",
     .params = anti_entropy_params("10m"),
     .promises = comparison_promises(),
     .conditions = comparison_conditions(false),

@@ -47,8 +47,8 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 
 std::string refuses(const NodeOptions& options, const Params& /*params*/) {
   if (!tracks_causality(options.store.versions)) return {};
-  return "it overwrites blindly, and versions that say what their writers had seen (" +
-         std::string(to_name(options.store.versions)) + ") are there to prevent just that";
+  return "it overwrites blindly, which versions that track causality (" +
+         std::string(to_name(options.store.versions)) + ") are meant to prevent";
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add({
@@ -56,11 +56,11 @@ std::string refuses(const NodeOptions& options, const Params& /*params*/) {
     .help =
         "When a partition moves to a node, copies it from the old owners and overwrites blindly",
     .details =
-        "Runs only in the partition-change hook. A node that returns to the partitions it had gets "
-        "no hook and stays stale; so does a node whose outage was too short to be detected. The "
-        "copy replaces what the node has, even if that is newer: a write that arrives during the "
-        "copy can be lost, and of several sources the one merged last wins. It works when "
-        "partitions only move to nodes that never held them, and nobody writes meanwhile.",
+        "Runs only in the partition-change hook. A node that returns to the same partitions gets "
+        "no hook and stays stale, as does a node whose outage was too short to be detected. The "
+        "copy replaces the node's data even if that is newer: a write that arrives during the copy "
+        "can be lost, and with several sources the last one merged wins. It works only if "
+        "partitions move to nodes that never held them, and no client writes in the meantime.",
     .params = {{.name = "sources",
                 .type = ParamType::choice,
                 .unit = "",
@@ -71,8 +71,8 @@ std::string refuses(const NodeOptions& options, const Params& /*params*/) {
                 .type = ParamType::choice,
                 .unit = "",
                 .fallback = "arrival",
-                .help = "in which several copies are merged, each over the one before: as they "
-                        "arrive, or one after the other by the old map, its primary first",
+                .help = "the order in which copies from several sources overwrite each other: "
+                        "order of arrival, or order in the old map with its primary first",
                 .choices = {"arrival", "map"}}},
     .promises = {},
     .repairs = [](const Params& /*params*/) { return true; },

@@ -22,11 +22,11 @@ std::string refuses(const NodeOptions& options, const Params& params) {
     const std::int64_t value = params.get<std::int64_t>(name);
     const bool zero_is_fine = name == "leaf_budget";
     if (value < (zero_is_fine ? 0 : 1) || value > reconcile::MerkleOptions::kLeafBudgetMax) {
-      return std::string(name) + " is a number from " + (zero_is_fine ? "0" : "1") + " to " +
+      return std::string(name) + " must be from " + (zero_is_fine ? "0" : "1") + " to " +
              std::to_string(reconcile::MerkleOptions::kLeafBudgetMax);
     }
   }
-  if (params.get<Duration>("rebuild") < kRebuildMin) return "rebuild is 1s or more";
+  if (params.get<Duration>("rebuild") < kRebuildMin) return "rebuild must be at least 1s";
   return shape_of(params).problem().value_or(pace_refusal(options, params));
 }
 
@@ -54,38 +54,40 @@ std::vector<ParamSpec> params() {
                    .help = help,
                    .choices = {}});
   };
-  number("fanout", "16", "children of a node of the tree, a power of two; more: fewer rounds");
-  number("depth", "5", "levels below the root; fanout^depth leaves, at most 2^24");
+  number("fanout", "16",
+         "children of each tree node, a power of two; a larger fanout needs fewer rounds");
+  number("depth", "5", "levels below the root; the tree has fanout^depth leaves, at most 2^24");
   number("leaf_budget", "4",
-         "a node of the tree with this few records below it lists them at once");
+         "a subtree with at most this many records lists them instead of descending");
   out.push_back({.name = "rebuild",
                  .type = ParamType::duration,
                  .unit = "",
                  .fallback = "7d",
-                 .help = "an older tree is built again from the store, which repairs damage to it "
-                         "and takes as long as the first time",
+                 .help = "age at which a tree is rebuilt from the store, which repairs damage to "
+                         "it and takes as long as the first build",
                  .choices = {}});
   out.push_back(
       {.name = "build_rate",
        .type = ParamType::integer,
        .unit = "records/s",
        .fallback = "1000000",
-       .help = "how fast a tree is built; nothing is compared before that is done; 0: at once",
+       .help = "speed at which a tree is built; comparisons wait for it; 0 builds it at once",
        .choices = {}});
   return out;
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add({
     .name = kName,
-    .help = "Compares Merkle trees with the replicas, and exchanges the records that differ",
-    .details = "Each replica keeps a tree of digests over what it holds of a partition. Two "
-               "replicas compare roots, then the children of nodes that differ, down to the keys: "
-               "bytes and rounds grow with what differs and with the depth of the tree, hardly "
-               "with the data. A node that returns compares before it counts as repaired "
-               "(on-return), and all nodes compare periodically, which repairs what nobody "
-               "noticed. Without versions it cannot tell which of two values is newer, and keeps "
-               "the fetched one. Trees take memory, and each write updates one (Cassandra: depth "
-               "up to 20; Riak: 2^20 segments, width 1024; Garage: every 10 minutes).",
+    .help = "Compares Merkle trees between replicas, and exchanges the records that differ",
+    .details =
+        "Each replica keeps a hash tree over its records in a partition. Two replicas compare the "
+        "roots, then the children of nodes that differ, down to the keys. Bytes and rounds grow "
+        "with the number of differences and the depth of the tree, and hardly with the amount of "
+        "data. A returning node compares before it counts as repaired (on-return). All nodes also "
+        "compare periodically, which repairs undetected differences. Without versions, the "
+        "mechanism cannot tell which of two values is newer, and keeps the fetched one. Trees use "
+        "memory, and each write updates one. (Cassandra: depth up to 20; Riak: 2^20 segments, "
+        "width 1024; Garage: every 10 minutes.)",
     .params = params(),
     .promises = comparison_promises(),
     .conditions = comparison_conditions(false),

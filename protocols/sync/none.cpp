@@ -14,11 +14,11 @@ std::unique_ptr<Mechanism> make(SyncManager& /*manager*/, const Params& /*params
 
 [[maybe_unused]] const bool registered = Mechanisms::add({
     .name = "none",
-    .help = "No repair: a node keeps what it has, and answers with it",
+    .help = "No repair: a node keeps and serves the data that it has",
     .details =
-        "A node that was away serves its old data until somebody overwrites it, and a node that "
-        "gains a partition starts with an empty one. Only for clusters whose data may be lost, or "
-        "to measure the other mechanisms against. It cannot be combined with another.",
+        "A node that was away serves its old data until a client overwrites it, and a node that "
+        "gains a partition starts with it empty. Use it for clusters whose data may be lost, or as "
+        "a baseline for other mechanisms. It cannot be combined with another mechanism.",
     .params = {},
     .promises = {},
     .make = &make,

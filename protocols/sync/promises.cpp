@@ -105,7 +105,7 @@ Condition versions() {
 // the older one: no majority, repair or consensus about data sees that.
 Condition agreeing_clocks() {
   return {.name = "agreeing-clocks",
-          .says = "clocks that agree, if versions or the conflict rule compare them",
+          .says = "clocks agree, if the versions or the conflict rule use them",
           .met =
               [](const Terms& terms, const Params& /*params*/) {
                 const StoreOptions& store = terms.node.store;
@@ -118,14 +118,14 @@ Condition agreeing_clocks() {
 // In a sloppy one, who was acknowledged by need be no owner.
 Condition strict_quorums() {
   return {.name = "strict-quorums",
-          .says = "no sloppy quorums",
+          .says = "quorums are not sloppy",
           .met = [](const Terms& terms, const Params&) { return !terms.node.coordinator.sloppy; },
           .promises = about_places()};
 }
 
 Condition quorum_writes() {
   return {.name = "quorum-writes",
-          .says = "every write at level quorum or all",
+          .says = "every write is at level quorum or all",
           .met =
               [](const Terms& terms, const Params&) {
                 return replicas_written(terms) >= terms.node.partitioning.replication / 2 + 1;
@@ -137,7 +137,7 @@ Condition quorum_writes() {
 // what a majority answers.
 Condition covering_sources() {
   return {.name = "covering-sources",
-          .says = "source quorum or all, unless every write is at level all",
+          .says = "source is quorum or all, or every write is at level all",
           .met =
               [](const Terms& terms, const Params& params) {
                 const std::string& source = params.get<std::string>("source");
@@ -149,12 +149,12 @@ Condition covering_sources() {
 
 // Who has lost its disk counts as away until it is repaired.
 Condition majority() {
-  return {.name = "majority",
-          .says =
-              "a majority of the replicas is reachable at any time, and has kept its data or been "
-              "repaired",
-          .met = nullptr,
-          .promises = about_places()};
+  return {
+      .name = "majority",
+      .says =
+          "a majority of the replicas is always reachable, and has kept its data or been repaired",
+      .met = nullptr,
+      .promises = about_places()};
 }
 
 // Who missed the delete and returns with the value finds nothing that is newer. What outlives every
@@ -164,9 +164,9 @@ Condition majority() {
 Condition tombstones() {
   return {.name = "tombstones",
           .says =
-              "tombstones that outlive every absence: rule keep, or after-repair or all-ack "
-              "without hinted-handoff, with no more nodes than copies and with a delay longer than "
-              "network.stream.reset-after",
+              "tombstones outlive every outage: the rule is keep; or it is after-repair or "
+              "all-ack, without hinted-handoff, with no more nodes than copies and with a delay "
+              "longer than network.stream.reset-after",
           .met =
               [](const Terms& terms, const Params& /*params*/) {
                 const auto& chosen = terms.node.sync.mechanisms;
@@ -203,20 +203,22 @@ Condition on_return() {
 // Values whose writers had not read one another are concurrent by versions that track causality,
 // even if one was acknowledged before the other was written.
 Condition latest_shown() {
-  return {.name = "latest-shown",
-          .says = "reads show all concurrent values, or the latest: no conflict rule like longest",
-          .met =
-              [](const Terms& terms, const Params& /*params*/) {
-                const StoreOptions& store = terms.node.store;
-                return shows_all(store) || store.conflict == "natural" || store.conflict == "lww";
-              },
-          .promises = {"no-stale-read-after-repair"}};
+  return {
+      .name = "latest-shown",
+      .says =
+          "reads return all concurrent values or the latest one, unlike the conflict rule longest",
+      .met =
+          [](const Terms& terms, const Params& /*params*/) {
+            const StoreOptions& store = terms.node.store;
+            return shows_all(store) || store.conflict == "natural" || store.conflict == "lww";
+          },
+      .promises = {"no-stale-read-after-repair"}};
 }
 
 // It puts what it fetched in place of what this one has merged.
 Condition no_blind_copy() {
   return {.name = "no-blind-copy",
-          .says = "no hook-copy beside it",
+          .says = "hook-copy is not also used",
           .met =
               [](const Terms& terms, const Params& /*params*/) {
                 const auto& chosen = terms.node.sync.mechanisms;

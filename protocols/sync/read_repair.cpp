@@ -15,7 +15,7 @@ class ReadRepairMechanism final : public Mechanism {};
 
 std::string refuses(const NodeOptions& options, const Params& params) {
   if (params.get<Share>("probability").ppm == 0) {
-    return "a probability of 0% repairs no read; leave the mechanism out";
+    return "a probability of 0% repairs no read; remove the mechanism instead";
   }
   if (options.store.versions != VersionScheme::none) return {};
   return "read repair without versions cannot tell which of two values is newer";
@@ -48,23 +48,24 @@ std::vector<Condition> conditions() {
     return params.get<Share>("probability").ppm == 1'000'000;
   });
   // What is shown is held durably by as many as the read asks for: the next one meets one of them.
-  add("quorum-reads", "every read at level quorum or all",
+  add("quorum-reads", "every read is at level quorum or all",
       [](const Terms& terms, const Params& /*params*/) {
         const std::uint32_t owners = terms.node.partitioning.replication;
         return 2 * replicas_needed(terms.client.read, owners) > owners;
       });
   // Nobody mends what a direct read shows: the node that showed it may be the only one to hold it.
-  add("coordinated-reads", "no direct reads",
+  add("coordinated-reads", "there are no direct reads",
       [](const Terms& terms, const Params& /*params*/) { return !terms.direct_reads; });
   add("repaired-newcomers",
-      "together with a mechanism that promises no-stale-read-after-repair here",
+      "another mechanism guarantees no-stale-read-after-repair in this scenario",
       &newcomers_are_repaired);
-  add("fence", "a gate that fences nodes until they are repaired, or redirects reads from them",
+  add("fence", "the gate fences nodes until they are repaired, or redirects their reads",
       [](const Terms& terms, const Params& /*params*/) {
         return terms.node.sync.gate != GateMode::open;
       });
   // They answer as a quorum, and know of no write since. No option shows whether that happens.
-  add("current-maps", "former owners that do not know it yet are never a majority", nullptr);
+  add("current-maps", "former owners that have not yet learned of the change are never a majority",
+      nullptr);
   return out;
 }
 
@@ -79,43 +80,44 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 [[maybe_unused]] const bool registered = Mechanisms::add({
     .name = kName,
     .help = "Writes the result of a read back to the replicas that differ from it",
-    .details = "It repairs only what is read: a key that nobody reads stays as it is, and a node "
-               "that returns counts as repaired at once. In mode blocking the client gets its "
-               "answer when as many replicas as its level asks for hold the result durably "
-               "(Cassandra: monotonic quorum reads), and an error if they do not confirm that "
-               "within coordinator.timeout. In mode async it gets the answer at once, and until "
-               "the repair is done a later read can see less than an earlier one. At level one a "
-               "single replica is asked, and with `background` the others after the client has its "
-               "answer (Cassandra's read_repair_chance, up to 3.11). Answers that arrive after "
-               "that are compared, too, until coordinator.timeout is over. A deleted key comes "
-               "back if its tombstone has been forgotten and one replica still has the value.",
-    .params = {{.name = "mode",
-                .type = ParamType::choice,
-                .unit = "",
-                .fallback = "blocking",
-                .help =
-                    "blocking: the client waits until replicas are repaired; async: it does not",
-                .choices = {"blocking", "async"}},
-               {.name = "probability",
-                .type = ParamType::share,
-                .unit = "",
-                .fallback = "100%",
-                .help = "share of reads that repair; a lower one saves traffic and repairs later",
-                .choices = {}},
-               {.name = "scope",
-                .type = ParamType::choice,
-                .unit = "",
-                .fallback = "all",
-                .help = "all: every replica that was asked and differs; local: only the "
-                        "coordinator's own copy, if it owns the key",
-                .choices = {"all", "local"}},
-               {.name = "background",
-                .type = ParamType::flag,
-                .unit = "",
-                .fallback = "true",
-                .help = "a read at level one checks the other replicas once it is answered; false: "
-                        "it repairs nothing",
-                .choices = {}}},
+    .details =
+        "Only keys that are read get repaired, and a returning node counts as repaired at once. In "
+        "mode blocking, the client gets its answer once as many replicas as its level requires "
+        "hold the result durably (Cassandra's monotonic quorum reads). It gets an error if they do "
+        "not confirm within coordinator.timeout. In mode async, the client gets its answer at "
+        "once, and until the repair is done a later read can return older data than an earlier "
+        "one. A read at level one asks a single replica; with `background`, it asks the others "
+        "after answering the client (Cassandra's read_repair_chance, up to 3.11). Late replies are "
+        "compared too, until coordinator.timeout. A deleted key comes back if its tombstone has "
+        "been collected and one replica still has the value.",
+    .params =
+        {{.name = "mode",
+          .type = ParamType::choice,
+          .unit = "",
+          .fallback = "blocking",
+          .help =
+              "`blocking` makes the client wait until the replicas are repaired; `async` does not",
+          .choices = {"blocking", "async"}},
+         {.name = "probability",
+          .type = ParamType::share,
+          .unit = "",
+          .fallback = "100%",
+          .help = "share of reads that repair; a lower share saves traffic and repairs later",
+          .choices = {}},
+         {.name = "scope",
+          .type = ParamType::choice,
+          .unit = "",
+          .fallback = "all",
+          .help = "`all` repairs every queried replica that differs; `local` repairs only the "
+                  "coordinator's own copy, if it owns the key",
+          .choices = {"all", "local"}},
+         {.name = "background",
+          .type = ParamType::flag,
+          .unit = "",
+          .fallback = "true",
+          .help = "after answering, a read at level one checks the other replicas; with false it "
+                  "repairs nothing",
+          .choices = {}}},
     .promises = {"monotonic-reads"},
     .conditions = conditions(),
     .refuses = &refuses,

@@ -93,39 +93,41 @@ std::vector<Condition> conditions() {
     .name = kName,
     .help = "When a node returns or gains a partition, copies the whole partition from a replica",
     .details =
-        "The simplest strategy that works: a node assumes that it missed something and fetches "
-        "everything, keeping the newer of two versions of a key. Each return costs all the data of "
-        "the node, however short the absence. Without versions the copy overwrites: a write that "
-        "arrives meanwhile can be lost. Mode wipe drops keys that only this node has; mode merge "
-        "keeps them. A wipe waits until the last source has sent everything. It merges instead "
-        "when wiping could lose what a majority holds: when owners are missing from the map; when "
-        "an owner other than this node was not copied in full (source quorum: a majority of the "
-        "owners without it was not), which is always so with source freshest or one and more than "
-        "two copies; and when it had to accept sources that are unrepaired themselves. Until the "
-        "repair completes, the node answers with old data, unless the gate fences it. Replicas may "
-        "stay different: a member that misses a write without leaving, through a lost datagram or "
-        "an outage too short to be detected, is not repaired. A deleted key can be read again at a "
-        "node that was cut off, or that has an open gate and has not completed its repair.",
+        "The simplest strategy that works: a returning node assumes that it missed something and "
+        "fetches everything, keeping the newer of two versions of a key. Each return costs all of "
+        "the node's data, however short the outage. Without versions the copy overwrites, so a "
+        "write that arrives during the copy can be lost. Mode wipe drops keys that only this node "
+        "has; mode merge keeps them. A wipe waits until the last source has sent everything. It "
+        "merges instead if wiping could lose data that a majority holds: when owners are missing "
+        "from the map; when another owner (with source quorum, a majority of the other owners) was "
+        "not copied in full, which is always so with source freshest or one and more than two "
+        "copies; and when it had to accept unrepaired sources. Until the repair completes, the "
+        "node serves old data unless the gate fences it. Replicas may stay different: a member "
+        "that misses a write without leaving, through a lost datagram or an undetected outage, is "
+        "not repaired. A deleted key can be read again at a node that was cut off, or that has an "
+        "open gate and has not completed its repair.",
     .params = {{.name = "source",
                 .type = ParamType::choice,
                 .unit = "",
                 .fallback = "freshest",
-                .help = "replicas to copy from: the one that is ahead, the first that answers, the "
-                        "first by the map (others when it does not answer), a majority, or all",
+                .help =
+                    "replicas to copy from: the most up-to-date one, the first that answers, the "
+                    "first in the map (or the next if it does not answer), a majority, or all",
                 .choices = {"freshest", "one", "first", "quorum", "all"}},
                {.name = "mode",
                 .type = ParamType::choice,
                 .unit = "",
                 .fallback = "merge",
-                .help = "merge into the local records, or replace them when the copy is whole",
+                .help =
+                    "merge the copy into the local records, or replace them once it is complete",
                 .choices = {"merge", "wipe"}},
                {.name = "on_return",
                 .type = ParamType::flag,
                 .unit = "",
                 .fallback = "true",
-                .help = "a node that returns copies all that it owns; false: only what it gains, "
-                        "as in systems that stream data to new nodes and repair old ones in "
-                        "another way; a copy is then not resumed after a crash",
+                .help = "a returning node copies all partitions that it owns; false copies only "
+                        "newly gained ones and does not resume after a crash, as in systems that "
+                        "stream data to new nodes and repair old ones in another way",
                 .choices = {}}},
     .promises = {"acknowledged-writes-survive", "merge-never-regresses",
                  "no-stale-read-after-repair"},

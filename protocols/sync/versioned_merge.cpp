@@ -28,8 +28,8 @@ std::vector<ParamSpec> params() {
                  .type = ParamType::choice,
                  .unit = "",
                  .fallback = "same",
-                 .help = "two records with one version are the same, or a conflict, which each "
-                         "comparison resolves and stores again",
+                 .help = "two records with the same version are either equal or in conflict, and "
+                         "each comparison resolves and stores a conflict again",
                  .choices = {"same", "conflict"}});
   return out;
 }
@@ -38,11 +38,11 @@ std::vector<ParamSpec> params() {
     .name = kName,
     .help = "When a node returns, compares the version of each key with the replicas and copies "
             "the newer ones",
-    .details = "A returning node gets what it lacks (pull) and sends what only it has (push), so "
-               "that an acknowledged write that it alone holds is not lost with it. The versions "
-               "of the cluster decide which of two values stays. Nothing happens between returns "
-               "(period: 0s), so replicas that diverge without one stay different, as after a "
-               "network partition for which nobody was removed.",
+    .details = "A returning node fetches the records that it lacks (pull) and sends those that "
+               "only it has (push), so an acknowledged write with no other copy is not lost. The "
+               "cluster's versions decide which of two values stays. Nothing runs between returns "
+               "(period: 0s), so replicas that diverge in another way stay different, as after a "
+               "network partition in which no member was removed.",
     .params = params(),
     .promises = comparison_promises(),
     .conditions = comparison_conditions(true),

@@ -80,13 +80,12 @@ std::vector<RequestId> origins(const Value& bytes) {
 
 [[maybe_unused]] const bool registered = Conflicts::add({
     .name = "counter",
-    .help = "A value is a number that is counted up and down, and no increment is lost",
-    .details =
-        "A PN-counter (Shapiro et al. 2011, section 3.1.3) with one entry for each client, so "
-        "that a retry counts only once; with one entry for each replica it could count twice. "
-        "Merges need no versions. An increment whose outcome is unknown counts as soon as a "
-        "later increment of the same client does. The price: every client that ever counted "
-        "keeps an entry.",
+    .help = "Values are counters that go up and down, and no increment is lost",
+    .details = "A PN-counter (Shapiro et al. 2011, section 3.1.3) with one entry for each client, "
+               "so that a retry counts only once; with one entry for each replica it could count "
+               "twice. Merges need no versions. An increment with an unknown outcome counts as "
+               "soon as a later increment of the same client does. Every client that has ever "
+               "changed a counter keeps an entry in it.",
     .fits = {ConflictSpec::Needs::no_more},
     .join = &join,
     .well_formed = [](const Value& state) { return state_of(state).has_value(); },

@@ -22,11 +22,10 @@ std::size_t choose(const std::vector<Sibling>& siblings) {
 
 [[maybe_unused]] const bool registered = Conflicts::add({
     .name = "longest",
-    .help = "Keeps the longest of concurrent values: an example of a rule of your own",
-    .details =
-        "A stand-in for any rule that compares values. Such a rule must choose the same value "
-        "on every replica, in whatever order values arrive, so ties are broken by the value "
-        "and then by its writer. Values that it drops are counted as lost.",
+    .help = "Keeps the longest of concurrent values; an example of a custom rule",
+    .details = "An example of a rule that compares values. Such a rule must choose the same value "
+               "on every replica, whatever the order of arrival, so ties are broken by the value "
+               "and then by its writer. Dropped values are counted as lost.",
     .fits = {ConflictSpec::Needs::causality},
     .choose = &choose,
 });

@@ -7,10 +7,10 @@ namespace {
 
 [[maybe_unused]] const bool registered = Conflicts::add({
     .name = "overwrite",
-    .help = "Whatever arrives last replaces what is there",
-    .details = "The only rule that a store without versions can have. Replicas that get two writes "
-               "in different orders stay different, and a copy that was under way while a client "
-               "wrote can restore the older value.",
+    .help = "The value that arrives last replaces the stored one",
+    .details = "The only possible rule for a store without versions. Replicas that receive two "
+               "writes in different orders stay different, and a copy that overlaps with a "
+               "client's write can restore the older value.",
     .fits = {ConflictSpec::Needs::nothing},
 });
 

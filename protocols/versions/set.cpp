@@ -89,11 +89,10 @@ std::vector<RequestId> origins(const Value& bytes) {
 
 [[maybe_unused]] const bool registered = Conflicts::add({
     .name = "set",
-    .help = "A value is a set of elements; concurrent additions and removals are both kept",
-    .details =
-        "An observed-remove set (OR-set; Shapiro et al. 2011, section 3.3.5): a removal "
-        "removes only additions that its client had seen. Merges need no versions. The price: "
-        "the set remembers the request of each addition that was removed.",
+    .help = "Values are sets of elements; concurrent additions and removals are both kept",
+    .details = "An observed-remove set (OR-set; Shapiro et al. 2011, section 3.3.5): a removal "
+               "affects only additions that its client had seen. Merges need no versions. The set "
+               "keeps the request id of every addition that was removed.",
     .fits = {ConflictSpec::Needs::no_more},
     .join = &join,
     .well_formed = [](const Value& state) { return state_of(state).has_value(); },

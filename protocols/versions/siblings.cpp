@@ -7,7 +7,7 @@ namespace {
 
 [[maybe_unused]] const bool registered = Conflicts::add({
     .name = "siblings",
-    .help = "Concurrent values are all kept until a client replaces them (a multi-value register)",
+    .help = "Keeps all concurrent values until a client replaces them (a multi-value register)",
     .details = "A read returns every value whose writer had not seen the others, and a client that "
                "writes after the read replaces them all. Nothing is lost; the application merges. "
                "Clients that write without reading first pile up siblings. Source: DeCandia et al. "

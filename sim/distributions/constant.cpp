@@ -24,7 +24,7 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "constant",
-                        .help = "always the same",
+                        .help = "a fixed delay",
                         .params = {{.name = "value",
                                     .type = ParamType::duration,
                                     .unit = "",

@@ -27,12 +27,12 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "exponential",
-                        .help = "memoryless: many short, few long",
+                        .help = "memoryless: many short delays and few long ones",
                         .params = {{.name = "mean",
                                     .type = ParamType::duration,
                                     .unit = "",
                                     .fallback = "",
-                                    .help = "of what comes on top of the floor",
+                                    .help = "mean of the part above the floor",
                                     .choices = {}}},
                         .problem = problem,
                         .make = make});

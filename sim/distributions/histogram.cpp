@@ -46,7 +46,7 @@ std::optional<ValueProblem> problem(const LatencyOptions& options) {
     if (auto wrong = problem_of_delay("range", range.max, range.min, i)) return wrong;
     // A bucket may begin where the one before it ends.
     if (before != nullptr && range.min < before->max) {
-      return ValueProblem("the ranges of a histogram ascend and do not overlap: " +
+      return ValueProblem("the ranges of a histogram must ascend and must not overlap: " +
                               to_text(range.min) + " comes after " + to_text(before->max),
                           "range", i);
     }
@@ -61,7 +61,7 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "histogram",
-                        .help = "as measured: ranges and their weights, uniform within a range",
+                        .help = "weighted ranges, such as measured ones; uniform within each range",
                         .params = {},
                         .has_buckets = true,
                         .problem = problem,

@@ -42,7 +42,7 @@ std::optional<ValueProblem> problem(const LatencyOptions& options) {
   }
   const auto sigma = parse_millionths(options.params.get<std::string>("sigma"));
   if (sigma && *sigma >= 1 && *sigma <= 10 * kMillion) return std::nullopt;
-  return ValueProblem("`sigma` is a number such as 0.5, above 0 and at most 10, not " +
+  return ValueProblem("`sigma` must be a number above 0 and at most 10, such as 0.5, but is " +
                           options.params.get<std::string>("sigma"),
                       "sigma");
 }
@@ -55,18 +55,18 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "log-normal",
-                        .help = "a bell curve on a logarithmic scale: skewed, with a long tail",
+                        .help = "normal on a logarithmic scale: skewed, with a long tail",
                         .params = {{.name = "median",
                                     .type = ParamType::duration,
                                     .unit = "",
                                     .fallback = "",
-                                    .help = "half are longer",
+                                    .help = "the median delay",
                                     .choices = {}},
                                    {.name = "sigma",
                                     .type = ParamType::text,
                                     .unit = "",
                                     .fallback = "",
-                                    .help = "a number: the standard deviation of the logarithm",
+                                    .help = "standard deviation of the logarithm",
                                     .choices = {}}},
                         .problem = problem,
                         .make = make});

@@ -56,7 +56,7 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "mixture",
-                        .help = "one of several distributions, each with its weight",
+                        .help = "a weighted choice among several distributions",
                         .params = {},
                         .has_parts = true,
                         .problem = problem,

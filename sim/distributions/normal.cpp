@@ -69,23 +69,23 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
                                   options.params.get<Duration>("deviation"));
 }
 
-[[maybe_unused]] const bool registered =
-    Distributions::add({.name = "normal",
-                        .help = "a bell curve around a mean; negative values are drawn again",
-                        .params = {{.name = "mean",
-                                    .type = ParamType::duration,
-                                    .unit = "",
-                                    .fallback = "",
-                                    .help = "of the whole bell: what is cut off below 0 raises it",
-                                    .choices = {}},
-                                   {.name = "deviation",
-                                    .type = ParamType::duration,
-                                    .unit = "",
-                                    .fallback = "",
-                                    .help = "standard; of the whole bell",
-                                    .choices = {}}},
-                        .problem = problem,
-                        .make = make});
+[[maybe_unused]] const bool registered = Distributions::add(
+    {.name = "normal",
+     .help = "normal around a mean; negative values are drawn again",
+     .params = {{.name = "mean",
+                 .type = ParamType::duration,
+                 .unit = "",
+                 .fallback = "",
+                 .help = "the mean before negative values are rejected, which raises it",
+                 .choices = {}},
+                {.name = "deviation",
+                 .type = ParamType::duration,
+                 .unit = "",
+                 .fallback = "",
+                 .help = "the standard deviation before negative values are rejected",
+                 .choices = {}}},
+     .problem = problem,
+     .make = make});
 
 }  // namespace
 }  // namespace rejoin::sim::distributions::normal

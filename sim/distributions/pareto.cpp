@@ -44,7 +44,7 @@ std::optional<ValueProblem> problem(const LatencyOptions& options) {
   }
   const auto shape = parse_millionths(options.params.get<std::string>("shape"));
   if (shape && *shape >= kMillion / 100) return std::nullopt;
-  return ValueProblem("`shape` is a number such as 1.5, from 0.01 to 1000, not " +
+  return ValueProblem("`shape` must be a number from 0.01 to 1000, such as 1.5, but is " +
                           options.params.get<std::string>("shape"),
                       "shape");
 }
@@ -57,18 +57,18 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "pareto",
-     .help = "a heavy tail: few are very long",
+     .help = "heavy-tailed: a few delays are very long",
      .params = {{.name = "minimum",
                  .type = ParamType::duration,
                  .unit = "",
                  .fallback = "",
-                 .help = "the shortest, and the likeliest",
+                 .help = "the shortest and most likely delay",
                  .choices = {}},
                 {.name = "shape",
                  .type = ParamType::text,
                  .unit = "",
                  .fallback = "",
-                 .help = "a number: the lower, the heavier the tail; there is no mean up to 1",
+                 .help = "lower values give a heavier tail; the mean is infinite for 1 or less",
                  .choices = {}}},
      .problem = problem,
      .make = make});

@@ -30,12 +30,12 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "uniform",
-                        .help = "any value of a range, all equally likely",
+                        .help = "every value in a range is equally likely",
                         .params = {{.name = "range",
                                     .type = ParamType::duration_range,
                                     .unit = "",
                                     .fallback = "",
-                                    .help = "both ends included",
+                                    .help = "the range, including both ends",
                                     .choices = {}}},
                         .problem = problem,
                         .make = make});

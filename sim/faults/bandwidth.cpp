@@ -15,8 +15,8 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   if (params.get<Size>("rate").bytes != 0) return std::nullopt;
-  return ValueProblem(
-      "a link of no bandwidth is a cut one (`cut`): the rate is above 0, such as 64KiB", "rate");
+  return ValueProblem("the rate must be above 0, such as 64KiB; to block a link, use `cut`",
+                      "rate");
 }
 
 std::string says(const Params& params) {
@@ -28,9 +28,10 @@ std::string says(const Params& params) {
      .help = "limit the bandwidth of links, so that messages queue",
      .kind = FaultClass::network,
      .params =
-         link_params({param("rate", ParamType::size, "64KiB", "that each link carries in a second"),
+         link_params({param("rate", ParamType::size, "64KiB", "bytes per second on each link"),
                       param("queue", ParamType::size, "0B",
-                            "what may wait for a link; more is dropped. 0B: as it is")}),
+                            "queue size of each link, beyond which messages are dropped; 0B keeps "
+                            "the current size")}),
      .ends = true,
      .touches = "link",
      .does = "message slowed",

@@ -27,9 +27,9 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto bits = params.get<std::int64_t>("bits");
-  if (bits > 1'000'000) return ValueProblem("at most 1000000 bits rot at once", "bits");
+  if (bits > 1'000'000) return ValueProblem("`bits` must be at most 1000000", "bits");
   if (bits == 0 && params.get<Share>("reads").ppm == 0) {
-    return ValueProblem("no bits and no share of reads: nothing would rot", "bits");
+    return ValueProblem("`bits` and `reads` are both 0, so the fault would have no effect", "bits");
   }
   return std::nullopt;
 }
@@ -46,19 +46,19 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "bit-rot",
-     .help = "flip bits on disks, or in what they return to reads",
+     .help = "flip bits in stored data, or in the data that reads return",
      .kind = FaultClass::disk,
      .params = disk_params({{.name = "bits",
                              .type = ParamType::integer,
                              .unit = "",
                              .fallback = "8",
-                             .help = "of what is durable, at once, on each disk",
+                             .help = "number of durable bits to flip on each disk",
                              .choices = {}},
                             {.name = "reads",
                              .type = ParamType::share,
                              .unit = "",
                              .fallback = "0%",
-                             .help = "of reads, answered with one bit flipped",
+                             .help = "share of reads that return one flipped bit",
                              .choices = {}}}),
      .ends = true,
      .destroys = true,

@@ -38,13 +38,13 @@ std::string says(const Params& params) {
                  .help = "split the nodes into two random halves that both still reach one node",
                  .kind = FaultClass::network,
                  .params = {param("over", ParamType::hosts, "random", "the bridge"),
-                            param("among", ParamType::hosts, "nodes", "who is split")},
+                            param("among", ParamType::hosts, "nodes", "the nodes to split")},
                  .ends = true,
                  .touches = "link",
                  .does = "message dropped",
                  .inject = inject,
                  .says = says,
-                 .nemesis = {.exempt = "no majority sees itself whole while it lasts"}});
+                 .nemesis = {.exempt = "while it lasts, no majority is fully connected"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::bridge

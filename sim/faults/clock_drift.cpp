@@ -18,9 +18,9 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "clock-drift",
-     .help = "wall clocks run fast or slow",
+     .help = "make wall clocks run fast or slow",
      .kind = FaultClass::clock,
-     .params = clock_params("rate", ParamType::rate, "how fast (or, below 0, slow) it runs"),
+     .params = clock_params("rate", ParamType::rate, "drift of the clock; negative is slow"),
      .ends = true,
      .claims = {{.thing = "wall clock", .hold = Hold::sets}},
      .does = "reading wrong",

@@ -15,7 +15,7 @@ namespace rejoin::sim {
            .type = ParamType::hosts,
            .unit = "",
            .fallback = "",
-           .help = "who",
+           .help = "the hosts",
            .choices = {}},
           {.name = error, .type = type, .unit = "", .fallback = "", .help = help, .choices = {}}};
 }
@@ -31,7 +31,7 @@ namespace rejoin::sim {
 [[nodiscard]] inline std::optional<ValueProblem> problem_of_rate(const Params& params,
                                                                  const Schedule&) {
   if (params.get<Rate>("rate") != Rate{}) return std::nullopt;
-  return ValueProblem("a clock that runs off has a rate that is not 0: +200ppm, -1%", "rate");
+  return ValueProblem("the rate must not be 0; use a value such as +200ppm or -1%", "rate");
 }
 
 }  // namespace rejoin::sim

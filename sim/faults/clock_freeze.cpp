@@ -18,13 +18,13 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "clock-freeze",
-                 .help = "wall clocks stand still",
+                 .help = "stop wall clocks",
                  .kind = FaultClass::clock,
                  .params = {{.name = "target",
                              .type = ParamType::hosts,
                              .unit = "",
                              .fallback = "",
-                             .help = "who",
+                             .help = "the hosts",
                              .choices = {}}},
                  .ends = true,
                  .claims = {{.thing = "wall clock", .hold = Hold::sets}},

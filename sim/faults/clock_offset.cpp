@@ -13,7 +13,7 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   if (params.get<Duration>("by") != Duration{}) return std::nullopt;
-  return ValueProblem("a clock that is off is off by something: -5s, +250ms", "by");
+  return ValueProblem("the offset must not be 0; use a value such as -5s or +250ms", "by");
 }
 
 std::string says(const Params& params) {
@@ -23,9 +23,9 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "clock-offset",
-     .help = "wall clocks are ahead or behind",
+     .help = "set wall clocks ahead or behind",
      .kind = FaultClass::clock,
-     .params = clock_params("by", ParamType::offset, "how far ahead (or, below 0, behind) it is"),
+     .params = clock_params("by", ParamType::offset, "offset of the clock; negative is behind"),
      .ends = true,
      .claims = {{.thing = "offset of the wall clock", .hold = Hold::sets}},
      .does = "reading wrong",

@@ -18,9 +18,9 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "clock-rate",
-     .help = "all clocks and timers of hosts run fast or slow",
+     .help = "make all clocks and timers of hosts run fast or slow",
      .kind = FaultClass::clock,
-     .params = clock_params("rate", ParamType::rate, "how fast (or, below 0, slow) they run"),
+     .params = clock_params("rate", ParamType::rate, "rate error of the clocks; negative is slow"),
      .ends = true,
      .claims = {{.thing = "rate of all clocks", .hold = Hold::sets}},
      .does = "reading wrong",

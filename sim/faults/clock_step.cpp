@@ -16,7 +16,7 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   if (params.get<Duration>("by") != Duration{}) return std::nullopt;
-  return ValueProblem("a step goes somewhere: -5s, +250ms", "by");
+  return ValueProblem("the step must not be 0; use a value such as -5s or +250ms", "by");
 }
 
 std::string says(const Params& params) {
@@ -26,19 +26,19 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "clock-step",
-     .help = "wall clocks jump, for good",
+     .help = "make wall clocks jump permanently",
      .kind = FaultClass::clock,
      .params = {{.name = "target",
                  .type = ParamType::hosts,
                  .unit = "",
                  .fallback = "",
-                 .help = "who",
+                 .help = "the hosts",
                  .choices = {}},
                 {.name = "by",
                  .type = ParamType::offset,
                  .unit = "",
                  .fallback = "",
-                 .help = "how far; below 0: back",
+                 .help = "size of the jump; negative is backwards",
                  .choices = {}}},
      .problem = problem,
      .inject = inject,

@@ -16,7 +16,7 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "clog",
-                 .help = "hold messages back, and release them all at once when it ends",
+                 .help = "hold messages back, and release them all when the fault ends",
                  .kind = FaultClass::network,
                  .params = link_params({}),
                  .ends = true,

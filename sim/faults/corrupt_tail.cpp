@@ -20,7 +20,7 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   if (params.get<Size>("bytes").bytes != 0) return std::nullopt;
-  return ValueProblem("a tail of no bytes cannot be corrupted", "bytes");
+  return ValueProblem("the size of the tail must be above 0B", "bytes");
 }
 
 std::string says(const Params& params) {
@@ -28,29 +28,29 @@ std::string says(const Params& params) {
          says_hosts(params, "target") + says_file(params) + " are corrupted";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "corrupt-tail",
-                 .help = "damage the last durable bytes of files",
-                 .kind = FaultClass::disk,
-                 .params = disk_params({{.name = "bytes",
-                                         .type = ParamType::size,
-                                         .unit = "",
-                                         .fallback = "16B",
-                                         .help = "at the end of each file, all of them changed",
-                                         .choices = {}}}),
-                 .destroys = true,
-                 .needs_disk = true,
-                 .does = "byte changed",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "10s..30s",
-                             .values = {{"target", "random"},
-                                        {"file", "{ pick: [any, store, raft] }"},
-                                        {"bytes", "1B..200B"}},
-                             .out = "target",
-                             .after = NemesisSpec::After::wipe,
-                             .lies = true}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "corrupt-tail",
+     .help = "damage the last durable bytes of files",
+     .kind = FaultClass::disk,
+     .params = disk_params({{.name = "bytes",
+                             .type = ParamType::size,
+                             .unit = "",
+                             .fallback = "16B",
+                             .help = "number of bytes to change at the end of each file",
+                             .choices = {}}}),
+     .destroys = true,
+     .needs_disk = true,
+     .does = "byte changed",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "10s..30s",
+                 .values = {{"target", "random"},
+                            {"file", "{ pick: [any, store, raft] }"},
+                            {"bytes", "1B..200B"}},
+                 .out = "target",
+                 .after = NemesisSpec::After::wipe,
+                 .lies = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::corrupt_tail

@@ -19,8 +19,8 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
   if (is_of_disk(boundary_of(params)) && params.get<std::string>("message") != kAnyMessage) {
-    return ValueProblem("a sync has no `message`: leave it out, or choose another `boundary`",
-                        "message");
+    return ValueProblem(
+        "`message` does not apply to a sync: remove it, or choose another `boundary`", "message");
   }
   return tripwire_problem(params, schedule);
 }
@@ -38,17 +38,20 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "crash-at",
-     .help = "crash a node at its n-th message or sync from now on, and restart it",
+     .help = "crash a node at its n-th next message or sync, and restart it",
      .kind = FaultClass::host,
-     .params = {tripwire_param("target", ParamType::hosts, "", "who"),
-                tripwire_param("boundary", ParamType::choice, "after-send", "where it crashes",
+     .params = {tripwire_param("target", ParamType::hosts, "", "the node"),
+                tripwire_param("boundary", ParamType::choice, "after-send",
+                               "the point at which the node crashes",
                                {kBoundaryNames.begin(), kBoundaryNames.end()}),
                 tripwire_param("message", ParamType::text, kAnyMessage,
-                               "count only messages of this name"),
-                tripwire_param("nth", ParamType::integer, "1", "which of them, counted from 1"),
-                tripwire_param("down", ParamType::duration, "1s", "from the crash to the restart"),
+                               "count only messages with this name"),
+                tripwire_param("nth", ParamType::integer, "1",
+                               "which message or sync, counted from 1"),
+                tripwire_param("down", ParamType::duration, "1s",
+                               "time from the crash to the restart"),
                 tripwire_param("of", ParamType::choice, "machine",
-                               "what dies: a process leaves its page cache behind",
+                               "the scope of the crash; the page cache survives a process crash",
                                {"machine", "process"})},
      .ends = true,
      .of_nodes = true,

@@ -12,22 +12,22 @@ std::string says(const Params& params) {
   return says_hosts(params, "from") + " can no longer reach " + says_hosts(params, "to");
 }
 
-[[maybe_unused]] const bool registered = Faults::add(
-    {.name = "cut",
-     .help = "cut one direction between hosts: what they send is lost, what they are sent arrives",
-     .kind = FaultClass::network,
-     .params = {param("from", ParamType::hosts, "", "whose messages are lost"),
-                param("to", ParamType::hosts, "", "whom they no longer reach")},
-     .ends = true,
-     .touches = "link",
-     .does = "message dropped",
-     .inject = inject,
-     .says = says,
-     .nemesis = {.every = "8s..25s",
-                 .lasts = "1s..6s",
-                 .values = {{"from", "{ pick: [random, leader] }"},
-                            {"to", "{ pick: [nodes, random, majority] }"}},
-                 .out = "from"}});
+[[maybe_unused]] const bool registered =
+    Faults::add({.name = "cut",
+                 .help = "drop messages between hosts in one direction only",
+                 .kind = FaultClass::network,
+                 .params = {param("from", ParamType::hosts, "", "the senders"),
+                            param("to", ParamType::hosts, "", "the receivers")},
+                 .ends = true,
+                 .touches = "link",
+                 .does = "message dropped",
+                 .inject = inject,
+                 .says = says,
+                 .nemesis = {.every = "8s..25s",
+                             .lasts = "1s..6s",
+                             .values = {{"from", "{ pick: [random, leader] }"},
+                                        {"to", "{ pick: [nodes, random, majority] }"}},
+                             .out = "from"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::cut

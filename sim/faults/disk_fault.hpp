@@ -22,14 +22,15 @@ namespace rejoin::sim {
                            .type = ParamType::hosts,
                            .unit = "",
                            .fallback = "",
-                           .help = "whose disk",
+                           .help = "the nodes",
                            .choices = {}});
-  own.push_back({.name = "file",
-                 .type = ParamType::text,
-                 .unit = "",
-                 .fallback = "any",
-                 .help = "only files whose name contains this (raft, store.log, ...), or any",
-                 .choices = {}});
+  own.push_back(
+      {.name = "file",
+       .type = ParamType::text,
+       .unit = "",
+       .fallback = "any",
+       .help = "only files whose name contains this text (raft, store.log, ...), or `any`",
+       .choices = {}});
   return own;
 }
 

@@ -17,13 +17,13 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "disk-full",
-                 .help = "fill disks up: writes that need more than the room left fail",
+                 .help = "fill disks, so that writes fail once the remaining space is used",
                  .kind = FaultClass::disk,
                  .params = disk_params({{.name = "free",
                                          .type = ParamType::size,
                                          .unit = "",
                                          .fallback = "0B",
-                                         .help = "may still be written",
+                                         .help = "the remaining space",
                                          .choices = {}}}),
                  .ends = true,
                  .needs_disk = true,

@@ -125,7 +125,7 @@ std::string says_sets(const Params& params, std::string_view name) {
 
 std::optional<ValueProblem> needs_a_share(const Params& params, const Schedule&) {
   if (params.get<Share>("share").ppm != 0) return std::nullopt;
-  return ValueProblem("a share of 0 touches nothing: it is above 0, up to 100%", "share");
+  return ValueProblem("the share must be above 0 and at most 100%", "share");
 }
 
 Injection on_each(FaultSite& site, std::string_view hosts,

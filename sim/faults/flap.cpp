@@ -15,7 +15,7 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
   if (params.get<Duration>("period") <= Duration::zero()) {
-    return ValueProblem("the period of a flapping link is above 0, such as 1s", "period");
+    return ValueProblem("the period must be above 0, such as 1s", "period");
   }
   return needs_a_share(params, schedule);
 }
@@ -27,11 +27,12 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "flap",
-     .help = "let links go down and up, again and again",
+     .help = "take links down and up repeatedly",
      .kind = FaultClass::network,
      .params = link_params(
-         {param("period", ParamType::duration, "1s", "from one failure to the next"),
-          param("share", ParamType::share, "50%", "of each period that they are down")}),
+         {param("period", ParamType::duration, "1s", "time from one failure to the next"),
+          param("share", ParamType::share, "50%",
+                "share of each period for which the links are down")}),
      .ends = true,
      .touches = "link",
      .does = "message dropped",

@@ -14,15 +14,15 @@ std::string says(const Params&) {
   return "the network heals";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "heal",
-                 .help = "end every partition, cut, flap and clog",
-                 .kind = FaultClass::network,
-                 .params = {},
-                 .touches = "link",
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.exempt = "it ends faults, and theirs end by themselves"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "heal",
+     .help = "end every partition, cut, flap and clog",
+     .kind = FaultClass::network,
+     .params = {},
+     .touches = "link",
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = "it only ends other faults, and drawn faults end by themselves"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::heal

@@ -14,10 +14,10 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
   if (params.get<std::int64_t>("behind") < 1) {
-    return ValueProblem("`behind: 0` holds nothing: it is at least 1", "behind");
+    return ValueProblem("`behind` must be at least 1", "behind");
   }
   if (params.get<Duration>("at_most") <= 0ns) {
-    return ValueProblem("`at-most: 0s` holds nothing: give a time such as 100ms", "at_most");
+    return ValueProblem("`at-most` must be above 0s, such as 100ms", "at_most");
   }
   return tripwire_problem(params, schedule);
 }
@@ -35,12 +35,12 @@ std::string says(const Params& params) {
      .kind = FaultClass::network,
      .params = {tripwire_param("target", ParamType::hosts, "", "the receiver"),
                 tripwire_param("message", ParamType::text, kAnyMessage,
-                               "count only messages of this name"),
-                tripwire_param("nth", ParamType::integer, "1", "which of them, counted from 1"),
+                               "count only messages with this name"),
+                tripwire_param("nth", ParamType::integer, "1", "which message, counted from 1"),
                 tripwire_param("behind", ParamType::integer, "1",
-                               "how many later messages, of any name, go first"),
+                               "number of later messages, with any name, to deliver first"),
                 tripwire_param("at_most", ParamType::duration, "100ms",
-                               "how long it waits for them")},
+                               "longest time to wait for those messages")},
      .ends = true,
      .does = "message held",
      .problem = problem,

@@ -20,15 +20,16 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "io-error",
-     .help = "make disk operations fail; a sync that fails may still have happened",
+     .help = "make disk operations fail; a failed sync may still have written its data",
      .kind = FaultClass::disk,
-     .params = disk_params({{.name = "of",
-                             .type = ParamType::choice,
-                             .unit = "",
-                             .fallback = "all",
-                             .help = "what fails; replaces and removes are syncs",
-                             .choices = {"all", "syncs", "reads"}},
-                            disk_share("100%", "of these")}),
+     .params = disk_params(
+         {{.name = "of",
+           .type = ParamType::choice,
+           .unit = "",
+           .fallback = "all",
+           .help = "the operations that fail; replacing or removing a file counts as a sync",
+           .choices = {"all", "syncs", "reads"}},
+          disk_share("100%", "of these")}),
      .ends = true,
      .needs_disk = true,
      .claims =

@@ -25,14 +25,14 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "isolate",
-                 .help = "cut hosts off from everyone else",
+                 .help = "cut hosts off from all other hosts",
                  .kind = FaultClass::network,
-                 .params = {param("target", ParamType::hosts, "", "who"),
+                 .params = {param("target", ParamType::hosts, "", "the node"),
                             {.name = "direction",
                              .type = ParamType::choice,
                              .unit = "",
                              .fallback = "both",
-                             .help = "in: they no longer hear; out: they are no longer heard",
+                             .help = "`in` drops incoming messages, `out` drops outgoing messages",
                              .choices = {"both", "in", "out"}}},
                  .ends = true,
                  .touches = "link",

@@ -32,13 +32,13 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "link-down",
-                 .help = "cut a link of the topology: traffic goes round, or nowhere",
+                 .help = "cut a link of the topology; traffic takes another route if there is one",
                  .kind = FaultClass::network,
                  .params = {{.name = "link",
                              .type = ParamType::text,
                              .unit = "",
                              .fallback = "",
-                             .help = "by its name: eu--us, unless it has one of its own",
+                             .help = "the link's name, which by default joins its sites: eu--us",
                              .choices = {}}},
                  .ends = true,
                  .touches = "link",

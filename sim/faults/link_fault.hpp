@@ -21,10 +21,10 @@ namespace rejoin::sim {
 
 // `own`, then `from`, `to` and `one_way`: every link, unless a file says otherwise.
 [[nodiscard]] inline std::vector<ParamSpec> link_params(std::vector<ParamSpec> own) {
-  own.push_back(param("from", ParamType::hosts, "all", "the links of these hosts"));
-  own.push_back(param("to", ParamType::hosts, "all", "with these hosts"));
-  own.push_back(param("one_way", ParamType::flag, "false",
-                      "only what goes from the first to the second, not what comes back"));
+  own.push_back(param("from", ParamType::hosts, "all", "hosts at one end of the links"));
+  own.push_back(param("to", ParamType::hosts, "all", "hosts at the other end"));
+  own.push_back(
+      param("one_way", ParamType::flag, "false", "affect only messages from `from` to `to`"));
   return own;
 }
 

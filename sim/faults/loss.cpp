@@ -15,10 +15,10 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "loss",
-                 .help = "lose a share of the datagrams; streams stall and resend",
+                 .help = "drop a share of datagrams; streams stall and retransmit",
                  .kind = FaultClass::network,
                  .params = link_params({param("share", ParamType::share, "",
-                                              "of datagrams, and of segments of streams")}),
+                                              "share of datagrams and stream segments to drop")}),
                  .ends = true,
                  .touches = "link",
                  .does = "message lost",

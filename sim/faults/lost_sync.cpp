@@ -14,27 +14,27 @@ std::string says(const Params& params) {
          says_share(params) + "what it says is synced";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "lost-sync",
-                 .help = "make disks claim syncs that did not happen: a crash loses that data",
-                 .kind = FaultClass::disk,
-                 .params = disk_params({disk_share("100%", "of syncs, replaces and removes")}),
-                 .ends = true,
-                 .destroys = true,
-                 .needs_disk = true,
-                 .claims = {{.thing = "share of lost syncs", .hold = Hold::sets}},
-                 .does = "sync that lied",
-                 .problem = needs_a_share,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "10s..30s",
-                             .lasts = "1s..6s",
-                             .values = {{"target", "random"},
-                                        {"file", "{ pick: [any, store, raft] }"},
-                                        {"share", "{ pick: [10%, 100%] }"}},
-                             .out = "target",
-                             .after = NemesisSpec::After::wipe,
-                             .lies = true}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "lost-sync",
+     .help = "make disks acknowledge syncs without writing, so that a crash loses the data",
+     .kind = FaultClass::disk,
+     .params = disk_params({disk_share("100%", "share of syncs, file replacements and removals")}),
+     .ends = true,
+     .destroys = true,
+     .needs_disk = true,
+     .claims = {{.thing = "share of lost syncs", .hold = Hold::sets}},
+     .does = "sync that lied",
+     .problem = needs_a_share,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "10s..30s",
+                 .lasts = "1s..6s",
+                 .values = {{"target", "random"},
+                            {"file", "{ pick: [any, store, raft] }"},
+                            {"share", "{ pick: [10%, 100%] }"}},
+                 .out = "target",
+                 .after = NemesisSpec::After::wipe,
+                 .lies = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::lost_sync

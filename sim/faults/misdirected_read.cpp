@@ -16,7 +16,7 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "misdirected-read",
-     .help = "make disks answer reads with bytes of another file",
+     .help = "make reads return bytes from another file",
      .kind = FaultClass::disk,
      .params = disk_params({disk_share("100%", "of reads")}),
      .ends = true,

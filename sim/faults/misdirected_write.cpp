@@ -14,27 +14,28 @@ std::string says(const Params& params) {
          says_share(params) + "what it writes in a wrong place";
 }
 
-[[maybe_unused]] const bool registered = Faults::add(
-    {.name = "misdirected-write",
-     .help = "make disks write over older bytes, of any file",
-     .kind = FaultClass::disk,
-     .params = disk_params({disk_share("100%", "of the syncs and replaces that write something")}),
-     .ends = true,
-     .destroys = true,
-     .needs_disk = true,
-     .claims = {{.thing = "share of misdirected writes", .hold = Hold::sets}},
-     .does = "write misdirected",
-     .problem = needs_a_share,
-     .inject = inject,
-     .says = says,
-     .nemesis = {.every = "10s..30s",
-                 .lasts = "1s..6s",
-                 .values = {{"target", "random"},
-                            {"file", "{ pick: [any, store, raft] }"},
-                            {"share", "{ pick: [10%, 100%] }"}},
-                 .out = "target",
-                 .after = NemesisSpec::After::wipe,
-                 .lies = true}});
+[[maybe_unused]] const bool registered =
+    Faults::add({.name = "misdirected-write",
+                 .help = "make writes overwrite older bytes of any file",
+                 .kind = FaultClass::disk,
+                 .params = disk_params({disk_share(
+                     "100%", "share of the syncs and file replacements that write data")}),
+                 .ends = true,
+                 .destroys = true,
+                 .needs_disk = true,
+                 .claims = {{.thing = "share of misdirected writes", .hold = Hold::sets}},
+                 .does = "write misdirected",
+                 .problem = needs_a_share,
+                 .inject = inject,
+                 .says = says,
+                 .nemesis = {.every = "10s..30s",
+                             .lasts = "1s..6s",
+                             .values = {{"target", "random"},
+                                        {"file", "{ pick: [any, store, raft] }"},
+                                        {"share", "{ pick: [10%, 100%] }"}},
+                             .out = "target",
+                             .after = NemesisSpec::After::wipe,
+                             .lies = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::misdirected_write

@@ -20,13 +20,13 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "move",
-     .help = "restart nodes at another address, with their disks",
+     .help = "restart nodes at new addresses, keeping their disks",
      .kind = FaultClass::host,
      .params = {{.name = "target",
                  .type = ParamType::hosts,
                  .unit = "",
                  .fallback = "",
-                 .help = "who",
+                 .help = "the hosts",
                  .choices = {}}},
      .of_nodes = true,
      .of_builtin_node = true,

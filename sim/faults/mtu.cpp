@@ -13,12 +13,11 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule& schedu
   const std::uint64_t usual = schedule.network.mtu_bytes;
   const std::uint64_t bytes = params.get<Size>("bytes").bytes;
   if (bytes == 0) {
-    return ValueProblem("the largest datagram that passes has a size above 0, such as 1500B",
-                        "bytes");
+    return ValueProblem("the size must be above 0, such as 1500B", "bytes");
   }
   if (usual == 0 || bytes < usual) return std::nullopt;
-  return ValueProblem("the network lets datagrams of " + std::to_string(usual) +
-                          " bytes pass (network.mtu): a limit is below that",
+  return ValueProblem("the network already limits datagrams to " + std::to_string(usual) +
+                          " bytes (network.mtu), so the fault needs a smaller size",
                       "bytes");
 }
 
@@ -28,10 +27,10 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "mtu",
-                 .help = "drop datagrams above a size, silently",
+                 .help = "silently drop datagrams above a size",
                  .kind = FaultClass::network,
-                 .params = link_params(
-                     {param("bytes", ParamType::size, "512B", "the largest datagram that passes")}),
+                 .params = link_params({param("bytes", ParamType::size, "512B",
+                                              "the largest datagram that is delivered")}),
                  .ends = true,
                  .touches = "link",
                  .does = "message dropped",

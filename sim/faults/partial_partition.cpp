@@ -14,8 +14,8 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto& other = params.get<Selectors>("other");
   for (const Selector& host : params.get<Selectors>("one")) {
     if (std::find(other.begin(), other.end(), host) == other.end()) continue;
-    return ValueProblem(to_text(host) + " is on both sides: a host does not lose sight of itself",
-                        "other");
+    return ValueProblem(
+        to_text(host) + " is on both sides, but a host cannot be cut off from itself", "other");
   }
   return std::nullopt;
 }
@@ -27,10 +27,10 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "partial-partition",
-     .help = "cut the link between two hosts that everyone else still reaches",
+     .help = "cut the link between two hosts, which all other hosts still reach",
      .kind = FaultClass::network,
-     .params = {param("one", ParamType::hosts, "leader", "on one side"),
-                param("other", ParamType::hosts, "follower", "on the other side")},
+     .params = {param("one", ParamType::hosts, "leader", "hosts on one side"),
+                param("other", ParamType::hosts, "follower", "hosts on the other side")},
      .ends = true,
      .touches = "link",
      .does = "message dropped",

@@ -11,12 +11,12 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto& groups = params.get<std::vector<Selectors>>("groups");
-  if (groups.size() < 2) return ValueProblem("a partition has at least two groups", "groups");
+  if (groups.size() < 2) return ValueProblem("a partition needs at least two groups", "groups");
   for (std::size_t a = 0; a < groups.size(); ++a) {
     for (std::size_t b = 0; b < a; ++b) {
       for (const Selector& host : groups[a]) {
         if (std::find(groups[b].begin(), groups[b].end(), host) == groups[b].end()) continue;
-        return ValueProblem(to_text(host) + " is in two groups: each host is in one, or in none",
+        return ValueProblem(to_text(host) + " is in two groups, but a host can be in at most one",
                             "groups");
       }
     }
@@ -33,7 +33,7 @@ std::string says(const Params& params) {
                  .help = "split hosts into groups that cannot reach each other",
                  .kind = FaultClass::network,
                  .params = {param("groups", ParamType::host_sets, "",
-                                  "disjoint sets; hosts in none reach everyone")},
+                                  "disjoint groups; a host that is in no group reaches everyone")},
                  .ends = true,
                  .touches = "link",
                  .does = "message dropped",

@@ -17,13 +17,13 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "pause",
-                 .help = "freeze hosts: whatever arrives waits until they go on",
+                 .help = "freeze hosts; messages and timers wait until they resume",
                  .kind = FaultClass::host,
                  .params = {{.name = "target",
                              .type = ParamType::hosts,
                              .unit = "",
                              .fallback = "",
-                             .help = "who",
+                             .help = "the hosts",
                              .choices = {}}},
                  .ends = true,
                  .claims = {{.thing = "process", .hold = Hold::stills}},

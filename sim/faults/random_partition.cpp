@@ -27,21 +27,22 @@ std::string says(const Params& params) {
          (params.get<bool>("symmetric") ? " are cut" : " are cut, each direction by itself");
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "random-partition",
-                 .help = "cut each link between hosts with a probability",
-                 .kind = FaultClass::network,
-                 .params = {param("share", ParamType::share, "30%", "of links"),
-                            param("symmetric", ParamType::flag, "true",
-                                  "both directions of a link together; false: each by itself"),
-                            param("among", ParamType::hosts, "nodes", "between whom")},
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message dropped",
-                 .problem = needs_a_share,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.exempt = "whom it cuts off is known only by its draw"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "random-partition",
+     .help = "cut each link between hosts with a probability",
+     .kind = FaultClass::network,
+     .params =
+         {param("share", ParamType::share, "30%", "of links"),
+          param("symmetric", ParamType::flag, "true",
+                "cut both directions of a link together; false draws each direction separately"),
+          param("among", ParamType::hosts, "nodes", "between whom")},
+     .ends = true,
+     .touches = "link",
+     .does = "message dropped",
+     .problem = needs_a_share,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = "the hosts that it cuts off are not known in advance"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::random_partition

@@ -19,8 +19,8 @@ Injection inject(FaultSite& site) {
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto partitions = params.get<std::int64_t>("partitions");
   if (partitions >= 1 && partitions <= kPartitionsMax) return std::nullopt;
-  return ValueProblem("no cluster has " + std::to_string(partitions) +
-                          " partitions: there are 1 to " + std::to_string(kPartitionsMax),
+  return ValueProblem("a cluster cannot have " + std::to_string(partitions) +
+                          " partitions; the range is 1 to " + std::to_string(kPartitionsMax),
                       "partitions");
 }
 
@@ -33,19 +33,19 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "reconfigure",
-     .help = "restart hosts with another number of partitions in their configuration",
+     .help = "restart hosts with a different partition count in their configuration",
      .kind = FaultClass::host,
      .params = {{.name = "target",
                  .type = ParamType::hosts,
                  .unit = "",
                  .fallback = "",
-                 .help = "who",
+                 .help = "the hosts",
                  .choices = {}},
                 {.name = "partitions",
                  .type = ParamType::integer,
                  .unit = "",
                  .fallback = "",
-                 .help = "how many it says from now on; the cluster's number takes it back",
+                 .help = "the new partition count; the cluster's own count reverts the fault",
                  .choices = {}}},
      .of_nodes = true,
      .of_builtin_node = true,
@@ -53,8 +53,8 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = "a node that refuses its cluster stays down until a person corrects it, "
-                           "so this would be a crash under another name"}});
+     .nemesis = {.exempt = "a misconfigured node stays down until an operator fixes it, which is "
+                           "the same as a crash"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::reconfigure

@@ -20,7 +20,7 @@ std::string says(const Params& params) {
                  .kind = FaultClass::network,
                  .params = link_params({param("share", ParamType::share, "10%", "of datagrams"),
                                         param("by", ParamType::duration_range, "1ms..10ms",
-                                              "how long they are held back")}),
+                                              "how long to hold them back")}),
                  .ends = true,
                  .touches = "link",
                  .does = "message held back",

@@ -22,26 +22,25 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule& schedu
   const auto& among = params.get<Selectors>("among");
   const bool nodes = among.size() == 1 && among.front().kind == Selector::Kind::nodes;
   if (!nodes || schedule.cluster.nodes >= 4) return std::nullopt;
-  return ValueProblem("a ring of fewer than 4 nodes cuts nothing: all of them are neighbours",
-                      "among");
+  return ValueProblem("a ring needs at least 4 nodes, or all of them would be neighbours", "among");
 }
 
 std::string says(const Params& params) {
   return "of " + says_hosts(params, "among") + ", each sees its two neighbours alone";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "ring",
-                 .help = "let each node reach only its two neighbours",
-                 .kind = FaultClass::network,
-                 .params = {param("among", ParamType::hosts, "nodes", "the ring, at least 4")},
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message dropped",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.exempt = "no majority sees itself whole while it lasts"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "ring",
+     .help = "let each node reach only its two neighbours",
+     .kind = FaultClass::network,
+     .params = {param("among", ParamType::hosts, "nodes", "the nodes of the ring, at least 4")},
+     .ends = true,
+     .touches = "link",
+     .does = "message dropped",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = "while it lasts, no majority is fully connected"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::ring

@@ -17,9 +17,7 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   if (load_of(params) != HostOptions{}) return std::nullopt;
-  return ValueProblem(
-      "a slow host takes some time: give a service time above 0s, or bytes-per-s above 0B",
-      "service");
+  return ValueProblem("set `service` above 0s or `bytes-per-s` above 0B", "service");
 }
 
 std::string says(const Params& params) {
@@ -27,38 +25,38 @@ std::string says(const Params& params) {
          to_text(params.get<Duration>("service")) + " for each event";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "slow-cpu",
-                 .help = "slow hosts down: each message, timer and completion takes time",
-                 .kind = FaultClass::host,
-                 .params = {{.name = "target",
-                             .type = ParamType::hosts,
-                             .unit = "",
-                             .fallback = "",
-                             .help = "who",
-                             .choices = {}},
-                            {.name = "service",
-                             .type = ParamType::duration,
-                             .unit = "",
-                             .fallback = "0s",
-                             .help = "of each event",
-                             .choices = {}},
-                            {.name = "bytes_per_s",
-                             .type = ParamType::size,
-                             .unit = "",
-                             .fallback = "0B",
-                             .help = "that messages are read at, besides; 0: no matter",
-                             .choices = {}}},
-                 .ends = true,
-                 .does = "event slowed",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "6s..20s",
-                             .lasts = "1s..8s",
-                             .values = {{"target", "{ pick: [random, minority, leader] }"},
-                                        {"service", "100us..5ms"}},
-                             .out = "target"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "slow-cpu",
+     .help = "slow hosts down, so that each message, timer and completion takes time",
+     .kind = FaultClass::host,
+     .params = {{.name = "target",
+                 .type = ParamType::hosts,
+                 .unit = "",
+                 .fallback = "",
+                 .help = "the hosts",
+                 .choices = {}},
+                {.name = "service",
+                 .type = ParamType::duration,
+                 .unit = "",
+                 .fallback = "0s",
+                 .help = "processing time of each event",
+                 .choices = {}},
+                {.name = "bytes_per_s",
+                 .type = ParamType::size,
+                 .unit = "",
+                 .fallback = "0B",
+                 .help = "rate at which messages are processed, in addition; 0B is unlimited",
+                 .choices = {}}},
+     .ends = true,
+     .does = "event slowed",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {
+         .every = "6s..20s",
+         .lasts = "1s..8s",
+         .values = {{"target", "{ pick: [random, minority, leader] }"}, {"service", "100us..5ms"}},
+         .out = "target"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_cpu

@@ -14,10 +14,10 @@ Injection inject(FaultSite& site) {
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto factor = params.get<std::int64_t>("factor");
   if (factor < 1 || factor > 10'000) {
-    return ValueProblem("a disk is slower by a factor of 1 to 10000", "factor");
+    return ValueProblem("the factor must be from 1 to 10000", "factor");
   }
   if (factor == 1 && params.get<DurationRange>("extra").max == Duration::zero()) {
-    return ValueProblem("a factor of 1 and nothing extra leave the disk as it is", "factor");
+    return ValueProblem("a factor of 1 with no extra latency has no effect", "factor");
   }
   return std::nullopt;
 }
@@ -31,35 +31,35 @@ std::string says(const Params& params) {
   return out + (factor != 1 ? ", and" : "") + " takes " + to_text(ParamValue(extra)) + " more";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "slow-disk",
-                 .help = "slow disks down by a factor, and by an extra latency",
-                 .kind = FaultClass::disk,
-                 .params = disk_params({{.name = "factor",
-                                         .type = ParamType::integer,
-                                         .unit = "",
-                                         .fallback = "10",
-                                         .help = "of every latency and transfer, 1 to 10000",
-                                         .choices = {}},
-                                        {.name = "extra",
-                                         .type = ParamType::duration_range,
-                                         .unit = "",
-                                         .fallback = "0s",
-                                         .help = "added to every latency",
-                                         .choices = {}}}),
-                 .ends = true,
-                 .needs_disk = true,
-                 .claims = {{.thing = "speed of the disk", .hold = Hold::sets}},
-                 .does = "operation slowed",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "6s..20s",
-                             .lasts = "1s..8s",
-                             .values = {{"target", "{ pick: [random, leader, minority] }"},
-                                        {"factor", "2..100"},
-                                        {"extra", "{ pick: [0s, 1ms..20ms] }"}},
-                             .bearable = {{"factor", "100"}, {"extra", "200ms"}}}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "slow-disk",
+     .help = "slow disks down by a factor, and by an extra latency",
+     .kind = FaultClass::disk,
+     .params = disk_params({{.name = "factor",
+                             .type = ParamType::integer,
+                             .unit = "",
+                             .fallback = "10",
+                             .help = "multiplies every latency and transfer time; 1 to 10000",
+                             .choices = {}},
+                            {.name = "extra",
+                             .type = ParamType::duration_range,
+                             .unit = "",
+                             .fallback = "0s",
+                             .help = "added to every latency",
+                             .choices = {}}}),
+     .ends = true,
+     .needs_disk = true,
+     .claims = {{.thing = "speed of the disk", .hold = Hold::sets}},
+     .does = "operation slowed",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "6s..20s",
+                 .lasts = "1s..8s",
+                 .values = {{"target", "{ pick: [random, leader, minority] }"},
+                            {"factor", "2..100"},
+                            {"extra", "{ pick: [0s, 1ms..20ms] }"}},
+                 .bearable = {{"factor", "100"}, {"extra", "200ms"}}}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_disk

@@ -13,8 +13,7 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   // One without a mean is long enough.
   const auto mean = make_distribution(params.get<Delay>("extra").options())->mean();
   if (!mean || *mean > Duration::zero()) return std::nullopt;
-  return ValueProblem(
-      "nothing extra leaves the links as they are: it is above 0, such as 50ms..200ms", "extra");
+  return ValueProblem("the extra delay must be above 0, such as 50ms..200ms", "extra");
 }
 
 std::string says(const Params& params) {
@@ -23,7 +22,7 @@ std::string says(const Params& params) {
 
 [[maybe_unused]] const bool registered =
     Faults::add({.name = "slow-link",
-                 .help = "make messages take longer",
+                 .help = "delay messages",
                  .kind = FaultClass::network,
                  .params = link_params({param("extra", ParamType::latency, "50ms..200ms",
                                               "added to the delay of each message")}),

@@ -14,22 +14,22 @@ std::string says(const Params& params) {
          " tears what is not synced into sectors";
 }
 
-[[maybe_unused]] const bool registered = Faults::add(
-    {.name = "torn-write",
-     .help =
-         "make crashes tear unsynced writes: any of their sectors survive, the last with garbage",
-     .kind = FaultClass::disk,
-     .params = disk_params({}),
-     .ends = true,
-     .needs_disk = true,
-     .does = "write torn",
-     .inject = inject,
-     .says = says,
-     .nemesis = {.every = "8s..25s",
-                 .lasts = "1s..6s",
-                 .values = {{"target", "random"}},
-                 .out = "target",
-                 .restarts = true}});
+[[maybe_unused]] const bool registered =
+    Faults::add({.name = "torn-write",
+                 .help = "make crashes tear unsynced writes: any of their sectors may survive, the "
+                         "last one with garbage",
+                 .kind = FaultClass::disk,
+                 .params = disk_params({}),
+                 .ends = true,
+                 .needs_disk = true,
+                 .does = "write torn",
+                 .inject = inject,
+                 .says = says,
+                 .nemesis = {.every = "8s..25s",
+                             .lasts = "1s..6s",
+                             .values = {{"target", "random"}},
+                             .out = "target",
+                             .restarts = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::torn_write

@@ -8,7 +8,7 @@
 namespace rejoin::sim::faults {
 
 inline constexpr std::string_view kPlacedByEnumerate =
-    "it aims at one moment; `rejoin enumerate` tries them all";
+    "it targets a single moment; `rejoin enumerate` tries all of them";
 
 [[nodiscard]] inline ParamSpec tripwire_param(std::string_view name, ParamType type,
                                               std::string_view fallback, std::string_view help,
@@ -35,7 +35,7 @@ inline constexpr std::string_view kPlacedByEnumerate =
   if (std::find(known.begin(), known.end(), message) != known.end()) return std::nullopt;
   const std::string nearest = nearest_name(message, known);
   return ValueProblem("there is no message `" + message + "`; " +
-                          (nearest.empty() ? "give `any`, or a name that --trace shows"
+                          (nearest.empty() ? "use `any`, or a name that --trace shows"
                                            : "did you mean `" + nearest + "`?"),
                       "message");
 }

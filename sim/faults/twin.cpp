@@ -24,29 +24,29 @@ std::string says(const Params& params) {
          (copy ? "a copy of its disk" : "an empty disk");
 }
 
-[[maybe_unused]] const bool registered = Faults::add(
-    {.name = "twin",
-     .help = "start a second process with the id of a node",
-     .kind = FaultClass::host,
-     .params = {{.name = "target",
-                 .type = ParamType::hosts,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "who",
-                 .choices = {}},
-                {.name = "disk",
-                 .type = ParamType::choice,
-                 .unit = "",
-                 .fallback = "copy",
-                 .help = "what the second one finds",
-                 .choices = {"copy", "empty"}}},
-     .ends = true,
-     .of_nodes = true,
-     .claims = {{.thing = "process", .hold = Hold::doubles}},
-     .inject = inject,
-     .says = says,
-     .nemesis = {.exempt = "two processes that are one server give its vote twice, and no "
-                           "consensus survives that"}});
+[[maybe_unused]] const bool registered =
+    Faults::add({.name = "twin",
+                 .help = "start a second process with the id of a node",
+                 .kind = FaultClass::host,
+                 .params = {{.name = "target",
+                             .type = ParamType::hosts,
+                             .unit = "",
+                             .fallback = "",
+                             .help = "the hosts",
+                             .choices = {}},
+                            {.name = "disk",
+                             .type = ParamType::choice,
+                             .unit = "",
+                             .fallback = "copy",
+                             .help = "the disk of the second process",
+                             .choices = {"copy", "empty"}}},
+                 .ends = true,
+                 .of_nodes = true,
+                 .claims = {{.thing = "process", .hold = Hold::doubles}},
+                 .inject = inject,
+                 .says = says,
+                 .nemesis = {.exempt = "two processes with one identity can vote twice, which no "
+                                       "consensus protocol tolerates"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::twin

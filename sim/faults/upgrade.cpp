@@ -47,8 +47,8 @@ Injection inject(FaultSite& site) {
 std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
   const auto version = params.get<std::int64_t>("version");
   if (version >= kFirstFormat && version <= kNewestFormat) return std::nullopt;
-  return ValueProblem("there is no software of version " + std::to_string(version) +
-                          ": versions are " + std::to_string(kFirstFormat) + " to " +
+  return ValueProblem("there is no software version " + std::to_string(version) +
+                          "; the versions are " + std::to_string(kFirstFormat) + " to " +
                           std::to_string(kNewestFormat),
                       "version");
 }
@@ -59,39 +59,39 @@ std::string says(const Params& params) {
          verb(params, "target", "", ", one after the other");
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "upgrade",
-                 .help = "restart hosts, one after the other, with another version of the software",
-                 .kind = FaultClass::host,
-                 .params = {{.name = "target",
-                             .type = ParamType::hosts,
-                             .unit = "",
-                             .fallback = "nodes",
-                             .help = "who, in order of address",
-                             .choices = {}},
-                            {.name = "version",
-                             .type = ParamType::integer,
-                             .unit = "",
-                             .fallback = "2",
-                             .help = "1 speaks the first wire format, 2 the second where its peer "
-                                     "reads it",
-                             .choices = {}},
-                            {.name = "every",
-                             .type = ParamType::duration,
-                             .unit = "",
-                             .fallback = "10s",
-                             .help = "from one host to the next",
-                             .choices = {}}},
-                 .of_nodes = true,
-                 .of_builtin_node = true,
-                 .claims = {{.thing = "process", .hold = Hold::renews}},
-                 .does = "host upgraded",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "15s..40s",
-                             .values = {{"target", "random"}, {"version", "{ pick: [1, 2] }"}},
-                             .out = "target"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "upgrade",
+     .help = "restart hosts one by one with another software version",
+     .kind = FaultClass::host,
+     .params = {{.name = "target",
+                 .type = ParamType::hosts,
+                 .unit = "",
+                 .fallback = "nodes",
+                 .help = "the hosts, which are upgraded in order of address",
+                 .choices = {}},
+                {.name = "version",
+                 .type = ParamType::integer,
+                 .unit = "",
+                 .fallback = "2",
+                 .help =
+                     "1 uses the first wire format; 2 uses the second with peers that can read it",
+                 .choices = {}},
+                {.name = "every",
+                 .type = ParamType::duration,
+                 .unit = "",
+                 .fallback = "10s",
+                 .help = "time from one host to the next",
+                 .choices = {}}},
+     .of_nodes = true,
+     .of_builtin_node = true,
+     .claims = {{.thing = "process", .hold = Hold::renews}},
+     .does = "host upgraded",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "15s..40s",
+                 .values = {{"target", "random"}, {"version", "{ pick: [1, 2] }"}},
+                 .out = "target"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::upgrade

@@ -17,11 +17,11 @@ Injection inject(FaultSite& site) {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
   if (params.get<Duration>("slot") <= Duration::zero()) {
-    return ValueProblem("a slot of weather is above 0, such as 5s", "slot");
+    return ValueProblem("the slot must be above 0, such as 5s", "slot");
   }
   if (params.get<Share>("loss").ppm == 0 &&
       params.get<DurationRange>("extra").max == Duration::zero()) {
-    return ValueProblem("rough weather delays (`extra`) or loses (`loss`), or it is calm", "extra");
+    return ValueProblem("set `extra` or `loss`, or the fault has no effect", "extra");
   }
   return needs_a_share(params, schedule);
 }
@@ -31,26 +31,26 @@ std::string says(const Params& params) {
          says_value(params, "slot") + says_links(params);
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "weather",
-                 .help = "make each link slow and lossy in some time slots",
-                 .kind = FaultClass::network,
-                 .params = link_params(
-                     {param("share", ParamType::share, "20%", "of slots that are rough"),
-                      param("slot", ParamType::duration, "5s", "how long the weather stays"),
-                      param("extra", ParamType::duration_range, "10ms..100ms",
-                            "added to each message's delay in a rough slot"),
-                      param("loss", ParamType::share, "5%", "of datagrams, in a rough slot")}),
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message in rough slots",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "6s..20s",
-                             .lasts = "4s..10s",
-                             .values = {{"share", "10%..40%"}, {"slot", "500ms..3s"}},
-                             .bearable = {{"extra", "200ms"}, {"loss", "30%"}}}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "weather",
+     .help = "add bursts of delay and loss to each link",
+     .kind = FaultClass::network,
+     .params = link_params(
+         {param("share", ParamType::share, "20%", "share of time slots that have a burst"),
+          param("slot", ParamType::duration, "5s", "length of a time slot"),
+          param("extra", ParamType::duration_range, "10ms..100ms",
+                "added to the delay of each message during a burst"),
+          param("loss", ParamType::share, "5%", "share of datagrams lost during a burst")}),
+     .ends = true,
+     .touches = "link",
+     .does = "message in rough slots",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "6s..20s",
+                 .lasts = "4s..10s",
+                 .values = {{"share", "10%..40%"}, {"slot", "500ms..3s"}},
+                 .bearable = {{"extra", "200ms"}, {"loss", "30%"}}}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::weather

@@ -63,7 +63,7 @@ std::vector<Vocabulary::Plugin> conflicts() {
       return refusal_of(*spec, schedule.node.store.versions);
     };
   }
-  out.push_back({.name = "natural", .help = "what the versions of the cluster allow"});
+  out.push_back({.name = "natural", .help = "the default rule for the cluster's versions"});
   return out;
 }
 

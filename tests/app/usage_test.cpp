@@ -368,7 +368,7 @@ TEST_CASE("list says how a nemesis draws each fault, or why no preset does") {
   CHECK(
       none.err.starts_with("error: `rejoin list faults` has no `crsh`\n"
                            "  hint: did you mean `crash`? faults: "));
-  CHECK(twin.out.find("nemesis: no preset draws it: two processes that are one server") !=
+  CHECK(twin.out.find("nemesis: no preset draws it: two processes with one identity") !=
         std::string::npos);
   const std::string all = test::rejoin({"list", "faults"}).out;
   const auto count = [&all](std::string_view part) {

@@ -11,8 +11,8 @@ TEST_CASE("a constant is drawn as it is, and is its own mean") {
 }
 
 TEST_CASE("a constant is neither negative nor beyond a year") {
-  check_problem(constant_latency(-1ns), "`value` is from 0s to 365d");
-  check_problem(constant_latency(24h * 366), "`value` is from 0s to 365d");
+  check_problem(constant_latency(-1ns), "`value` must be from 0s to 365d");
+  check_problem(constant_latency(24h * 366), "`value` must be from 0s to 365d");
 }
 
 TEST_CASE("a floor is added, a cap bounds the sum") {
@@ -29,9 +29,9 @@ TEST_CASE("a floor is added, a cap bounds the sum") {
   CHECK(capped > 300);
   CHECK(bounded->mean() == 3ms);
   options.cap = 1ms;
-  check_problem(options, "a `cap` is at least the `floor`");
+  check_problem(options, "`cap` must be at least `floor`");
   options.floor = -1ns;
-  check_problem(options, "a `floor` is from 0s");
+  check_problem(options, "`floor` must be from 0s");
 }
 
 TEST_CASE("an unknown distribution is a problem") {

@@ -64,8 +64,9 @@ TEST_CASE("draws of a mixture are the same on every machine") {
 
 TEST_CASE("the parts of a mixture weigh something and have no problem of their own") {
   check_problem(mixture({}), "a mixture is a list of at least one");
-  check_problem(mixture({{0, constant_latency(1ms)}}), "a `weight` is from 1");
-  check_problem(mixture({{1, constant_latency(1ms)}, {1, pareto("none")}}), "`shape` is a number");
+  check_problem(mixture({{0, constant_latency(1ms)}}), "`weight` must be from 1");
+  check_problem(mixture({{1, constant_latency(1ms)}, {1, pareto("none")}}),
+                "`shape` must be a number");
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ TEST_CASE("a stream delivers each message once, duplicates or not") {
 TEST_CASE("a share of nothing is refused") {
   const FaultSpec* const fault = Faults::find("duplicate");
   CHECK(fault->problem(completed(*fault, params_of({{"share", Share{0}}})), {}) ==
-        "a share of 0 touches nothing: it is above 0, up to 100%");
+        "the share must be above 0 and at most 100%");
 }
 
 }  // namespace

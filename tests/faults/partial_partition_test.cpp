@@ -27,7 +27,7 @@ TEST_CASE("a host cannot be on both sides") {
   const FaultSpec* const fault = Faults::find("partial-partition");
   CHECK_FALSE(fault->problem(kOneAndThree, {}).has_value());
   CHECK(fault->problem(params_of({{"one", nodes({1, 2})}, {"other", nodes({2})}}), {}) ==
-        "node-2 is on both sides: a host does not lose sight of itself");
+        "node-2 is on both sides, but a host cannot be cut off from itself");
 }
 
 }  // namespace

@@ -61,8 +61,9 @@ TEST_CASE("there are as many partitions as a cluster can have") {
   };
   CHECK_FALSE(problem(1).has_value());
   CHECK_FALSE(problem(1'000'000).has_value());
-  CHECK(problem(0) == "no cluster has 0 partitions: there are 1 to 1000000");
-  CHECK(problem(1'000'001) == "no cluster has 1000001 partitions: there are 1 to 1000000");
+  CHECK(problem(0) == "a cluster cannot have 0 partitions; the range is 1 to 1000000");
+  CHECK(problem(1'000'001) ==
+        "a cluster cannot have 1000001 partitions; the range is 1 to 1000000");
 }
 
 TEST_CASE("reconfigure says who, and for how many") {

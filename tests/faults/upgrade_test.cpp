@@ -50,7 +50,7 @@ TEST_CASE("there is no software of a version that nobody wrote") {
   const FaultSpec* const spec = Faults::find("upgrade");
   CHECK_FALSE(spec->problem(upgrade({select(NodeId(1))}, 2, 1s), {}).has_value());
   CHECK(spec->problem(upgrade({select(NodeId(1))}, 3, 1s), {}) ==
-        "there is no software of version 3: versions are 1 to 2");
+        "there is no software version 3; the versions are 1 to 2");
 }
 
 }  // namespace

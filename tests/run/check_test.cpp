@@ -148,7 +148,7 @@ TEST_CASE("what has no end takes no duration, and what stops processes takes no 
   action::Inject nothing{.fault = "loss", .params = default_params(Faults::find("loss")->params)};
   nothing.params.set("share", Share{0});
   CHECK(complaints({step("n", at(5s), nothing)}) ==
-        Texts{"file.yaml:1:1: a share of 0 touches nothing: it is above 0, up to 100%"});
+        Texts{"file.yaml:1:1: the share must be above 0 and at most 100%"});
 }
 
 TEST_CASE("a trigger waits for a step that there is") {
@@ -178,7 +178,7 @@ TEST_CASE("parameters of an invariant are those that it declares, of one that is
   wrong.set("colour", true);
   CHECK(complaints_with({"bounded-staleness"}, wrong) ==
         Texts{"bounded-staleness lacks its parameter time",
-              "the parameter versions of bounded-staleness is of another type",
+              "the parameter versions of bounded-staleness has the wrong type",
               "bounded-staleness has no parameter colour"});
 }
 

@@ -26,11 +26,11 @@ std::vector<std::string> idle(const std::string& lines) {
 }
 
 constexpr const char* kGate =
-    "`gate` has no effect: no mechanism of `sync` repairs a node that returns or gains a "
-    "partition, so it opens at once";
+    "`gate` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
+    "partition, so the gate opens at once";
 constexpr const char* kUncompared =
-    "`tombstones` are kept for ever: rule after-repair waits for comparisons that give others "
-    "what they lack (direction both or push), and no mechanism of `sync` makes any";
+    "`tombstones` are kept forever: the rule after-repair waits for comparisons that push data "
+    "to peers (direction both or push), and no mechanism in `sync` makes any";
 
 TEST_CASE("a gate that nobody's repair opens is told of") {
   const std::vector<std::string> told = {kGate};
@@ -58,8 +58,9 @@ TEST_CASE("tombstones that can never be forgotten, by their rule, are told of") 
   CHECK(idle(rule + "{ merkle: { direction: push } }\n").empty());
   CHECK(idle(rule + "rejoin-sync+digest-list\n").empty());
   CHECK(idle("tombstones: { rule: grace }\nsync: none\n") ==
-        std::vector<std::string>{"`tombstones` are kept for ever: without `versions` nobody can "
-                                 "tell a forgotten one from one that never came"});
+        std::vector<std::string>{
+            "`tombstones` are kept forever: without `versions`, a collected tombstone cannot "
+            "be distinguished from one that never arrived"});
 }
 
 TEST_CASE("a delay of another tombstone rule is told of") {
@@ -73,14 +74,14 @@ TEST_CASE("a delay of another tombstone rule is told of") {
         std::vector<std::string>{"`tombstones.grace` is for rule grace, and another rule is set"});
   CHECK(with("{ rule: grace, repair-delay: 5s, ack-delay: 5s }") ==
         std::vector<std::string>{
-            "`tombstones.repair-delay` is for rule after-repair, and another rule is set",
-            "`tombstones.ack-delay` is for rule all-ack, and another rule is set"});
+            "`tombstones.repair-delay` applies to the rule after-repair, but another rule is set",
+            "`tombstones.ack-delay` applies to the rule all-ack, but another rule is set"});
 }
 
 TEST_CASE("a merge by versions without any, and a blind copy beside one, are told of") {
   const std::vector<std::string> alone = idle("sync: merkle\n");
   REQUIRE(alone.size() == 1);
-  CHECK(alone[0].find("`merkle` merges by version, and there are none") == 0);
+  CHECK(alone[0].find("`merkle` merges by version, but versions are off") == 0);
   CHECK(idle("versions: timestamp\nsync: merkle\n").empty());
   CHECK(idle("versions: timestamp\nsync: hook-copy+merkle\n") ==
         std::vector<std::string>{"`hook-copy` overwrites what `merkle` has merged by version"});

@@ -29,19 +29,21 @@ void check_at(const std::string& step, const std::string& start) {
 
 TEST_CASE("a value that its fault does not take is pointed at") {
   CHECK(refused("bit-rot: { target: node-1, bits: 4000000000 }") ==
-        R"(t.yaml:3:48: error: `bit-rot`: at most 1000000 bits rot at once
+        R"(t.yaml:3:48: error: `bit-rot`: `bits` must be at most 1000000
   3 |   - { at: 3s, bit-rot: { target: node-1, bits: 4000000000 } }
     |                                                ^
 )");
   check_at("crash-loop: { target: node-1, up: 1us }", "49: error: `crash-loop`: `up` of a crash");
-  check_at("loss: 0%", "21: error: `loss`: a share of 0 touches nothing");
-  check_at("loss: { share: 0%, from: node-1 }", "30: error: `loss`: a share of 0 touches nothing");
+  check_at("loss: 0%", "21: error: `loss`: the share must be above 0");
+  check_at("loss: { share: 0%, from: node-1 }", "30: error: `loss`: the share must be above 0");
   check_at("slow-disk: { target: node-1, factor: 1 }", "52: error: `slow-disk`: a factor of 1");
-  check_at("upgrade: { version: 9 }", "35: error: `upgrade`: there is no software of version 9");
-  check_at("reconfigure: { target: node-1, partitions: 0 }",
-           "58: error: `reconfigure`: no cluster has 0 partitions: there are 1 to 1000000");
-  check_at("clock-step: { target: node-1, by: 0s }", "49: error: `clock-step`: a step goes");
-  check_at("flap: { period: 0s }", "31: error: `flap`: the period of a flapping link");
+  check_at("upgrade: { version: 9 }", "35: error: `upgrade`: there is no software version 9");
+  check_at(
+      "reconfigure: { target: node-1, partitions: 0 }",
+      "58: error: `reconfigure`: a cluster cannot have 0 partitions; the range is 1 to 1000000");
+  check_at("clock-step: { target: node-1, by: 0s }",
+           "49: error: `clock-step`: the step must not be 0");
+  check_at("flap: { period: 0s }", "31: error: `flap`: the period must be above 0");
 }
 
 TEST_CASE("a host in two sets is pointed at where it stands a second time") {

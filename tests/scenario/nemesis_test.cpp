@@ -448,9 +448,9 @@ TEST_CASE("what is too fast, or over at once, is pointed at") {
   CHECK(
       refused("nemesis: { faults: { loss: { for: 1ms..10ms } } }\n")
           .starts_with("t.yaml:6:35: error: `for` is at least 200ms: shorter faults are skipped"));
-  CHECK(
-      refused("nemesis: { faults: { crash-loop: { down: 1ns } } }\n")
-          .starts_with("t.yaml:6:42: error: `crash-loop`: `down` of a crash loop is at least 1ms"));
+  CHECK(refused("nemesis: { faults: { crash-loop: { down: 1ns } } }\n")
+            .starts_with(
+                "t.yaml:6:42: error: `crash-loop`: `down` of a crash loop must be at least 1ms"));
 }
 
 TEST_CASE("a nemesis that is inherited can be switched off") {

@@ -194,8 +194,9 @@ TEST_CASE("what is wrong with a latency is said where it is written") {
   const auto wrong = [](const std::string& yaml) {
     return complaints(with_timeline("network: { latency: " + yaml + " }"));
   };
-  CHECK(wrong("{ normal: { mean: 1ms, deviaton: 1ms } }") ==
-        R"(t.yaml:2:23: error: `normal` needs `deviation`: standard; of the whole bell
+  CHECK(
+      wrong("{ normal: { mean: 1ms, deviaton: 1ms } }") ==
+      R"(t.yaml:2:23: error: `normal` needs `deviation`: the standard deviation before negative values are rejected
   2 | network: { latency: { normal: { mean: 1ms, deviaton: 1ms } } }
     |                       ^
 t.yaml:2:44: error: unknown key `deviaton` in `normal`
@@ -206,20 +207,21 @@ t.yaml:2:44: error: unknown key `deviaton` in `normal`
   check_says(wrong("{ parto: 1ms }"), "2:23: error: unknown key `parto` in `latency`");
   check_says(wrong("{ parto: 1ms }"), "did you mean `pareto`? known here: cap, constant");
   check_says(wrong("{ pareto: { minimum: 1ms, shape: steep } }"),
-             "2:54: error: `shape` is a number such as 1.5, from 0.01 to 1000, not steep");
+             "2:54: error: `shape` must be a number from 0.01 to 1000, such as 1.5, but is steep");
   check_says(wrong("{ exponential: 0s }"), "2:36: error: `mean` is from 1ns to 365d, not 0s");
   check_says(wrong("{ exponential: 1ms, floor: 2ms, cap: 1ms }"),
-             "2:58: error: a `cap` is at least the `floor`");
-  check_says(wrong("400d"), "2:21: error: `value` is from 0s to 365d, not 400d");
-  check_says(wrong("{ histogram: [{ range: 2ms..3ms }, { range: 1ms..2ms }] }"),
-             "2:65: error: the ranges of a histogram ascend and do not overlap: 1ms comes after");
+             "2:58: error: `cap` must be at least `floor`");
+  check_says(wrong("400d"), "2:21: error: `value` must be from 0s to 365d, not 400d");
+  check_says(
+      wrong("{ histogram: [{ range: 2ms..3ms }, { range: 1ms..2ms }] }"),
+      "2:65: error: the ranges of a histogram must ascend and must not overlap: 1ms comes after");
   check_says(wrong("{ histogram: [{ range: 3ms..1ms }] }"), "2:44: error: `range` takes");
   check_says(wrong("{ histogram: [{ weight: 1 }] }"), "2:35: error: a bucket of a histogram needs");
   check_says(wrong("{ histogram: 1ms }"),
              "2:34: error: `histogram` takes a list of { range, weight }, not `1ms`");
   check_says(wrong("{ histogram: [] }"), "2:34: error: a histogram is a list of at least one");
   check_says(wrong("{ mixture: [{ weight: 0, latency: 1ms }] }"),
-             "2:43: error: a `weight` is from 1 to 1000000000, not 0");
+             "2:43: error: `weight` must be from 1 to 1000000000, not 0");
   check_says(wrong("{ mixture: [{ weigth: 2, latency: 1ms }] }"),
              "2:35: error: unknown key `weigth` in a part of a mixture");
   check_says(wrong("{ mixture: [{ weight: 2 }] }"), "a part of a mixture needs `latency`");
@@ -491,7 +493,7 @@ TEST_CASE("what is wrong with a latency is pointed at where it stands") {
     return complaints(with_timeline("network: { latency: " + latency + " }"));
   };
   CHECK(refused("{ exponential: 1ms, floor: 5ms, cap: 1ms }") ==
-        R"(t.yaml:2:58: error: a `cap` is at least the `floor`
+        R"(t.yaml:2:58: error: `cap` must be at least `floor`
   2 | network: { latency: { exponential: 1ms, floor: 5ms, cap: 1ms } }
     |                                                          ^
 )");
@@ -502,14 +504,16 @@ TEST_CASE("what is wrong with a latency is pointed at where it stands") {
   };
   check_at("{ normal: { mean: 0s, deviation: 0s } }", "t.yaml:2:54: error: `deviation` is from");
   check_at("{ mixture: [{ latency: 1ms }, { weight: 0, latency: 1ms }] }",
-           "t.yaml:2:61: error: a `weight` is from 1");
+           "t.yaml:2:61: error: `weight` must be from 1");
   check_at("{ mixture: [] }", "t.yaml:2:32: error: a mixture is a list");
   check_at("{ histogram: [{ range: 5ms..9ms, weight: 1 }, { range: 1ms..2ms }] }",
-           "t.yaml:2:76: error: the ranges of a histogram ascend");
+           "t.yaml:2:76: error: the ranges of a histogram must ascend");
   check_at("{ histogram: [\n  { range: 1ms..2ms },\n  { range: 3ms..4ms, weight: 0 }] }",
-           "t.yaml:4:30: error: a `weight` is from 1");
-  check_at("{ log-normal: { median: 1ms, sigma: 11 } }", "t.yaml:2:57: error: `sigma` is a number");
-  check_at("{ pareto: { minimum: 1ms, shape: 0.001 } }", "t.yaml:2:54: error: `shape` is a number");
+           "t.yaml:4:30: error: `weight` must be from 1");
+  check_at("{ log-normal: { median: 1ms, sigma: 11 } }",
+           "t.yaml:2:57: error: `sigma` must be a number");
+  check_at("{ pareto: { minimum: 1ms, shape: 0.001 } }",
+           "t.yaml:2:54: error: `shape` must be a number");
   check_at("{ mixture: [{ weight: 1, latency: { exponential: 0s } }] }",
            "t.yaml:2:70: error: `mean` is from");
 }

@@ -178,19 +178,15 @@ TEST_CASE("merkle: passes that cannot be paced so are refused with the reason") 
       return spec.refuses(options, mechanism(name, std::move(params)).params);
     };
     CHECK(refusal({{"period", "1ms"}, {"concurrency", "4"}}).empty());
-    CHECK(refusal({{"period", "999us"}}) == "period is 0s for none, or 1ms and more");
-    CHECK(refusal({{"period", "0s"}, {"jitter", "1s"}}) ==
-          "jitter is added to each period, and there is none");
-    CHECK(refusal({{"period", "0s"}, {"visits", "2"}}) ==
-          "visits are those of a period, and there is none");
-    CHECK(refusal({{"visits", "-1"}}) == "visits is a number from 0, which is all, to 1000000");
+    CHECK(refusal({{"period", "999us"}}) == "period must be 0s (no passes) or at least 1ms");
+    CHECK(refusal({{"period", "0s"}, {"jitter", "1s"}}) == "jitter needs a period");
+    CHECK(refusal({{"period", "0s"}, {"visits", "2"}}) == "visits needs a period");
+    CHECK(refusal({{"visits", "-1"}}) == "visits must be from 0 (all partitions) to 1000000");
     CHECK(refusal({{"period", "0s"}}).empty());
     CHECK(refusal({{"period", "0s"}, {"on_return", "false"}}) ==
           "with on-return false and no period nothing is ever compared");
-    CHECK(refusal({{"concurrency", "5"}}) ==
-          "concurrency is a number from 1 to 4, fetch.in-flight");
-    CHECK(refusal({{"concurrency", "0"}}) ==
-          "concurrency is a number from 1 to 4, fetch.in-flight");
+    CHECK(refusal({{"concurrency", "5"}}) == "concurrency must be from 1 to 4, fetch.in-flight");
+    CHECK(refusal({{"concurrency", "0"}}) == "concurrency must be from 1 to 4, fetch.in-flight");
   }
 }
 

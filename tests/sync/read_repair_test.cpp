@@ -82,7 +82,7 @@ TEST_CASE("read-repair without versions makes no sense") {
   options.store.versions = VersionScheme::dvv;
   CHECK(spec.refuses(options, default_params(spec.params)).empty());
   CHECK(spec.refuses(options, mechanism("read-repair", {{"probability", "0%"}}).params) ==
-        "a probability of 0% repairs no read; leave the mechanism out");
+        "a probability of 0% repairs no read; remove the mechanism instead");
 }
 
 TEST_CASE("read-repair promises monotonic reads only where nothing gets in their way") {

@@ -126,7 +126,7 @@ test('it has no files and starts no programs', { skip }, () => {
     refusal({ text: 'extends: ../base.yaml' }),
     /alone.*did you mean .builtin:base.yaml/s,
   );
-  assert.match(refusal({ file: 'mine.yaml' }), /built-in scenarios alone/);
+  assert.match(refusal({ file: 'mine.yaml' }), /only the built-in scenarios/);
   assert.match(refusal({ changes: [['cluster.system.handler', 'true']] }), /unknown system/);
 });
 

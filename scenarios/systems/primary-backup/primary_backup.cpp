@@ -152,12 +152,12 @@ class PrimaryBackup final : public Replica {
 
 [[maybe_unused]] const bool registered = Systems::add(
     {.name = "primary-backup",
-     .help = "the lowest node that is alive takes the writes and copies them to the others",
+     .help = "the lowest live node accepts writes and copies them to the others",
      .params = {{.name = "acks",
                  .type = ParamType::integer,
                  .unit = "",
                  .fallback = "1",
-                 .help = "backups that must have a write before its client is told",
+                 .help = "number of backups that must have a write before it is acknowledged",
                  .choices = {}}},
      .make = &make_replica<PrimaryBackup>});
 

@@ -13,7 +13,7 @@ std::string question;
 
 // Without exceptions `new` would return null, and address 0 can be written here.
 void out_of_memory() {
-  std::fputs("it needs more than the 1 GiB of memory that the page allows\n", stderr);
+  std::fputs("the run needs more than the 1 GiB of memory that the page allows\n", stderr);
   std::abort();
 }
 

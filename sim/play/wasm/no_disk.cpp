@@ -17,7 +17,7 @@ std::string absolute_path(const std::string& path) {
 
 tl::expected<std::string, Unreadable> read_from_disk(const std::string& file, bool /*typed*/) {
   return tl::unexpected(
-      Unreadable{"cannot read `" + file + "`: the page has the built-in scenarios alone",
+      Unreadable{"cannot read `" + file + "`: the page has only the built-in scenarios",
                  hint_for_builtin(path_stem(file), false)});
 }
 

@@ -17,6 +17,8 @@
 namespace rejoin::sim {
 namespace {
 
+using Kind = Selector::Kind;
+
 MonotonicTime after(MonotonicTime time, Duration lasts) {
   return lasts > kForever - time ? kForever : time + lasts;
 }
@@ -47,8 +49,9 @@ class Checker {
   }
 
   void check_cluster() {
-    if (schedule_.cluster.nodes == 0) complain("a cluster has at least one node");
-    if (schedule_.cluster.founders > schedule_.cluster.nodes) complain("more founders than nodes");
+    if (schedule_.cluster.nodes == 0) complain("a cluster needs at least one node");
+    if (schedule_.cluster.founders > schedule_.cluster.nodes)
+      complain("there are more initial members (founders) than nodes");
     for (Complaint& each : system_->complaints()) out_.push_back(std::move(each));
     for (const std::string& name : schedule_.check) {
       const InvariantSpec* const spec = Invariants::find(name);
@@ -56,8 +59,8 @@ class Checker {
         complain("unknown invariant " + name);
       } else if (!is_shown(*spec)) {
         complain(
-            name + " judges what " + words_of(schedule_.cluster.system) + " does not show",
-            "an invariant that goes by what clients are told, by `claim`, or by what is stored");
+            name + " checks state that " + words_of(schedule_.cluster.system) + " does not expose",
+            "use an invariant that checks client histories, `claim` or stored data");
       }
     }
     for (const auto& [name, params] : schedule_.check_params) check_invariant(name, params);
@@ -77,7 +80,7 @@ class Checker {
   void check_invariant(const std::string& name, const Params& params) {
     const auto& chosen = schedule_.check;
     if (std::find(chosen.begin(), chosen.end(), name) == chosen.end()) {
-      return complain("parameters of " + name + ", which is not to be checked");
+      return complain("parameters of " + name + ", which is not checked");
     }
     const InvariantSpec* spec = Invariants::find(name);
     if (spec == nullptr) return;  // told above
@@ -90,9 +93,9 @@ class Checker {
       const auto given = params.all().find(called);
       const auto usual = defaults.all().find(called);
       if (given == params.all().end()) {
-        complain(name + " lacks its parameter " + called);
+        complain(name + " needs the parameter " + called);
       } else if (usual != defaults.all().end() && given->second.index() != usual->second.index()) {
-        complain("the parameter " + called + " of " + name + " is of another type");
+        complain("the parameter " + called + " of " + name + " has the wrong type");
       }
       unknown.erase(called);
     }
@@ -116,9 +119,10 @@ class Checker {
                            std::to_string(schedule_.cluster.clients) + " clients");
       }
       if (!operate->client.is_none() && operate->clients != 1) {
-        complain(step, "either one client is named, or several take turns");
+        complain(step, "name one client or set `clients`, not both");
       }
-      if (operate->direct && operate->via.is_none()) complain(step, "a direct read names its node");
+      if (operate->direct && operate->via.is_none())
+        complain(step, "a direct read needs a node (`via`)");
     } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
       if (auto problem = problem_of(*workload)) complain(step, *std::move(problem));
       if (workload->clients > schedule_.cluster.clients) {
@@ -133,7 +137,7 @@ class Checker {
         when.what == What::removed || when.what == What::joined || when.what == What::leader;
     for (const Selector& each : when.who) {
       if (each.kind == Selector::Kind::twin && of_members) {
-        complain(step, "a twin is no member of its own, and never leads its node's cluster");
+        complain(step, "a twin is not a separate member, and never leads its node's cluster");
       }
     }
     if (when.what != What::started && when.what != What::ended) return;
@@ -147,19 +151,20 @@ class Checker {
     if (fault == nullptr) return complain(step, "unknown fault " + inject.fault);
     for (const ParamSpec& spec : fault->params) {
       if (inject.params.has(spec.name)) continue;
-      return complain(step, inject.fault + " lacks its parameter " + std::string(spec.name));
+      return complain(step, inject.fault + " needs the parameter " + std::string(spec.name));
     }
     if (inject.lasts && !fault->ends) {
-      complain(step, inject.fault + " does not last: it has no end to be given a duration to",
-               "drop `for`");
+      complain(step, inject.fault + " is instantaneous, so it takes no duration", "remove `for`");
     }
     if (fault->needs_disk && names_client(*fault, inject.params)) {
       complain(step, inject.fault + " needs a disk, and clients have none",
-               "name nodes; `nodes` is all of them");
+               "name nodes, or use `nodes` for all of them");
     }
     if (fault->of_nodes && names_client(*fault, inject.params)) {
-      complain(step, inject.fault + " is for nodes: a client that stops forgets what it was to do",
-               "name nodes; `isolate` cuts a client off");
+      complain(step,
+               inject.fault +
+                   " applies only to nodes, because a stopped client would forget its operations",
+               "name nodes, or use `isolate` to cut a client off");
     }
     if (fault->problem == nullptr) return;
     if (auto problem = fault->problem(inject.params, schedule_)) complain(step, problem->says);
@@ -173,7 +178,8 @@ class Checker {
     if (inject == nullptr) {
       complain(of, "step " + step.label + " injects no fault that could end");
     } else if (fault != nullptr && !fault->ends) {
-      complain(of, inject->fault + " of step " + step.label + " does not last: it has no end");
+      complain(of, inject->fault + " of step " + step.label +
+                       " is instantaneous, so it cannot be ended");
     }
     return fault != nullptr && fault->ends;
   }
@@ -190,14 +196,14 @@ class Checker {
     const bool early =
         begins != nullptr && ends != nullptr ? ends->time <= begins->time : s < found->second;
     if (early && (begins == nullptr || ends != nullptr)) {
-      complain(step, "the fault of step " + end.label + " begins only after this ends it",
-               "end it later than it begins");
+      complain(step, "the fault of step " + end.label + " starts after this step, which ends it",
+               "end it after it starts");
     } else if (begins != nullptr && ends != nullptr && lasts &&
                ends->time > after(begins->time, *lasts)) {
       complain(step,
-               "the fault of step " + end.label + " is over by then: it lasts " + to_text(*lasts) +
-                   " from " + to_seconds_text(begins->time) + " on",
-               "end it earlier, or drop its `for`");
+               "the fault of step " + end.label + " has already ended: it lasts " +
+                   to_text(*lasts) + " from " + to_seconds_text(begins->time) + " on",
+               "end it earlier, or remove its `for`");
     }
   }
 
@@ -205,7 +211,6 @@ class Checker {
     for (const ParamSpec& spec : fault.params) {
       if (spec.type != ParamType::hosts) continue;
       for (const Selector& host : params.get<Selectors>(spec.name)) {
-        using Kind = Selector::Kind;
         if (host.kind == Kind::client || host.kind == Kind::clients || host.kind == Kind::all) {
           return true;
         }

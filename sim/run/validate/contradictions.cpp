@@ -16,6 +16,8 @@
 namespace rejoin::sim {
 namespace {
 
+using Kind = Selector::Kind;
+
 // ---- What goes together --------------------------------------------------------------------
 
 // The state that a fault which has struck has put a host in.
@@ -41,32 +43,34 @@ struct Meeting {
 
 using enum Outcome;
 constexpr std::array<Meeting, 26> kMeetings = {{
-    {In::dead, Hold::kills, contradicts, "a dead host cannot crash again"},
-    {In::dead, Hold::cycles, contradicts, "a dead host cannot crash again"},
-    {In::dead, Hold::stills, contradicts, "a dead host has nothing to pause"},
-    {In::dead, Hold::renews, contradicts, "this would start it before that is over"},
+    {In::dead, Hold::kills, contradicts, "you cannot crash a host that is already down"},
+    {In::dead, Hold::cycles, contradicts, "you cannot crash a host that is already down"},
+    {In::dead, Hold::stills, contradicts, "you cannot pause a host that is down"},
+    {In::dead, Hold::renews, contradicts, "this would start the host before that fault ends"},
     {In::dead, Hold::doubles, composes, "a restored backup"},
-    {In::dead_for_good, Hold::kills, contradicts, "a dead host cannot crash again"},
-    {In::dead_for_good, Hold::cycles, contradicts, "a dead host cannot crash again"},
-    {In::dead_for_good, Hold::stills, contradicts, "a dead host has nothing to pause"},
+    {In::dead_for_good, Hold::kills, contradicts, "you cannot crash a host that is already down"},
+    {In::dead_for_good, Hold::cycles, contradicts, "you cannot crash a host that is already down"},
+    {In::dead_for_good, Hold::stills, contradicts, "you cannot pause a host that is down"},
     {In::dead_for_good, Hold::renews, undoes, "that is how it comes back"},
     {In::dead_for_good, Hold::doubles, composes, "a restored backup"},
-    {In::cycling, Hold::kills, contradicts, "the loop would start it"},
-    {In::cycling, Hold::cycles, contradicts, "one loop would start what the other has killed"},
+    {In::cycling, Hold::kills, contradicts, "the loop would restart the host"},
+    {In::cycling, Hold::cycles, contradicts,
+     "one loop would start a host that the other has killed"},
     {In::cycling, Hold::stills, contradicts, "the loop would kill a paused process"},
-    {In::cycling, Hold::renews, contradicts, "this would start it while the loop keeps it dead"},
+    {In::cycling, Hold::renews, contradicts,
+     "this would start the host while the loop keeps it down"},
     {In::cycling, Hold::doubles, composes, "the second one is not in the loop"},
-    {In::still, Hold::kills, contradicts, "a paused process goes on afterwards, as it was"},
-    {In::still, Hold::cycles, contradicts, "a paused process goes on afterwards, as it was"},
+    {In::still, Hold::kills, contradicts, "a paused process must resume unchanged"},
+    {In::still, Hold::cycles, contradicts, "a paused process must resume unchanged"},
     {In::still, Hold::stills, composes, "it goes on when both are over"},
-    {In::still, Hold::renews, contradicts, "a paused process goes on afterwards, as it was"},
+    {In::still, Hold::renews, contradicts, "a paused process must resume unchanged"},
     {In::still, Hold::doubles, composes, "the second one does not stand still"},
     {In::doubled, Hold::kills, composes, "the first one dies"},
     {In::doubled, Hold::cycles, composes, "the first one dies again and again"},
     {In::doubled, Hold::stills, composes, "the first one stands still"},
     {In::doubled, Hold::renews, composes, "the first one starts anew"},
     {In::doubled, Hold::doubles, composes, "a third one"},
-    {In::set, Hold::sets, contradicts, "it has one setting at a time"},
+    {In::set, Hold::sets, contradicts, "a host has one such setting at a time"},
 }};
 
 const Meeting& meeting(In in, Hold strikes) {
@@ -165,7 +169,6 @@ class Search {
   }
 
   void add(const Selector& host, Reach& out) {
-    using Kind = Selector::Kind;
     switch (host.kind) {
       case Kind::node:
         out.some.insert(Address(host.node.value));
@@ -453,13 +456,13 @@ class Search {
     switch (in) {
       case In::dead:
       case In::dead_for_good:
-        return " is dead ";
+        return " is down ";
       case In::cycling:
-        return " dies again and again ";
+        return " is in a crash loop ";
       case In::still:
-        return " stands still ";
+        return " is paused ";
       case In::doubled:
-        return " has a double ";
+        return " has a twin ";
       case In::set:
         return " has its " + thing + " set ";
     }
@@ -475,17 +478,16 @@ class Search {
         second.from.is_known() ? " at " + at_text(second.from) : " (step " + step.label + ")";
     const std::string what =
         first.step == kNoStep
-            ? "the cluster: " + name + " is no founder, and dead until a step starts it"
+            ? "the cluster: " + name +
+                  " is not an initial member, and is down until a step starts it"
             : fault_of(first.step) + " of step " + schedule_.timeline[first.step].label + ": " +
                   name + says(both.in, thing) + span_of(first);
     found_.emplace(
         second.step,
-        Complaint{
-            .where = step.where,
-            .what = fault_of(second.step) + " of " + name + at + " contradicts " + what,
-            .allowed = std::string(both.why) +
-                       "; let one end before the other begins, strike different hosts, or say "
-                       "`may-miss: true`"});
+        Complaint{.where = step.where,
+                  .what = fault_of(second.step) + " of " + name + at + " contradicts " + what,
+                  .allowed = std::string(both.why) + "; end one before the other starts, target "
+                                                     "different hosts, or set `may-miss: true`"});
   }
 
   const Schedule& schedule_;

@@ -29,8 +29,8 @@ void add_gate(const Schedule& schedule, std::vector<std::string>& out) {
   });
   if (waits) return;
   out.emplace_back(
-      "`gate` has no effect: no mechanism of `sync` repairs a node that returns or gains a "
-      "partition, so it opens at once");
+      "`gate` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
+      "partition, so the gate opens at once");
 }
 
 // The delays are each for one rule.
@@ -38,8 +38,8 @@ void add_delays(const StoreOptions& store, std::vector<std::string>& out) {
   const StoreOptions usual;
   const auto add = [&](TombstoneRule rule, const char* key, bool changed, const char* name) {
     if (!changed || store.tombstones == rule) return;
-    out.push_back("`tombstones." + std::string(key) + "` is for rule " + name +
-                  ", and another rule is set");
+    out.push_back("`tombstones." + std::string(key) + "` applies to the rule " + name +
+                  ", but another rule is set");
   };
   add(TombstoneRule::grace, "grace", store.tombstone_grace != usual.tombstone_grace, "grace");
   add(TombstoneRule::after_repair, "repair-delay",
@@ -54,8 +54,8 @@ void add_tombstones(const Schedule& schedule, std::vector<std::string>& out) {
   if (store.tombstones == TombstoneRule::keep || store.tombstones == TombstoneRule::none) return;
   if (store.versions == VersionScheme::none) {
     out.emplace_back(
-        "`tombstones` are kept for ever: without `versions` nobody can tell a forgotten one from "
-        "one that never came");
+        "`tombstones` are kept forever: without `versions`, a collected tombstone cannot be "
+        "distinguished from one that never arrived");
     return;
   }
   // Who has only taken does not know what the other lacks.
@@ -64,8 +64,8 @@ void add_tombstones(const Schedule& schedule, std::vector<std::string>& out) {
   });
   if (store.tombstones != TombstoneRule::after_repair || gives) return;
   out.emplace_back(
-      "`tombstones` are kept for ever: rule after-repair waits for comparisons that give others "
-      "what they lack (direction both or push), and no mechanism of `sync` makes any");
+      "`tombstones` are kept forever: the rule after-repair waits for comparisons that push data "
+      "to peers (direction both or push), and no mechanism in `sync` makes any");
 }
 
 // What puts one value in place of another without knowing which is newer.
@@ -82,10 +82,10 @@ void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
     if (!merges) continue;
     if (schedule.node.store.versions == VersionScheme::none) {
       out.push_back("`" + each.name +
-                    "` merges by version, and there are none, so what it fetches replaces newer "
-                    "data, too: set `versions: timestamp`, or a better one");
+                    "` merges by version, but versions are off, so fetched data also replaces "
+                    "newer data: set `versions: timestamp` or a stronger scheme");
     } else if (copies) {
-      out.push_back("`hook-copy` overwrites what `" + each.name + "` has merged by version");
+      out.push_back("`hook-copy` overwrites data that `" + each.name + "` has merged by version");
     }
   }
 }
