@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=schema.json
-# T0 to T5: node-3 dies, is removed, misses 50 writes, returns and is read. The files of seed/ choose a strategy for it.
+# T0 to T5: node-3 dies, is removed, misses 50 writes, returns and is read. The files in seed/ each choose a
+# sync strategy for this timeline.
 format: 1
 seed: 1
 cluster: { nodes: 3, partitions: 64, replication: 3, placement: rendezvous }

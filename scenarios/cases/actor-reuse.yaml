@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 loses its data and keeps its Raft state, so that it is no new member, and counts its writes anew. Were it to count under the old name, its new writes would look as if others had seen them replaced long ago.
+# Node-2 loses its data but keeps its Raft state, so it stays the same member and counts its writes from 1
+# again. Under its old actor id, its new writes would look as if they had been replaced long ago.
 format: 1
 name: case-actor-reuse
 extends: base.yaml

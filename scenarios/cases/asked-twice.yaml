@@ -1,11 +1,14 @@
 # yaml-language-server: $schema=../schema.json
-# A client changes a setting of the cluster, and the leader dies with the change in the logs of the others, committed nowhere. The client asks again, and the next leader, which does not know yet what it holds, puts it into the log a second time. Only one of the two takes effect; and who was away longer returns without deposing anybody.
+# A client changes a cluster setting, and the leader dies with the change replicated but uncommitted. The
+# client retries, and the next leader, which has not applied its log yet, appends the change a second time.
+# Only one of the two entries takes effect. A node that was away for longer returns without deposing the
+# leader.
 format: 1
 name: case-asked-twice
 extends: base.yaml
-raft: { election: 1s..2s } # longer than a vote takes to be on a disk
+raft: { election: 1s..2s } # longer than it takes to sync a vote
 client: { try-timeout: 100ms, timeout: 15s }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # no member is removed for an outage
 timeline:
   - { label: slow, at: 5s, slow-disk: { target: nodes, factor: 1, extra: 500ms, file: raft }, for: 10s }
   - { label: change, set: { colour: blue }, background: true }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Shared settings: three nodes with three copies, quorums, and a death that is noticed in seconds.
+# Shared settings: three nodes with three copies, quorums, and failure detection within seconds.
 format: 1
 cluster: { nodes: 3, clients: 4, partitions: 16, replication: 3 }
 membership: { interval: 1s, timeout: 500ms, failures: 3, join-timeout: 1s }

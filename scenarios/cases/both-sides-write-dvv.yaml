@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Both sides of a partition write the same keys, and versions say that neither knew of the other. Both values are there in the end, on every replica.
+# Both sides of a partition write the same keys, and the versions mark the writes as concurrent. Every replica
+# ends with both values.
 format: 1
 name: case-both-sides-write-dvv
 extends: both-sides-write.yaml

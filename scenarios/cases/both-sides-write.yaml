@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Both sides of a partition write the same keys, each at one replica. One of the two values is given up, and in the end all replicas agree on which. Who only copies to the node that returns leaves the others without what it brings: replicas stay different.
+# Both sides of a partition write the same keys, each at one replica. One value is dropped, and all replicas
+# must agree on which. A mechanism that copies only to the returning node leaves the others without its
+# writes, so the replicas stay different.
 format: 1
 name: case-both-sides-write
 extends: base.yaml

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A client keeps the partition map and asks for it once in ten minutes: partitions move when node-4 joins and node-1 is
-# removed, the client is cut off meanwhile and is told nothing, and goes on by its old map. Owners that are none any
-# more coordinate, or send it on; nothing that was acknowledged is lost.
+# A client caches the partition map for ten minutes. While it is cut off, node-4 joins and node-1 is removed,
+# so it keeps using a stale map. Former owners coordinate its requests or redirect them, and no acknowledged
+# write is lost.
 format: 1
 cluster: { nodes: 4, founders: 3, clients: 2, replication: 2 }
 membership: { interval: 1s, timeout: 500ms }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# For three seconds a client and node-2, by way of which it writes, are an hour ahead. For an hour they cannot be deleted: each delete is acknowledged, and older than the value.
+# For three seconds, the clocks of a client and its coordinator, node-2, are an hour ahead. The keys written
+# then cannot be deleted for an hour: each delete is acknowledged, but is older than the value.
 format: 1
 name: case-clock-far-future
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# The wall clock of node-2 is set back by a minute. Until it has caught up, whatever is overwritten by way of it is acknowledged and lost.
+# Node-2's wall clock is set back by a minute. Until it catches up, overwrites through node-2 are acknowledged
+# and lost.
 format: 1
 name: case-clock-jump-back
 extends: base.yaml

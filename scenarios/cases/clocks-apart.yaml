@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Wall clocks are seconds apart. What is written by way of the fast one, and then, after its acknowledgement, by way of the slow one, is lost to the older write: no copy of data mends that.
+# Wall clocks are seconds apart. A key is written through the fast node and then, after the acknowledgement,
+# through the slow one. The later write loses to the earlier one, and no repair can fix that.
 format: 1
 name: case-clocks-apart
 extends: base.yaml

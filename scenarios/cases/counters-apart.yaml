@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Counters go up while node-3 is dead, and on both sides while it is cut off: there at the one copy that it has. In the end every copy counts each change once, and so does whoever reads. A copy that overwrites what is there forgets what node-3 counted alone.
+# Counters are incremented while node-3 is down, and on both sides while it is cut off. In the end, every copy
+# and every read counts each increment once. A copy that overwrites loses the increments that only node-3 had.
 format: 1
 name: case-counters-apart
 extends: base.yaml

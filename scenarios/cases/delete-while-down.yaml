@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down while half of the keys are deleted. What it brings back must not bring them back, not at itself nor at the others.
+# Half of the keys are deleted while node-3 is down. Its old data must not bring them back on any node.
 format: 1
 name: case-delete-while-down
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 copies everything on an empty disk that takes a second for each sync. At the very moment at which it counts as repaired the power of all nodes fails, and the disks of the others do not come back. What it had copied was on its disk.
+# Node-3 copies everything to an empty disk that takes a second for each sync. As soon as it counts as
+# repaired, all nodes lose power, and the other two lose their disks. Its copy must already be durable.
 format: 1
 name: case-durable-copied
 extends: base.yaml

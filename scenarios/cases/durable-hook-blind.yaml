@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# As in `durable-hook`, with a copy that only a hook begins: what was copied stays lost.
+# Like `durable-hook`, but only a hook starts a copy, so the copied data stays lost.
 format: 1
 name: case-durable-hook-blind
 extends: durable-hook.yaml

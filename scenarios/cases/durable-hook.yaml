@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies, and node-2 takes partitions over from it, on a disk that says that it has synced when it has not. The map has moved and the hook is done when the power of node-2 fails, and the copy is gone: the map is in a snapshot, so that no replay of the log fires the hook again.
+# Node-3 dies, and node-2 takes over its partitions on a disk that ignores syncs. After the hook has finished,
+# node-2 loses power and the copy with it. The map is in a snapshot by then, so no log replay fires the hook
+# again.
 format: 1
 name: case-durable-hook
 extends: base.yaml

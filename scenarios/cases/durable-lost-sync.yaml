@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns with an empty disk that says it has synced when it has not, and copies everything. Then the power fails, and the copy is gone. To everyone it was away for a moment and had counted as repaired: whoever copies on each return makes up for it.
+# Node-3 returns with an empty disk that ignores syncs, and copies everything. Then it loses power and the
+# copy with it. To the others it is a repaired node that was briefly away, so only a mechanism that copies on
+# every return restores it.
 format: 1
 name: case-durable-lost-sync
 extends: base.yaml

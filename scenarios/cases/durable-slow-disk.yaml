@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns with an empty disk that takes a second for each sync, and loses power in the middle of its copy, and again right after the first partition counts as repaired. What counts as repaired must be on its disk, and the rest must be copied anew.
+# Node-3 returns with an empty disk that takes a second for each sync. It loses power during its copy, and
+# again just after the first partition counts as repaired. Repaired partitions must be durable, and the rest
+# must be copied again.
 format: 1
 name: case-durable-slow-disk
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# The clock of node-1 stands still over a restart: it gives two writes one version. node-3 missed the first, node-2 the second. Replicas that compare cannot tell by versions which is newer; they agree all the same, because ties are broken by the request, and here that is the later one.
+# Node-1's clock is frozen across a restart, so it gives two writes the same version. node-3 misses the first
+# and node-2 the second. The replicas still agree, because the request id breaks the tie, here in favour of
+# the later write.
 format: 1
 name: case-equal-versions
 extends: base.yaml

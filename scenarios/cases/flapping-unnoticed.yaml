@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# The links of node-3 fail again and again, for less than it takes to be noticed: it is never removed, misses writes, and has no return to mend them after.
+# Node-3's links fail repeatedly, too briefly to be detected. It misses writes but is never removed, so no
+# return triggers a repair.
 format: 1
 name: case-flapping-unnoticed
 extends: base.yaml

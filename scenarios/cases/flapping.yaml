@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# The links of node-3 fail for about as long as it takes to be noticed, again and again: now it is removed, now it is back before that, having missed writes without anybody having noticed.
+# Node-3's links fail repeatedly for about the detection time. Sometimes it is removed, and sometimes it
+# returns first, having missed writes undetected.
 format: 1
 name: case-flapping
 extends: base.yaml

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Hints that are kept in memory die with their holders: both other nodes restart before node-3 is back.
+# Hints kept in memory are lost in a crash: both other nodes restart before node-3 returns.
 format: 1
 extends: hints-short-outage.yaml
 sync: { hinted-handoff: { durable: false } }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `hints-late-all-ack`, beside trees, and node-3 restarts once more after the delete: it compares with the other owners, counts as repaired, and then the late hint makes it serve what had been deleted before that.
+# Like `hints-late-all-ack`, with Merkle trees too. node-3 restarts again after the delete, compares with the
+# other owners and counts as repaired. Then the late hint makes it serve the deleted key.
 format: 1
 extends: hints-late-all-ack.yaml
 sync: [merkle: { period: 5s }, hinted-handoff]

@@ -1,8 +1,10 @@
 # yaml-language-server: $schema=../schema.json
-# A coordinator that owns nothing keeps a write for an owner that is down, and is cut off. The owner returns, the key is deleted, and every owner says that it holds the tombstone: by the rule all-ack it may be forgotten. But the one who keeps the hint is no owner, and nobody asks it: the late hint brings the key back.
+# A coordinator that is not an owner stores a hint for an owner that is down, and is then cut off. The owner
+# returns and the key is deleted. All owners acknowledge the tombstone, so the rule all-ack collects it
+# without asking the hint's holder. The late hint brings the key back.
 format: 1
-cluster: { nodes: 4, partitions: 1, replication: 3 } # node-1 is no owner
-membership: { failures: 1000 } # nobody is removed for an outage
+cluster: { nodes: 4, partitions: 1, replication: 3 } # node-1 is not an owner
+membership: { failures: 1000 } # no member is removed for an outage
 versions: timestamp
 tombstones: { rule: all-ack, ack-delay: 5s }
 sync: hinted-handoff

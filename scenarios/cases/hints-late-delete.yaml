@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 keeps a write for node-3 and is cut off. Meanwhile node-3 returns and the key is deleted without a trace (no tombstones). The late hint brings it back.
+# Node-1 stores a hint for node-3 and is cut off. Meanwhile node-3 returns, and the key is deleted without a
+# tombstone. The late hint brings it back.
 format: 1
 cluster: { nodes: 3, partitions: 8, replication: 3 }
 membership: { failures: 1000 }

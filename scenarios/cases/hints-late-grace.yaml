@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 keeps a write for node-3 and is cut off for longer than the grace. Meanwhile node-3 returns, the key is deleted, and the tombstones are forgotten. The late hint brings the key back to node-3.
+# Node-1 stores a hint for node-3 and is cut off for longer than the grace period. Meanwhile node-3 returns,
+# the key is deleted, and the tombstones are collected. The late hint brings the key back on node-3.
 format: 1
 extends: hints-late-delete.yaml
 tombstones: { rule: grace, grace: 10s }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `hints-late-grace`, within the grace: the late hint meets a tombstone, which is newer, and is delivered in vain.
+# Like `hints-late-grace`, but within the grace period: the tombstone is newer than the late hint, which has
+# no effect.
 format: 1
 extends: hints-late-grace.yaml
 tombstones: { rule: grace, grace: 1m }

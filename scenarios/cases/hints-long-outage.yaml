@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# An outage that is longer than the window: nothing more is kept for node-3, and it stays behind.
+# The outage is longer than the hint window. No further hints are stored for node-3, and it stays stale.
 format: 1
 extends: hints-short-outage.yaml
 sync: { hinted-handoff: { window: 10s } }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# As in `hints-coordinator-dies`, with hints in files: they outlive the processes of their holders.
+# Like `hints-coordinator-dies`, with hints in files, which survive the crashes.
 format: 1
 extends: hints-coordinator-dies.yaml
 sync: hinted-handoff

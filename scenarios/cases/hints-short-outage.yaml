@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses 20 overwrites and 10 deletes, and returns within the window: the coordinators bring it what it missed.
+# Node-3 misses 20 overwrites and 10 deletes, and returns within the hint window. The coordinators deliver the
+# missed writes.
 format: 1
 cluster: { nodes: 3, partitions: 8, replication: 3, clients: 2 }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # no member is removed for an outage
 versions: timestamp
 sync: hinted-handoff
 client: { write: quorum, read: quorum }

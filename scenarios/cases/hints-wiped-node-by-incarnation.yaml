@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# As in `hints-wiped-node`, with hints that are for one life of a node: the next one gets none.
+# Like `hints-wiped-node`, but hints are addressed to one incarnation of a node, so the next one gets none.
 format: 1
 extends: hints-wiped-node.yaml
 sync: { hinted-handoff: { keyed-by: incarnation } }

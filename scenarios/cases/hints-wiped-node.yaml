@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns with an empty disk: hints bring it what was written while it was away, and nothing of what it held before.
+# Node-3 returns with an empty disk. Hints restore the writes that it missed, but none of its earlier data.
 format: 1
 extends: hints-short-outage.yaml
-cluster: { rebalance-delay: 20s } # it is a member again before the map leaves it out
+cluster: { rebalance-delay: 20s } # it rejoins before the map drops it
 timeline:
   - { label: change, overwrite: { keys: key-1..key-10, clients: 2 } }
   - { label: back, restart: { target: node-3, wipe: true } }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A hook runs on who has the data already, because its role has changed and not what it owns: node-1 dies, and who was second is first. One of the sources has missed writes in a cut that nobody noticed. What it has must not replace what is newer: a copy that overwrites blindly loses acknowledged writes.
+# A hook runs on a node that already has the data, because its role changed: node-1 dies, and the second owner
+# becomes the primary. One source has missed writes in an undetected cut. A copy that overwrites blindly loses
+# those acknowledged writes.
 format: 1
 name: case-hooks-doubled
 extends: base.yaml

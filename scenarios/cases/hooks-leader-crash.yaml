@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies, and as soon as a hook has run for what it owned, the leader dies, too: a source of copies that are under way. Hooks that have run are not run again by the next leader.
+# Node-3 dies. As soon as a hook has run for its partitions, the leader dies too, while it is the source of
+# running copies. The next leader does not run those hooks again.
 format: 1
 name: case-hooks-leader-crash
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 joins a cluster that compacts its log at once: the map that makes it an owner comes to it in a snapshot, nothing changes there that it can see, and no hook fires. Somebody must see all the same that its copies were never made: a copy that only a hook begins never is.
+# Node-4 joins a cluster that compacts its log at once. The map that makes it an owner arrives in a snapshot,
+# so it sees no change and no hook fires. A mechanism that copies only in the hook never gives it the data.
 format: 1
 name: case-hooks-lost
 extends: base.yaml

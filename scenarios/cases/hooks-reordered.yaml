@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 joins, and its hook copies from all who owned its partitions. Node-3 has missed writes in a cut that nobody noticed, and what it sends comes last, over a slow link. Who merges copies in the order in which they arrive, each over the one before, has its old values in the end.
+# Node-4 joins, and its hook copies from all former owners. Node-3 has missed writes in an undetected cut, and
+# its copy arrives last over a slow link. If copies overwrite each other in order of arrival, node-4 ends with
+# the old values.
 format: 1
 name: case-hooks-reordered
 extends: base.yaml

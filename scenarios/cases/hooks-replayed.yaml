@@ -1,12 +1,14 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 has taken partitions over, and their keys were overwritten since. It restarts, replays its log, and the hooks of then fire again: from owners of then, who no longer own, and have old values. What they have must not replace what is newer: a copy that overwrites blindly takes node-4 back to it.
+# Node-4 has taken over partitions whose keys were overwritten since. It restarts and replays its log, so the
+# old hooks fire again and copy from former owners with old values. A copy that overwrites blindly reverts
+# node-4 to those values.
 format: 1
 name: case-hooks-replayed
 extends: base.yaml
 cluster: { nodes: 5, founders: 3, replication: 2 }
 timeline:
   - { label: grow-4, at: 5s, restart: node-4 }
-  - { label: grow-5, at: 10s, restart: node-5 } # by the log of a node the first change of the map fires no hooks
+  - { label: grow-5, at: 10s, restart: node-5 } # in a node's log, the first change of the map fires no hooks
   - { label: since, at: 20s, overwrite: { keys: key-1..key-40, level: all, clients: 4 } }
   - { label: again, at: 25s, restart: node-4 }
   - { label: replayed, when: { hook-fired: node-4 } }

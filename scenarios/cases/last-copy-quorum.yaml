@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `last-copy-wiped`, with quorums: nobody was told that what node-3 alone has is written, so it may forget it. Of what was acknowledged the others have copies on their disks before it wipes its own.
+# Like `last-copy-wiped`, with quorums. The writes that only node-3 has were never acknowledged, so it may
+# drop them. The others hold every acknowledged write durably before it wipes its copy.
 format: 1
 name: case-last-copy-quorum
 extends: last-copy-wiped.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off with writes in hand that nobody else has, and acknowledged them: one copy was enough. It missed what the others took meanwhile. When it is back it copies from all others, wipes what it had, and with it the last copies of what it alone had.
+# Node-3 is cut off and acknowledges writes at level one that no other node has, while it misses the others'
+# writes. On its return it copies from all others and wipes its own data, including the only copies of those
+# writes.
 format: 1
 name: case-last-copy-wiped
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# The leader dies right after it has committed a new map: whoever gained partitions by it may have been told by nobody. The next leader, or the node itself, must see to it.
+# The leader dies just after committing a new map, possibly before any new owner has been notified. The next
+# leader or the new owner itself must start the copy.
 format: 1
 name: case-leader-crash-before-hook
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Members die, move, lose their disks, are cut off and come back, one while another is away. In the end everyone has the same list of who there is, in which life and where.
+# Members crash, move, lose their disks, are cut off and return, with overlapping outages. In the end all
+# nodes agree on the members, their incarnations and their addresses.
 format: 1
 name: case-members-agree
 extends: base.yaml

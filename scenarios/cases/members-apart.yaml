@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off and stays so, and nobody is patient enough to give it up. Node-4 joins: node-3 goes on believing in the list of before.
+# Node-3 is cut off permanently, and the run does not exclude it from the checks. Node-4 joins, but node-3
+# keeps the old member list.
 format: 1
 name: case-members-apart
 extends: base.yaml

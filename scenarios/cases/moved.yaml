@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns with the same id at another address, after writes that it has missed.
+# Node-3 misses writes, and returns with the same id at a new address.
 format: 1
 name: case-moved
 extends: base.yaml

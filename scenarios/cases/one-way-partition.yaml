@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 hears everyone and nobody hears it. It is removed while it still takes writes from those who have not heard of that, and rejoins when it is heard again.
+# Node-3 can receive but not send. It is removed while it still accepts writes from nodes that do not know
+# that yet, and rejoins when the link recovers.
 format: 1
 name: case-one-way-partition
 extends: base.yaml

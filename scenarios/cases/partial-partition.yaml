@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Only the leader and one follower lose sight of each other: the leader takes it for dead, and the third node does not. Either misses writes before that is noticed, and only who compares without having been away finds what the one that stayed has missed.
+# Only the leader and one follower cannot reach each other. The leader considers the follower dead, and the
+# third node does not. Both miss writes before that is detected, and only a periodic comparison repairs the
+# one that stays a member.
 format: 1
 name: case-partial-partition
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 is to join three others that have 16 partitions, and is configured for 8, then for 17; node-3, which is a member, comes back configured for 32. Each halts as soon as it learns how many partitions there are, and the others go on. With 16 both join.
+# Node-4 tries to join a cluster with 16 partitions while configured for 8, then for 17. The member node-3
+# restarts configured for 32. Each halts as soon as it learns the real count, and the others continue. With
+# 16, both join.
 format: 1
 name: case-partition-count
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Client-1 waits for its write, which one of three copies has. Client-2 reads it by a quorum with that copy; client-3, who asks later, gets the old value from the other two. Quorums alone do not make reads linearizable: what a read returns must be at a quorum first.
+# Client-1's write is pending, and has reached one of three copies. Client-2 reads it from a quorum with that
+# copy; later, client-3 gets the old value from the other two. Quorums alone do not make reads linearizable: a
+# read must write its result to a quorum first.
 format: 1
 name: case-read-before-acknowledged
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A write is on node-1 alone. A quorum read by node-1 shows it, and the repair of the others takes a while; one by node-2 that comes before meets the two that lack it: newer, then older.
+# A write has reached only node-1. A quorum read through node-1 returns it, and starts a slow repair. Before
+# that finishes, a read through node-2 asks the other two replicas and returns the older value.
 format: 1
 cluster: { nodes: 3, partitions: 8, replication: 3 }
 membership: { failures: 1000 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `read-repair-async`, with blocking read repair: the first reader waits until a quorum holds what it is shown, so the second cannot see less.
+# Like `read-repair-async`, with blocking read repair. The first read waits until a quorum holds its result,
+# so the second cannot return an older value.
 format: 1
 extends: read-repair-async.yaml
 sync: read-repair

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Read repair of the coordinator's own copy alone: when node-3 coordinates, it mends itself in what it is asked for.
+# Read repair of only the coordinator's own copy: when node-3 coordinates a read, it repairs its copy of that
+# key.
 format: 1
 extends: read-repair-local.yaml
 timeline:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Read repair of the coordinator's own copy alone: node-1 reads what node-3 missed, and node-3 stays as it was.
+# Read repair of only the coordinator's own copy: node-1 coordinates reads of keys that node-3 missed, and
+# node-3 stays stale.
 format: 1
 extends: read-repair-what-is-read.yaml
 sync: { read-repair: { scope: local } }

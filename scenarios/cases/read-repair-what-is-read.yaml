@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses 20 overwrites and returns. Quorum reads of ten of the keys mend it in these, and the other ten stay old: read repair mends what is read.
+# Node-3 misses 20 overwrites and returns. Quorum reads repair ten of the keys. The other ten are never read,
+# and stay stale.
 format: 1
 cluster: { nodes: 3, partitions: 8, replication: 3 }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # no member is removed for an outage
 versions: timestamp
 sync: read-repair
 client: { write: quorum, read: quorum }

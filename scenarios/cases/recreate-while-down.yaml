@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down while keys are deleted and written anew. It holds what was there before the delete: it must end with what came after, and the tombstone between the two must not win.
+# While node-3 is down, keys are deleted and rewritten. It must end with the new values; neither its old
+# values nor the tombstones may win.
 format: 1
 name: case-recreate-while-down
 extends: base.yaml

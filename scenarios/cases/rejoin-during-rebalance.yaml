@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns while partitions are still moving because node-4 has died. It gains and regains partitions whose sources are themselves being filled.
+# Node-3 returns while partitions are still moving after node-4's death. It gains partitions whose sources are
+# themselves still being filled.
 format: 1
 name: case-rejoin-during-rebalance
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Client-1 writes key-1, and the answer is lost. Client-2 reads that value and writes another one, which is acknowledged. Then client-1 asks another coordinator, which dates the old value anew: it replaces the newer one.
+# Client-1 writes key-1, and the reply is lost. Client-2 reads that value and overwrites it. Then client-1
+# retries at another coordinator, which gives the old value a new timestamp, so it replaces the newer one.
 format: 1
 name: case-retry-dated-anew
 extends: base.yaml

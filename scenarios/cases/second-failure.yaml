@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies again in the middle of its sync, and returns once more. The half that it had copied must not pass for the whole.
+# Node-3 crashes again in the middle of its repair, and returns. The partial copy must not count as complete.
 format: 1
 name: case-second-failure
 extends: base.yaml

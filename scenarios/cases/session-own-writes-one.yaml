@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `session-own-writes`, with one copy to write and one to read: node-3 answers from its own, and the clients do not find what they have just been told is written.
+# Like `session-own-writes`, with reads and writes at level one. node-3 answers from its own copy, so clients
+# miss their own acknowledged writes.
 format: 1
 name: case-session-own-writes-one
 extends: session-own-writes.yaml

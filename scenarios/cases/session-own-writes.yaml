@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clients overwrite what they have written and read it back by way of other nodes, while node-3 is cut off for less than it takes to be noticed. Quorums meet: whoever asks two of three finds what two of three had.
+# Clients overwrite their keys and read them back through other nodes, while node-3 is cut off too briefly to
+# be detected. Quorums intersect, so every read sees the client's write.
 format: 1
 name: case-session-own-writes
 extends: base.yaml

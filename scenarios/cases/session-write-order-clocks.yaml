@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `session-write-order`, by the wall clocks alone: replicas refuse the later write of a session for its earlier one, and what it wrote in answer for what it had read. All of it is acknowledged, and lost.
+# Like `session-write-order`, with plain wall-clock timestamps. A session's later write loses to its earlier
+# one, and to values that it had read. These writes are acknowledged and lost.
 format: 1
 name: case-session-write-order-clocks
 extends: session-write-order.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A session writes a key at one copy on one side of a cut and again at one copy on the other, without versions. When the sides meet, replicas that differ fetch from each other whatever is there, and the session's earlier write takes the place of its later one, and what it had read that of its answer.
+# Without versions, a session writes a key at level one on each side of a cut. After healing, the replicas
+# fetch each other's values. The session's earlier write replaces its later one, and a value that it had read
+# replaces its overwrite.
 format: 1
 name: case-session-write-order-one
 extends: base.yaml

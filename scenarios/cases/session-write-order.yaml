@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Wall clocks are seconds apart, and clients write keys by way of the fast one and then of the slow one, and overwrite by way of the slow one what others wrote by way of the fast one and they have read. Hybrid clocks go on from what a client has met: its later write is newer everywhere.
+# Wall clocks are seconds apart. Clients write keys through the fast node and then the slow one, and use the
+# slow one to overwrite values that they have read. Hybrid logical clocks advance past every timestamp that a
+# client has seen, so its later write wins everywhere.
 format: 1
 name: case-session-write-order
 extends: base.yaml

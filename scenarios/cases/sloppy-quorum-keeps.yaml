@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
-# The three owners of all keys are cut off from the client. A sloppy quorum writes on: two other nodes keep the writes as hints, and give them to the owners when the network is whole again.
+# The client cannot reach the three owners of the keys. A sloppy quorum keeps writing: two other nodes store
+# the writes as hints, and deliver them when the network heals.
 format: 1
 cluster: { nodes: 5, partitions: 1, replication: 3 } # the owners are node-2, node-3 and node-4
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # no member is removed for an outage
 raft: { check-quorum: true }
 versions: timestamp
 sync: hinted-handoff

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `sloppy-quorum-keeps`, but the two that kept the writes as hints die for good before they have handed them over: what was acknowledged is lost, although no owner ever failed.
+# Like `sloppy-quorum-keeps`, but both holders of the hints fail permanently before delivering them.
+# Acknowledged writes are lost, although no owner failed.
 format: 1
 extends: sloppy-quorum-keeps.yaml
 timeline:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns, and one of the two that it copies from dies midway, for a second.
+# Node-3 returns, and one of its two sources is down for a second during the copy.
 format: 1
 name: case-source-dies
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 returns on an empty disk, and while it fills, node-3 returns having missed writes. The one source that is empty must not be taken for a cluster without data.
+# Node-2 returns on an empty disk. While it is being filled, node-3 returns after missing writes. It must not
+# conclude from the empty source that there is no data.
 format: 1
 name: case-source-empty
 extends: base.yaml

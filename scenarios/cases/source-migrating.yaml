@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-6 joins and takes partitions over while node-3 returns: its sources lose partitions in the middle of being asked for them.
+# Node-6 joins and takes over partitions while node-3 returns, so node-3's sources lose partitions during the
+# copy.
 format: 1
 name: case-source-migrating
 extends: base.yaml

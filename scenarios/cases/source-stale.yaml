@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 has missed writes in a cut that was too short to be noticed. Node-3, which has them, loses its disk: whom it copies from decides what it has, and what is left of them. Node-2 stays as it is unless somebody compares without a cause.
+# Node-2 has missed writes in an undetected cut. Node-3, which has them, loses its disk, so its choice of
+# source decides whether it gets them back. Only a periodic comparison repairs node-2.
 format: 1
 name: case-source-stale
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses overwrites in a cut that nobody notices, and answers reads from its own copy. How old its answers may be is how often replicas compare: all that happened before the last pass is there.
+# Node-3 misses overwrites in an undetected cut, and answers reads from its own copy. The period of
+# comparisons bounds its staleness: it has every write from before the last pass.
 format: 1
 name: case-staleness-bounded
 extends: base.yaml

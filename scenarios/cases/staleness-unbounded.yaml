@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `staleness-bounded`, without passes: node-3 compares only when it returns from somewhere, and as far as anybody knows it was never away. Its answers grow older without end.
+# Like `staleness-bounded`, without periodic passes. node-3 compares only on a return, and its outage was
+# never detected, so its staleness grows without bound.
 format: 1
 name: case-staleness-unbounded
 extends: staleness-bounded.yaml

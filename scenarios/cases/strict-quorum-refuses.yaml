@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A partition with a strict quorum: no write is acknowledged while the owners are away, and none that is acknowledged is lost.
+# A partition with a strict quorum: no write is acknowledged while the owners are unreachable, and no
+# acknowledged write is lost.
 format: 1
 extends: sloppy-quorum-keeps.yaml
 coordinator: { sloppy: false }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A long outage under the rule after-repair. However old a tombstone is, it waits until its holder has compared in both directions with every other owner; node-3 is one when it is back. Then all three forget the deletes, and nothing comes back.
+# A long outage under the rule after-repair. A tombstone of any age is kept until its holder has compared in
+# both directions with every other owner, including node-3 once it returns. Then all three collect the
+# tombstones, and no key comes back.
 format: 1
 name: case-tombstones-after-repair
 extends: tombstones-grace-above.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A long outage under the rule all-ack. The first owner of a partition offers its tombstones to the others, and drops them everywhere when each has said that it holds them; node-3 can say so only when it is back.
+# A long outage under the rule all-ack. A partition's first owner offers its tombstones to the others, and
+# collects them everywhere once all have acknowledged. node-3 can do that only after it returns.
 format: 1
 name: case-tombstones-all-ack
 extends: tombstones-after-repair.yaml

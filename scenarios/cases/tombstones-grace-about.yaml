@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down for a little longer than the grace. The tombstones win: the grace counts from the deletes, which came after the crash, and nodes look four times in a grace for what is old enough, so that the two that stayed still hold what node-3 compares with as it returns.
+# Node-3 is down for slightly longer than the grace period, and the tombstones still win. The period starts at
+# the deletes, which follow the crash, and nodes collect only four times per period. So the other two still
+# hold the tombstones when node-3 compares.
 format: 1
 name: case-tombstones-grace-about
 extends: tombstones-grace-below.yaml

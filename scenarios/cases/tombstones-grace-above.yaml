@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down for twice the grace. The others have forgotten that anything was deleted, and take what it brings for new: whoever compares in both directions spreads it. Who only fetches for node-3 leaves it with the values, alone.
+# Node-3 is down for twice the grace period. The others have collected the tombstones, so its old values look
+# new. A comparison in both directions spreads them; one that only pulls leaves them on node-3.
 format: 1
 name: case-tombstones-grace-above
 extends: tombstones-grace-below.yaml

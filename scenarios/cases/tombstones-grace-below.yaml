@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down for half of the grace while half of the keys are deleted. The tombstones are still there when it returns: it takes them, and all three forget them when they are old enough.
+# Node-3 is down for half of the grace period while half of the keys are deleted. It receives the tombstones
+# on its return, and all three nodes collect them when they expire.
 format: 1
 name: case-tombstones-grace-below
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies and another takes its place. Keys are deleted, and forgotten when all owners of today have met: node-3 was not asked. It comes back to what it had, as an owner again, and nobody knows that any of it was deleted.
+# Node-3 dies and is replaced. Keys are deleted, and the tombstones are collected once all current owners have
+# compared, without node-3. It returns as an owner with its old data, and no record of the deletes is left.
 format: 1
 name: case-tombstones-orphans
 cluster: { nodes: 5, clients: 4, partitions: 16, replication: 3 }

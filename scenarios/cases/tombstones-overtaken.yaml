@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 has lost its data and asks for it, and what node-2 answers is eight seconds on its way. Keys that are in it are deleted meanwhile, every owner says that it holds the tombstones, and two seconds later all forget them: then the answer arrives. The delay of a rule is for that: with one of 16s nothing comes back.
+# Node-3 has lost its data and requests a copy, and node-2's reply takes eight seconds. Meanwhile some of its
+# keys are deleted, all owners acknowledge the tombstones, and two seconds later they are collected. Then the
+# reply arrives. The rule's delay exists for this case: with 16s, no key comes back.
 format: 1
 name: case-tombstones-overtaken
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A second process with the id of node-3 starts on an empty disk while the first is alive, and takes its place. The first learns that its life is over and halts.
+# A second process with node-3's id starts on an empty disk while the first is running, and replaces it. The
+# first learns that it is superseded, and halts.
 format: 1
 name: case-twins
 extends: base.yaml

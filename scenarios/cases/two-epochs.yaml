@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Replicas compare their trees all the time over a slow network, and the map changes again and again between a question and its answer.
+# Replicas continuously compare their trees over a slow network, and the map often changes between a request
+# and its reply.
 format: 1
 name: case-two-epochs
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off from the others and asked all the same: what needs a majority gets no answer there, and says so.
+# Clients send requests to node-3 while it is cut off. Operations that need a majority fail there, and are
+# reported as unanswered.
 format: 1
 name: case-unanswered
 client: { write: quorum, read: quorum }

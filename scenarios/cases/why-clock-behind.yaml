@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# The wall clock of node-2 is 3 s behind. What it stamps arrives everywhere, and loses to the older value.
+# Node-2's wall clock is 3 s behind. Its write reaches every replica, and loses to the older value.
 format: 1
 name: why-clock-behind
 versions: timestamp

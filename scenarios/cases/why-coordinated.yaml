@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Only node-1 has the new value, and dies. The two that are left are a majority, and neither knows it: one was cut off, one was down.
+# Only node-1 has the new value, and it dies. The remaining two are a majority, but both missed the write: one
+# was cut off, and one was down.
 format: 1
 name: why-coordinated
 versions: timestamp

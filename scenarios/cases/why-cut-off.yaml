@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off while key-1 is overwritten. The message that had the new value for it was lost on the cut network.
+# Node-3 is cut off while key-1 is overwritten, so the message with the new value is dropped.
 format: 1
 name: why-cut-off
 versions: timestamp

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# The datagram that had the new value for node-3 is lost. One copy was enough for the client, and nobody looks after the others.
+# The datagram with the new value for node-3 is lost. One copy was enough for the client, and nothing repairs
+# the others.
 format: 1
 name: why-lost-message
 versions: timestamp

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# The disk of node-3 is slow. It has received the new value and dies before the disk has it.
+# Node-3 has a slow disk. It receives the new value, and crashes before syncing it.
 format: 1
 name: why-not-synced
 versions: timestamp

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down while it is removed, and starts again with the identity and the data that it had. It answers before it has joined anew.
+# Node-3 is removed while it is down, and restarts with its old identity and data. It serves a read before it
+# has rejoined.
 format: 1
 name: why-old-identity
 versions: timestamp

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off for so long that the others remove it. What is written then is sent to nobody but the members.
+# Node-3 is cut off for long enough to be removed. Later writes go only to members.
 format: 1
 name: why-removed
 versions: timestamp

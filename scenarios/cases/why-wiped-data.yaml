@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 loses its data and keeps its identity. Hints bring back what a node has missed, and it had missed nothing.
+# Node-3 loses its data and keeps its identity. Hints restore only missed writes, and it missed none.
 format: 1
 name: why-wiped-data
 versions: timestamp

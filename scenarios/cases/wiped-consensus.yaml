@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 keeps its data and loses its identity and its Raft log: it joins as another incarnation, with data from before its absence.
+# Node-3 keeps its data and loses its identity and Raft log. It joins as a new incarnation with stale data.
 format: 1
 name: case-wiped-consensus
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 loses its data and keeps its identity and its Raft log: to everyone it looks as if it had been away for a second.
+# Node-3 loses its data and keeps its identity and Raft log. To the others, this looks like an outage of one
+# second.
 format: 1
 name: case-wiped-data
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns with the same id and an empty disk. It is another incarnation, and holds nothing until it has copied everything.
+# Node-3 returns with the same id and an empty disk. It is a new incarnation, and has no data until it has
+# copied everything.
 format: 1
 name: case-wiped-disk
 extends: base.yaml

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# T0 to T5 with sets under load: elements of a small domain come and go, evenly in time and over the keys, while node-3
-# is away. Reads first: what a client takes out of a set is what it has seen there.
+# T0 to T5 with sets under load. While node-3 is away, clients add and remove elements of a small domain,
+# evenly over time and keys. They read first, so they remove only elements that they have seen.
 format: 1
 extends: ../base.yaml
 cluster: { clients: 2 }

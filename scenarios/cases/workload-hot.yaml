@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# T0 to T5 under load, closed loop: each of four clients begins its next operation when it has thought about the last
-# answer. Nine of ten go to a tenth of the keys. Reads and writes by quorums are linearizable all through it.
+# T0 to T5 under a closed-loop load. Each of four clients starts its next operation after a think time, and
+# 90% of operations go to 10% of the keys. Quorum reads and writes stay linearizable throughout.
 format: 1
 extends: ../base.yaml
 cluster: { clients: 4 }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# T0 to T5 under load, open loop: clients go on at 40 operations a second, most of them on a few keys, while node-3
-# dies, is removed, and returns. They do not slow down with the cluster: operations queue while their client is busy.
+# T0 to T5 under an open-loop load of 40 operations a second, mostly on a few keys, while node-3 dies, is
+# removed and returns. The load does not slow down with the cluster: operations queue while their client is
+# busy.
 format: 1
 extends: ../base.yaml
 cluster: { clients: 4 }

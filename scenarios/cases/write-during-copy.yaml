@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clients write at the new owner while its data is still under way, and then the older copy lands. The newer write must stay.
+# Clients write to a new owner while its data is still being copied, and then the older copy arrives. The
+# newer write must survive.
 format: 1
 name: case-write-during-copy
 extends: base.yaml

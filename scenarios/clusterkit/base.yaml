@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
-# ClusterKit as it behaves, in its own setting: node-1 founds the cluster and the others join through it, 16 partitions, three copies, health checks switched on, copying in the partition-change hook. A node that dies is a process that is killed, 0.4 s after a check.
+# ClusterKit's behaviour in its own setup: node-1 starts the cluster and the others join through it. There are
+# 16 partitions with three copies, health checks are on, and data is copied in the partition-change hook. To
+# fail a node, its process is killed 0.4 s after a check.
 format: 1
 seed: 1
 profile: clusterkit
 cluster: { nodes: 3, founders: 1, partitions: 16, replication: 3 }
-membership: { detector: heartbeat } # off unless it is asked for
+membership: { detector: heartbeat } # off by default
 network: { latency: { exponential: 1ms, floor: 0.2ms } }
 versions: none
 sync: hook-copy

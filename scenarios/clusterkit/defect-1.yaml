@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 1: three copies on three nodes. With two nodes left the rebalance refuses, the map never changes, and no hook ever runs: node-3 returns and stays stale.
+# Defect 1: three copies on three nodes. With two nodes left, the rebalance is rejected, so the map never
+# changes and no hook runs. node-3 returns and stays stale.
 format: 1
 extends: base.yaml
 timeline:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 10: the hook overwrites what is there. Of each partition that returns to node-3, it copies from all old owners, blindly, while clients go on writing.
+# Defect 10: the hook overwrites existing data. node-3 blindly copies each returning partition from all old
+# owners while clients keep writing.
 format: 1
 extends: base.yaml
 cluster: { partitions: 64, replication: 2 }

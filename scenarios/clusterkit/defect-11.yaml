@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 11: the store of ClusterKit's examples is in memory, so a process that is killed loses all of it, and no hook fills it again.
+# Defect 11: ClusterKit's examples keep their store in memory, so a killed process loses all its data, and no
+# hook restores it.
 format: 1
 extends: base.yaml
 timeline:

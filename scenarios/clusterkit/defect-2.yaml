@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 2: defect 1 spreads. While node-3 is away, the map still names it, so the healthy node-2 answers its checks with 503, and the leader removes it after three; node-3 returns too late to save it, and goes the same way. Of three nodes one crashed, and one is left.
+# Defect 2: defect 1 spreads. While node-3 is away the map still names it, so the healthy node-2 answers its
+# health checks with 503, and the leader removes it after three. node-3 returns too late to prevent that, and
+# is removed for the same reason. One crash leaves one node of three.
 format: 1
 extends: base.yaml
 timeline:

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 3: two copies, 64 partitions, from three nodes to two. A replica that is promoted is skipped as a source: in the 22 partitions whose primary died, the hook runs without a source for the promoted replica and for the new one, so the 22 new owners copy from nobody and one copy is left.
+# Defect 3: two copies and 64 partitions, going from three nodes to two. A promoted replica is skipped as a
+# source. In the 22 partitions whose primary died, the hook has no source for either replica, so the 22 new
+# owners copy nothing and one copy is left.
 format: 1
 extends: base.yaml
 cluster: { partitions: 64, replication: 2 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 4: an outage of 6 s, shorter than detection. Nobody noticed, the map is the same, no hook runs, and node-3 lacks what was written meanwhile.
+# Defect 4: an outage of 6 s is too short to be detected. The map stays the same, no hook runs, and node-3
+# lacks the writes that it missed.
 format: 1
 extends: base.yaml
 timeline:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 5: node-3 is cut off from the others for 25 s and removed. When the network is whole again it runs on, outside of the cluster: nothing makes it join, and who asks it gets its old data.
+# Defect 5: node-3 is cut off for 25 s and removed. After the network heals it keeps running outside the
+# cluster. Nothing makes it rejoin, and it serves its old data.
 format: 1
 extends: base.yaml
 cluster: { nodes: 4 }

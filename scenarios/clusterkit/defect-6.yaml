@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 6: the leader dies within the 2 s between the removal of node-3 and the rebalance. Who leads next does not look: the map goes on naming node-3, and 30 of 64 partitions have one owner left.
+# Defect 6: the leader dies in the 2 s between the removal of node-3 and the rebalance. The next leader does
+# not check the map, which still names node-3, and 30 of 64 partitions have one owner left.
 format: 1
 extends: base.yaml
 cluster: { nodes: 4, partitions: 64, replication: 2 }

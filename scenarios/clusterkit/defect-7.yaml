@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Defect 7: node-3 is cut off and campaigns alone, which raises its term each time. Out there that harms nobody, for the others ignore who is no member. But when it is started again and added, its first answer carries that term, and the leader steps down.
+# Defect 7: node-3 is cut off and starts elections alone, raising its term each time. This is harmless at
+# first, because the others ignore non-members. But once it is restarted and added, its first reply carries
+# that term, and the leader steps down.
 format: 1
 extends: base.yaml
 cluster: { nodes: 4 }

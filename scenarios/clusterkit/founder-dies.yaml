@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# The node that founded the cluster dies, which also leads it, and starts again by the same command. That names no address to join at, so it is never a member again. The others had counted its failures themselves, and the new leader removes it at the third.
+# The node that started the cluster, which is also the leader, dies and restarts with the same command. That
+# command names no address to join, so the node never becomes a member again. The others have counted its
+# failed checks, and the new leader removes it at the third.
 format: 1
 extends: base.yaml
 cluster: { partitions: 64, replication: 2 }

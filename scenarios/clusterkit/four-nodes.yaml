@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Four nodes and three copies: a rebalance is possible with three left, a source is left for each new copy, and nothing is lost. ClusterKit wants one node more than copies.
+# Four nodes and three copies: three nodes can still rebalance, each new copy has a source, and nothing is
+# lost. ClusterKit needs one node more than it has copies.
 format: 1
 extends: base.yaml
 cluster: { nodes: 4 }

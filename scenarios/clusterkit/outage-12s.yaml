@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# An outage of 12 s ends before detection, and costs the cluster two nodes all the same. By then Raft's leader pauses for so long between two attempts that node-3 is without a map when it is checked next, and answers with 503: it is removed. So the map names a node that is no member, and node-2 answers with 503, too.
+# An outage of 12 s ends before it is detected, but still costs the cluster two nodes. The Raft leader has
+# backed off so far that node-3 has no map at its next health check, answers 503 and is removed. The map then
+# names a non-member, so node-2 answers 503 too.
 format: 1
 extends: base.yaml
 timeline:

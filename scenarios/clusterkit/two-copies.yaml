@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Two copies, 64 partitions: here the hooks do run, when node-3 is removed and when it returns. It copies what it lacks, and 2 s after its return it has key-125.
+# With two copies and 64 partitions the hooks do run, both when node-3 is removed and when it returns. It
+# copies the missing data, and has key-125 two seconds after its return.
 format: 1
 extends: base.yaml
 cluster: { partitions: 64, replication: 2 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Shared settings: three nodes with three copies, a death that is noticed in seconds, and clients
-# that write and read at quorum.
+# Shared settings: three nodes with three copies, failure detection within seconds, and quorum reads and
+# writes.
 format: 1
 cluster: { nodes: 3, clients: 4, partitions: 16, replication: 3 }
 membership: { interval: 1s, timeout: 500ms, failures: 3, join-timeout: 1s }

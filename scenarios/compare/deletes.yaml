@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Keys are deleted while a node that holds them is away: under which strategy do they come back?
+# Keys are deleted while a node that holds them is away. Under which strategies do they come back?
 
 # rejoin compare scenarios/compare/deletes.yaml --sync none,hook-copy,rejoin-sync,merkle,hinted-handoff+merkle --vary timeline.back.after=10s,60s,300s
 format: 1

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# From which share of changed keys on is a full copy cheaper than a comparison?
+# At what share of changed keys does a full copy become cheaper than a comparison?
 
 # rejoin compare scenarios/compare/divergence.yaml --sync rejoin-sync,merkle,digest-list --vary timeline.missed.overwrite.keys=key-1..key-5,key-1..key-50,key-1..key-150,key-1..key-500
 format: 1

@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../schema.json
-# A node comes and goes every few seconds under load: does its repair ever end, and what is copied in vain?
+# A node crashes and restarts every few seconds under load. Does its repair ever finish, and how much copying
+# is wasted?
 
 # rejoin compare scenarios/compare/flapping.yaml --sync none,hook-copy,rejoin-sync,merkle,hinted-handoff+merkle --vary timeline.flaps.crash-loop.up=1s,5s,20s
 format: 1
 extends: base.yaml
-# Repairs are throttled, one partition after the other on a slow way: they take some two seconds, more than the shortest
-# time that the node is up.
+# Repairs run one partition at a time over a slow link. They take about two seconds, which is longer than the
+# node's shortest uptime.
 network: { latency-by-purpose: { repair: 20ms } }
 fetch: { in-flight: 1 }
 timeline:

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../schema.json
-# Nine reads in ten ask for twenty keys when a node returns: who repairs first what is asked for?
+# When a node returns, 90% of reads go to twenty keys. Which strategy repairs those keys first?
 
 # rejoin compare scenarios/compare/hot-keys.yaml --sync none,rejoin-sync,merkle,read-repair,read-repair+merkle --vary timeline.asked.workload.popularity.hot.share=10%,50%,90%
 format: 1
 extends: base.yaml
-# Repairs are throttled, one partition after the other on a slow way: they take seconds, so that their order counts.
+# Repairs run one partition at a time over a slow link. They take seconds, so their order matters.
 cluster: { partitions: 64 }
 network: { latency-by-purpose: { repair: 20ms } }
 fetch: { in-flight: 1 }
-client: { read: one } # a quorum would hide what one replica lacks
+client: { read: one } # a quorum read would hide a stale replica
 timeline:
   - { label: down, at: 20s, crash: node-3 }
   - { label: missed, when: { removed: node-3 }, overwrite: { keys: key-1..key-200, clients: 4 } }

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../schema.json
-# A node misses 50 of 200 keys and returns: what does it cost to bring it back, and what does it answer meanwhile?
+# A node misses 50 of 200 keys and returns. What does its repair cost, and what does it serve in the meantime?
 
 # rejoin compare scenarios/compare/rejoin.yaml --sync none,hook-copy,rejoin-sync,merkle,hinted-handoff+merkle --vary gate=open,fence
 format: 1
 extends: base.yaml
 timeline:
-  # It misses half of them in a restart that is over before anyone takes it for dead: hints are kept, and no hook runs.
+  # It misses half of them during an undetected restart: hints are stored, and no hook runs.
   - { label: blip, at: 30s, crash: node-3, for: 2s }
   - { label: unnoticed, overwrite: { keys: key-1..key-25, clients: 4 } }
   - { label: up, when: { ended: blip }, read: { keys: key-1..key-25, via: node-3, direct: true, every: 10ms } }
-  # The others it misses after it was removed: nobody keeps hints for it, and a hook runs when it is a member again.
+  # It misses the rest after its removal: no hints are stored, and a hook runs when it rejoins.
   - { label: down, after: 10s, crash: node-3 }
   - { label: missed, when: { removed: node-3 }, overwrite: { keys: key-26..key-50, clients: 4 } }
   - { label: back, after: 10s, restart: node-3 }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Copies in three regions: what do repairs of a node cost where a round trip takes 80 ms?
+# Copies are in three regions. What does a repair cost when a round trip takes 80 ms?
 
 # rejoin compare scenarios/compare/wan.yaml --sync none,hook-copy,rejoin-sync,merkle,digest-list --vary network.latency=1ms,40ms,100ms
 format: 1

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# A node returns with an empty disk: what does it take until it holds everything again?
+# A node returns with an empty disk. What does it cost to restore all its data?
 
 # rejoin compare scenarios/compare/wiped.yaml --sync none,hook-copy,rejoin-sync,merkle,digest-list --vary timeline.back.restart.wipe=false,true
 format: 1

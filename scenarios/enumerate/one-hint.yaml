@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# While the owner of a key is cut off, another node takes a write as a hint: does the write survive, wherever a node crashes?
-# rejoin enumerate one-hint --from write --crashes 1
+# While the owner of a key is cut off, another node accepts a write as a hint. Does the write survive a crash
+# at any point?
+#   rejoin enumerate one-hint --from write --crashes 1
 format: 1
 name: one-hint
 cluster: { nodes: 3, partitions: 1, replication: 1 }
@@ -12,5 +13,5 @@ client: { write: one, read: one }
 timeline:
   - { label: apart, at: 1s, partition: [[node-3], [others]], for: 400ms }
   - { label: write, write: { keys: key-1, via: node-1 } }
-limits: { settle-quiet: 8s } # a hint that was lost on the way is sent again after 5s
+limits: { settle-quiet: 8s } # a lost hint is resent after 5s
 check: [acknowledged-writes-survive]

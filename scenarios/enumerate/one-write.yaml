@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# One write that a single replica acknowledges: does it survive, wherever a node crashes?
-# rejoin enumerate one-write --from write --faults 2
+# A single replica acknowledges one write. Does it survive a crash at any point?
+#   rejoin enumerate one-write --from write --faults 2
 format: 1
 name: one-write
 cluster: { nodes: 2, partitions: 1, replication: 2 }

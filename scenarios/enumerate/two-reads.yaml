@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A write has reached one replica, and a client reads it twice with a quorum: can the second read be older, whichever message is late?
-# rejoin enumerate two-reads --from first --reorders 2 --depth 2
+# A write has reached one replica, and a client reads it twice at quorum. Can a late message make the second
+# read older than the first?
+#   rejoin enumerate two-reads --from first --reorders 2 --depth 2
 format: 1
 name: two-reads
 cluster: { nodes: 3, clients: 2, partitions: 1, replication: 3 }

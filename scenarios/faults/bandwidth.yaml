@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Bandwidth: the links of the leader carry 128 bytes a second. Heartbeats queue behind each other, come ever later, and the others elect another.
+# Bandwidth: the leader's links carry 128 bytes a second. Heartbeats queue up and arrive later and later,
+# until the others elect a new leader.
 format: 1
 name: fault-bandwidth
 extends: base.yaml

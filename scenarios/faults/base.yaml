@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Shared settings: three nodes that sync on rejoin, ten keys, and a fault to come.
+# Shared settings: three nodes that sync on rejoin, and ten keys. Each file adds a fault.
 format: 1
 cluster: { nodes: 3, partitions: 64, replication: 3 }
 versions: timestamp

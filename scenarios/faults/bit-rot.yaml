@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Bit rot: eight bits of node-2's Raft log and snapshot flip. When it restarts it finds that what it had synced does not read, so it cannot know what it voted: it halts, and is removed. On an empty disk it comes back as another life and copies everything.
+# Bit rot: eight bits of node-2's Raft log and snapshot flip. On restart its synced data fails the checksum,
+# so it cannot know how it voted. It halts and is removed. On an empty disk it returns as a new incarnation
+# and copies everything.
 format: 1
 name: fault-bit-rot
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Bridge: four nodes in two halves that meet in the leader alone. It still has its majority, so nothing is removed and nobody else is elected; only what node-2 writes does not reach the other half.
+# Bridge: four nodes split into two halves that share only the leader. The leader keeps its majority, so there
+# is no removal and no election. But writes through node-2 do not reach the other half.
 format: 1
 name: fault-bridge
 extends: base.yaml

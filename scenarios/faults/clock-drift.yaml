@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clock drift: the wall clock of node-2 loses a tenth of its time. Fifteen seconds later it is 1.5 s behind, and what it writes over newer writes is acknowledged, and lost.
+# Clock drift: node-2's wall clock runs 10% slow. After fifteen seconds it is 1.5 s behind, so its overwrites
+# are acknowledged and then lost to earlier writes.
 format: 1
 name: fault-clock-drift
 extends: base.yaml

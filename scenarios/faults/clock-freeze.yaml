@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clock freeze: the wall clock of node-2 stands still. What it writes later carries the time at which it stopped: it is acknowledged, and lost to what others wrote meanwhile.
+# Clock freeze: node-2's wall clock stops. Its later writes carry that old time, so they are acknowledged and
+# then lost to other nodes' writes.
 format: 1
 name: fault-clock-freeze
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clock offset: the wall clock of node-2 is an hour behind. With timestamps as versions its writes are older than those that they follow: they are acknowledged, and lost.
+# Clock offset: node-2's wall clock is an hour behind. With timestamps as versions, its writes look older than
+# those that they replace, so they are acknowledged and lost.
 format: 1
 name: fault-clock-offset
 extends: base.yaml

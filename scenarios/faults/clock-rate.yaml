@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clock rate: time on the leader runs at a twentieth of its pace. Its heartbeats come later than the followers wait, so they elect another; timers, not wall clocks, keep a leader.
+# Clock rate: the leader's clocks run at a twentieth of normal speed. Its heartbeats miss the election
+# timeout, so the followers elect a new leader. Leadership depends on timers, not on wall clocks.
 format: 1
 name: fault-clock-rate
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clock step: a time daemon sets the wall clock of node-2 back by an hour. Its writes are older than those that they follow from then on: they are acknowledged, and lost.
+# Clock step: a time daemon sets node-2's wall clock back by an hour. Its writes then look older than those
+# that they replace, so they are acknowledged and lost.
 format: 1
 name: fault-clock-step
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clog: what the leader sends and is sent is held for a second, then comes all at once. The others have elected another by then, and the flood of old heartbeats does not depose it.
+# Clog: messages to and from the leader are held for a second, then arrive at once. By then the others have a
+# new leader, and the burst of old heartbeats does not depose it.
 format: 1
 name: fault-clog
 extends: base.yaml

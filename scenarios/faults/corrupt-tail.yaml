@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Corrupt tail: a power cut leaves garbage at the end of node-2's files. Those that are replaced whole cannot be torn by a crash, so the node halts at its start and says which file it is, and comes back on an empty disk.
+# Corrupt tail: a power loss leaves garbage at the end of node-2's files. A crash cannot tear files that are
+# replaced atomically, so the node halts on startup and names the file. It returns on an empty disk.
 format: 1
 name: fault-corrupt-tail
 extends: base.yaml

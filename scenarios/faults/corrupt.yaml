@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Corrupt: a bit is flipped in a tenth of all datagrams. Receivers find out by the checksum of each frame, and refuse it.
+# Corrupt: one bit is flipped in 10% of datagrams. Receivers detect this by the frame's checksum, and reject
+# it.
 format: 1
 name: fault-corrupt
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Crash at a boundary: node-1 loses power after it has sent a write to one of the two other replicas. It restarts a second later and repairs what it lost.
+# Crash at a boundary: node-1 loses power after sending a write to one of the two other replicas. It restarts
+# a second later and repairs the lost data.
 format: 1
 name: fault-crash-at
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Crash loop: node-2 dies every three seconds for half a minute. Each time it comes back as who it was, before its checks have failed three times, and repairs what it may have missed.
+# Crash loop: node-2 dies every three seconds for half a minute. Each time it returns as the same incarnation,
+# before three health checks have failed, and repairs any missed writes.
 format: 1
 name: fault-crash-loop
 extends: base.yaml

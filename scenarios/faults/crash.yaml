@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Crash: a process is killed. Its checks fail three times, the leader removes it, and its partitions go on with two copies.
+# Crash: a process is killed. After three failed health checks the leader removes it, and its partitions
+# continue with two copies.
 format: 1
 name: fault-crash
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Cut: one direction of one link fails. The leader, node-1, no longer reaches node-3, which hears everyone else: node-3 is removed, and cannot depose the leader.
+# Cut: one direction of one link fails. The leader, node-1, cannot reach node-3, which still hears all other
+# nodes. node-3 is removed, and cannot depose the leader.
 format: 1
 name: fault-cut
 extends: base.yaml

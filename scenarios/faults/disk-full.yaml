@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Disk full: the first write that has no room fails, and node-2 halts rather than go on with a disk of which it does not know what it holds. With room again it restarts on what it had.
+# Disk full: the first write without space fails. node-2 halts, because it no longer knows the contents of its
+# disk. Once there is space, it restarts with its data.
 format: 1
 name: fault-disk-full
 extends: base.yaml

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Duplicate: half of all datagrams arrive twice. Nothing is applied twice, and no election is won by one vote that came twice.
+# Duplicate: half of all datagrams arrive twice. Nothing is applied twice, and no vote is counted twice.
 format: 1
 name: fault-duplicate
 extends: base.yaml

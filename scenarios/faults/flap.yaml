@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Flap: the links of the leader are down for half of every two seconds. Leadership moves at the first failure and stays away from it.
+# Flap: the leader's links are down for one second in every two. Leadership moves at the first failure and
+# does not return.
 format: 1
 name: fault-flap
 extends: base.yaml

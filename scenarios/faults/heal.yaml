@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Heal: a partition that ends before anyone is removed leaves no trace but the lost messages.
+# Heal: a partition that ends before any member is removed has no effect except lost messages.
 format: 1
 name: fault-heal
 extends: base.yaml

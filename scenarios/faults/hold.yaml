@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Hold: a write waits at the door of node-3 while later messages go first. The other two acknowledge it, so a direct read of node-3 is stale until the write is let in.
+# Hold: a write to node-3 is delayed while later messages overtake it. The other two nodes acknowledge it, so
+# a direct read of node-3 is stale until it arrives.
 format: 1
 name: fault-hold
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# I/O error: a sync of node-2 fails. Nobody knows what is on the disk then, and to try again would only find clean pages, so the node halts. It restarts, rewrites what it reads, and goes on.
+# I/O error: a sync fails on node-2. The contents of the disk are now unknown, and a retry would find only
+# clean pages, so the node halts. It restarts, rewrites the data that it reads, and continues.
 format: 1
 name: fault-io-error
 extends: base.yaml

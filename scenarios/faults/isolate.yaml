@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Isolate: the leader is cut off from everyone, alive. The others elect another within a second; back again, it follows.
+# Isolate: the leader is cut off from all hosts but keeps running. The others elect a new leader within a
+# second, and the old one returns as a follower.
 format: 1
 name: fault-isolate
 extends: base.yaml

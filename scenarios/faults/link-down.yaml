@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Link down: the only link to node-3's site fails. It is removed, finds out when the link is up again, and rejoins.
+# Link down: the only link to node-3's site fails. The node is removed, learns of that when the link recovers,
+# and rejoins.
 format: 1
 name: fault-link-down
 extends: base.yaml

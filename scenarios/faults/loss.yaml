@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Loss: a fifth of all datagrams is lost. Clients, Raft and repairs send again; nothing acknowledged is lost.
+# Loss: 20% of datagrams are lost. Clients, Raft and repairs retry, and no acknowledged write is lost.
 format: 1
 name: fault-loss
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Lost sync: node-2's disk says that the store is synced, and a power cut shows that it was not. Nothing on the disk tells, so the node starts with less than it acknowledged; with nobody to repair it (sync: none), it answers NOT FOUND.
+# Lost sync: node-2's disk acknowledges syncs of the store without writing, and then loses power. The loss is
+# undetectable, so the node starts with less than it acknowledged. With no repair (sync: none), it answers NOT
+# FOUND.
 format: 1
 name: fault-lost-sync
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Misdirected read: node-2 restarts, and its disk answers with bytes of other files. It tells them from its own, and halts. Nothing on the disk is wrong: when reads are right again it restarts with all that it had.
+# Misdirected read: node-2 restarts, and its disk returns bytes from other files. The node detects that and
+# halts. The stored data is intact, so once reads are correct again it restarts with all its data.
 format: 1
 name: fault-misdirected-read
 extends: base.yaml

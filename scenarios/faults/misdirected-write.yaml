@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Misdirected write: what node-2 writes for its store goes over older bytes of other files, and is missing in its own place. Nobody notices until it restarts: a frame knows its file and its place, so it halts instead of serving what it reads, and comes back on an empty disk.
+# Misdirected write: node-2's writes to its store land on older bytes of other files. This goes unnoticed
+# until it restarts. Each frame records its file and offset, so the node halts instead of serving the data,
+# and returns on an empty disk.
 format: 1
 name: fault-misdirected-write
 extends: base.yaml

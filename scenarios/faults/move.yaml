@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Move: node-2 starts again at another address. It announces itself, the leader changes its address in the configuration and in the member list, and whoever looked for it where it was asks the others: nobody is removed.
+# Move: node-2 restarts at a new address and announces it. The leader updates the configuration and the member
+# list, and hosts that try the old address ask the other nodes. No member is removed.
 format: 1
 name: fault-move
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# MTU: datagrams above 40 bytes vanish silently: health checks and votes pass, and data does not. All seems well, and writes that need another node time out.
+# MTU: datagrams above 40 bytes are dropped silently. Health checks and votes get through, but data does not.
+# The cluster looks healthy, while writes that need another node time out.
 format: 1
 name: fault-mtu
 extends: base.yaml

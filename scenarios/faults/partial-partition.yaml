@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Partial partition: node-1, which leads, and node-3 lose sight of each other, and node-2 sees both. Who leads stays: node-2 would not vote for another. But the leader's checks fail, and it removes a node that is well.
+# Partial partition: the leader, node-1, and node-3 cannot reach each other, but node-2 reaches both. The
+# leader stays, because node-2 will not vote for another. But its health checks fail, so it removes a healthy
+# node.
 format: 1
 name: fault-partial-partition
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Partition: node-3 is cut off from the others, alive. It is removed, finds out when the partition heals, and rejoins.
+# Partition: node-3 is cut off from the others but keeps running. It is removed, learns of that when the
+# partition heals, and rejoins.
 format: 1
 name: fault-partition
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Pause: node-2 stands still for half a minute, as in a long garbage collection. It is removed while nothing is wrong with it; awake again, it hears so and rejoins.
+# Pause: node-2 freezes for half a minute, as in a long garbage collection, and is removed. When it resumes,
+# it learns of that and rejoins.
 format: 1
 name: fault-pause
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Random partition: each link between nodes is cut with a probability of 40%, for ten seconds. Nothing acknowledged is lost.
+# Random partition: for ten seconds, each link between nodes is cut with a probability of 40%. No acknowledged
+# write is lost.
 format: 1
 name: fault-random-partition
 extends: base.yaml

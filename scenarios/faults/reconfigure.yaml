@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Reconfigure: node-2 is restarted with a configuration for 32 partitions, where the cluster has 64. It halts before it takes part in anything, and is removed; with the cluster's number it comes back and copies what is its own.
+# Reconfigure: node-2 restarts with 32 partitions configured, while the cluster has 64. It halts before doing
+# any work, and is removed. With the correct count it returns and copies its partitions.
 format: 1
 name: fault-reconfigure
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Reorder: most of what the leader sends is held back by up to a second, and overtaken. Old heartbeats that come late depose nobody.
+# Reorder: most of the leader's messages are delayed by up to a second, and overtaken. Late heartbeats depose
+# no leader.
 format: 1
 name: fault-reorder
 extends: base.yaml

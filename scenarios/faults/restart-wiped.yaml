@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Restart on an empty disk: power-cycled, the node has forgotten its identity, its votes and its data; it joins through its seeds as a new incarnation and copies everything.
+# Restart on an empty disk: the node has lost its identity, votes and data. It joins through its seeds as a
+# new incarnation and copies everything.
 format: 1
 name: fault-restart-wiped
 extends: base.yaml

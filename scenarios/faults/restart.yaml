@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Restart: a crashed node starts again with what it had synced, is admitted under a new incarnation, and catches up.
+# Restart: a crashed node starts with its synced data, is admitted as a new incarnation, and catches up.
 format: 1
 name: fault-restart
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Ring: of five nodes each sees its two neighbours alone. The leader and its neighbours are three of five: the cluster goes on, and who does not hear the leader cannot depose it.
+# Ring: each of five nodes reaches only its two neighbours. The leader and its neighbours are a majority, so
+# the cluster continues, and the two nodes that do not hear the leader cannot depose it.
 format: 1
 name: fault-ring
 extends: base.yaml

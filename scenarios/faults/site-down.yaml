@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Site down: a region loses its power, with both of its zones. Its nodes are removed, start again with what they had synced, and rejoin.
+# Site down: a region with two zones loses power. Its nodes are removed, restart with their synced data, and
+# rejoin.
 format: 1
 name: fault-site-down
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Site down, by its network alone: nothing goes in or out of a region for eight seconds, too short for its nodes to be removed. The others go on without it.
+# Site isolated: no traffic enters or leaves a region for eight seconds, which is too short for its nodes to
+# be removed. The other regions continue without it.
 format: 1
 name: fault-site-isolated
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Slow CPU: the leader takes 100 ms for each event. Its heartbeats come late, it is deposed, and writes go on without it.
+# Slow CPU: the leader takes 100 ms for each event. Its heartbeats are late, it is deposed, and writes
+# continue without it.
 format: 1
 name: fault-slow-cpu
 extends: base.yaml

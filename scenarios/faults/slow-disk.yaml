@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Slow disk: each sync of node-2's store takes 15 seconds, longer than a client waits. Writes at a quorum go on without it; one that needs every copy is given up, and so is its client's session. When the disk is itself again, everyone agrees.
+# Slow disk: each sync of node-2's store takes 15 seconds, longer than the client timeout. Quorum writes
+# succeed without it. A write that needs every copy times out, which retires its client's session. The
+# replicas converge once the disk recovers.
 format: 1
 name: fault-slow-disk
 extends: base.yaml

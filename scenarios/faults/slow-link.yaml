@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Slow link: what the leader sends takes a second longer, one way. Its followers stop hearing it in time, elect another, and nothing is lost.
+# Slow link: the leader's outgoing messages take a second longer. Its followers time out and elect a new
+# leader, and nothing is lost.
 format: 1
 name: fault-slow-link
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Torn write: a power cut tears what node-2 had not synced into sectors, the last of them garbage. The node tells that from what was synced, cuts it, says so, and has lost nothing that it promised.
+# Torn write: a power loss keeps arbitrary sectors of node-2's unsynced data, the last one with garbage. The
+# node detects the torn tail, truncates it and reports that. No acknowledged data is lost.
 format: 1
 name: fault-torn-write
 extends: base.yaml

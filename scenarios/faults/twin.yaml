@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Twin: a second machine with node-2's id starts on an empty disk. The leader cannot tell it from a node-2 that lost its disk: it is given the next incarnation, and the first node-2 learns that its life is over and halts. Two never vote as one.
+# Twin: a second machine with node-2's id starts on an empty disk. To the leader it looks like node-2 after
+# losing its disk, so it gets the next incarnation. The first node-2 learns that it is superseded and halts.
+# The two never vote under one identity.
 format: 1
 name: fault-twin
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Upgrade: node after node is restarted with software that reads and speaks a newer wire format. It speaks the old one to whoever has not shown that it reads the new one, so nobody is removed, and writes go on.
+# Upgrade: the nodes restart one by one with a newer wire format. Each uses the old format with peers that
+# have not shown support for the new one, so no member is removed and writes continue.
 format: 1
 name: fault-upgrade
 extends: base.yaml
@@ -10,4 +11,4 @@ timeline:
   - { label: rested, when: { quiet: 3s }, read: { keys: key-1..key-60, level: quorum }, expect: value }
 check: [acknowledged-writes-survive, no-duplicate-nodes, one-map-an-epoch, raft-election-safety, raft-leader-exists, raft-state-machine-safety, replicas-converge]
 expect:
-  metrics: { members-removed: { equals: 0 }, repairs-started: { at-least: 192 } } # each of three, of 64 partitions
+  metrics: { members-removed: { equals: 0 }, repairs-started: { at-least: 192 } } # three nodes with 64 partitions each

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Weather: in a third of all seconds a link is rough, and loses half of its datagrams. Losses come in bursts; nothing acknowledged is lost.
+# Bursts: in a third of all seconds, a link loses half of its datagrams. No acknowledged write is lost.
 format: 1
 name: fault-weather
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Wall clocks are off, jump back and run fast or slow, while processes die and return within moments, and everyone writes by way of the same node: is what it writes after its return newer than what it wrote before? For `rejoin fuzz`, with versions that go on from the newest one met.
+# Wall clocks are offset, jump back and drift, while processes crash and restart quickly and all clients write
+# through one node. Are its writes after a restart newer than those before? For `rejoin fuzz`, with versions
+# that advance past the newest one seen.
 format: 1
 name: clocks
 cluster: { nodes: 3, clients: 4, partitions: 4, replication: 3 }

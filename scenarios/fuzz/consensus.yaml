@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Logs that are compacted every few entries, leaders that are toppled again and again, consensus messages that come late, members that come and go, and at times no power anywhere: does a server keep what it has promised, and apply what was committed? For `rejoin fuzz`: each seed draws other faults and other settings of Raft.
+# Logs are compacted every few entries, leaders are deposed repeatedly, consensus messages are late, members
+# come and go, and sometimes all nodes lose power. Does each server keep its votes and entries, and apply all
+# committed ones? For `rejoin fuzz`: each seed draws different faults and Raft settings.
 format: 1
 name: consensus
 cluster: { nodes: 5, founders: { pick: [3, 4, 5] }, clients: 3, partitions: { pick: [4, 4, 4, 400] }, replication: 3 }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Everyone reads and writes the same few keys by way of whoever answers, while reads repair what they find, slowly, and nodes are cut off, die and come back: does anyone who saw a value see less later, or miss what was acknowledged? For `rejoin fuzz`, under read repair.
+# All clients read and write a few keys through any node, with slow read repair, while nodes are cut off,
+# crash and return. Does a read ever go back in time, or miss an acknowledged write? For `rejoin fuzz`, with
+# read repair.
 format: 1
 name: contention
 cluster: { nodes: 3, clients: { pick: [3, 5] }, partitions: 2, replication: 3 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Nodes die, are cut off and come back while clients count up and down: does every increment count, and once? For `rejoin fuzz`: each seed draws other faults.
+# Nodes crash, are cut off and return while clients count up and down. Does every increment count exactly
+# once? For `rejoin fuzz`: each seed draws different faults.
 format: 1
 name: counters
 cluster: { nodes: 3, clients: 3, partitions: 8, replication: 3 }

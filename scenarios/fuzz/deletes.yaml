@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Keys are deleted, and some written anew, while nodes die, are cut off and come back with what they had: does anything that was deleted come back? For `rejoin fuzz`, under each mechanism and rule of tombstones.
+# Keys are deleted, and some rewritten, while nodes crash, are cut off and return with their old data. Does a
+# deleted key come back? For `rejoin fuzz`, with each mechanism and tombstone rule.
 format: 1
 name: deletes
 cluster: { nodes: 3, clients: 3, partitions: 8, replication: 3 }

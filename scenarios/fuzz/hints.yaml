@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Nothing but hints: links fail one way, connections break with all that they held, and nobody dies. Does every owner get every write in the end? For `rejoin fuzz`: each seed draws other cuts.
+# Hints are the only repair. Links fail in one direction and connections lose their data, but no node crashes.
+# Does every owner eventually get every write? For `rejoin fuzz`: each seed draws different cuts.
 format: 1
 name: hints
 cluster: { nodes: { pick: [3, 5] }, clients: 4, partitions: 8, replication: 3 }

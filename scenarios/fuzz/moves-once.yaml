@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As `moves`, for mechanisms that repair what moved and what returns once, and nothing later: nobody comes by who would make up for a repair that lacked something.
+# Like `moves`, for mechanisms that repair only once, after a move or a return. No later pass hides an
+# incomplete repair.
 format: 1
 extends: moves.yaml
 name: moves-once

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Partitions move while everyone reads them: repairs are slow, and leaders die as they hand out a new map. Does anyone answer for what it has not got yet? For `rejoin fuzz`, under each mechanism, with gates and without.
+# Partitions move while clients read them. Repairs are slow, and leaders crash while they publish a new map.
+# Does a node serve a partition before it has the data? For `rejoin fuzz`, with each mechanism, with and
+# without gates.
 format: 1
 name: moves
 cluster: { nodes: 5, clients: 4, partitions: { pick: [4, 8, 16] }, replication: 3 }

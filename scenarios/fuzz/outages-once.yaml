@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As `outages`, for mechanisms that repair who returns once, and nothing later: nobody comes by who would make up for a write that was acknowledged too early.
+# Like `outages`, for mechanisms that repair only once, after a return. No later pass hides a write that was
+# acknowledged too early.
 format: 1
 extends: outages.yaml
 name: outages-once

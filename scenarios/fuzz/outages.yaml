@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Everyone loses power at once, again and again, while clients write: is what was acknowledged on a disk? Disks are slow and tear what they were writing, and nodes write their data anew every few records. For `rejoin fuzz`, under each mechanism.
+# All nodes lose power at once, repeatedly, while clients write. Is every acknowledged write on a disk? Disks
+# are slow and tear writes, and nodes write a snapshot every few records. For `rejoin fuzz`, with each
+# mechanism.
 format: 1
 name: outages
 cluster: { nodes: 3, clients: 4, partitions: 4, replication: 3 }

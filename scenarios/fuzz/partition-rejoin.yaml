@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Nodes die, are cut off and come back while clients write, overwrite, delete and read: does anyone who is back serve what is old? For `rejoin fuzz`: each seed draws other faults.
+# Nodes crash, are cut off and return while clients write, overwrite, delete and read. Does a returning node
+# serve stale data? For `rejoin fuzz`: each seed draws different faults.
 format: 1
 name: partition-rejoin
 cluster: { nodes: 3, clients: 3, partitions: 8, replication: 3 }

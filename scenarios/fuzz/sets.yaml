@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Nodes die, are cut off and come back while clients add to sets and discard: is what was added and not discarded there? For `rejoin fuzz`: each seed draws other faults.
+# Nodes crash, are cut off and return while clients add and discard set elements. Is every element present
+# that was added and not discarded? For `rejoin fuzz`: each seed draws different faults.
 format: 1
 name: sets
 cluster: { nodes: 3, clients: 3, partitions: 8, replication: 3 }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Clients fight for a few keys, with versions that keep what was written at the same time beside each other: is each write that somebody has read replaced by the next one, and nothing else? Nobody asks twice: a write that two replicas date is two versions. For `rejoin fuzz`.
+# Clients contend for a few keys, and concurrent writes are kept as siblings. Does each write replace exactly
+# the values that its client had read? Clients do not retry, because a write that two replicas version becomes
+# two versions. For `rejoin fuzz`.
 format: 1
 name: siblings
 extends: contention.yaml

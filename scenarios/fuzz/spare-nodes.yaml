@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Five nodes, three copies of each key: whoever dies loses its partitions to others, gets some back when it returns, and keeps on its disk what is no longer its own. Does anyone bring back what was deleted? Not while whoever has yet to repair what it gained is not asked. For `rejoin fuzz`, under each mechanism.
+# Five nodes with three copies of each key. A failed node loses its partitions, gets some back when it
+# returns, and keeps the others on its disk. Deleted keys must not come back, as long as no node serves a
+# gained partition before repairing it. For `rejoin fuzz`, with each mechanism.
 format: 1
 name: spare-nodes
 cluster: { nodes: 5, clients: 3, partitions: 16, replication: 3 }

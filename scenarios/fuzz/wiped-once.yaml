@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As `wiped`, for mechanisms that repair who returns once, and nothing later: nobody comes by who would make up for a repair that lacked something.
+# Like `wiped`, for mechanisms that repair only once, after a return. No later pass hides an incomplete
+# repair.
 format: 1
 extends: wiped.yaml
 name: wiped-once

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# One node comes back, and another loses its disk before the first has caught up: one copy is left that has everything. Repairs are slow, and everyone reads meanwhile. Does anyone answer for what it has not got yet, or take a disk that is new for one that knows? For `rejoin fuzz`, under each mechanism.
+# One node returns, and another loses its disk before the first has caught up, which leaves one complete copy.
+# Repairs are slow, and clients keep reading. Does a node serve data before it is repaired, or trust an empty
+# disk as a source? For `rejoin fuzz`, with each mechanism.
 format: 1
 name: wiped
 cluster: { nodes: 3, clients: 4, partitions: { pick: [2, 8] }, replication: 3 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Shared settings: three nodes that sync on rejoin and notice a death in seconds, and clients that write and read before, while and after a nemesis strikes.
+# Shared settings: three nodes that sync on rejoin and detect failures within seconds, and clients that write
+# and read before, during and after the nemesis.
 format: 1
 cluster: { nodes: 3, clients: 4, partitions: 16, replication: 3 }
 membership: { interval: 1s, timeout: 500ms, failures: 3, join-timeout: 2s, join-backoff: 250ms, join-backoff-max: 2s }
@@ -23,5 +24,5 @@ timeline:
 nemesis: { preset: all, from: 3s, until: 58s }
 limits: { settle: 60s, settle-quiet: 4s }
 check: [applied-exactly-once, no-duplicate-nodes, one-map-an-epoch, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-leader-exists, no-under-replicated-partitions, raft-acknowledged-entries-survive, raft-followers-catch-up]
-# Whether a seed deposes a leader or makes a client ask twice is its own choice.
+# Only some seeds depose a leader or make a client retry.
 expect: { vacuous: [applied-exactly-once, raft-leader-completeness] }

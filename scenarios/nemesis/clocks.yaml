@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis of one class: clocks are off, drift, jump, stop and run at other rates. Each key is written once: where keys are overwritten, timestamps promise nothing when clocks disagree.
+# A bounded nemesis of clock faults: offsets, drift, jumps, freezes and rate errors. Each key is written once,
+# because timestamps cannot order overwrites when clocks disagree.
 format: 1
 extends: base.yaml
 timeline:

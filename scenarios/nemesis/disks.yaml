@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis of one class: disks slow down, fill, fail, lie, rot and tear what they write.
+# A bounded nemesis of disk faults: slow, full and failing disks, lost syncs, bit rot and torn writes.
 format: 1
 extends: base.yaml
 nemesis: { preset: disks }

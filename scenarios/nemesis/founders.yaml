@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against founders: from the first moment on they crash, are cut off and lose their disks, while clients write each key once. Whoever missed a key copies it: does any founder take itself for one that has nothing to repair?
+# A bounded nemesis against the initial members. From the start they crash, are cut off and lose their disks,
+# while clients write each key once. Does an initial member ever skip a repair that it needs?
 format: 1
 name: nemesis-founders
 cluster: { nodes: 3, clients: 3, partitions: 8, replication: 3 }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis of one class: links lose, double, reorder, hold back and cut.
+# A bounded nemesis of network faults: loss, duplication, reordering, delays and cuts.
 format: 1
 extends: base.yaml
 nemesis: { preset: network }

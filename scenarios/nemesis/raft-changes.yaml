@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Against changes of the configuration: again and again whoever leads is cut off for about an election and comes back, on links where some messages come late, so that old and new leaders remove and add voters at once. What follows when two configurations part is left to other files: two leaders of one term are what is looked for here.
+# A nemesis against configuration changes. The leader is repeatedly cut off for about one election, and some
+# messages are late, so old and new leaders change the voters concurrently. This file looks only for two
+# leaders in one term; others cover the later effects of diverging configurations.
 format: 1
 name: nemesis-raft-changes
 cluster: { nodes: 4, clients: 1, partitions: 1, replication: 4 }

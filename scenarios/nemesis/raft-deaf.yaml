@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis before and beside one cut that stays: whoever leads when it strikes is heard by all and hears nobody, and has to make way for a leader that can commit.
+# A bounded nemesis around one permanent cut. The leader at that moment can send but not receive, and must
+# give way to a leader that can commit.
 format: 1
 name: nemesis-raft-deaf
 cluster: { nodes: 3, clients: 1, partitions: 1, replication: 3 }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A partial partition that stays, amid a mild nemesis: node-1, node-2 and node-3 see each other, node-4 sees node-2 alone, and node-5 node-3. Three of five are a majority, and whoever they choose has to be left to lead.
+# A permanent partial partition with a mild nemesis. node-1, node-2 and node-3 reach each other, node-4
+# reaches only node-2, and node-5 only node-3. The first three are a majority, and their leader must not be
+# disrupted.
 format: 1
 name: nemesis-raft-partial
 cluster: { nodes: 5, clients: 1, partitions: 1, replication: 3 }

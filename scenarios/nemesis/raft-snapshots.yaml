@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against snapshots: every few entries stand in one, and nothing stays in the log behind it. Followers that were away are given the whole state on links that lose and delay, so that a part of it may come once more when they have gone on.
+# A bounded nemesis against snapshots. One is taken every few entries, and no log is kept behind it. Returning
+# followers receive the whole state over lossy, slow links, so an old chunk may arrive after they have moved
+# on.
 format: 1
 name: nemesis-raft-snapshots
 cluster: { nodes: 3, clients: 2, partitions: 4, replication: 3 }

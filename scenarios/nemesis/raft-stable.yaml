@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis of partitions that last for many elections and heal: whoever was cut off meanwhile may not depose a leader that has a majority. Five nodes with slow disks take settings through the log.
+# A bounded nemesis of partitions that last for many election timeouts and then heal. A returning node must
+# not depose a leader that has a majority. Five nodes with slow disks commit settings through the log.
 format: 1
 name: nemesis-raft-stable
 cluster: { nodes: 5, clients: 4, partitions: 4, replication: 5 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against commits: on links where half of all messages come late or not at all, leaders change faster than they replicate, so that logs hold entries of many terms that nobody committed.
+# A bounded nemesis against commits. Half of all messages are late or lost, and leaders change faster than
+# they replicate, so logs hold uncommitted entries of many terms.
 format: 1
 name: nemesis-raft-terms
 cluster: { nodes: 3, clients: 1, partitions: 1, replication: 3 }

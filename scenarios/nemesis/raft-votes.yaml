@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against votes: on slow links and disks two of three nodes stand for election at nearly the same time, again and again, while the third crashes and restarts faster than it syncs.
+# A bounded nemesis against votes. On slow links and disks, two of three nodes repeatedly start elections at
+# nearly the same time, while the third crashes and restarts faster than it syncs.
 format: 1
 name: nemesis-raft-votes
 cluster: { nodes: 3, clients: 1, partitions: 1, replication: 3 }

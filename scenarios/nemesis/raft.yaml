@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against consensus: five nodes with slow disks take setting after setting through the log from clients who soon ask again, while whoever leads is killed or cut off, and others fall behind, restart and come back.
+# A bounded nemesis against consensus. Five nodes with slow disks commit a stream of settings from clients
+# that retry quickly. The leader is killed or cut off, and other nodes fall behind, restart and return.
 format: 1
 name: nemesis-raft
 cluster: { nodes: 5, clients: 4, partitions: 4, replication: 5 }

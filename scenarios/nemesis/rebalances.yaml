@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Against rebalances: a member is gone for good, and whoever leads dies between its removal and the new map, and comes back before anyone removes it, too. Five nodes, three copies: in the end each partition has three members for owners.
+# A nemesis against rebalancing. A member fails permanently, and the leader crashes between its removal and
+# the new map, then returns before it is removed itself. With five nodes and three copies, each partition must
+# end with three members as owners.
 format: 1
 name: nemesis-rebalances
 cluster: { nodes: 5, clients: 1, partitions: 16, replication: 3, rebalance-delay: 200ms }

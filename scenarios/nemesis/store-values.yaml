@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against what a replica stores: clients overwrite and read the same few keys at quorum, while one replica after the other dies and comes back. A version that has the name of one write and the value of another is right for whoever compares names, on every replica alike: only its value tells.
+# A bounded nemesis against stored values. Clients overwrite and read a few keys at quorum while the replicas
+# crash and return in turn. A record with the version of one write and the value of another passes every
+# comparison of versions, so only a check of values detects it.
 format: 1
 name: nemesis-store-values
 cluster: { nodes: 3, clients: 4, partitions: 4, replication: 3 }

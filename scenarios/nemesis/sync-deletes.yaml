@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against comparisons: nodes die or are cut off while keys are deleted and written anew, and what they bring back is compared with what the others have. Nobody pushes: who offers its own would learn of a tombstone by being refused.
+# A bounded nemesis against comparisons. Nodes crash or are cut off while keys are deleted and rewritten, and
+# compare their data with the others on return. Comparisons only pull, because a rejected push would reveal
+# the tombstone.
 format: 1
 name: nemesis-sync-deletes
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }

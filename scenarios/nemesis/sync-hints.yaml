@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against a sloppy quorum: a node at a time is cut off from the others, not from clients, and takes writes for the owners on the other side, while it crashes again and again, and its disk is slow. What it acknowledged it must still have when it can hand it over.
+# A bounded nemesis against sloppy quorums. One node at a time is cut off from the others but not from
+# clients, and accepts writes for the unreachable owners while it crashes repeatedly on a slow disk. It must
+# still have every acknowledged write when it can hand them over.
 format: 1
 name: nemesis-sync-hints
 cluster: { nodes: 5, clients: 6, partitions: 8, replication: 3 }

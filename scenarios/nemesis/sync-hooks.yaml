@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against copies of partitions that move: owners die and are replaced in seconds, over a slow network, while clients overwrite what is being copied.
+# A bounded nemesis against copies of moving partitions. Owners crash and are replaced within seconds over a
+# slow network, while clients overwrite the keys being copied.
 format: 1
 name: nemesis-sync-hooks
 cluster: { nodes: 5, clients: 4, partitions: 8, replication: 3 }

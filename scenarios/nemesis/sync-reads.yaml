@@ -1,5 +1,8 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against blocking read repair: nodes are cut off from each other, not from clients, and take writes that nobody else has then, while clients write and read the same few keys by way of one node after the other. Repairs are slow: who reads such a write is not to see less at the next node. Nobody asks twice: a second try would spread what the first one left with one node.
+# A bounded nemesis against blocking read repair. Nodes are cut off from each other but not from clients, so
+# some writes reach only one node. Clients write and read a few keys through each node in turn, and repairs
+# are slow. A client that has read such a write must not read older data at the next node. Clients do not
+# retry, because a retry would spread the write.
 format: 1
 name: nemesis-sync-reads
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against tombstones that are collected once every owner has met them: nodes die or are cut off while keys are deleted and written anew, and come back with what was deleted, by when the others have compared with each other more than once.
+# A bounded nemesis against tombstones that are collected once every owner has seen them. Nodes crash or are
+# cut off while keys are deleted and rewritten. They return with the deleted values after the others have
+# compared several times.
 format: 1
 name: nemesis-sync-tombstones
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }

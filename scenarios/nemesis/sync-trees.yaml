@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against Merkle trees: nodes are cut off for too short to be noticed while clients overwrite, so that nothing but the trees can tell what was missed.
+# A bounded nemesis against Merkle trees. Nodes are cut off too briefly to be detected while clients
+# overwrite, so only the trees can find the missed writes.
 format: 1
 name: nemesis-sync-trees
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }

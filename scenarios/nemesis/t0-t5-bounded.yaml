@@ -1,9 +1,10 @@
 # yaml-language-server: $schema=../schema.json
-# T0 to T5 in a hostile world that can be recovered from: five nodes hold five copies, node-3 dies and rejoins as ever, and a nemesis of all classes strikes at whom can be spared beside it.
+# T0 to T5 under recoverable faults. Five nodes hold five copies, node-3 dies and rejoins as usual, and a
+# nemesis injects faults of all classes into the nodes that can be spared.
 format: 1
 extends: base.yaml
 cluster: { nodes: 5, replication: 5 }
-# Syncs that take their time, and a stream of settings through the log: a follower that lags is behind.
+# Slow syncs and a stream of settings through the log make slow followers fall behind.
 disk: { sync: 5ms..40ms }
 x-settings: &settings { s1: 1, s2: 1, s3: 1, s4: 1, s5: 1, s6: 1, s7: 1, s8: 1, s9: 1, s10: 1, s11: 1, s12: 1, s13: 1, s14: 1, s15: 1, s16: 1, s17: 1, s18: 1, s19: 1, s20: 1, s21: 1, s22: 1, s23: 1, s24: 1, s25: 1, s26: 1, s27: 1, s28: 1, s29: 1, s30: 1, s31: 1, s32: 1, s33: 1, s34: 1, s35: 1, s36: 1, s37: 1, s38: 1, s39: 1, s40: 1 }
 topology:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A nemesis without limits: any number of nodes may be struck at once, and for good. Only safety is judged: neither liveness nor what the mechanism promises.
+# An unbounded nemesis: any number of nodes may fail at once, and permanently. Only safety is checked, not
+# liveness or the mechanism's guarantees.
 format: 1
 extends: base.yaml
 nemesis: { mode: unbounded }

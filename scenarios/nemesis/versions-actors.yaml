@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# More clients than replicas, all of whom overwrite the same few keys while nodes are cut off and one loses its data: version vectors have an entry for each replica that counted, never for each client.
+# More clients than replicas overwrite a few keys while nodes are cut off and one loses its data. Version
+# vectors must have an entry for each replica that counted a write, never for each client.
 format: 1
 name: nemesis-versions-actors
 cluster: { nodes: 3, clients: 9, partitions: 4, replication: 3 }

@@ -1,5 +1,8 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against hybrid clocks: wall clocks are seconds off, jump and run at other rates while nodes are cut off, and each client overwrites keys of its own by way of one node after the other, so that it alone carries what the clocks must not fall behind. Nobody asks twice: a write that two coordinators date is two versions.
+# A bounded nemesis against hybrid logical clocks. Wall clocks are seconds off, jump and drift while nodes are
+# cut off. Each client overwrites its own keys through each node in turn, so only the client carries the
+# latest timestamp between them. Clients do not retry, because a write that two coordinators version becomes
+# two versions.
 format: 1
 name: nemesis-versions-clocks
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }

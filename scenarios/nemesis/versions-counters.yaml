@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Keys are deleted, forgotten by all who are told so, and written anew by clients that have read nothing, while a node is down: it comes back with the tombstones of the old writes to the new ones. When and who is the seed's choice.
+# While a node is down, keys are deleted, their tombstones are collected, and clients rewrite them without
+# reading first. The node returns with the old tombstones. The seed chooses the node and the time.
 format: 1
 name: nemesis-versions-counters
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against dots: nodes with slow disks crash again and again, at times unheard by the others, while each takes writes by itself, so that what is told before it is durable is taken back.
+# A bounded nemesis against dots. Nodes with slow disks crash repeatedly, sometimes while cut off, and each
+# accepts writes alone. A dot that is sent before it is durable is lost in the crash.
 format: 1
 name: nemesis-versions-dots
 cluster: { nodes: 3, clients: 6, partitions: 8, replication: 3 }

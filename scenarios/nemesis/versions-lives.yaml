@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Replicas count their writes by a name that a loss of data must end: a node loses its data, and not that it is a member, and takes writes of others, who have read nothing, while what it had comes back over a slow network. When and who is the seed's choice.
+# A replica that loses its data must count its writes under a new id. A node loses its data but stays a
+# member, and accepts blind writes while its old data returns over a slow network. The seed chooses the node
+# and the time.
 format: 1
 name: nemesis-versions-lives
 cluster: { nodes: 3, clients: 6, partitions: 8, replication: 3 }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A bounded nemesis against dotted version vectors: clients of both sides of short cuts read and overwrite the same keys, so that siblings come and must go. Nobody asks twice: a write that two replicas make is two versions.
+# A bounded nemesis against dotted version vectors. Clients on both sides of short partitions read and
+# overwrite the same keys, so siblings appear and must be replaced. Clients do not retry, because a write that
+# two replicas version becomes two versions.
 format: 1
 name: nemesis-versions-siblings
 cluster: { nodes: 3, clients: 3, partitions: 4, replication: 3 }

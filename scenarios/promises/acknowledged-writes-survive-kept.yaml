@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Datagrams are lost, node-2 misses writes behind a partition, and then each of the three nodes in turn returns on an empty disk, while clients write and delete. In the end no disk is left that any of the first writes was acknowledged by, and all of them are there.
+# Datagrams are lost, node-2 misses writes in a partition, and then each of the three nodes in turn returns on
+# an empty disk, while clients write and delete. Every disk that acknowledged the first writes is gone, and
+# all those writes survive.
 format: 1
 name: promise-acknowledged-writes-survive
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Wall clocks are seconds apart. Node-3 is cut off while keys are written by way of the fast one, and gets what is written next, after the acknowledgement, by way of the slow one. Then it is power-cycled, and its repair prefers the older writes, as everybody does: the newer ones are lost.
+# Wall clocks are seconds apart. Node-3 is cut off while keys are written through the fast node, and receives
+# the later overwrites through the slow one. Then it is power-cycled. Its repair prefers the earlier writes,
+# as all replicas do, so the later ones are lost.
 format: 1
 name: promise-acknowledged-writes-survive-without-agreeing-clocks
 extends: base.yaml

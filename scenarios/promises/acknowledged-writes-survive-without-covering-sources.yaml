@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 misses overwrites behind a cut too short to be noticed. Node-3 and then node-1, which have them, lose their disks, and each repairs from a single source: where that is node-2, what a majority had acknowledged is gone.
+# Node-2 misses overwrites in an undetected cut. Node-3 and then node-1, which have them, lose their disks,
+# and each repairs from a single source. Where that is node-2, writes that a majority acknowledged are lost.
 format: 1
 name: promise-acknowledged-writes-survive-without-covering-sources
 extends: base.yaml

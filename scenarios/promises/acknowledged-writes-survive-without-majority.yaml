@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 misses overwrites behind a cut too short to be noticed. Then node-1 and node-3, which have them, lose their data at once: a majority is gone, and all that is left to repair from is node-2.
+# Node-2 misses overwrites in an undetected cut. Then node-1 and node-3, which have them, lose their data at
+# the same time, which leaves only node-2 as a source.
 format: 1
 name: promise-acknowledged-writes-survive-without-majority
 extends: base.yaml

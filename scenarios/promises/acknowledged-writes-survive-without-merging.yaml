@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 misses overwrites behind a cut too short to be noticed. Node-3, which has them, is power-cycled and replaces what it has by what the others have; it dies before that is durable, and what it had is gone already. Meanwhile node-1, which had them, too, loses its data. One disk was lost, and with it what two nodes had acknowledged.
+# Node-2 misses overwrites in an undetected cut. Node-3, which has them, is power-cycled and replaces its data
+# with a copy. It crashes after dropping its own data and before the copy is durable. Meanwhile node-1 loses
+# its data. One lost disk thus loses writes that two nodes acknowledged.
 format: 1
 name: promise-acknowledged-writes-survive-without-merging
 extends: base.yaml
 sync: { rejoin-sync: { source: quorum, mode: wipe } }
-cluster: { partitions: 2 } # of many keys each: the crash finds one half done
+cluster: { partitions: 2 } # with many keys each, so that the crash interrupts one
 disk: { sync: 100ms }
 timeline:
   - { label: cut-2, at: 4s, isolate: node-2, for: 1s }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 joins, and takes writes that node-3 misses behind a cut, while a hook copies its partitions blindly: older values land on top. When node-1 loses its disk, nobody has what it and node-4 had acknowledged.
+# Node-4 joins and accepts writes that node-3 misses in a cut, while a hook blindly copies older values over
+# them. When node-1 loses its disk, no node has the writes that it and node-4 acknowledged.
 format: 1
 name: promise-acknowledged-writes-survive-without-no-blind-copy
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down for less than anyone notices while keys are overwritten; node-1 and then node-2 lose what they stored, and stay members. Nobody repairs who returns, and the next pass comes too late: what was acknowledged is on none of them.
+# Keys are overwritten during an undetected outage of node-3. Then node-1 and node-2 in turn lose their data
+# and stay members. Returning nodes are not repaired, and the next pass comes too late, so no node has the
+# acknowledged writes.
 format: 1
 name: promise-acknowledged-writes-survive-without-on-return
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down while keys are overwritten and returns, node-1 and then node-2 lose their disks. All compare themselves with the others when they return, and only push: who lacks something gets nothing, and when node-2 loses its disk it is the last that has what was acknowledged.
+# Node-3 is down while keys are overwritten, and returns. Then node-1 and node-2 in turn lose their disks.
+# Each compares on its return, but only pushes, so it receives nothing. node-2's disk held the last copy of
+# the acknowledged writes.
 format: 1
 name: promise-acknowledged-writes-survive-without-pull
 extends: base.yaml

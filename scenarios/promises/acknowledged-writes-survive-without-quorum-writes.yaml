@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 is cut off, too short to be noticed, and acknowledges writes at level one that nobody else gets. Node-3 is power-cycled and repairs from a majority, itself and one other, that has never heard of them. Then node-2 loses its disk, and with it what was acknowledged.
+# During an undetected cut, node-2 acknowledges writes at level one that no other node gets. Node-3 is
+# power-cycled and repairs from a majority (itself and node-1) that lacks them. Then node-2 loses its disk,
+# and the acknowledged writes with it.
 format: 1
 name: promise-acknowledged-writes-survive-without-quorum-writes
 extends: base.yaml

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
-# The three owners of all keys are cut off from the client, and a sloppy quorum of two others keeps its writes as hints. Both die for good before they have handed them over. What was acknowledged is lost, although no owner ever failed, and a power-cycled owner finds none of it at the others.
+# The client cannot reach the three owners of the keys, so a sloppy quorum of two other nodes stores its
+# writes as hints. Both fail permanently before delivering them. Acknowledged writes are lost although no
+# owner failed, and a power-cycled owner cannot fetch them.
 format: 1
 name: promise-acknowledged-writes-survive-without-strict-quorums
 extends: base.yaml
 cluster: { nodes: 5, partitions: 1 } # the owners are node-2, node-3 and node-4
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # no member is removed for an outage
 sync: [rejoin-sync: { source: quorum }, hinted-handoff]
 coordinator: { timeout: 500ms, sloppy: true }
 client: { timeout: 20s, try-timeout: 1500ms }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is down while keys are deleted by the others, which forget that at once, and returns with the values. Node-1 and node-2 lose their disks, one after the other, and are given what node-3 has: nobody knows any more that anything was deleted.
+# While node-3 is down, the others delete keys without keeping tombstones. It returns with the values. Node-1
+# and node-2 lose their disks in turn and copy from node-3, so the deletes are lost.
 format: 1
 name: promise-acknowledged-writes-survive-without-tombstones
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 misses overwrites behind a cut too short to be noticed. Node-3 and node-2, which have them, are power-cycled and repair from node-1 what they should have given to it: without versions what is fetched stays, and what was acknowledged is lost.
+# Node-1 misses overwrites in an undetected cut. Node-3 and node-2, which have them, are power-cycled and
+# repair from node-1. Without versions the fetched values win, and the acknowledged writes are lost.
 format: 1
 name: promise-acknowledged-writes-survive-without-versions
 extends: base.yaml

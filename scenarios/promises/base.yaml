@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Shared settings: three nodes with three copies, quorums, a death that is noticed in seconds, and everything that a promise takes. Most files are run under each mechanism that promises.
+# Shared settings: three nodes with three copies, quorums, failure detection within seconds, and all
+# conditions that the guarantees need. Most files run under each mechanism that gives the guarantee.
 format: 1
 cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }
 membership: { interval: 500ms, timeout: 250ms, failures: 5, join-timeout: 1s, join-backoff: 100ms, join-backoff-max: 1s }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 joins and partitions move, node-3 dies and returns, node-2 is cut off, datagrams are doubled and overtake each other, and repairs are slow: what they bring is often older than what clients have written meanwhile, and replaces none of it. A blind copy (hook-copy) does.
+# Node-4 joins, node-3 crashes and returns, node-2 is cut off, and datagrams are duplicated and reordered.
+# Repairs are slow, so their data is often older than clients' recent writes, and must not replace them. A
+# blind copy (hook-copy) does.
 format: 1
 name: promise-merge-never-regresses
 extends: base.yaml

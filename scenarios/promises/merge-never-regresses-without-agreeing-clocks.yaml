@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# The repair of node-3 puts the older writes in place of the newer ones that it had.
+# Node-3's repair replaces its newer writes with the older ones.
 format: 1
 name: promise-merge-never-regresses-without-agreeing-clocks
 extends: acknowledged-writes-survive-without-agreeing-clocks.yaml

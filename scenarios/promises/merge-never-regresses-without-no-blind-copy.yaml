@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 joins, and takes writes while a hook copies its partitions blindly: what the copy brings replaces what is newer, though rejoin-sync merges the same by version.
+# Node-4 joins and accepts writes while a hook copies its partitions blindly. The copy replaces newer values,
+# although rejoin-sync merges the same data by version.
 format: 1
 name: promise-merge-never-regresses-without-no-blind-copy
 extends: base.yaml

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# The repair of node-3 puts what node-1 still had in place of what was newer.
+# Node-3's repair replaces its newer values with node-1's old ones.
 format: 1
 name: promise-merge-never-regresses-without-versions
 extends: acknowledged-writes-survive-without-versions.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Again and again a node is cut off with a write in hand, so that nobody else has it; node-3 dies and is removed, node-1 loses its disk, datagrams are lost, and keys are deleted. Who has read such a write by way of one node reads no less by way of another. Without read repair he does.
+# Nodes are repeatedly cut off with a write that no other node has. node-3 dies and is removed, node-1 loses
+# its disk, datagrams are lost, and keys are deleted. A client that has read such a write through one node
+# never reads older data through another. Without read repair it does.
 format: 1
 name: promise-monotonic-reads
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 is cut off with a write in hand, which nobody else gets. A read by way of node-1 shows it, and its repair of the others takes a while; the client is not made to wait for that, and asks node-2, which sees only those that lack it: newer, then older.
+# Node-1 is cut off with a write that no other node gets. A read through node-1 returns it without waiting for
+# the slow repair. The client then reads through node-2, which asks only replicas that lack the write, and
+# gets the older value.
 format: 1
 name: promise-monotonic-reads-without-blocking
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 is cut off with writes in hand, which nobody else gets. Of the reads by way of node-1 that show them only some repair the others; reads of the rest by way of node-2 see less.
+# Node-1 is cut off with writes that no other node gets. Only some of the reads through node-1 repair the
+# others. For the remaining keys, later reads through node-2 return older values.
 format: 1
 name: promise-monotonic-reads-without-certainty
 extends: monotonic-reads-without-blocking.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off with writes in hand, which nobody else gets, and shows them to clients that ask it directly: nobody repairs the others for that. Then it loses its disk, and holds what the others hold: the same clients, asking it once more, are shown less.
+# Node-3 is cut off with writes that no other node gets, and returns them in direct reads, which repair
+# nothing. Then it loses its disk and copies from the others. The same clients read it again, and get older
+# values.
 format: 1
 name: promise-monotonic-reads-without-coordinated-reads
 extends: base.yaml

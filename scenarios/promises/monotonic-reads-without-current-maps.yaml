@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Two of the three owners of a key are cut off together, and removed: others own it now, and a client writes and reads by way of them. Then it asks one of the two, which have not heard of that. They are a quorum by the map that they know, and hold what was before.
+# Two of a key's three owners are cut off together and removed. A client writes and reads through the new
+# owners. Then it asks one of the two, which still form a quorum under their old map and return the old value.
 format: 1
 name: promise-monotonic-reads-without-current-maps
 extends: base.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `monotonic-reads-without-repaired-newcomers`, but node-2 does repair itself, and answers before it has: it makes a quorum with node-3, and what both lack had been shown.
+# Like `monotonic-reads-without-repaired-newcomers`, but node-2 repairs itself, and serves reads before that
+# is done. It forms a quorum with node-3, and both lack a write that the client has read.
 format: 1
 name: promise-monotonic-reads-without-fence
 extends: monotonic-reads-without-repaired-newcomers.yaml

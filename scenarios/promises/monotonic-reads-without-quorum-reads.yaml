@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 is cut off with a write in hand, which nobody else gets. A read at level one by way of node-1 shows it, a read at level one by way of node-2 asks node-2 alone: blocking repair waits for as many replicas as the level asks for, and one is itself.
+# Node-1 is cut off with a write that no other node gets. A read at level one through node-1 returns it, and
+# one through node-2 does not. Blocking repair waits only for as many replicas as the level requires, here the
+# coordinator itself.
 format: 1
 name: promise-monotonic-reads-without-quorum-reads
 extends: monotonic-reads-without-blocking.yaml

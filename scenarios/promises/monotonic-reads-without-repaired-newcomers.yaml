@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A write is at node-1 and node-2 alone, as node-3 was cut off unnoticed, and a client has read it. Node-2 loses its data and counts as repaired at once, as nobody repairs it. When node-1 is cut off, the same client reads by way of node-3, which makes a quorum with the empty node-2, and sees less.
+# After an undetected cut of node-3, only node-1 and node-2 have a write, which a client has read. Node-2
+# loses its data and counts as repaired at once, because nothing repairs it. With node-1 cut off, the client
+# reads through node-3, which forms a quorum with the empty node-2, and gets older data.
 format: 1
 name: promise-monotonic-reads-without-repaired-newcomers
 extends: base.yaml

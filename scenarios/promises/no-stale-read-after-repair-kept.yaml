@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies and is removed, node-1 is cut off unnoticed, node-3 returns while datagrams are lost and dies again in the middle of its repair, and node-2 loses its disk: all the while clients overwrite and delete. Each is asked directly what it holds once it is repaired.
+# Clients overwrite and delete while node-3 dies and is removed, node-1 is briefly cut off, node-3 returns
+# under message loss and crashes during its repair, and node-2 loses its disk. Each node is read directly once
+# it is repaired.
 format: 1
 name: promise-no-stale-read-after-repair
 extends: base.yaml

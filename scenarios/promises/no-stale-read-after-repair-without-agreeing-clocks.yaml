@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3, repaired, answers with what was older before its repair began.
+# After its repair, node-3 returns a value that was already outdated when the repair began.
 format: 1
 name: promise-no-stale-read-after-repair-without-agreeing-clocks
 extends: acknowledged-writes-survive-without-agreeing-clocks.yaml

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3, repaired from the one that had missed it, answers without what was acknowledged.
+# Node-3 repairs from the node that missed the writes, and serves reads without them.
 format: 1
 name: promise-no-stale-read-after-repair-without-covering-sources
 extends: acknowledged-writes-survive-without-covering-sources.yaml

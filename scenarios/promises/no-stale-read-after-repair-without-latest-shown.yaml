@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Clients overwrite with shorter values what they have not read, and node-3 misses that. It returns and fetches it: concurrent values, as far as their versions say, of which a rule that shows the longest shows the older one for ever.
+# Clients blindly overwrite keys with shorter values, which node-3 misses and later fetches. The versions are
+# concurrent, so the rule that keeps the longest value returns the older one forever.
 format: 1
 name: promise-no-stale-read-after-repair-without-latest-shown
 extends: base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 misses overwrites behind a cut too short to be noticed. Of the two nodes that have them, node-1 dies and is removed, and node-3 loses them without knowing, because its disk ignored their syncs. Node-3 repairs itself from node-2 and answers with the old values. Node-1 still has the writes.
+# Node-2 misses overwrites in an undetected cut. Of the two nodes that have them, node-1 dies and is removed,
+# and node-3 silently loses them because its disk ignored their syncs. Node-3 repairs from node-2 and returns
+# the old values. Node-1 still has the writes.
 format: 1
 name: promise-no-stale-read-after-repair-without-majority
 extends: base.yaml

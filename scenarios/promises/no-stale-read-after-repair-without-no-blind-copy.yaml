@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-4 reports itself repaired, and answers with what the hook put back.
+# Node-4 reports itself repaired, and returns the old values that the hook restored.
 format: 1
 name: promise-no-stale-read-after-repair-without-no-blind-copy
 extends: base.yaml

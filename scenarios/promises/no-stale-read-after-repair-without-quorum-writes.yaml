@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 reports itself repaired without what was acknowledged.
+# Node-3 reports itself repaired without the acknowledged writes.
 format: 1
 name: promise-no-stale-read-after-repair-without-quorum-writes
 extends: acknowledged-writes-survive-without-quorum-writes.yaml

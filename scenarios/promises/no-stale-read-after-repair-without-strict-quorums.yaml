@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# The power-cycled owner reports itself repaired, and answers with what was before.
+# The power-cycled owner reports itself repaired, and returns the old values.
 format: 1
 name: promise-no-stale-read-after-repair-without-strict-quorums
 extends: acknowledged-writes-survive-without-strict-quorums.yaml

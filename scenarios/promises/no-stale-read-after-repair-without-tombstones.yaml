@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies and is removed, and keys are deleted by the others, which forget that at once. Node-3 returns with the values: it finds nothing newer, reports itself repaired, and answers with what was deleted.
+# Node-3 dies and is removed, and the others delete keys without keeping tombstones. It returns with the
+# values, finds nothing newer, reports itself repaired, and serves the deleted keys.
 format: 1
 name: promise-no-stale-read-after-repair-without-tombstones
 extends: base.yaml

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 reports itself repaired, and answers with less than it had before.
+# Node-3 reports itself repaired, and returns older values than it had before.
 format: 1
 name: promise-no-stale-read-after-repair-without-versions
 extends: acknowledged-writes-survive-without-versions.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 and then node-2 miss writes behind cuts too short to be noticed, and node-1 is power-cycled: whoever missed something never left, so nobody is told to repair. The passes find it.
+# Node-3 and then node-2 miss writes in undetected cuts, and node-1 is power-cycled. The stale nodes never
+# left, so no return triggers their repair. Periodic passes find the differences.
 format: 1
 name: promise-replicas-converge
 extends: base.yaml

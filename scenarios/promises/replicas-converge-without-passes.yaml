@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `replicas-converge-kept`, with a pass an hour: what a node missed without leaving is still missing at the end.
+# Like `replicas-converge-kept`, with one pass an hour. Writes that a node missed without leaving are still
+# missing at the end.
 format: 1
 name: promise-replicas-converge-without-passes
 extends: replicas-converge-kept.yaml

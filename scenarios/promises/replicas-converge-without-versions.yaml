@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# As in `replicas-converge-kept`, without versions: two replicas that differ take each what the other had, and differ still.
+# Like `replicas-converge-kept`, without versions. Two replicas that differ swap their values, and still
+# differ.
 format: 1
 name: promise-replicas-converge-without-versions
 extends: replicas-converge-kept.yaml

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses 50 deletes: copying in the partition-change hook cannot bring them. Without versions a delete leaves nothing behind that could be copied.
+# Node-3 misses 50 deletes, and the partition-change hook cannot copy them: without versions, a delete leaves
+# no record.
 format: 1
 extends: hook-copy.yaml
 timeline:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses 50 deletes: full sync on rejoin brings the tombstones, which are versions like any other.
+# Node-3 misses 50 deletes. Full sync on rejoin copies the tombstones like any other version.
 format: 1
 extends: rejoin-sync-freshest.yaml
 timeline:

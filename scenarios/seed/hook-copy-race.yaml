@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../schema.json
-# A copy in the partition-change hook overwrites blindly: overwrites that node-3 takes while its partitions are copied are lost on it when the copy lands.
+# The partition-change hook overwrites blindly. Writes that node-3 accepts during the copy are lost there when
+# the copy arrives.
 format: 1
 extends: ../base.yaml
 sync: hook-copy
 fetch: { in-flight: 8 }
 network:
-  latency-by-purpose: { repair: { constant: 50ms } } # a slow copy beside fast clients
+  latency-by-purpose: { repair: { constant: 50ms } } # the copy is slow compared with the clients
 timeline:
   - { label: T5, remove: true }
   - { label: race, when: { repair-started: node-3 }, overwrite: { keys: key-1..key-100, level: all } }

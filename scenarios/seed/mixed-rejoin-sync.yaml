@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses overwrites, deletes and new keys at once, and all of them are read there. What this leaves stale under every mechanism, for how long and at what cost, is in tests/golden/strategies.txt.
+# Node-3 misses overwrites, deletes and new keys, and all of them are read there. tests/golden/strategies.txt
+# has the staleness and cost under each mechanism.
 format: 1
 extends: ../base.yaml
 versions: timestamp

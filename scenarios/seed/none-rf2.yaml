@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# No data sync, with two copies of each partition: what node-3 owned moves to nodes that never had it, and back.
+# No data sync, with two copies of each partition: node-3's partitions move to nodes that never had the data,
+# and back.
 format: 1
 extends: t0-t5.yaml
 cluster: { replication: 2 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses 50 overwrites: copying in the partition-change hook brings them, because nobody writes meanwhile.
+# Node-3 misses 50 overwrites. The partition-change hook copies them correctly, because no client writes
+# during the copy.
 format: 1
 extends: hook-copy.yaml
 timeline:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses 50 overwrites instead of inserts: it answers with the old values, which looks like an answer.
+# Node-3 misses 50 overwrites instead of inserts. It returns the old values, which clients cannot recognize as
+# stale.
 format: 1
 extends: ../base.yaml
 timeline:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Full sync on rejoin from all replicas: nothing that any of them has is missed, at a multiple of the cost.
+# Full sync on rejoin from all replicas. It misses no record that any of them has, at several times the cost.
 format: 1
 extends: ../base.yaml
 versions: timestamp

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Full sync on rejoin from the freshest replica, with two copies of each partition: what node-3 owned has moved to others, and moves back.
+# Full sync on rejoin from the freshest replica, with two copies of each partition: node-3's partitions move
+# to other nodes, and back.
 format: 1
 extends: rejoin-sync-freshest.yaml
 cluster: { replication: 2 }

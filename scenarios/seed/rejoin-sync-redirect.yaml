@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Full sync on rejoin behind a fence that redirects: read while the repair is under way, node-3 sends the client on to an owner that can answer.
+# Full sync on rejoin behind a redirecting fence: during the repair, node-3 redirects reads to an owner that
+# can answer.
 format: 1
 extends: ../base.yaml
 versions: timestamp
@@ -7,7 +8,7 @@ sync: rejoin-sync
 gate: redirect
 fetch: { in-flight: 1 }
 timeline:
-  - { label: T5, remove: true } # and again below: it comes after the new steps
+  - { label: T5, remove: true } # defined again below, after the new steps
   - { label: early, when: { repair-started: node-3 }, read: { keys: key-101..key-150, via: node-3, direct: true }, expect: value }
   - { label: T5, when: { quiet: 5s }, read: { key: key-125, via: node-3, direct: true }, expect: value }
 expect:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Full sync on rejoin into an empty partition: node-3 copies all replicas, then drops what it had for what they answered.
+# Full sync on rejoin with a wipe: node-3 copies from all replicas, then replaces its own data with the
+# result.
 format: 1
 extends: ../base.yaml
 versions: timestamp

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Who does what when two nodes take conflicting writes: nobody tracks it. Each side of a partition keeps its own value.
+# Responsibilities when two nodes accept conflicting writes: no component tracks the conflict, and each side
+# of the partition keeps its own value.
 format: 1
 extends: ../base.yaml
 timeline:

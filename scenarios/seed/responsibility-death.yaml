@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Who does what when a node dies: the coordinator removes it, and that is all there is to do while enough copies are left.
+# Responsibilities when a node dies: the coordinator removes it. Nothing else is needed while enough copies
+# are left.
 format: 1
 extends: ../base.yaml
 client: { write: quorum, read: quorum }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Who does what when a node joins: the coordinator adds it and moves partitions to it; fetching their data is the application's part, and nobody does it here.
+# Responsibilities when a node joins: the coordinator adds it and assigns it partitions. The application must
+# fetch their data, which it does not do here.
 format: 1
 extends: ../base.yaml
 cluster: { nodes: 4, founders: 3 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Who does what when partitions move: the coordinator changes the map and tells the application; the application copies, here in the hook.
+# Responsibilities when partitions move: the coordinator changes the map and notifies the application, which
+# copies the data in the hook.
 format: 1
 extends: ../base.yaml
 cluster: { nodes: 4 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Who does what when a node rejoins: the coordinator updates the node; syncing its stale data is the application's part, done here by full sync.
+# Responsibilities when a node rejoins: the coordinator updates the node. The application must repair its
+# stale data, here by full sync.
 format: 1
 extends: rejoin-sync-freshest.yaml
 timeline:

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# A merge by versions that takes two equal ones for a conflict: replicas that hold the same find a conflict in every key, resolve it, and store the outcome, at each comparison anew. Nothing gets stale; but repair moves all data for ever, and writes it to disk again and again.
+# A versioned merge that treats equal versions as a conflict. In every comparison, identical replicas find a
+# conflict in each key, resolve it and store the result. No data is stale, but repair transfers and rewrites
+# all data forever.
 format: 1
 name: sketch-equal-versions
 extends: ../cases/base.yaml

@@ -1,5 +1,8 @@
 # yaml-language-server: $schema=../schema.json
-# The simplest sketch of a rejoin: copy from the first replica of the map, whoever is ahead. node-1 is cut off for a moment while the other two take writes; nobody removes it for that, so that it missed them and does not know. Then node-3 loses its data, copies each partition from its first other owner alone, and calls itself repaired: where that is node-1, it holds what node-1 holds. A majority (source quorum) would have known.
+# The simplest rejoin: copy from the first replica in the map, even if it is behind. node-1 misses some writes
+# in a short, undetected partition. Then node-3 loses its data, copies each partition from its first other
+# owner, and reports itself repaired. Where that owner is node-1, it misses the same writes. Copying from a
+# majority (source quorum) would have found them.
 format: 1
 name: sketch-first-replica
 extends: ../cases/base.yaml

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Anti-entropy as it is sketched first: every minute, one hash a partition, and nothing on a return. node-3 misses writes and answers with old data for up to a minute after it is back; and a partition of which one key differs is listed whole.
+# The simplest anti-entropy: one hash for each partition every minute, and nothing on a return. node-3 misses
+# writes and serves old data for up to a minute after it returns. One differing key makes it list the whole
+# partition.
 format: 1
 name: sketch-one-hash
 extends: ../cases/base.yaml

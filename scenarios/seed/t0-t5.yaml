@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 # Node 3 dies, misses 50 writes and rejoins: what does it serve?
-# Membership, consensus and partitioning all do their work, and nobody copies data: node-3 answers
-# NOT FOUND for a key that was acknowledged while it was away.
+# Membership, consensus and partitioning all work, but nothing copies data. node-3 answers NOT FOUND for a key
+# that was acknowledged while it was away.
 format: 1
 name: t0-t5
 extends: ../base.yaml # maps merge, lists replace, timeline steps merge by label
 seed: 1
-cluster: { nodes: 3, partitions: 64, replication: 3, placement: rendezvous } # with fewer nodes alive, as many copies as nodes
+cluster: { nodes: 3, partitions: 64, replication: 3, placement: rendezvous } # with fewer live nodes, one copy on each
 membership: { detector: heartbeat, interval: 5s, timeout: 2s, failures: 3 }
 raft: { heartbeat: 50ms, election: 150ms..300ms }
 network: { latency: { exponential: 1ms, floor: 0.2ms }, loss: 0 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# WAN: three regions. The Atlantic cable is cut: traffic goes round by Asia, slower, and nobody is missed. Then that way fails, too, and a region is alone until the cable is mended.
+# WAN with three regions. The Atlantic cable is cut, so traffic takes the slower route through Asia, and no
+# node is removed. Then that route fails too, and one region is isolated until the cable is repaired.
 format: 1
 name: wan
 cluster: { nodes: 5, clients: 2, partitions: 64, replication: 3 }
