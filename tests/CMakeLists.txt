@@ -1,4 +1,5 @@
-# Every test, with its tier and what it needs. README.md says what belongs in which tier.
+# Every test, with its tier and what it needs.
+# sim/manual/internals/contributing.md says what belongs in which tier.
 include(runner/register.cmake)
 enable_language(C)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
@@ -155,6 +156,12 @@ rejoin_test("runner: tiers, selection by name and skips" TIER extended
   COMMAND python3 -B ${here}/runner/runner_test.py)
 rejoin_test("dev: it installs only what is missing, and asks a user first" TIER default
   COMMAND python3 -B ${here}/runner/dev_test.py)
+rejoin_test("manual: links resolve, and the pages stay within their limits" TIER default
+  COMMAND python3 -B ${here}/manual/pages.py)
+if(REJOIN_REAL)
+  rejoin_test("manual: the commands of the guides do what the guides show" TIER extended
+    TARGETS rejoin COMMAND python3 -B ${here}/manual/guides.py ${rejoin})
+endif()
 add_subdirectory(digest)
 add_subdirectory(init)
 add_subdirectory(install)

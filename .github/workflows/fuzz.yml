@@ -2,7 +2,7 @@
 # every commit looks elsewhere and can be looked at again; each night for longer, and elsewhere each
 # night. What failed once and was mended (scenarios/regressions/) is run first.
 #
-# To do the same in another repository, see .github/actions/rejoin/README.md.
+# To do the same in another repository, see sim/manual/guides/ci.md.
 name: fuzz
 
 on:

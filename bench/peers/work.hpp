@@ -1,4 +1,5 @@
-// The work that every simulator does (see README.md), and its tally. rust/work.rs is the same.
+// The work that every simulator does, and its tally. rust/work.rs is the same.
+// sim/manual/results/speed.md describes it.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,7 @@
 //    level. So one change is one addition in each of depth + 1 nodes, no node waits for another,
 //    and digests are never out of date: there is nothing to batch, to mark dirty or to rebuild. A
 //    hash over the children would want all children of each node on the path read and hashed again
-//    (fanout times as much memory traffic), or the same later. See bench/README.md for figures.
+//    (fanout times as much memory traffic), or the same later. bench/reconcile_bench.cpp times it.
 // 3. Only nodes with items below them are held: memory is 32 to 40 bytes for each of them,
 //    at most min(items * depth, all), and does not depend on how deep an empty tree is. It shrinks
 //    in clear() only.

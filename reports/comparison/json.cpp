@@ -1,4 +1,4 @@
-// The JSON of a comparison (README.md documents it), and baselines.
+// The JSON of a comparison (sim/manual/reference/output.md documents it), and baselines.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 

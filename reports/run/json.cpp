@@ -1,5 +1,5 @@
-// The JSON report. Its shape is a promise to scripts: README.md documents it, and nothing in it is
-// renamed.
+// The JSON report. Its shape is a promise to scripts: nothing in it is renamed.
+// sim/manual/reference/output.md documents it.
 #include <nlohmann/json.hpp>
 
 #include "model/check.hpp"

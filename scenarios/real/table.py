@@ -3,10 +3,11 @@
 
     python3 table.py [SYSTEM...]      etcd, nats, rabbitmq, redis, zookeeper; all unless said
 
-Each scenario that a system's README lists is run once, with its own seed: the same table each time.
+Each scenario that table.csv lists is run once, with its own seed: the same table each time.
 `rejoin` has to be in PATH, or REJOIN names it. What is not installed is left out, and named on standard
 error. Exit status: 1 when a run is not as its file expects, 2 for bad input.
 """
+import csv
 import json
 import os
 import re
@@ -21,15 +22,14 @@ HERE = Path(__file__).resolve().parent
 REJOIN = os.environ.get("REJOIN", "rejoin")
 SYSTEMS = sorted(file.parent.name for file in HERE.glob("*/general.yaml"))
 COLUMNS = ["system", "version", "setting", "fault", "acknowledged", "lost"]
-ROW = re.compile(r"\| `([\w-]+\.yaml)` \|([^|]*)\|([^|]*)\|")
 
 
-def described(readme: Path) -> Iterator[tuple[str, str, str]]:
-    """File, fault and setting of each row of the table that a system's README has."""
-    fault = ""
-    for name, happens, setting in ROW.findall(readme.read_text()):
-        fault = happens.strip() or fault  # an empty cell repeats the one above
-        yield name, fault, setting.strip()
+def described(system: str) -> Iterator[tuple[str, str, str]]:
+    """File, fault and setting of each of the system's rows in table.csv."""
+    with (HERE / "table.csv").open(newline="") as table:
+        for row in csv.DictReader(table):
+            if row["system"] == system:
+                yield row["file"], row["fault"], row["setting"]
 
 
 def run(file: Path) -> tuple[dict, str] | None:
@@ -65,7 +65,7 @@ def main(systems: list[str]) -> int:
     print("|" + "---|" * len(COLUMNS))
     status = 0
     for system in systems or SYSTEMS:
-        for name, fault, setting in described(HERE / system / "README.md"):
+        for name, fault, setting in described(system):
             ran = run(HERE / system / name)
             if ran is None:
                 continue

@@ -1,5 +1,5 @@
 # What leaves this tree: the library for other projects, `cmake --install`, and what `./dev package`
-# packs. README.md of sim/ says which headers and names are public.
+# packs. sim/manual/internals/plugins.md says which headers and names are public.
 
 # ---- rejoin::rejoin, the same from a build and from an installation ------------------------------
 # One archive, linked whole: plugins register themselves, and nothing calls them by name.

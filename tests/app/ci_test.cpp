@@ -168,7 +168,8 @@ TEST_CASE("ci: every advised container allows exact replays, and no action needs
   const std::string root = REJOIN_SOURCE_DIR "/";
   const std::regex outdated(
       R"((checkout|cache/\w+|upload-artifact)@v[1-4]\b|upload-sarif@v[1-3]\b)");
-  for (const std::string& file : {kAction + "README.md", root + ".github/workflows/fuzz.yml",
+  const std::string guide = root + "sim/manual/guides/ci.md";
+  for (const std::string& file : {guide, root + ".github/workflows/fuzz.yml",
                                   root + "sim/app/templates/common/dot-github/workflows/rejoin.yml",
                                   root + "sim/app/templates/cpp/dot-github/workflows/rejoin.yml"}) {
     CAPTURE(file);
@@ -176,7 +177,7 @@ TEST_CASE("ci: every advised container allows exact replays, and no action needs
     CHECK_FALSE(std::regex_search(read_file(file), outdated));
   }
   CHECK_FALSE(std::regex_search(read_file(kAction + "action.yml"), outdated));
-  CHECK(has(read_file(kAction + "README.md"), "actions: read"));
+  CHECK(has(read_file(guide), "actions: read"));
 }
 
 // As the workflow asks for it, with fewer seeds.

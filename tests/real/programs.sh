@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# programs.sh REJOIN: what scenarios/real/programs.md says of each program is so. The file of each
-# row runs as expected, twice in the same way, and judges what the row says; and each file has a row.
-# A row whose program is not available is skipped. See rig.sh for seeds and skips.
+# programs.sh REJOIN: checks the table of programs in sim/manual/reference/programs.md. The file of
+# each row runs as expected, twice in the same way, and judges what the row says; and each file
+# has a row. A row whose program is not available is skipped. See rig.sh for seeds and skips.
 set -uo pipefail
 rejoin=$(realpath "$1")
 here=$(realpath "$(dirname "$0")")
@@ -53,7 +53,8 @@ check() {
 }
 
 # Each row as `NAME;PACKAGES;yes yes`.
-rows=$(sed -nE 's/^\| \[[^]]*\]\(programs\/([a-z]+)\.yaml\) (.*)$/\1;\2/p' ../programs.md)
+rows=$(sed -nE 's/^\| \[[^]]*\]\([a-z.\/]*\/programs\/([a-z]+)\.yaml\) (.*)$/\1;\2/p' \
+  "$here/../../sim/manual/reference/programs.md")
 for file in *.yaml; do
   name=${file%.yaml}
   [[ $name =~ ^(answers|keeps|copies)$ ]] || grep -q "^$name;" <<< "$rows" ||

@@ -46,7 +46,7 @@ other_outcome() { # FILE
     # A power failure keeps a random prefix of the unsynced writes, and that can be all of them.
     nats/all-power.yaml | redis/@(all|one)-power.yaml) echo '[]' ;;
     zookeeper/all-power-no-sync.yaml | rabbitmq/all-power-at-first.yaml) echo '[]' ;;
-    # NATS 2.9 can lose a message when its leader is cut off: see scenarios/real/nats/README.md.
+    # NATS 2.9 can lose a message when its leader is cut off: see sim/manual/results/servers.md.
     nats/@(cut|general).yaml) echo '[linearizable]' ;;
     *) return 1 ;;
   esac

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Searches scenarios for failures in continuous integration: GitHub's (action.yml calls this),
-# GitLab's or any other. README.md beside this file has an example of each.
+# GitLab's or any other. sim/manual/guides/ci.md has an example of each.
 #
 #   fuzz.sh          search. Exits as `rejoin fuzz` does: 0 nothing failed, 1 something did, 2 bad input
 #   fuzz.sh build    only build the program

@@ -249,7 +249,7 @@ class Node {
     return given == nullptr ? otherwise : static_cast<unsigned>(std::strtoul(given, nullptr, 10));
   }
   // Whether `mends` names a mistake of the library: then the host makes up for it, so that a search
-  // finds the next. README.md tells what they are.
+  // finds the next. sim/manual/results/servers.md describes them.
   bool is_mended(std::string_view mistake) {
     return std::string_view(machine_.setting(&machine_, "mends", "")).find(mistake) !=
            std::string_view::npos;

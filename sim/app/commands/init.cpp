@@ -23,7 +23,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kJsonManual =
-    "What it is told and what it can do is in `scenarios/systems/README.md` of rejoin.";
+    "Its events and actions are described in rejoin's `sim/manual/reference/handler.md`.";
 
 // By path in the new folder.
 using Files = std::map<std::string, std::string>;

@@ -1,4 +1,4 @@
-// What `rejoin play` and `--live` put into the playground (sim/play/README.md).
+// What `rejoin play` and `--live` put into the playground (sim/manual/guides/playground.md).
 #pragma once
 
 #include <cstdint>

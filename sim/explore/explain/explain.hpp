@@ -1,5 +1,5 @@
 // Explains a failure by running its schedule again with one thing changed at a time: see
-// explain.md.
+// sim/manual/guides/fuzz.md.
 //
 // Invariants:
 // 1. The explanation is a function of the schedule and the options, whatever the number of jobs.

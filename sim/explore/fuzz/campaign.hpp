@@ -38,7 +38,7 @@ enum class Guide : std::uint8_t {
   whole_blocks,
 };
 
-// Without --guide: coverage where it was measured to win (guide.md). `system`: as RunRecord has it.
+// Without --guide: coverage where it was measured to win. `system`: as RunRecord has it.
 [[nodiscard]] Guide default_guide(const Scenario& scenario, const std::string& system);
 
 class CampaignListener {

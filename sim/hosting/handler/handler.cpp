@@ -1,6 +1,6 @@
 // `system: { handler: "python3 node.py" }`: a replica in any language. Each event is a line of JSON
 // on its standard input, and its answer, all that it does then, a line on its standard output: so
-// nothing depends on real time. Its manual is scenarios/systems/README.md.
+// nothing depends on real time. Its manual is sim/manual/reference/handler.md.
 #include <string>
 #include <utility>
 

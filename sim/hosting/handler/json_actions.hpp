@@ -1,5 +1,5 @@
 // What a handler asks for, as JSON: a list of lists, each with the name of an action and what it
-// takes. Its manual is scenarios/systems/README.md.
+// takes. Its manual is sim/manual/reference/handler.md.
 #pragma once
 
 #include <cstdint>

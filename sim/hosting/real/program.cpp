@@ -1,5 +1,5 @@
 // `system: { program: "./server --listen {address}:8080" }`: unmodified servers on the nodes, which
-// clients reach as the scenario says. Its manual is scenarios/real/README.md.
+// clients reach as the scenario says. Its manual is sim/manual/reference/programs.md.
 #include <fmt/format.h>
 #include <unistd.h>
 

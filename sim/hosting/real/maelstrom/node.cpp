@@ -1,6 +1,6 @@
 // `system: { maelstrom: "./node", workload: lin-kv }`: nodes that speak Maelstrom's protocol, JSON
 // lines on standard input and output, run as they are. Its manual is
-// scenarios/real/maelstrom/README.md.
+// sim/manual/guides/servers.md.
 #include <algorithm>
 #include <charconv>
 #include <map>
