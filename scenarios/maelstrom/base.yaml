@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# What all workloads of Maelstrom have in common: nodes that keep everything in memory, so that none crashes, on a network that splits and slows down.
+# Settings shared by all Maelstrom workloads. The network partitions and slows down. Nodes never crash,
+# because they keep their state only in memory.
 format: 1
 cluster:
   nodes: 3

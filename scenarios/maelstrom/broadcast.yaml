@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Does every message that was broadcast reach every Maelstrom node in the end, though the network splits?
+# Does every broadcast message eventually reach every Maelstrom node despite network partitions?
 format: 1
 extends: base.yaml
 cluster: { nodes: 5, system: { workload: broadcast } }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Does a Maelstrom node send back what it is told? It starts, understands messages and answers.
+# Does a Maelstrom node echo each message? This checks that it starts, parses messages and replies.
 format: 1
 extends: base.yaml
 cluster: { nodes: 1, system: { workload: echo } }

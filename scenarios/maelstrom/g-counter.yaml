@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Does every Maelstrom node come to the sum of all additions in the end, though the network splits?
+# Does every Maelstrom node converge on the sum of all increments despite network partitions?
 format: 1
 extends: base.yaml
 cluster: { system: { workload: g-counter } }

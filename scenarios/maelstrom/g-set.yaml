@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Does a set that only grows reach every Maelstrom node in the end, though the network splits?
+# Does a grow-only set converge on every Maelstrom node despite network partitions?
 format: 1
 extends: broadcast.yaml
 cluster: { nodes: 3, system: { workload: g-set } }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Is a Maelstrom node, with its peers, a linearizable store of keys while the network splits?
+# Do the Maelstrom nodes form a linearizable key-value store during network partitions?
 format: 1
 extends: base.yaml
 cluster: { system: { workload: lin-kv } }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Does a list keep what transactions of Maelstrom appended, and show it at once, though the network splits?
+# Do lists keep what Maelstrom transactions appended, and show it immediately, despite network partitions?
 format: 1
 extends: base.yaml
 cluster: { system: { workload: txn-list-append } }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Is each id that Maelstrom nodes generate given once, though the network splits?
+# Are the IDs that Maelstrom nodes generate unique despite network partitions?
 format: 1
 extends: base.yaml
 cluster: { system: { workload: unique-ids } }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Four clients write one key at once, again and again. Timestamps keep the latest, and of the others nobody hears: each that was acknowledged counts as lost to a write that had not seen it, also when another has come since.
+# Four clients repeatedly write one key concurrently. Timestamps keep the latest write and silently discard
+# the rest. Each acknowledged write that loses to a concurrent one must count as lost, even if the key is
+# overwritten later.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3, clients: 4 }
 versions: timestamp

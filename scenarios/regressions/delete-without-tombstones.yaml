@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Under vectors a write is made where it is stored, and given to the others from there. Of a delete nothing is stored when tombstones are not kept: it is given to them all the same.
+# With version vectors, a write is created on a replica and then replicated from there. Without tombstones a
+# delete leaves nothing stored, but it must still be replicated.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3 }
 versions: dvv

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 is down when all are told to forget a tombstone. It gave it back with each comparison, and the others forgot it again each time, for ever: now it is told once more.
+# Node-2 is down when the owners are told to purge a tombstone, so it must be told again. The bug: node-2 sent
+# the tombstone back in every comparison, and the others purged it again, forever.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3 }
 versions: timestamp

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Key-7 is deleted, and node-1 forgets that while node-2 is down. It writes the key anew for a client that has read nothing, and counts on from the writes that it has forgotten: the tombstone of those, which node-2 still has when it comes back, does not take the new one for one that it has seen replaced.
+# Key-7 is deleted, and node-1 purges the tombstone while node-2 is down. Node-1 then writes the key for a
+# client that has not read it. Its version counter must continue from the purged writes, so that the old
+# tombstone on node-2 does not supersede the new write when node-2 returns.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3, clients: 2 }
 versions: dvv

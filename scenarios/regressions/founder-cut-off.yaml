@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off from its first moment on, while its cluster elects a leader and acknowledges writes. It took its first start for one that has nothing to repair, and answered NOT FOUND.
+# Node-3 is isolated from the start, while the others elect a leader and acknowledge writes. The bug: node-3
+# assumed that a first start needs no repair, and answered NOT FOUND.
 format: 1
 cluster: { nodes: 3, clients: 1, partitions: 8, replication: 3 }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # outages never remove a node
 versions: timestamp
 sync: { rejoin-sync: { source: quorum } }
 client: { write: quorum, read: quorum, avoid-silent: 1s }

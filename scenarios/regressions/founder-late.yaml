@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 dies in its first moment and starts again before anybody leads, but after the others have acknowledged writes. It took itself for a founder that has nothing to repair, and answered NOT FOUND.
+# Node-3 crashes at the start. It restarts before a leader is elected, but after the others have acknowledged
+# writes. The bug: node-3 assumed that an initial member needs no repair, and answered NOT FOUND.
 format: 1
 cluster: { nodes: 3, clients: 2, partitions: 8, replication: 3 }
 raft: { election: 800ms..1500ms }

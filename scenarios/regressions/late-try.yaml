@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A coordinator is paused with a write in hand. Its client asks another, is told ok, and writes again; when the first goes on, it must not give the old write a version that is newer than all.
+# A coordinator is paused while it handles a write. The client retries on another node, succeeds, and writes
+# again. When the first coordinator resumes, it must not give the old write the newest version.
 format: 1
 cluster: { nodes: 3, clients: 6, replication: 3 }
 versions: timestamp

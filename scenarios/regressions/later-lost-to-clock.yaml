@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# The clock of node-2 is an hour ahead on one side of a partition, and what the other side writes four seconds later loses to it when they meet. It was acknowledged, and its writer never heard: each counts as lost.
+# During a partition, node-2's clock is an hour ahead. Writes made four seconds later on the other side lose
+# to node-2's when the partition heals. They were acknowledged and their client is never informed, so each
+# must count as lost.
 format: 1
 cluster: { nodes: 3, clients: 2, partitions: 1, replication: 3 }
 membership: { interval: 1s, timeout: 500ms, failures: 100, join-timeout: 1s }

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is removed, and the hints that are kept for it go to who owns its partitions now. It is back while one of them is under way: the answer said that it was held, nobody waited for that any more, and node-3 never got it.
+# Node-3 is removed, and its hints are forwarded to the new owners of its partitions. It returns while a hint
+# is in flight. The bug: the reply said that the hint was held, but nothing was waiting for that reply any
+# more, so node-3 never received the hint.
 format: 1
 cluster: { nodes: 4, clients: 4, partitions: 16, replication: 3 }
 membership: { interval: 1s, timeout: 500ms, failures: 3, join-timeout: 1s }

@@ -1,8 +1,10 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 loses its data, and is sent a write of another key before its repair begins. By that one record it took itself for a replica that has what it acknowledged, and compared with node-3 alone, which had missed the same write.
+# Node-1 loses its data and receives a write to another key before its repair begins. The bug: that one record
+# made node-1 assume that it still had everything it had acknowledged, so it compared only with node-3, which
+# had missed the same write.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3 }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # outages never remove a node
 network: { latency-by-purpose: { consensus: 40ms } }
 versions: timestamp
 sync: { rejoin-sync: { source: quorum } }

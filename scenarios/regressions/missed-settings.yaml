@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is cut off for 6 s while 130 settings of 1 kB are committed. It gets them when it is back: with node-1 down, the next one needs it.
+# Node-3 is isolated for 6 s while 130 settings of 1 kB each are committed. It must catch up when it returns:
+# with node-1 down, the next setting cannot commit without it.
 format: 1
 name: missed-settings
 timeline:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Every seed of node-3 has moved while it was a member. It dies, is removed and comes back: only the configuration in its log says where the others are now.
+# All of node-3's seed nodes change address while it is a member. It then crashes, is removed and returns.
+# Only the configuration in its log has the current addresses.
 format: 1
 cluster: { nodes: 3, replication: 3 }
 versions: timestamp

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# A write whose coordinator still has the map without node-3 must reach node-3, which is just back and copies: the links to node-2 are slow, and it coordinates.
+# Node-3 has just rejoined and is copying data. The coordinator, node-2, has slow links and still uses the
+# partition map without node-3. Its writes must reach node-3 anyway.
 format: 1
 cluster: { nodes: 3, clients: 64, replication: 3 }
 versions: timestamp

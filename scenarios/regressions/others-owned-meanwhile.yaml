@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 is away, and node-1 owns in its place: a write that node-1 and node-4 acknowledge is held by a majority of which node-2, back with what it had, is no part. It counted itself and compared with node-3, which had missed the write: both then made a majority that had never heard of it.
+# While node-2 is down and node-1 stands in as owner, node-1 and node-4 acknowledge a write. Node-2 returns
+# with its old data and was not part of that majority. The bug: node-2 counted itself and compared only with
+# node-3, which had also missed the write, so the two formed a majority that had never seen it.
 format: 1
 cluster: { nodes: 4, partitions: 1, replication: 3 }
 membership: { interval: 1s, timeout: 400ms, failures: 2 }

@@ -1,8 +1,10 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 returns and hears nobody, so that its repair fails while the first pass of anti-entropy waits for it. The next try of the repair took the place of the pass in the queue, and the pass was never told that it had ended: no other began, and what node-3 missed later stayed missing.
+# Node-3 restarts and receives no messages, so its repair fails while the first anti-entropy pass waits for
+# it. The bug: the repair's retry replaced the pass in the queue, and the pass never completed. No further
+# pass started, so writes that node-3 missed later stayed missing.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3 }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # outages never remove a node
 network: { latency-by-purpose: { repair: 10ms } }
 versions: timestamp
 sync: { merkle: { period: 1s, direction: pull } }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema.json
-# Lost beats leave node maps with one owner each: a quorum is two of the three copies asked for all the same, so that adds that were acknowledged are in every later answer.
+# Lost heartbeats leave partition maps with only one owner each. A quorum must still be two of the three
+# configured replicas, so that every later read includes the acknowledged adds.
 format: 1
 name: sets
 seed: 1

@@ -1,5 +1,8 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 is silent, and before anyone has noticed, a health check of one of the others is lost. The leader took that one out of the configuration, which node-3 could not acknowledge: from then on the leader's log was too long for the one to be elected, and node-3 too silent to elect the leader.
+# Node-3 crashes, and before this is detected, a health check of the other follower is lost. The bug: the
+# leader removed that follower from the configuration, a change that node-3 could not acknowledge. No leader
+# could be elected after that: the follower's log was shorter than the old leader's, and the old leader needed
+# node-3's vote.
 format: 1
 seed: 7
 cluster: { nodes: 3, replication: 3 }

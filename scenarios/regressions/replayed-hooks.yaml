@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 was removed and came back, and starts again before its log was ever compacted: it applies both maps once more, and their hooks run before the return asks for the same. One repair of each partition is enough.
+# Node-2 is removed, rejoins, and restarts before its log has been compacted. It replays both partition maps,
+# and their hooks request repairs before the rejoin requests the same ones. Each partition should be repaired
+# only once.
 format: 1
 seed: 944
 cluster: { nodes: 3, partitions: 16, replication: 3 }

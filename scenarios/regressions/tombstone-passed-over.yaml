@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
-# Node-1 and node-2 have a delete that their slow disks have not written yet, so a comparison gives it to nobody. It counted as one in which node-3 had met the tombstone: both forgot it, and node-3 brought the key back.
+# Node-1 and node-2 hold a delete that their slow disks have not yet written, so a comparison does not send
+# it. The bug: that comparison still counted as delivering the tombstone to node-3. Both nodes purged it, and
+# node-3 resurrected the key.
 format: 1
 cluster: { nodes: 3, partitions: 1, replication: 3 }
 membership: { interval: 5s, timeout: 2s, failures: 20 }

@@ -1,8 +1,10 @@
 # yaml-language-server: $schema=../schema.json
-# Node-2 loses power again and again while it writes, and any of its unsynced sectors survive. A snapshot was often durable before the log that it covers was synced: the log vouched for all of that, and node-2 took what a power cut had torn for corruption.
+# Node-2 repeatedly loses power while it writes, and an arbitrary subset of its unsynced sectors survives. The
+# bug: a snapshot often became durable before the log that it covers was synced. That part of the log then
+# counted as synced, so node-2 mistook a torn write for corruption.
 format: 1
 cluster: { nodes: 3, clients: 12, partitions: 1, replication: 3 }
-membership: { failures: 1000 } # nobody is removed for an outage
+membership: { failures: 1000 } # outages never remove a node
 disk: { sync: 2ms..20ms }
 store: { snapshot-log: 2KiB }
 versions: timestamp

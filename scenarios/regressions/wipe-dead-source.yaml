@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# A wipe with one owner dead: writes that the dead one and this node alone hold must survive.
+# A node in wipe mode restarts while another owner is down. Writes that only those two hold must survive.
 format: 1
 cluster: { nodes: 3, replication: 3 }
 versions: timestamp

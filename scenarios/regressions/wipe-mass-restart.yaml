@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# All nodes restart at once in wipe mode: none may drop its data before others are known to hold it.
+# All nodes restart at once in wipe mode. No node may drop its data until it knows that others hold it.
 format: 1
 cluster: { nodes: 3, partitions: 4, replication: 3 }
 versions: timestamp

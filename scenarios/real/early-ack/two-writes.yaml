@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema.json
-# Two writes and two reads, for `rejoin enumerate`: is a write lost, wherever the server crashes? Build it first: go build -o store .
+# Two writes and two reads for `rejoin enumerate`: does any crash point lose a write?
+# Build it first: go build -o store .
 format: 1
 cluster:
   nodes: 1

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# All machines of an etcd cluster lose power while a client writes: what is left?
-# Documented: "Any completed operations are durable" (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
-# Seen: every acknowledged write is there.
+# All machines of an etcd cluster lose power while a client writes.
+# Documented: "Any completed operations are durable"
+# (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
+# Seen: every acknowledged write survives.
 format: 1
 cluster:
   nodes: 3

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# The same cuts, with clients that ask for `serializable` reads.
-# Documented: such a read "may access stale data with respect to quorum" (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
-# Seen: a member that is cut off answers with values that the other side has replaced.
+# The partitions of cut.yaml, with clients that request `serializable` reads.
+# Documented: such a read "may access stale data with respect to quorum"
+# (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
+# Seen: an isolated member returns values that the majority has overwritten.
 format: 1
 extends: cut.yaml
 cluster:

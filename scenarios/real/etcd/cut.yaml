@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# One member after the other is cut off together with a client, so that the leader is among them.
-# Documented: the side with the majority has or elects a leader, and the other one is unavailable; 'there is no
-# "split-brain" in etcd' (https://github.com/etcd-io/website/blob/632df49/content/en/docs/v3.4/op-guide/failures.md).
-# Seen: a member that is cut off answers nothing, and all answers of both sides fit into one order.
+# Each member in turn, including the leader, is partitioned off together with a client.
+# Documented: the majority side keeps or elects a leader, and the minority side is unavailable; 'there is no
+# "split-brain" in etcd'
+# (https://github.com/etcd-io/website/blob/632df49/content/en/docs/v3.4/op-guide/failures.md).
+# Seen: an isolated member does not answer, and the history of both sides is linearizable.
 format: 1
 extends: all-power.yaml
 timeline:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../schema.json
-# Crashes, power failures, cuts and slow disks, drawn anew by each seed, while clients read and write at all members.
-# Documented: every completed operation is durable, and reads and writes are linearizable (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
+# Random crashes, power failures, partitions and slow disks while clients read and write at all members.
+# Documented: every completed operation is durable, and reads and writes are linearizable
+# (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
 # Seen: seeds 1 to 500 pass.
 format: 1
 extends: all-power.yaml

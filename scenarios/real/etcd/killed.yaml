@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# One process after the other is killed, so that the leader is among them.
-# Documented: writes that are not committed may be lost with a leader, "however, no committed writes are ever lost"
+# Each process in turn, including the leader, is killed.
+# Documented: uncommitted writes may be lost when a leader fails, "however, no committed writes are ever lost"
 # (https://github.com/etcd-io/website/blob/632df49/content/en/docs/v3.4/op-guide/failures.md).
-# Seen: the others elect a leader within two seconds, and every acknowledged write is there.
+# Seen: the others elect a leader within two seconds, and every acknowledged write survives.
 format: 1
 extends: one-power.yaml
 timeline:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# One machine after the other loses power, so that the leader is among them.
-# Documented: writes that are not committed may be lost with a leader, "however, no committed writes are ever lost"
+# Each machine in turn, including the leader's, loses power.
+# Documented: uncommitted writes may be lost when a leader fails, "however, no committed writes are ever lost"
 # (https://github.com/etcd-io/website/blob/632df49/content/en/docs/v3.4/op-guide/failures.md).
-# Seen: the others elect a leader within two seconds, and every acknowledged write is there.
+# Seen: the others elect a leader within two seconds, and every acknowledged write survives.
 format: 1
 extends: all-power.yaml
 timeline:

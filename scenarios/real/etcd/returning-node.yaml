@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# An etcd member dies, misses 50 writes and returns: what does it answer?
+# An etcd member crashes, misses 50 writes and returns. What does it answer?
 # Documented: a read returns a value at least as recent as what was acknowledged before it began
 # (https://github.com/etcd-io/website/blob/56eafd1/content/en/docs/v3.4/learning/api_guarantees.md).
-# Seen: it is ready within a tenth of a second of its start, and has what it had missed.
+# Seen: it is ready within 100 ms of restarting, and has the missed writes.
 format: 1
 extends: all-power.yaml
 timeline:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema.json
-# A Java server with a race between two threads: it acknowledges writes that it then throws away. Build it first: javac Store.java
+# A Java server with a race between two threads, which makes it discard acknowledged writes.
+# Build it first: javac Store.java
 format: 1
 cluster:
   nodes: 1

@@ -2,7 +2,7 @@
 # All machines lose power, with a newer NATS and `sync_interval: always`.
 # Documented: that setting "will make sure servers `fsync` after every message before it is acknowledged"
 # (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: every acknowledged message is there.
+# Seen: every acknowledged message survives.
 format: 1
 extends: all-power.yaml
 cluster:

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# All machines of a NATS cluster lose power while a client publishes to a stream with three replicas: what is left?
-# Documented: files are synced every two minutes; when several servers lose power before that, "the cluster may fail to
-# recover the most recently acknowledged messages" (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: acknowledged messages are gone: with seeds 1 to 10, from a few to about half of them.
+# All machines of a NATS cluster lose power while a client publishes to a stream with three replicas.
+# Documented: files are synced every two minutes; when several servers lose power before that, "the cluster
+# may fail to recover the most recently acknowledged messages"
+# (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
+# Seen: seeds 1 to 10 lose between a few and about half of the acknowledged messages.
 format: 1
 cluster:
   nodes: 3

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# One server after the other is cut off, so that the leader of the stream is among them, while a client publishes to the rest.
-# Documented: a message is acknowledged when a majority has it (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: every acknowledged message is there with this seed. found/lost-message.yaml shows cuts after which one is not.
+# Each server in turn, including the stream leader, is isolated while a client publishes to the rest.
+# Documented: a message is acknowledged when a majority has it
+# (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
+# Seen: every acknowledged message survives with this seed, unlike in found/lost-message.yaml.
 format: 1
 extends: all-power.yaml
 timeline:

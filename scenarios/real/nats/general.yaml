@@ -1,6 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# Killed processes, cuts and slow links, drawn anew by each seed, while clients publish at all servers. No machine loses power.
-# Documented: a message is acknowledged when a majority has it (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
+# Random process kills, partitions and slow links while clients publish at all servers. No machine loses
+# power.
+# Documented: a message is acknowledged when a majority has it
+# (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
 # Seen: some seeds lose an acknowledged message (found/lost-message.yaml).
 format: 1
 extends: all-power.yaml

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# One process after the other is killed, so that the leader of the stream is among them.
+# Each process in turn, including the stream leader, is killed.
 # Documented: three replicas "can tolerate the loss of one server servicing the stream"
 # (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: every acknowledged message is there.
+# Seen: every acknowledged message survives.
 format: 1
 extends: one-power.yaml
 timeline:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# One machine after the other loses power, with a newer NATS and `sync_interval: always`.
+# Each machine in turn loses power, with a newer NATS and `sync_interval: always`.
 # Documented: that setting "will make sure servers `fsync` after every message before it is acknowledged"
 # (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: every acknowledged message is there.
+# Seen: every acknowledged message survives.
 format: 1
 extends: one-power.yaml
 cluster:

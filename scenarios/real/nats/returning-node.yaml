@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# A server dies, misses 50 messages and returns: what does it answer?
-# Documented: "More consistent results can be achieved by sending get requests to the stream leader", as `ask.py` does
-# (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: the leader answers for it, so that nothing is missing.
+# A server crashes, misses 50 messages and returns. What does it answer?
+# Documented: "More consistent results can be achieved by sending get requests to the stream leader", as
+# `ask.py` does (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
+# Seen: the leader serves the reads, so nothing is missing.
 format: 1
 extends: all-power.yaml
 timeline:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# A server answers, keeps what it acknowledged without power, and copies it to other machines.
+# Checks that a server answers, keeps acknowledged writes through a power failure, and replicates them.
 format: 1
 extends: keeps.yaml
 cluster:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# HAProxy, in front of the server in Python of node-1.
+# HAProxy in front of the Python server on node-1.
 format: 1
 extends: answers.yaml
 cluster:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# A server answers, and keeps what it acknowledged when its machine loses power.
+# Checks that a server answers and keeps acknowledged writes through a power failure.
 format: 1
 extends: answers.yaml
 timeline:

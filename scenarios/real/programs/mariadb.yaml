@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# MariaDB, asked by its command-line client.
+# MariaDB, queried with its command-line client.
 format: 1
 extends: keeps.yaml
 cluster:

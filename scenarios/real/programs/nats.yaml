@@ -12,7 +12,7 @@ timeline:
   - { label: write, when: { logged: "cluster is stable" } }
   - { label: no-power, after: 130s }
   - { label: keeps, when: { logged: "cluster is stable" } }
-  # These run alongside the steps above, and make ask.py log the line that those wait for.
+  # These steps run alongside those above, and make ask.py log the line that they wait for.
   - { label: await-start, at: 1s, write: { key: await-3, via: node-1 } }
   - { label: power, when: { ended: no-power }, wait: true }
   - { label: await-return, after: 1s, write: { key: await-3, via: node-1 } }

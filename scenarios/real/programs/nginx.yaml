@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# nginx: files that clients put there, and fetch.
+# nginx: clients upload and download files.
 format: 1
 extends: answers.yaml
 cluster:

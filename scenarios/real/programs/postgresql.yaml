@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# PostgreSQL, asked by psql.
+# PostgreSQL, queried with psql.
 format: 1
 extends: keeps.yaml
 cluster:

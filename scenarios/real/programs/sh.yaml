@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# A server of shell scripts, which socat starts for each connection.
+# A shell script server, which socat starts for each connection.
 format: 1
 extends: keeps.yaml
 cluster:

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
 # The machine of a new server loses power within seconds of its first start.
-# Reported after hard power-offs: the file `feature_flags` is corrupt (https://github.com/rabbitmq/rabbitmq-server/issues/4881).
-# Seen: it is empty, and the server does not start again (`case_clause,{ok,[]}`).
+# Reported after hard power-offs: the file `feature_flags` is corrupt
+# (https://github.com/rabbitmq/rabbitmq-server/issues/4881).
+# Seen: the file is empty, and the server fails to restart (`case_clause,{ok,[]}`).
 format: 1
 extends: all-power.yaml
 cluster: { nodes: 1 }

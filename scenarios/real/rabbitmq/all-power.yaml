@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# All machines of a RabbitMQ cluster lose power while a client publishes persistent messages to a classic queue,
-# without confirms, as AMQP clients do by default: what is left?
+# All machines of a RabbitMQ cluster lose power while a client publishes persistent messages to a classic
+# queue, without confirms, as AMQP clients do by default.
 # Documented: a server "can lose persistent messages if it fails before said messages are written to disk"
 # (https://github.com/rabbitmq/rabbitmq-website/blob/3263c6f/site/confirms.md).
-# Seen: the messages of the last moments are gone.
+# Seen: the most recent messages are lost.
 format: 1
 cluster:
   nodes: 3

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# The queue's leader is cut off, with a quorum queue and confirms.
-# Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting the quorum
-# queue are not permanently made unavailable"
+# The queue's leader is isolated, with a quorum queue and confirms.
+# Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting
+# the quorum queue are not permanently made unavailable"
 # (https://github.com/rabbitmq/rabbitmq-website/blob/0276af6/site/quorum-queues.md).
-# Seen: the others elect a leader, and every confirmed message is there.
+# Seen: the others elect a leader, and every confirmed message survives.
 format: 1
 extends: cut.yaml
 cluster:

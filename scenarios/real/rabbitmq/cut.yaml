@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=../../schema.json
-# The server that has the classic queue is cut off for 90 s, while a client publishes to another one without confirms.
+# The server that hosts the classic queue is isolated for 90 s while a client publishes to another one without
+# confirms.
 # Documented: a client that has written a message to its socket cannot assume that it has been processed
 # (https://github.com/rabbitmq/rabbitmq-website/blob/3263c6f/site/confirms.md).
-# Seen: nobody takes the queue over. The servers give their connection up, and the messages in it are lost.
+# Seen: no other server takes over the queue. The servers drop their connection, and the messages in flight
+# are lost.
 format: 1
 extends: all-power.yaml
-network: { stream: { reset-after: 15m } }  # as on Linux: RabbitMQ itself decides when a server is gone
+network: { stream: { reset-after: 15m } }  # as on Linux, so that RabbitMQ itself decides when a peer is down
 timeline:
   - { label: load, remove: true }
   - { label: fault, remove: true }

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../../schema.json
-# Crashes, power failures, cuts, slow links and slow disks, drawn anew by each seed, while clients publish to a quorum
+# Random crashes, power failures, partitions, slow links and slow disks while clients publish to a quorum
 # queue at all servers, with confirms.
-# Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting the quorum
-# queue are not permanently made unavailable"
+# Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting
+# the quorum queue are not permanently made unavailable"
 # (https://github.com/rabbitmq/rabbitmq-website/blob/0276af6/site/quorum-queues.md).
-# Seen: in some seeds a server does not finish its start (found/start-hangs.yaml).
+# Seen: in some seeds a server hangs during startup (found/start-hangs.yaml).
 format: 1
 extends: all-power-quorum.yaml
 timeline:

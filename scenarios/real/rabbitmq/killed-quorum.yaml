@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
 # The server of the queue's leader is killed, with a quorum queue and confirms.
-# Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting the quorum
-# queue are not permanently made unavailable"
+# Documented: a confirmed message "should not be lost as long as at least a majority of RabbitMQ nodes hosting
+# the quorum queue are not permanently made unavailable"
 # (https://github.com/rabbitmq/rabbitmq-website/blob/0276af6/site/quorum-queues.md).
-# Seen: every confirmed message is there.
+# Seen: every confirmed message survives.
 format: 1
 extends: killed.yaml
 cluster:

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# A server dies, misses 50 messages of a classic queue, and returns: what does it answer?
-# Documented: queues "by default reside on one node, though they are visible and reachable from all nodes" (https://github.com/rabbitmq/rabbitmq-website/blob/00753bc/site/clustering.md).
-# Seen: the server that has the queue answers for it, so nothing is missing.
+# A server crashes, misses 50 messages of a classic queue, and returns. What does it answer?
+# Documented: queues "by default reside on one node, though they are visible and reachable from all nodes"
+# (https://github.com/rabbitmq/rabbitmq-website/blob/00753bc/site/clustering.md).
+# Seen: the server that hosts the queue serves the reads, so nothing is missing.
 format: 1
 extends: all-power.yaml
 timeline:

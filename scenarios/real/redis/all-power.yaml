@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# All machines of a Redis primary and its two replicas lose power while a client writes: what is left?
-# Documented for `appendfsync everysec`, the default with `appendonly yes`: "you may lose 1 second of data if there is a disaster" (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
-# Seen: the acknowledged writes of up to the last second are gone, and the replicas do not have them either.
+# A Redis primary and its two replicas all lose power while a client writes.
+# Documented for `appendfsync everysec`, the default with `appendonly yes`: "you may lose 1 second of data if
+# there is a disaster" (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
+# Seen: up to the last second of acknowledged writes is lost, on the replicas too.
 format: 1
 seed: 2
 cluster:

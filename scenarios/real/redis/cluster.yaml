@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schema.json
-# Clients ask any node of a Redis Cluster, before and during the migration of a slot.
-# Documented: a node answers MOVED for a slot of another node, and ASK for a key that it has migrated
-# (the Redis cluster specification, "Redirection and resharding").
+# Clients send requests to any node of a Redis Cluster, before and during a slot migration.
+# Documented: a node answers MOVED for a slot of another node, and ASK for a key that it has migrated (the
+# Redis cluster specification, "Redirection and resharding").
 # Seen: clients follow both, and every request succeeds.
 format: 1
 cluster:

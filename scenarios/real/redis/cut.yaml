@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# A cut separates the primary and one client from the rest, and Sentinel makes another primary: what is left?
-# Documented: "clients, like C1, that are in the same partition as the old master, may continue to write data to the
-# old master. This data will be lost forever" (https://github.com/redis/redis-doc/blob/03217c2/docs/management/sentinel.md).
-# Seen: every write that was acknowledged there during the cut is gone when it is over.
+# A partition separates the primary and one client from the rest, and Sentinel promotes a replica.
+# Documented: "clients, like C1, that are in the same partition as the old master, may continue to write data
+# to the old master. This data will be lost forever"
+# (https://github.com/redis/redis-doc/blob/03217c2/docs/management/sentinel.md).
+# Seen: every write that the old primary acknowledged during the partition is lost when it heals.
 format: 1
 cluster:
   nodes: 3

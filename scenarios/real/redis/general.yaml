@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../schema.json
-# Crashes, power failures, cuts and slow disks, drawn anew by each seed, while clients read and write at the primary.
-# Documented for `appendfsync always`: Redis syncs its file before it sends replies (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
+# Random crashes, power failures, partitions and slow disks while clients read and write at the primary.
+# Documented for `appendfsync always`: Redis syncs its file before it sends replies
+# (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
 # Seen: seeds 1 to 500 pass.
 format: 1
 extends: all-power-always.yaml

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# The process of the primary is killed, and starts again, with `appendonly yes`.
-# Documented: every write goes to a file that is played again at the start (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
-# Seen: every acknowledged write is there. What was written and not synced survives in the page cache of the machine.
+# The primary is killed and restarted, with `appendonly yes`.
+# Documented: every write goes to a file that is replayed at startup
+# (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md).
+# Seen: every acknowledged write survives. Unsynced data stays in the machine's page cache.
 format: 1
 extends: killed.yaml
 cluster:

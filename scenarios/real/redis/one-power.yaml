@@ -1,9 +1,11 @@
 # yaml-language-server: $schema=../../schema.json
-# The machine of the primary alone loses power, and returns: what is left of the writes that the replicas had?
-# Documented for `appendfsync everysec`, the default with `appendonly yes`: "you may lose 1 second of data if there is a disaster" (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md);
-# and replicas become exact copies of their primary again, whatever happens to it (https://github.com/redis/redis-doc/blob/9a0dffa/docs/management/replication.md).
-# Seen: while the primary is down, the replica has all acknowledged writes (step copy). When it returns without the
-# last of them, the replicas give theirs up, and no node has them any more (step after).
+# Only the primary's machine loses power, and then restarts. Do the writes that reached the replicas survive?
+# Documented for `appendfsync everysec`, the default with `appendonly yes`: "you may lose 1 second of data if
+# there is a disaster" (https://github.com/redis/redis-doc/blob/2460ce8/docs/management/persistence.md); and
+# replicas become exact copies of their primary again, whatever happens to it
+# (https://github.com/redis/redis-doc/blob/9a0dffa/docs/management/replication.md).
+# Seen: while the primary is down, the replica has all acknowledged writes (step copy). When the primary
+# returns without the latest ones, the replicas discard them too (step after).
 format: 1
 extends: all-power.yaml
 timeline:

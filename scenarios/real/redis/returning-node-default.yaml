@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# A replica dies, misses 50 writes and returns, with the settings that Redis has by itself.
+# A replica crashes, misses 50 writes and returns, with the default Redis settings.
 # Documented: a replica serves what it has while it synchronises
 # (https://github.com/redis/redis-doc/blob/9a0dffa/docs/management/replication.md, "Important facts").
-# Seen: its snapshot tells it where it was, so it asks for the rest alone, and has it within milliseconds.
+# Seen: its snapshot records its position, so it requests only the missed writes and has them within
+# milliseconds.
 format: 1
 extends: returning-node.yaml
 cluster:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# A replica dies, misses 50 writes and returns, with `replica-serve-stale-data no`.
-# Documented in the redis.conf of Debian's package: while it synchronises, such a replica replies with the error
-# MASTERDOWN.
-# Seen: it refuses reads until it has all keys.
+# A replica crashes, misses 50 writes and returns, with `replica-serve-stale-data no`.
+# Documented in the redis.conf of Debian's package: while it synchronises, such a replica replies with the
+# error MASTERDOWN.
+# Seen: it rejects reads until it has all keys.
 format: 1
 extends: returning-node.yaml
 cluster:

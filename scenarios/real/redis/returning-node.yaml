@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# A Redis replica dies, misses 50 writes and returns: what does it answer?
+# A Redis replica crashes, misses 50 writes and returns. What does it answer?
 # Documented: replication is asynchronous, and a replica serves what it has while it synchronises
 # (https://github.com/redis/redis-doc/blob/9a0dffa/docs/management/replication.md, "Important facts").
-# Seen: for 5 s after its start it answers that acknowledged keys do not exist; then it has them all.
+# Seen: for 5 s after restarting it reports that acknowledged keys do not exist; then it has them all.
 format: 1
 cluster:
   nodes: 3

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# All machines lose power, with `forceSync=no`: what is left?
+# All machines lose power, with `forceSync=no`.
 # Documented as one of the "Unsafe Options": ZooKeeper "will not require updates to be synced to the media"
 # (https://github.com/apache/zookeeper/blob/dc90972/zookeeper-docs/src/main/resources/markdown/zookeeperAdmin.md).
-# Seen: every write of the last seconds is gone.
+# Seen: all writes from the last few seconds are lost.
 format: 1
 extends: all-power.yaml
 cluster:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# All machines of a ZooKeeper ensemble lose power while a client writes: what is left?
+# All machines of a ZooKeeper ensemble lose power while a client writes.
 # Documented: "ZooKeeper syncs transactions to media before it returns a response" ("Things to Avoid" in
 # https://github.com/apache/zookeeper/blob/dc90972/zookeeper-docs/src/main/resources/markdown/zookeeperAdmin.md).
-# Seen: every acknowledged write is there.
+# Seen: every acknowledged write survives.
 format: 1
 cluster:
   nodes: 3

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# One server after the other is cut off together with a client, so that the leader is among them.
+# Each server in turn, including the leader, is partitioned off together with a client.
 # Documented: reads "are *not linearizable* since they can return potentially stale data"
 # (https://github.com/apache/zookeeper/blob/3e52521/zookeeper-docs/src/main/resources/markdown/zookeeperInternals.md).
-# Seen: a server that is cut off answers for ten seconds with values that the other side has replaced.
+# Seen: for ten seconds, an isolated server returns values that the majority has overwritten.
 format: 1
 extends: all-power.yaml
 timeline:

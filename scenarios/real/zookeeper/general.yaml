@@ -1,6 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# Crashes, power failures, cuts and slow disks, drawn anew by each seed, while clients write at all servers and call `sync` before they read.
-# Documented: "ZooKeeper syncs transactions to media before it returns a response" (https://github.com/apache/zookeeper/blob/dc90972/zookeeper-docs/src/main/resources/markdown/zookeeperAdmin.md).
+# Random crashes, power failures, partitions and slow disks while clients write at all servers and call `sync`
+# before they read.
+# Documented: "ZooKeeper syncs transactions to media before it returns a response"
+# (https://github.com/apache/zookeeper/blob/dc90972/zookeeper-docs/src/main/resources/markdown/zookeeperAdmin.md).
 # Seen: seeds 1 to 500 pass.
 format: 1
 extends: all-power.yaml

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# One process after the other is killed, so that the leader is among them.
-# Documented: "Once an update has been applied, it will persist from that time forward until a client overwrites the
-# update" (https://github.com/apache/zookeeper/blob/87db57f/zookeeper-docs/src/main/resources/markdown/zookeeperProgrammers.md).
-# Seen: the others elect a leader within a second, and every acknowledged write is there.
+# Each process in turn, including the leader, is killed.
+# Documented: "Once an update has been applied, it will persist from that time forward until a client
+# overwrites the update"
+# (https://github.com/apache/zookeeper/blob/87db57f/zookeeper-docs/src/main/resources/markdown/zookeeperProgrammers.md).
+# Seen: the others elect a leader within a second, and every acknowledged write survives.
 format: 1
 extends: one-power.yaml
 timeline:

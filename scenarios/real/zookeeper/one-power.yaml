@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../schema.json
-# One machine after the other loses power, so that the leader is among them.
-# Documented: "Once an update has been applied, it will persist from that time forward until a client overwrites the
-# update" (https://github.com/apache/zookeeper/blob/87db57f/zookeeper-docs/src/main/resources/markdown/zookeeperProgrammers.md).
-# Seen: the others elect a leader after ten seconds, and every acknowledged write is there.
+# Each machine in turn, including the leader's, loses power.
+# Documented: "Once an update has been applied, it will persist from that time forward until a client
+# overwrites the update"
+# (https://github.com/apache/zookeeper/blob/87db57f/zookeeper-docs/src/main/resources/markdown/zookeeperProgrammers.md).
+# Seen: the others elect a leader after ten seconds, and every acknowledged write survives.
 format: 1
 extends: all-power.yaml
 timeline:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../schema.json
-# A ZooKeeper server dies, misses 50 writes and returns: what does it answer?
+# A ZooKeeper server crashes, misses 50 writes and returns. What does it answer?
 # Documented: a client's view is up to date "within a certain time bound (on the order of tens of seconds)"
 # (https://github.com/apache/zookeeper/blob/87db57f/zookeeper-docs/src/main/resources/markdown/zookeeperProgrammers.md).
-# Seen: 300 ms after its start it answers, and has what it had missed.
+# Seen: it answers 300 ms after restarting, and has the missed writes.
 format: 1
 extends: all-power.yaml
 timeline:

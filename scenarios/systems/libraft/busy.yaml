@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema.json
-# The same library with busy clients, and on disks that are slow at times: what happens while entries are being written? For `rejoin fuzz`.
+# canonical/raft with busy clients and intermittently slow disks, to test faults that occur while entries are
+# being written. For `rejoin fuzz`.
 format: 1
 name: libraft-busy
 cluster:

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../../schema.json
-# canonical/raft, the Raft library below dqlite, on slow links, while its leaders are cut off and die: does it apply the same entries everywhere, and keep what clients were told is written? For `rejoin fuzz`; README.md says how to build it, and what is found.
+# canonical/raft, the Raft library used by dqlite, on slow links while its leaders are isolated and crash.
+# Does every node apply the same entries, and do acknowledged writes survive? For `rejoin fuzz`. README.md has
+# the build instructions and the findings.
 format: 1
 name: libraft
 cluster:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema.json
-# The lowest node that is heard from takes the writes, and copies them to the others. Nodes die, are cut off and come back: is everything kept that a client was told is written? For `rejoin fuzz`.
+# The lowest-numbered reachable node accepts writes and replicates them to the others. Nodes crash, are
+# isolated and return. Do all acknowledged writes survive? For `rejoin fuzz`.
 format: 1
 name: primary-backup
 cluster: { nodes: 3, clients: 2, system: { primary-backup: { acks: 1 } } }

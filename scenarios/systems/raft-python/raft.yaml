@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../../schema.json
-# A small Raft in Python through crashes and partitions: does a term have one leader, does everybody apply the same entries, and is every answer linearizable? With `--set cluster.system.settings.reads=local` it is not.
+# A small Raft in Python under crashes and partitions. Does each term have one leader, do all nodes apply the
+# same entries, and is the history linearizable? With `--set cluster.system.settings.reads=local` it is not
+# linearizable.
 format: 1
 name: raft-python
 cluster: { nodes: 3, clients: 2, system: { handler: "python3 node.py" } }

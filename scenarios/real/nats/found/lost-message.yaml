@@ -1,7 +1,10 @@
 # yaml-language-server: $schema=../../../schema.json
-# Two cuts and no crash: NATS 2.9.10 answers that an acknowledged message does not exist. Shrunk from seed 6 of general.yaml.
-# Documented: publications are linearizable (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
-# Seen: node-2 leads and is cut off. Its successor acknowledges key-36. When node-2 leads again, key-36 is not there.
+# After two partitions and no crash, NATS 2.9.10 reports that an acknowledged message does not exist. Shrunk
+# from seed 6 of general.yaml.
+# Documented: publications are linearizable
+# (https://github.com/nats-io/nats.docs/blob/3610f73/nats-concepts/jetstream/README.md).
+# Seen: the leader, node-2, is isolated. Its successor acknowledges key-36. When node-2 leads again, key-36 is
+# missing.
 format: 1
 seed: 6
 profile: documented

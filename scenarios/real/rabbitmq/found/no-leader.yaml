@@ -1,7 +1,9 @@
 # yaml-language-server: $schema=../../../schema.json
-# The leader of a quorum queue is cut off, and a voter dies in the election. Reduced from seed 169 of general.yaml.
-# Reported: no leader may be elected although a majority is alive (https://github.com/rabbitmq/ra/issues/439).
-# Seen: node-2 campaigns again and again, node-1 declines for its longer log, and nobody leads a minute after the cut.
+# The leader of a quorum queue is isolated, and a voter crashes during the election. Reduced from seed 169 of
+# general.yaml.
+# Reported: the election can fail even though a majority is alive (https://github.com/rabbitmq/ra/issues/439).
+# Seen: node-2 campaigns repeatedly, and node-1 denies its vote because its own log is longer. There is still
+# no leader a minute after the partition.
 format: 1
 extends: ../all-power-quorum.yaml
 timeline:

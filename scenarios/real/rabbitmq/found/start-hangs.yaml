@@ -1,6 +1,8 @@
 # yaml-language-server: $schema=../../../schema.json
-# A server restarts while another one is cut off, and does not finish its start. Reduced from seed 9 of general.yaml.
-# Reported: a start can get stuck with Erlang 25.1 and later (https://github.com/rabbitmq/rabbitmq-server/issues/6034).
+# A server restarts while another one is isolated, and hangs during startup. Reduced from seed 9 of
+# general.yaml.
+# Reported: startup can hang with Erlang 25.1 and later
+# (https://github.com/rabbitmq/rabbitmq-server/issues/6034).
 # Seen: node-2 logs "Global hang workaround", and has not opened its port two minutes later.
 format: 1
 seed: 9

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../../../schema.json
-# A follower has an entry that its new leader never had. It answers an empty message with the index of that entry, the leader takes it for a copy of its own, and applies what no other server has.
+# A follower has an entry that its new leader never had, and reports that entry's index in its reply to an
+# empty message. The leader assumes that its own entry at that index is replicated, and applies an entry that
+# no other server has.
 format: 1
 name: last-index
 seed: 130

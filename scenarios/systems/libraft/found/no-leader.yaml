@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../../schema.json
-# A slow disk is still writing entries when their leader is gone, and the server has become a follower that knows no leader. Then it answers a leader that does not exist.
+# A server's slow disk is still writing entries when it loses their leader and becomes a follower with no
+# known leader. When the write completes, it replies to a leader that does not exist.
 format: 1
 name: no-leader
 seed: 517

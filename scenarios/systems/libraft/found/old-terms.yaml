@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../../schema.json
-# A new leader counts the copies of an entry from an earlier term, and applies it. Another leader, with a newer entry in its place, can still replace it (Ongaro and Ousterhout, Raft, figure 8).
+# A new leader commits an entry from an earlier term by counting replicas, and applies it. Another leader with
+# a newer entry at that index can still overwrite it (Ongaro and Ousterhout, Raft, figure 8).
 format: 1
 name: old-terms
 seed: 130
