@@ -1,9 +1,9 @@
 /* A small replicated store: scenario.yaml runs this library on every node.
  *
- * The lowest node that is alive is the primary. It answers all clients, and copies what they write
- * to the others. There is a mistake in this: `rejoin fuzz scenario.yaml` finds it.
+ * The lowest-numbered live node is the primary. It serves all clients and replicates their writes
+ * to the others. This design has a deliberate bug: `rejoin fuzz scenario.yaml` finds it.
  *
- * rejoin_system.h says what a node is told of, and what it may ask of its machine.
+ * rejoin_system.h documents the events that a node receives and the calls that it can make.
  */
 #include <stdbool.h>
 #include <stdlib.h>
@@ -12,34 +12,34 @@
 #include "rejoin_system.h"
 
 #define MILLISECOND INT64_C(1000000)
-#define BEAT (200 * MILLISECOND)     /* from one sign of life to the next */
-#define SILENCE (1000 * MILLISECOND) /* a node that gave none for so long counts as dead */
+#define BEAT (200 * MILLISECOND)     /* heartbeat interval */
+#define SILENCE (1000 * MILLISECOND) /* a node is considered down after this much silence */
 
 enum { KEYS_MAX = 100 };
 enum { BEAT_TIMER = 1 };
-enum { READ_ALL = 0 }; /* token of the first file operation; writes count on from there */
+enum { READ_ALL = 0 }; /* token of the initial read; writes use 1, 2, ... */
 
-/* Messages and the disk have it as it is here. */
+/* Sent and stored as raw bytes. */
 struct pair {
   char key[32], value[32];
 };
 
-/* On its way to the disk. */
+/* A write that is not yet on disk. */
 struct write {
   struct write *next;
   uint64_t token;
   struct pair pair;
-  bool is_asked; /* a client waits for it */
+  bool is_asked; /* a client is waiting for it */
   rejoin_request request;
 };
 
-/* One life of a node. After a crash the next one begins with what is on the disk. */
+/* One incarnation of a node. After a crash, the next one starts from the data on disk. */
 struct node {
   rejoin_machine *machine;
-  bool ready; /* it has read its disk */
+  bool ready; /* true once the data is loaded from disk */
   struct pair data[KEYS_MAX];
   size_t keys;
-  int64_t *heard; /* when each of machine->nodes last gave a sign of life */
+  int64_t *heard; /* time of the last heartbeat from each of machine->nodes */
   struct write *writing;
   uint64_t writes;
 };
@@ -55,7 +55,7 @@ static bool is_alive(struct node *self, size_t i) {
 
 static uint32_t primary(struct node *self) {
   size_t i = 0;
-  while (!is_alive(self, i)) ++i; /* this node is */
+  while (!is_alive(self, i)) ++i; /* terminates: this node is always alive */
   return self->machine->nodes[i];
 }
 
@@ -77,7 +77,7 @@ static struct pair *find(struct node *self, const char *key) {
   return NULL;
 }
 
-/* `request`: whose client waits, or NULL. */
+/* `request` is answered once the write is on disk. It is NULL if no client is waiting. */
 static void write_pair(struct node *self, const struct pair *pair, const rejoin_request *request) {
   rejoin_machine *machine = self->machine;
   struct pair *at = find(self, pair->key);
@@ -99,7 +99,7 @@ static void write_pair(struct node *self, const struct pair *pair, const rejoin_
 static void beat(struct node *self) {
   rejoin_machine *machine = self->machine;
   send_all(self, "beat", (rejoin_text){0});
-  machine->show_leading(machine, is_primary(self)); /* for tables, too */
+  machine->show_leading(machine, is_primary(self)); /* also shown in reports */
   machine->arm(machine, BEAT_TIMER, BEAT);
 }
 
@@ -131,7 +131,7 @@ static void on_read(struct node *self, rejoin_text all) {
   rejoin_machine *machine = self->machine;
   if (all.size) memcpy(self->data, all.data, all.size);
   self->keys = all.size / sizeof *self->data;
-  for (size_t i = 0; i < self->keys; ++i) { /* for judges and tables */
+  for (size_t i = 0; i < self->keys; ++i) { /* for the checkers */
     machine->show_stored(machine, text_of(self->data[i].key), text_of(self->data[i].value));
   }
   self->ready = true;
@@ -161,7 +161,7 @@ static void on_io(void *node, uint64_t token, int status, rejoin_text data) {
 }
 
 static void on_timer(void *node, uint64_t timer) {
-  (void)timer; /* there is one */
+  (void)timer; /* there is only one timer */
   beat(node);
 }
 

@@ -1,8 +1,8 @@
-# Nodes crash and are cut off while clients read and write: is anything lost, or old?
+# Nodes crash and are isolated while clients read and write. Is any write lost or any read stale?
 format: 1
 name: store
 cluster: { nodes: 3, clients: 4, system: @SYSTEM@ }
-# Uneven delays keep a write on some replicas long before it reaches the others.
+# With uneven delays, a write reaches some replicas long before the others.
 network: { latency: 1ms..10ms }
 disk: { sync: 1ms..50ms }
 client: { try-timeout: 200ms }
@@ -10,7 +10,7 @@ timeline:
   # Few keys and short pauses, so that operations on one key overlap.
   - label: load
     workload: { keys: key-1..key-2, for: 8s, clients: 4, think: 1ms..50ms, mix: { read: 70%, write: 30% } }
-# Each seed draws other outages.
+# Each seed generates different faults.
 nemesis:
   from: 500ms
   until: 7s

@@ -1,11 +1,11 @@
-# build/store is the whole command rejoin, with the system of store.cpp in it.
+# build/store is the complete rejoin command, with the system in store.cpp linked in.
 cmake_minimum_required(VERSION 3.25)
 project(store CXX)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
-# The one that is installed, or else the sources in the folder REJOIN.
+# Build rejoin from the source directory REJOIN if that is set. Otherwise use the installed one.
 set(REJOIN "" CACHE PATH "The sources of rejoin, where it is not installed")
 if(NOT REJOIN)
   find_package(rejoin 0.1)

@@ -1,9 +1,9 @@
 // A small replicated store: scenario.yaml runs this class on every node.
 //
-// The lowest node that is alive is the primary. It answers all clients, and copies what they write
-// to the others. There is a mistake in this: `build/store fuzz scenario.yaml` finds it.
+// The lowest-numbered live node is the primary. It serves all clients and replicates their writes
+// to the others. This design has a deliberate bug: `build/store fuzz scenario.yaml` finds it.
 //
-// model/system.hpp of rejoin says what a node is told of, and what it may ask of its machine.
+// rejoin's model/system.hpp documents the events that a node receives and the calls it can make.
 #include <map>
 #include <optional>
 #include <sstream>
@@ -14,13 +14,13 @@ namespace {
 
 using namespace rejoin;
 
-constexpr Duration kBeat = 200ms;  // from one sign of life to the next
-constexpr Duration kSilence = 1s;  // a node that gave none for so long counts as dead
+constexpr Duration kBeat = 200ms;  // heartbeat interval
+constexpr Duration kSilence = 1s;  // a node is considered down after this much silence
 
 constexpr std::uint64_t kBeatTimer = 1;
-constexpr std::uint64_t kReadAll = 0;  // token of the first file operation; writes count on
+constexpr std::uint64_t kReadAll = 0;  // token of the initial read; writes use 1, 2, ...
 
-// One life of a node. After a crash the next one begins with what is on the disk.
+// One incarnation of a node. After a crash, the next one starts from the data on disk.
 class Store final : public Replica {
  public:
   explicit Store(Machine& machine) : machine_(machine) {}
@@ -62,10 +62,10 @@ class Store final : public Replica {
   }
 
  private:
-  struct Write {  // on its way to the disk
+  struct Write {  // a write that is not yet on disk
     Key key;
     Value value;
-    std::optional<SystemRequest> request{};  // of the client that waits for it
+    std::optional<SystemRequest> request{};  // set if a client is waiting
   };
 
   [[nodiscard]] bool is_alive(NodeId node) const {
@@ -89,7 +89,7 @@ class Store final : public Replica {
 
   void beat() {
     send_all("beat", "");
-    machine_.show_leading(is_primary());  // for tables, too
+    machine_.show_leading(is_primary());  // also shown in reports
     machine_.arm(kBeatTimer, kBeat);
   }
 
@@ -98,7 +98,7 @@ class Store final : public Replica {
     for (std::string key, value; std::getline(in, key, ' ') && std::getline(in, value);) {
       data_[key] = value;
     }
-    for (const auto& [key, value] : data_) machine_.show_stored(key, value);  // for judges, tables
+    for (const auto& [key, value] : data_) machine_.show_stored(key, value);  // for the checkers
     ready_ = true;
     beat();
   }
@@ -112,9 +112,9 @@ class Store final : public Replica {
   }
 
   Machine& machine_;
-  bool ready_ = false;  // it has read its disk
+  bool ready_ = false;  // true once the data is loaded from disk
   std::map<Key, Value> data_;
-  std::map<NodeId, MonotonicTime> heard_;  // when each node last gave a sign of life
+  std::map<NodeId, MonotonicTime> heard_;  // time of each node's last heartbeat
   std::map<std::uint64_t, Write> writing_;
   std::uint64_t writes_ = 0;
 };

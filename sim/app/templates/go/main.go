@@ -1,10 +1,10 @@
 // A small replicated store: rejoin runs this program on every node of scenario.yaml.
 //
-// The lowest node that is alive is the primary. It answers all clients, and copies what they write
-// to the others. There is a mistake in this: `rejoin fuzz scenario.yaml` finds it.
+// The lowest-numbered live node is the primary. It serves all clients and replicates their writes
+// to the others. This design has a deliberate bug: `rejoin fuzz scenario.yaml` finds it.
 //
-// Each event comes as a line of JSON on standard input. The answer is one line on standard output:
-// the list of all that the node does now. Anything else that you print belongs on standard error.
+// Each event arrives as a line of JSON on standard input. Reply with one line on standard output:
+// the list of actions that the node takes. Print anything else to standard error.
 package main
 
 import (
@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	beat    = 200  // milliseconds from one sign of life to the next
-	silence = 1000 // a node that gave none for so long counts as dead
+	beat    = 200  // heartbeat interval in milliseconds
+	silence = 1000 // a node is considered down after this much silence
 )
 
-// Event has the fields of all events. Type says which of them are there.
+// Event has the fields of all events. Type determines which are set.
 type Event struct {
 	Type string
 	Now  float64 // milliseconds
@@ -48,21 +48,21 @@ type Event struct {
 // Pair is a key with its value.
 type Pair [2]string
 
-// Write is on its way to the disk. No client waits for one without a ticket.
+// Write is a write that is not yet on disk. Its ticket is empty if no client is waiting.
 type Write struct {
 	pair   Pair
 	ticket string
 }
 
-// Node is one life of a node. After a crash the next one begins with what is on the disk.
+// Node is one incarnation of a node. After a crash, the next one starts from the data on disk.
 type Node struct {
 	me      int
 	nodes   []int
 	now     float64
 	actions [][]any
-	ready   bool // it has read its disk
+	ready   bool // true once the data is loaded from disk
 	data    map[string]string
-	heard   map[int]float64  // when each node last gave a sign of life
+	heard   map[int]float64  // time of each node's last heartbeat
 	writing map[string]Write // by the name of the file operation
 	writes  int
 }
@@ -103,8 +103,8 @@ func (n *Node) primary() int {
 	return n.me
 }
 
-// pairs has a fixed order. That of a map differs from run to run, and a node has to do the same
-// each time.
+// pairs returns the data sorted by key. Map order varies between runs, and a node must be
+// deterministic.
 func (n *Node) pairs() []Pair {
 	var all []Pair
 	for key, value := range n.data {
@@ -128,12 +128,12 @@ func (n *Node) write(pair Pair, ticket string) {
 
 func (n *Node) beat() {
 	n.sendAll("beat", nil)
-	n.do("leading", n.primary() == n.me) // for tables, too
+	n.do("leading", n.primary() == n.me) // also shown in reports
 	n.do("arm", "beat", beat)
 }
 
 func (n *Node) onStart() {
-	n.do("reusable") // this process can play another life: `start` makes a new Node
+	n.do("reusable") // rejoin may reuse this process: `start` creates a new Node
 	n.do("read", "data", "all")
 }
 
@@ -148,7 +148,7 @@ func (n *Node) onIO(e Event) {
 			}
 		}
 		for _, pair := range n.pairs() {
-			n.do("stored", pair[0], pair[1]) // for judges and tables
+			n.do("stored", pair[0], pair[1]) // for the checkers
 		}
 		n.ready = true
 		n.beat()

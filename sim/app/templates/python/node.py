@@ -1,31 +1,31 @@
 """A small replicated store: rejoin runs this program on every node of scenario.yaml.
 
-The lowest node that is alive is the primary. It answers all clients, and copies what they write to
-the others. There is a mistake in this: `rejoin fuzz scenario.yaml` finds it.
+The lowest-numbered live node is the primary. It serves all clients and replicates their writes to
+the others. This design has a deliberate bug: `rejoin fuzz scenario.yaml` finds it.
 
-Each event comes as a line of JSON on standard input. The answer is one line on standard output: the
-list of all that the node does now. Anything else that you print belongs on standard error.
+Each event arrives as a line of JSON on standard input. Reply with one line on standard output: the
+list of actions that the node takes. Print anything else to standard error.
 """
 
 import json
 import sys
 
-BEAT = 200  # milliseconds from one sign of life to the next
-SILENCE = 1000  # a node that gave none for so long counts as dead
+BEAT = 200  # heartbeat interval in milliseconds
+SILENCE = 1000  # a node is considered down after this much silence
 
 
 class Node:
-    """One life of a node. After a crash the next one begins with what is on the disk."""
+    """One incarnation of a node. After a crash, the next one starts from the data on disk."""
 
     def __init__(self, me, nodes):
         self.me = me
         self.nodes = nodes
         self.now = 0
         self.actions = []
-        self.ready = False  # it has read its disk
+        self.ready = False  # true once the data is loaded from disk
         self.data = {}
-        self.heard = {}  # node: when it last gave a sign of life
-        self.writing = {}  # number: (key, value, ticket) on the way to the disk
+        self.heard = {}  # node: time of its last heartbeat
+        self.writing = {}  # number: (key, value, ticket) of each write that is not yet on disk
         self.writes = 0
 
     def do(self, *action):
@@ -50,11 +50,11 @@ class Node:
 
     def beat(self):
         self.send_all("beat", None)
-        self.do("leading", self.primary() == self.me)  # for tables, too
+        self.do("leading", self.primary() == self.me)  # also shown in reports
         self.do("arm", "beat", BEAT)
 
     def on_start(self, event):
-        self.do("reusable")  # this process can play another life: `start` makes a new Node
+        self.do("reusable")  # rejoin may reuse this process: `start` creates a new Node
         self.do("read", "data", "all")
 
     def on_io(self, event):
@@ -63,7 +63,7 @@ class Node:
         elif event["name"] == "all":
             self.data = json.loads(event["data"] or "{}")
             for key, value in self.data.items():
-                self.do("stored", key, value)  # for judges and tables
+                self.do("stored", key, value)  # for the checkers
             self.ready = True
             self.beat()
         else:

@@ -1,13 +1,13 @@
 // @ts-check
 // A small replicated store: rejoin runs this program on every node of scenario.yaml.
 //
-// The lowest node that is alive is the primary. It answers all clients, and copies what they write
-// to the others. There is a mistake in this: `rejoin fuzz scenario.yaml` finds it.
+// The lowest-numbered live node is the primary. It serves all clients and replicates their writes
+// to the others. This design has a deliberate bug: `rejoin fuzz scenario.yaml` finds it.
 //
-// Each event comes as a line of JSON on standard input. The answer is one line on standard output:
-// the list of all that the node does now. Anything else that you print belongs on standard error.
+// Each event arrives as a line of JSON on standard input. Reply with one line on standard output:
+// the list of actions that the node takes. Print anything else to standard error.
 //
-// Node.js runs this file as it is. Its types are TypeScript's, in comments: editors check them, and
+// Node.js runs this file directly. Its TypeScript types are in comments. Editors check them, and
 // so does `npx -p typescript -p @types/node tsc -p .`
 import { createInterface } from "node:readline";
 
@@ -23,20 +23,20 @@ import { createInterface } from "node:readline";
  * @typedef {{ key: string, value: string, ticket?: string }} Write
  */
 
-const BEAT = 200; // milliseconds from one sign of life to the next
-const SILENCE = 1000; // a node that gave none for so long counts as dead
+const BEAT = 200; // heartbeat interval in milliseconds
+const SILENCE = 1000; // a node is considered down after this much silence
 
-/** One life of a node. After a crash the next one begins with what is on the disk. */
+/** One incarnation of a node. After a crash, the next one starts from the data on disk. */
 class Node {
   now = 0;
   /** @type {unknown[][]} */
   actions = [];
-  ready = false; // it has read its disk
+  ready = false; // true once the data is loaded from disk
   /** @type {Map<string, string>} */
   data = new Map();
-  /** When each node last gave a sign of life. @type {Map<number, number>} */
+  /** Time of each node's last heartbeat. @type {Map<number, number>} */
   heard = new Map();
-  /** On their way to the disk, by number. @type {Map<string | number, Write>} */
+  /** Writes not yet on disk, by number. @type {Map<string | number, Write>} */
   writing = new Map();
   writes = 0;
 
@@ -76,7 +76,7 @@ class Node {
 
   beat() {
     this.sendAll("beat", null);
-    this.do("leading", this.primary() === this.me); // for tables, too
+    this.do("leading", this.primary() === this.me); // also shown in reports
     this.do("arm", "beat", BEAT);
   }
 
@@ -85,12 +85,12 @@ class Node {
     this.now = event.now;
     this.actions = [];
     if (event.type === "start") {
-      this.do("reusable"); // this process can play another life: `start` makes a new Node
+      this.do("reusable"); // rejoin may reuse this process: `start` creates a new Node
       this.do("read", "data", "all");
     } else if (event.type === "io") {
       this.onIo(event);
     } else if (!this.ready) {
-      // As if it were still dead.
+      // Ignore events until the data is loaded.
     } else if (event.type === "timer") {
       this.beat();
     } else if (event.type === "message") {
@@ -109,7 +109,7 @@ class Node {
     }
     if (name === "all") {
       this.data = new Map(JSON.parse(data || "[]"));
-      for (const [key, value] of this.data) this.do("stored", key, value); // for judges and tables
+      for (const [key, value] of this.data) this.do("stored", key, value); // for the checkers
       this.ready = true;
       this.beat();
       return;

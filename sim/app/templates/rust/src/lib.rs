@@ -1,7 +1,7 @@
 //! A small replicated store: scenario.yaml runs this library on every node.
 //!
-//! The lowest node that is alive is the primary. It answers all clients, and copies what they write
-//! to the others. There is a mistake in this: `rejoin fuzz scenario.yaml` finds it.
+//! The lowest-numbered live node is the primary. It serves all clients and replicates their writes
+//! to the others. This design has a deliberate bug: `rejoin fuzz scenario.yaml` finds it.
 
 mod rejoin;
 
@@ -9,25 +9,25 @@ use rejoin::{Answer, Machine, Operation, Replica, Request, Status, Ticket};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-const BEAT: Duration = Duration::from_millis(200); // from one sign of life to the next
-const SILENCE: Duration = Duration::from_millis(1000); // who gave none for so long counts as dead
+const BEAT: Duration = Duration::from_millis(200); // heartbeat interval
+const SILENCE: Duration = Duration::from_millis(1000); // a node silent for this long is down
 
 const BEAT_TIMER: u64 = 1;
-const READ_ALL: u64 = 0; // token of the first file operation; writes count on from there
+const READ_ALL: u64 = 0; // token of the initial read; writes use 1, 2, ...
 
-/// On its way to the disk.
+/// A write that is not yet on disk.
 struct Write {
     key: String,
     value: String,
-    ticket: Option<Ticket>, // of the client that waits for it
+    ticket: Option<Ticket>, // set if a client is waiting
 }
 
-/// One life of a node. After a crash the next one begins with what is on the disk.
+/// One incarnation of a node. After a crash, the next one starts from the data on disk.
 struct Store {
     machine: Machine,
-    ready: bool, // it has read its disk
+    ready: bool, // true once the data is loaded from disk
     data: BTreeMap<String, String>,
-    heard: BTreeMap<u32, Duration>, // when each node last gave a sign of life
+    heard: BTreeMap<u32, Duration>, // time of each node's last heartbeat
     writing: BTreeMap<u64, Write>,
     writes: u64,
 }
@@ -42,7 +42,7 @@ impl Store {
 
     fn primary(&self) -> u32 {
         let all = self.machine.nodes();
-        *all.iter().find(|&&node| self.is_alive(node)).unwrap() // this node is
+        *all.iter().find(|&&node| self.is_alive(node)).unwrap() // this node is always alive
     }
 
     fn is_primary(&self) -> bool {
@@ -72,7 +72,7 @@ impl Store {
 
     fn beat(&self) {
         self.send_all("beat", "");
-        self.machine.show_leading(self.is_primary()); // for tables, too
+        self.machine.show_leading(self.is_primary()); // also shown in reports
         self.machine.arm(BEAT_TIMER, BEAT);
     }
 }
@@ -99,7 +99,7 @@ impl Replica for Store {
         } else if token == READ_ALL {
             let lines = std::str::from_utf8(data).expect("it was written as text");
             for (key, value) in lines.lines().filter_map(|line| line.split_once(' ')) {
-                self.machine.show_stored(key, value); // for judges and tables
+                self.machine.show_stored(key, value); // for the checkers
                 self.data.insert(key.to_string(), value.to_string());
             }
             self.ready = true;
@@ -155,7 +155,7 @@ impl Replica for Store {
     }
 }
 
-/// What rejoin looks for in the library.
+/// The entry point that rejoin looks up in the library.
 #[no_mangle]
 pub extern "C" fn rejoin_system() -> &'static rejoin::Functions {
     static FUNCTIONS: rejoin::Functions = rejoin::Functions::of::<Store>();

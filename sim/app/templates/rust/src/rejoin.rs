@@ -1,26 +1,26 @@
-//! The C interface of rejoin (`rejoin_system.h`) for Rust. It has all that a node may ask of its
-//! machine, so that a system of your own needs no change in here.
+//! Rust bindings for rejoin's C interface (`rejoin_system.h`). They cover the whole interface, so
+//! you do not need to edit this file for your own system.
 //!
-//! - Several nodes live in one process, and one node has several lives: keep everything in your
-//!   [`Replica`], nothing in statics.
-//! - Nothing blocks, and nothing is called back from inside a call: what was asked for comes later.
-//! - Clocks, timers and random numbers come from the [`Machine`] alone. Start no threads. A `HashMap`
-//!   draws random numbers of its own: take a `BTreeMap`.
-#![allow(dead_code)] // what the example does not use
+//! - Several nodes share one process, and each node can restart. Keep all state in your
+//!   [`Replica`], not in statics.
+//! - Calls never block and never invoke a callback directly. Results arrive in later callbacks.
+//! - Get time, timers and random numbers only from the [`Machine`], and do not start threads. Use
+//!   `BTreeMap`, because `HashMap` is randomly seeded.
+#![allow(dead_code)] // the example does not use every binding
 
 use std::ffi::{c_void, CStr, CString};
 use std::os::raw::{c_char, c_int};
 use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::time::Duration;
 
-/// One life of a node. A crash ends it, and a restart makes another one on the same files.
+/// One incarnation of a node. A crash ends it, and a restart creates a new one with the same files.
 pub trait Replica: Sized {
     fn new(machine: Machine) -> Self;
     fn start(&mut self);
     fn on_message(&mut self, from: u32, kind: &str, body: &[u8]);
     fn on_request(&mut self, request: Request);
     fn on_timer(&mut self, timer: u64);
-    /// A file operation has ended. `data`: what a read found.
+    /// A file operation has completed. For a read, `data` is the file's contents.
     fn on_io(&mut self, token: u64, status: Status, data: &[u8]);
 }
 
@@ -31,18 +31,18 @@ pub enum Status {
     Failed,
 }
 
-/// What a client asks for.
+/// A client request.
 #[derive(Clone, Copy, Debug)]
 pub struct Request<'a> {
     pub ticket: Ticket,
     pub operation: Operation<'a>,
     pub key: &'a str,
-    /// A read of this node's own copy, whatever it holds.
+    /// Read this node's local copy, even if it is stale.
     pub direct: bool,
 }
 
-/// Any node may answer a request that has its ticket. One that comes again has the same `client`
-/// and `number`, and another `attempt`.
+/// Identifies a request. Any node that has the ticket may answer. A retry has the same `client`
+/// and `number`, and a different `attempt`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ticket {
     pub client: u32,
@@ -66,13 +66,13 @@ pub enum Answer<'a> {
     Ok,
     Value(&'a str),
     NotFound,
-    /// Nothing has changed, and nothing will.
+    /// The request had no effect and never will.
     Refused,
-    /// The client is to ask this node.
+    /// Redirect the client to this node.
     Ask(u32),
 }
 
-/// One node, as its own code sees it.
+/// A node's interface to its simulated machine.
 pub struct Machine(*mut RawMachine);
 
 impl Machine {
@@ -80,27 +80,27 @@ impl Machine {
         self.raw().node
     }
 
-    /// All of the cluster, this one too, in order.
+    /// All nodes of the cluster in order, including this one.
     pub fn nodes(&self) -> &[u32] {
         unsafe { std::slice::from_raw_parts(self.raw().nodes, self.raw().node_count) }
     }
 
-    /// Since the run began; never goes back.
+    /// Monotonic time since the start of the run.
     pub fn now(&self) -> Duration {
         Duration::from_nanos((self.raw().now)(self.0) as u64)
     }
 
-    /// In nanoseconds since 1970. It may be wrong, and jump.
+    /// Wall clock in nanoseconds since 1970. It may be wrong and may jump.
     pub fn wall_now(&self) -> i64 {
         (self.raw().wall_now)(self.0)
     }
 
-    /// 64 random bits. What is drawn for one purpose moves no other draw.
+    /// 64 random bits. Each purpose has an independent random stream.
     pub fn random(&self, purpose: &str) -> u64 {
         (self.raw().random)(self.0, c_string(purpose).as_ptr())
     }
 
-    /// Of `settings` in the scenario.
+    /// Looks up `name` in the scenario's `settings`.
     pub fn setting(&self, name: &str) -> Option<&str> {
         let found = (self.raw().setting)(self.0, c_string(name).as_ptr(), std::ptr::null());
         if found.is_null() {
@@ -113,7 +113,7 @@ impl Machine {
         )
     }
 
-    /// In order to each node, or lost. `kind` is what traces call the message.
+    /// Messages to a node arrive in order, but may be lost. `kind` names the message in traces.
     pub fn send(&self, to: u32, kind: &str, body: impl AsRef<[u8]>) {
         (self.raw().send)(self.0, to, c_string(kind).as_ptr(), Text::of(body.as_ref()));
     }
@@ -138,7 +138,7 @@ impl Machine {
         (self.raw().answer)(self.0, &request, result, Text::of(value.as_bytes()), node);
     }
 
-    /// [`Replica::on_timer`], once. Arming one that is armed moves it.
+    /// Schedules one call of [`Replica::on_timer`]. Arming an armed timer reschedules it.
     pub fn arm(&self, timer: u64, after: Duration) {
         (self.raw().arm)(self.0, timer, after.as_nanos() as i64);
     }
@@ -147,22 +147,22 @@ impl Machine {
         (self.raw().disarm)(self.0, timer);
     }
 
-    /// Survives a crash once a later sync has ended well.
+    /// The data is durable once a later sync has succeeded.
     pub fn append(&self, file: &str, data: impl AsRef<[u8]>) {
         (self.raw().append)(self.0, c_string(file).as_ptr(), Text::of(data.as_ref()));
     }
 
-    /// One that failed is never tried again: [`Machine::halt`].
+    /// Never retry a failed sync: call [`Machine::halt`].
     pub fn sync(&self, file: &str, token: u64) {
         (self.raw().sync)(self.0, c_string(file).as_ptr(), token);
     }
 
-    /// The whole file.
+    /// Reads the whole file.
     pub fn read(&self, file: &str, token: u64) {
         (self.raw().read)(self.0, c_string(file).as_ptr(), token);
     }
 
-    /// The whole file, at once or not at all.
+    /// Replaces the whole file atomically.
     pub fn replace(&self, file: &str, data: impl AsRef<[u8]>, token: u64) {
         (self.raw().replace)(
             self.0,
@@ -177,14 +177,14 @@ impl Machine {
         (self.raw().halt)(self.0, c_string(reason).as_ptr());
     }
 
-    /// The same, for what may never be: the run has failed.
+    /// Like `halt`, but also fails the run. Use it for a violated assertion.
     pub fn fail(&self, what: &str) {
         (self.raw().fail)(self.0, c_string(what).as_ptr());
     }
 
-    // ---- Optional: what judges, tables and traces see ----
+    // ---- Optional: information for checkers, reports and traces ----
 
-    /// Whoever claims something of `what` claims the same: the leader of a term.
+    /// All nodes must claim the same value for the subject `what`, such as the leader of a term.
     pub fn claim(&self, what: &str, value: &str) {
         (self.raw().claim)(self.0, c_string(what).as_ptr(), Text::of(value.as_bytes()));
     }
@@ -193,7 +193,7 @@ impl Machine {
         (self.raw().show_leading)(self.0, leads.into());
     }
 
-    /// Of a key, once it is on disk for good; after a start, what was read back.
+    /// Reports a key's value once it is durable, and again when it is loaded after a start.
     pub fn show_stored(&self, key: &str, value: &str) {
         (self.raw().show_stored)(self.0, Text::of(key.as_bytes()), Text::of(value.as_bytes()));
     }
@@ -207,7 +207,7 @@ impl Machine {
     }
 
     fn raw(&self) -> &RawMachine {
-        // It outlives the Replica that was made of it.
+        // The machine outlives its Replica.
         unsafe { &*self.0 }
     }
 }
@@ -216,7 +216,7 @@ fn c_string(text: &str) -> CString {
     CString::new(text.replace('\0', "\u{fffd}")).expect("it has no zeros")
 }
 
-// ---- As C has it: rejoin_system.h -----------------------------------------------------------
+// ---- The C declarations of rejoin_system.h --------------------------------------------------
 
 #[repr(C)]
 #[derive(Clone, Copy)]
@@ -234,7 +234,7 @@ impl Text {
     }
 
     /// # Safety
-    /// Only for the time of the call that brought it.
+    /// The result is valid only during the callback that received this text.
     unsafe fn bytes<'a>(self) -> &'a [u8] {
         if self.size == 0 {
             return &[];
@@ -243,7 +243,7 @@ impl Text {
     }
 
     /// # Safety
-    /// As `bytes`.
+    /// See `bytes`.
     unsafe fn text<'a>(self) -> &'a str {
         std::str::from_utf8(self.bytes()).expect("keys and values are text")
     }
@@ -290,7 +290,7 @@ struct RawMachine {
     log: extern "C" fn(Raw, Name),
 }
 
-/// What a library exports: see `rejoin_system` in lib.rs.
+/// The callbacks that a library exports: see `rejoin_system` in lib.rs.
 #[repr(C)]
 pub struct Functions {
     version: u32,
@@ -318,7 +318,7 @@ impl Functions {
     }
 }
 
-/// What `make` returns, and all others get.
+/// The state that `make` returns and every other callback receives.
 struct Life<R> {
     machine: Raw,
     replica: Option<R>, // none before `start`
@@ -337,7 +337,7 @@ impl<R: Replica> Life<R> {
         drop(unsafe { Box::from_raw(life.cast::<Life<R>>()) });
     }
 
-    /// A panic fails the run, and may not pass through C.
+    /// Delivers an event. A panic must not unwind through C, so it is caught and fails the run.
     fn tell(life: *mut c_void, event: impl FnOnce(&mut R)) {
         let Life { machine, replica } = unsafe { &mut *life.cast::<Life<R>>() };
         let machine = *machine;
