@@ -46,6 +46,10 @@ struct ParamSpec {
   std::vector<std::string_view> choices;  // of ParamType::choice
 };
 
+// A parameter whose type implies its unit.
+[[nodiscard]] ParamSpec param(std::string_view name, ParamType type, std::string_view fallback,
+                              std::string_view help, std::vector<std::string_view> choices = {});
+
 // Bytes, as a file size.
 struct Size {
   std::uint64_t bytes = 0;

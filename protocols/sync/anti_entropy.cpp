@@ -100,52 +100,33 @@ void AntiEntropy::on_pass_ended(PartitionId /*partition*/) {
 
 std::vector<ParamSpec> anti_entropy_params(std::string_view period) {
   return {
-      {.name = "on_return",
-       .type = ParamType::flag,
-       .unit = "",
-       .fallback = "true",
-       .help = "a node that returns or gains a partition compares it before it counts as repaired; "
-               "false leaves that to the next periodic pass",
-       .choices = {}},
-      {.name = "source",
-       .type = ParamType::choice,
-       .unit = "",
-       .fallback = "quorum",
-       .help = "the replicas to compare with on return: one, a majority, or all that answer",
-       .choices = {"one", "quorum", "all"}},
-      {.name = "period",
-       .type = ParamType::duration,
-       .unit = "",
-       .fallback = period,
-       .help =
-           "time between passes over all partitions, or over `visits` of them; 0s disables passes",
-       .choices = {}},
+      param("on_return", ParamType::flag, "true",
+            "a node that returns or gains a partition compares it before it counts as repaired; "
+            "false leaves that to the next periodic pass"),
+      param("source", ParamType::choice, "quorum",
+            "the replicas to compare with on return: one, a majority, or all that answer",
+            {"one", "quorum", "all"}),
+      param(
+          "period", ParamType::duration, period,
+          "time between passes over all partitions, or over `visits` of them; 0s disables passes"),
       {.name = "visits",
        .type = ParamType::integer,
        .unit = "partitions",
        .fallback = "0",
        .help = "number of partitions compared in each period, in turn; 0 means all",
        .choices = {}},
-      {.name = "jitter",
-       .type = ParamType::duration,
-       .unit = "",
-       .fallback = "0s",
-       .help =
-           "longest random delay added to each period, so that nodes do not all compare at once",
-       .choices = {}},
+      param("jitter", ParamType::duration, "0s",
+            "longest random delay added to each period, so that nodes do not all compare at once"),
       {.name = "concurrency",
        .type = ParamType::integer,
        .unit = "partitions",
        .fallback = "1",
        .help = "number of partitions compared at the same time; at most fetch.in-flight",
        .choices = {}},
-      {.name = "direction",
-       .type = ParamType::choice,
-       .unit = "",
-       .fallback = "both",
-       .help = "`pull` fetches the records that this node lacks; `push` sends those that the peer "
-               "lacks",
-       .choices = {"pull", "push", "both"}}};
+      param("direction", ParamType::choice, "both",
+            "`pull` fetches the records that this node lacks; `push` sends those that the peer "
+            "lacks",
+            {"pull", "push", "both"})};
 }
 
 bool compares_on_return(const Params& params) {

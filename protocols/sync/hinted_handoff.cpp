@@ -41,58 +41,30 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 }
 
 std::vector<ParamSpec> params() {
-  return {
-      {.name = "window",
-       .type = ParamType::duration,
-       .unit = "",
-       .fallback = "3h",
-       .help = "once an owner has been away this long, no more hints are stored for it and older "
-               "ones are dropped; a longer window repairs longer outages and uses more disk",
-       .choices = {}},
-      {.name = "cap",
-       .type = ParamType::integer,
-       .unit = "hints",
-       .fallback = "100000",
-       .help = "most hints that a node stores; further hints are dropped and counted",
-       .choices = {}},
-      {.name = "throttle",
-       .type = ParamType::size,
-       .unit = "",
-       .fallback = "1MiB",
-       .help = "bytes of hints that a node replays per second; 0B is unlimited",
-       .choices = {}},
-      {.name = "throttle_shared",
-       .type = ParamType::flag,
-       .unit = "",
-       .fallback = "false",
-       .help = "divide the throttle by the number of other members, so that it limits what one "
-               "node receives from all of them",
-       .choices = {}},
-      {.name = "durable",
-       .type = ParamType::flag,
-       .unit = "",
-       .fallback = "true",
-       .help = "store hints in a file; false keeps them in memory, where a crash loses them",
-       .choices = {}},
-      {.name = "order",
-       .type = ParamType::choice,
-       .unit = "",
-       .fallback = "arrival",
-       .help = "the order in which an owner receives its hints",
-       .choices = {"arrival", "newest-first"}},
-      {.name = "keyed_by",
-       .type = ParamType::choice,
-       .unit = "",
-       .fallback = "node",
-       .help = "`node` delivers old hints to an owner that was readmitted or lost its disk; "
-               "`incarnation` drops them",
-       .choices = {"node", "incarnation"}},
-      {.name = "retry",
-       .type = ParamType::duration,
-       .unit = "",
-       .fallback = "10s",
-       .help = "time between attempts to reach an unresponsive owner",
-       .choices = {}}};
+  return {param("window", ParamType::duration, "3h",
+                "once an owner has been away this long, no more hints are stored for it and older "
+                "ones are dropped; a longer window repairs longer outages and uses more disk"),
+          {.name = "cap",
+           .type = ParamType::integer,
+           .unit = "hints",
+           .fallback = "100000",
+           .help = "most hints that a node stores; further hints are dropped and counted",
+           .choices = {}},
+          param("throttle", ParamType::size, "1MiB",
+                "bytes of hints that a node replays per second; 0B is unlimited"),
+          param("throttle_shared", ParamType::flag, "false",
+                "divide the throttle by the number of other members, so that it limits what one "
+                "node receives from all of them"),
+          param("durable", ParamType::flag, "true",
+                "store hints in a file; false keeps them in memory, where a crash loses them"),
+          param("order", ParamType::choice, "arrival",
+                "the order in which an owner receives its hints", {"arrival", "newest-first"}),
+          param("keyed_by", ParamType::choice, "node",
+                "`node` delivers old hints to an owner that was readmitted or lost its disk; "
+                "`incarnation` drops them",
+                {"node", "incarnation"}),
+          param("retry", ParamType::duration, "10s",
+                "time between attempts to reach an unresponsive owner")};
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add({

@@ -25,12 +25,7 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "constant",
                         .help = "a fixed delay",
-                        .params = {{.name = "value",
-                                    .type = ParamType::duration,
-                                    .unit = "",
-                                    .fallback = "",
-                                    .help = "the delay",
-                                    .choices = {}}},
+                        .params = {param("value", ParamType::duration, "", "the delay")},
                         .problem = problem,
                         .make = make});
 

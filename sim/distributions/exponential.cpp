@@ -25,17 +25,12 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
   return std::make_unique<Exponential>(options.params.get<Duration>("mean"));
 }
 
-[[maybe_unused]] const bool registered =
-    Distributions::add({.name = "exponential",
-                        .help = "memoryless: many short delays and few long ones",
-                        .params = {{.name = "mean",
-                                    .type = ParamType::duration,
-                                    .unit = "",
-                                    .fallback = "",
-                                    .help = "mean of the part above the floor",
-                                    .choices = {}}},
-                        .problem = problem,
-                        .make = make});
+[[maybe_unused]] const bool registered = Distributions::add(
+    {.name = "exponential",
+     .help = "memoryless: many short delays and few long ones",
+     .params = {param("mean", ParamType::duration, "", "mean of the part above the floor")},
+     .problem = problem,
+     .make = make});
 
 }  // namespace
 }  // namespace rejoin::sim::distributions::exponential

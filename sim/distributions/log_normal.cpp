@@ -53,23 +53,13 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
       parse_millionths(options.params.get<std::string>("sigma")).value());
 }
 
-[[maybe_unused]] const bool registered =
-    Distributions::add({.name = "log-normal",
-                        .help = "normal on a logarithmic scale: skewed, with a long tail",
-                        .params = {{.name = "median",
-                                    .type = ParamType::duration,
-                                    .unit = "",
-                                    .fallback = "",
-                                    .help = "the median delay",
-                                    .choices = {}},
-                                   {.name = "sigma",
-                                    .type = ParamType::text,
-                                    .unit = "",
-                                    .fallback = "",
-                                    .help = "standard deviation of the logarithm",
-                                    .choices = {}}},
-                        .problem = problem,
-                        .make = make});
+[[maybe_unused]] const bool registered = Distributions::add(
+    {.name = "log-normal",
+     .help = "normal on a logarithmic scale: skewed, with a long tail",
+     .params = {param("median", ParamType::duration, "", "the median delay"),
+                param("sigma", ParamType::text, "", "standard deviation of the logarithm")},
+     .problem = problem,
+     .make = make});
 
 }  // namespace
 }  // namespace rejoin::sim::distributions::log_normal

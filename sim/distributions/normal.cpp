@@ -72,18 +72,10 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "normal",
      .help = "normal around a mean; negative values are drawn again",
-     .params = {{.name = "mean",
-                 .type = ParamType::duration,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "the mean before negative values are rejected, which raises it",
-                 .choices = {}},
-                {.name = "deviation",
-                 .type = ParamType::duration,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "the standard deviation before negative values are rejected",
-                 .choices = {}}},
+     .params = {param("mean", ParamType::duration, "",
+                      "the mean before negative values are rejected, which raises it"),
+                param("deviation", ParamType::duration, "",
+                      "the standard deviation before negative values are rejected")},
      .problem = problem,
      .make = make});
 

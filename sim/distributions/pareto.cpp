@@ -58,18 +58,9 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "pareto",
      .help = "heavy-tailed: a few delays are very long",
-     .params = {{.name = "minimum",
-                 .type = ParamType::duration,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "the shortest and most likely delay",
-                 .choices = {}},
-                {.name = "shape",
-                 .type = ParamType::text,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "lower values give a heavier tail; the mean is infinite for 1 or less",
-                 .choices = {}}},
+     .params = {param("minimum", ParamType::duration, "", "the shortest and most likely delay"),
+                param("shape", ParamType::text, "",
+                      "lower values give a heavier tail; the mean is infinite for 1 or less")},
      .problem = problem,
      .make = make});
 

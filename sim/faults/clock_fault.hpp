@@ -11,13 +11,7 @@ namespace rejoin::sim {
 // target and the clock's error.
 [[nodiscard]] inline std::vector<ParamSpec> clock_params(std::string_view error, ParamType type,
                                                          std::string_view help) {
-  return {{.name = "target",
-           .type = ParamType::hosts,
-           .unit = "",
-           .fallback = "",
-           .help = "the hosts",
-           .choices = {}},
-          {.name = error, .type = type, .unit = "", .fallback = "", .help = help, .choices = {}}};
+  return {param("target", ParamType::hosts, "", "the hosts"), param(error, type, "", help)};
 }
 
 // The trouble on each target.

@@ -28,33 +28,25 @@ std::string says(const Params& params) {
          (alone ? " crashes" : verb(params, "target", " crashes", " crash"));
 }
 
-[[maybe_unused]] const bool registered = Faults::add(
-    {.name = "crash",
-     .help = "kill a machine, which loses unsynced data, or only its process",
-     .kind = FaultClass::host,
-     .params = {{.name = "target",
-                 .type = ParamType::hosts,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "the hosts",
-                 .choices = {}},
-                {.name = "of",
-                 .type = ParamType::choice,
-                 .unit = "",
-                 .fallback = "machine",
-                 .help = "the scope of the crash; the page cache survives a process crash",
-                 .choices = {"machine", "process"}}},
-     .ends = true,
-     .stays = true,
-     .of_nodes = true,
-     .claims = {{.thing = "process", .hold = Hold::kills}},
-     .inject = inject,
-     .says = says,
-     .nemesis = {.every = "6s..20s",
-                 .lasts = "500ms..8s",
-                 .values = {{"target", "{ pick: [random, minority, leader] }"},
-                            {"of", "{ pick: [machine, process] }"}},
-                 .out = "target"}});
+[[maybe_unused]] const bool registered =
+    Faults::add({.name = "crash",
+                 .help = "kill a machine, which loses unsynced data, or only its process",
+                 .kind = FaultClass::host,
+                 .params = {param("target", ParamType::hosts, "", "the hosts"),
+                            param("of", ParamType::choice, "machine",
+                                  "the scope of the crash; the page cache survives a process crash",
+                                  {"machine", "process"})},
+                 .ends = true,
+                 .stays = true,
+                 .of_nodes = true,
+                 .claims = {{.thing = "process", .hold = Hold::kills}},
+                 .inject = inject,
+                 .says = says,
+                 .nemesis = {.every = "6s..20s",
+                             .lasts = "500ms..8s",
+                             .values = {{"target", "{ pick: [random, minority, leader] }"},
+                                        {"of", "{ pick: [machine, process] }"}},
+                             .out = "target"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::crash

@@ -18,29 +18,14 @@ namespace rejoin::sim {
 
 // target and file, with what is between them.
 [[nodiscard]] inline std::vector<ParamSpec> disk_params(std::vector<ParamSpec> own) {
-  own.insert(own.begin(), {.name = "target",
-                           .type = ParamType::hosts,
-                           .unit = "",
-                           .fallback = "",
-                           .help = "the nodes",
-                           .choices = {}});
-  own.push_back(
-      {.name = "file",
-       .type = ParamType::text,
-       .unit = "",
-       .fallback = "any",
-       .help = "only files whose name contains this text (raft, store.log, ...), or `any`",
-       .choices = {}});
+  own.insert(own.begin(), param("target", ParamType::hosts, "", "the nodes"));
+  own.push_back(param("file", ParamType::text, "any",
+                      "only files whose name contains this text (raft, store.log, ...), or `any`"));
   return own;
 }
 
 [[nodiscard]] inline ParamSpec disk_share(std::string_view fallback, std::string_view help) {
-  return {.name = "share",
-          .type = ParamType::share,
-          .unit = "",
-          .fallback = fallback,
-          .help = help,
-          .choices = {}};
+  return param("share", ParamType::share, fallback, help);
 }
 
 // The trouble on each target; its file is filled in.

@@ -15,27 +15,22 @@ std::string says(const Params& params) {
          (free.bytes == 0 ? " is full" : " has room for " + to_text(ParamValue(free)));
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "disk-full",
-                 .help = "fill disks, so that writes fail once the remaining space is used",
-                 .kind = FaultClass::disk,
-                 .params = disk_params({{.name = "free",
-                                         .type = ParamType::size,
-                                         .unit = "",
-                                         .fallback = "0B",
-                                         .help = "the remaining space",
-                                         .choices = {}}}),
-                 .ends = true,
-                 .needs_disk = true,
-                 .claims = {{.thing = "room on disk", .hold = Hold::sets}},
-                 .does = "write refused",
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "10s..30s",
-                             .lasts = "1s..6s",
-                             .values = {{"target", "random"}, {"free", "0B..8KiB"}},
-                             .out = "target",
-                             .after = NemesisSpec::After::restart}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "disk-full",
+     .help = "fill disks, so that writes fail once the remaining space is used",
+     .kind = FaultClass::disk,
+     .params = disk_params({param("free", ParamType::size, "0B", "the remaining space")}),
+     .ends = true,
+     .needs_disk = true,
+     .claims = {{.thing = "room on disk", .hold = Hold::sets}},
+     .does = "write refused",
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "10s..30s",
+                 .lasts = "1s..6s",
+                 .values = {{"target", "random"}, {"free", "0B..8KiB"}},
+                 .out = "target",
+                 .after = NemesisSpec::After::restart}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::disk_full

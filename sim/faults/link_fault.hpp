@@ -13,11 +13,7 @@
 
 namespace rejoin::sim {
 
-[[nodiscard]] inline ParamSpec param(std::string_view name, ParamType type,
-                                     std::string_view fallback, std::string_view help) {
-  return {
-      .name = name, .type = type, .unit = "", .fallback = fallback, .help = help, .choices = {}};
-}
+using rejoin::param;
 
 // `own`, then `from`, `to` and `one_way`: every link, unless a file says otherwise.
 [[nodiscard]] inline std::vector<ParamSpec> link_params(std::vector<ParamSpec> own) {

@@ -10,12 +10,6 @@ namespace rejoin::sim::faults {
 inline constexpr std::string_view kPlacedByEnumerate =
     "it targets a single moment; `rejoin enumerate` tries all of them";
 
-[[nodiscard]] inline ParamSpec tripwire_param(std::string_view name, ParamType type,
-                                              std::string_view fallback, std::string_view help,
-                                              std::vector<std::string_view> choices = {}) {
-  return {name, type, "", fallback, help, std::move(choices)};
-}
-
 // Completes the tripwire by `message` and `nth`, and sets it on each host of `target`.
 [[nodiscard]] inline Injection set_tripwires(FaultSite& site, Tripwire tripwire) {
   tripwire.message = site.params.get<std::string>("message");
