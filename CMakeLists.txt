@@ -268,8 +268,10 @@ if(NOT REJOIN_CORE_ONLY)
   # Programs and libraries of others, beside the core: it takes processes and JSON.
   rejoin_library(rejoin_hosting OBJECT sim/hosting ${fmt} ${json} ${CMAKE_DL_LIBS})
   target_include_directories(rejoin_hosting PRIVATE ${PROJECT_BINARY_DIR}/hosting)
+  rejoin_library(rejoin_os STATIC sim/os)
+  set(REJOIN_HOSTING rejoin_hosting rejoin_os)
   set(REJOIN_COMMANDS rejoin_guard rejoin_app rejoin_explore rejoin_scenario rejoin_reports
-    rejoin_hosting)
+    ${REJOIN_HOSTING})
 endif()
 
 # ---- The core: no YAML, no terminal, no threads --------------------------------------------

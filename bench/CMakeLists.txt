@@ -40,7 +40,7 @@ target_compile_definitions(explore_bench PRIVATE REJOIN_SOURCE_DIR="${PROJECT_SO
 rejoin_bench(merge_bench rejoin_allocator ${REJOIN_COMMANDS} ${REJOIN_CORE})
 rejoin_bench(systems_bench rejoin_allocator ${REJOIN_COMMANDS} ${REJOIN_CORE})
 if(REJOIN_REAL AND REJOIN_TESTS)
-  rejoin_bench(real_bench rejoin_hosting rejoin_scenario ${REJOIN_CORE})
+  rejoin_bench(real_bench ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
   target_compile_definitions(real_bench PRIVATE REJOIN_CONFORM="$<TARGET_FILE:rejoin_conform>")
   add_dependencies(real_bench rejoin_conform)
 endif()

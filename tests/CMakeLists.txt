@@ -36,14 +36,14 @@ rejoin_suite(invariants FOLDERS invariants LINK rejoin_invariants rejoin_model)
 # External systems: a library in C, and a program that makes nearly every system call.
 add_library(rejoin_test_system MODULE hosting/system.c)
 target_include_directories(rejoin_test_system PRIVATE ${PROJECT_SOURCE_DIR})
-rejoin_suite(run FOLDERS run hosting LINK rejoin_hosting rejoin_scenario ${REJOIN_CORE}
+rejoin_suite(run FOLDERS run hosting os LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin_test_system)
 target_compile_definitions(run_test PRIVATE REJOIN_TEST_SYSTEM="$<TARGET_FILE:rejoin_test_system>")
-rejoin_suite(scenario FOLDERS scenario fuzz LINK rejoin_hosting rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(schema FOLDERS schema TIER extended LINK rejoin_hosting rejoin_scenario ${REJOIN_CORE}
+rejoin_suite(scenario FOLDERS scenario fuzz LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
+rejoin_suite(schema FOLDERS schema TIER extended LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
   PACKAGES libvalijson-dev)
 rejoin_suite(explore FOLDERS reports exponents explore campaign guide explain play enumerate
-  LINK rejoin_play rejoin_explore rejoin_hosting rejoin_reports rejoin_scenario ${REJOIN_CORE}
+  LINK rejoin_play rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
 rejoin_suite(app FOLDERS app LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
   TARGETS rejoin rejoin_digest_table PACKAGES git
@@ -53,7 +53,7 @@ if(REJOIN_REAL)
   add_executable(rejoin_conform real/conform.c)
   target_compile_options(rejoin_conform PRIVATE -O1 -Wall -Wextra)
   target_link_libraries(rejoin_conform PRIVATE Threads::Threads)
-  rejoin_suite(real FOLDERS real LINK rejoin_hosting rejoin_scenario ${REJOIN_CORE}
+  rejoin_suite(real FOLDERS real LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
     TARGETS rejoin rejoin_conform)
   target_compile_definitions(real_test PRIVATE REJOIN_CONFORM="$<TARGET_FILE:rejoin_conform>")
 else()
@@ -169,7 +169,7 @@ if(REJOIN_FUZZER)
   target_link_libraries(rejoin_fuzzer PRIVATE rejoin_flags)
   target_compile_definitions(rejoin_fuzzer PRIVATE REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_options(rejoin_fuzzer PRIVATE -fsanitize=fuzzer)
-  rejoin_link(rejoin_fuzzer rejoin_hosting rejoin_scenario ${REJOIN_CORE})
+  rejoin_link(rejoin_fuzzer ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
 endif()
 
 rejoin_write_needs()
