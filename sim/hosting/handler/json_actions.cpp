@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <cmath>
-#include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
@@ -28,73 +27,46 @@ std::string cut(std::string_view text) {
   return std::string(text.substr(0, kLongest)) + (text.size() > kLongest ? "..." : "");
 }
 
-// What stands at the places of one action. A value that is none of what is due is remembered.
-class Arguments {
- public:
-  explicit Arguments(const Json& action) : action_(action) {}
-
-  std::string text(std::size_t at) {
-    const Json& value = this->at(at);
-    return value.is_string() ? value.get<std::string>() : wrong(at, std::string());
-  }
-  bool flag(std::size_t at) {
-    const Json& value = this->at(at);
-    return value.is_boolean() ? value.get<bool>() : wrong(at, false);
-  }
-  NodeId node(std::size_t at) {
-    const Json& value = this->at(at);
-    const bool is_node = value.is_number_unsigned() && value.get<std::uint64_t>() <= 0xffffffffU;
-    return is_node ? NodeId(value.get<std::uint32_t>()) : wrong(at, NodeId());
-  }
-  Duration milliseconds(std::size_t at) {
-    constexpr double kMost = 1e12;  // 30 years
-    const Json& value = this->at(at);
-    const double number = value.is_number() ? value.get<double>() : -1;
-    if (!(number >= 0 && number <= kMost)) return wrong(at, Duration{});
-    return Duration(std::llround(number * 1e6));
-  }
-  // Of a timer or a file operation.
-  std::string name(std::size_t at) {
-    const Json& value = this->at(at);
-    return value.is_null() ? wrong(at, std::string()) : dumped(value);
-  }
-  std::string json(std::size_t at) { return at < action_.size() ? dumped(action_[at]) : "null"; }
-  // What people and judges compare: a text as it is, anything else as JSON.
-  std::string any(std::size_t at) {
-    const Json& value = this->at(at);
-    return value.is_string() ? value.get<std::string>() : dumped(value);
-  }
-
-  [[nodiscard]] std::size_t size() const { return action_.size(); }
-  [[nodiscard]] std::optional<std::size_t> wrong() const { return wrong_; }
-  void blame(std::size_t at) { (void)wrong(at, 0); }
-
- private:
-  [[nodiscard]] const Json& at(std::size_t at) {
-    static const Json none;
-    return at < action_.size() ? action_[at] : none;
-  }
-  template <class T>
-  T wrong(std::size_t at, T instead) {
-    if (!wrong_) wrong_ = at;
-    return instead;
-  }
-
-  const Json& action_;
-  std::optional<std::size_t> wrong_;
+// The types of arguments.
+using Accepts = bool (*)(const Json& value);
+constexpr Accepts kAny = [](const Json& /*value*/) { return true; };
+constexpr Accepts kText = [](const Json& value) { return value.is_string(); };
+constexpr Accepts kFlag = [](const Json& value) { return value.is_boolean(); };
+constexpr Accepts kName = [](const Json& value) { return !value.is_null(); };
+constexpr Accepts kNode = [](const Json& value) {
+  return value.is_number_unsigned() && value.get<std::uint64_t>() <= 0xffffffffU;
+};
+constexpr Accepts kMilliseconds = [](const Json& value) {
+  constexpr double kMost = 1e12;  // 30 years
+  return value.is_number() && value.get<double>() >= 0 && value.get<double>() <= kMost;
 };
 
-struct Context {
+// One action of a handler. Its name is at position 0, and a missing argument is null.
+struct Call {
+  const Json& action;
   Machine& machine;
   JsonNames& names;
   JsonAnswer& answer;
+  bool is_valid = true;
+
+  [[nodiscard]] const Json& at(std::size_t i) const {
+    static const Json none;
+    return i < action.size() ? action[i] : none;
+  }
+  // A string as it is, anything else as JSON.
+  [[nodiscard]] std::string text(std::size_t i) const {
+    return at(i).is_string() ? at(i).get<std::string>() : dumped(at(i));
+  }
+  [[nodiscard]] NodeId node(std::size_t i) const { return NodeId(at(i).get<std::uint32_t>()); }
+  // The number that stands for the name of a timer or a file operation.
+  [[nodiscard]] std::uint64_t token(std::size_t i) const { return names.number_of(dumped(at(i))); }
 };
 
 struct ActionSpec {
   std::string_view name;
-  std::string_view takes;  // as people write it
-  std::size_t most = 0;    // arguments, the name too
-  void (*act)(Arguments& its, Context& context) = nullptr;
+  std::string_view usage;  // enters facts and digests
+  std::vector<Accepts> arguments;
+  void (*act)(Call& call) = nullptr;  // called only if the arguments have these types
 };
 
 std::optional<SystemRequest> request_of(std::string_view ticket) {
@@ -114,114 +86,65 @@ std::optional<SystemRequest> request_of(std::string_view ticket) {
   return out;
 }
 
-void answer(Arguments& its, Context& context) {
-  const std::optional<SystemRequest> request = request_of(its.text(1));
-  if (!request) return its.blame(1);
-  const std::string how = its.text(2);
-  SystemAnswer out;
-  if (how == "ok") {
-    out.result = ResultKind::ok;
-  } else if (how == "value") {
-    out.result = ResultKind::value;
-    out.value = its.text(3);
-  } else if (how == "not-found") {
-    out.result = ResultKind::not_found;
-  } else if (how == "refused") {
-    out.result = ResultKind::unavailable;
-  } else if (how == "ask") {
-    out.instead = its.node(3);
-  } else {
-    return its.blame(2);
-  }
-  if (!its.wrong()) context.machine.answer(*request, out);
-}
-
-// Does nothing with arguments that are wrong: who reads them says so.
-template <class F>
-void unless_wrong(const Arguments& its, F act) {
-  if (!its.wrong()) act();
+void answer(Call& call) {
+  const std::string how = call.text(2);
+  std::optional<SystemAnswer> out;
+  if (how == "ok") out = {.result = ResultKind::ok};
+  if (how == "value" && kText(call.at(3)))
+    out = {.result = ResultKind::value, .value = call.text(3)};
+  if (how == "not-found") out = {.result = ResultKind::not_found};
+  if (how == "refused") out = {.result = ResultKind::unavailable};
+  if (how == "ask" && kNode(call.at(3))) out = {.instead = call.node(3)};
+  const std::optional<SystemRequest> request = request_of(call.text(1));
+  call.is_valid = request && out;
+  if (call.is_valid) call.machine.answer(*request, *out);
 }
 
 const std::vector<ActionSpec>& action_specs() {
+  // clang-format off
   static const std::vector<ActionSpec> all = {
-      {"send", R"(["send", 2, "vote", BODY]: to a node, what traces call it, any JSON)", 4,
-       [](Arguments& its, Context& context) {
-         const NodeId to = its.node(1);
-         const std::string kind = its.text(2);
-         unless_wrong(its, [&] { context.machine.send(to, kind, its.json(3)); });
-       }},
+      {"send", R"(["send", 2, "vote", BODY]: to a node, what traces call it, any JSON)",
+       {kNode, kText, kAny},
+       [](Call& call) { call.machine.send(call.node(1), call.text(2), dumped(call.at(3))); }},
       {"answer",
        R"(["answer", TICKET, "ok"], "not-found", "refused", "value" and a text, or "ask" and a node)",
-       4, &answer},
-      {"arm", R"(["arm", "beat", 50]: a timer by name or number, in milliseconds)", 3,
-       [](Arguments& its, Context& context) {
-         const std::string timer = its.name(1);
-         const Duration after = its.milliseconds(2);
-         unless_wrong(its, [&] { context.machine.arm(context.names.number_of(timer), after); });
+       {kText, kText, kAny}, &answer},
+      {"arm", R"(["arm", "beat", 50]: a timer by name or number, in milliseconds)",
+       {kName, kMilliseconds},
+       [](Call& call) {
+         call.machine.arm(call.token(1), Duration(std::llround(call.at(2).get<double>() * 1e6)));
        }},
-      {"disarm", R"(["disarm", "beat"])", 2,
-       [](Arguments& its, Context& context) {
-         const std::string timer = its.name(1);
-         unless_wrong(its, [&] { context.machine.disarm(context.names.number_of(timer)); });
+      {"disarm", R"(["disarm", "beat"])", {kName},
+       [](Call& call) { call.machine.disarm(call.token(1)); }},
+      {"append", R"(["append", "log", TEXT])", {kText, kText},
+       [](Call& call) { call.machine.append(call.text(1), as_bytes(call.text(2))); }},
+      {"sync", R"(["sync", "log", NAME]: the event `io` with that name tells its end)",
+       {kText, kName}, [](Call& call) { call.machine.sync(call.text(1), call.token(2)); }},
+      {"read", R"(["read", "log", NAME]: the event `io` with that name has all of it)",
+       {kText, kName}, [](Call& call) { call.machine.read(call.text(1), call.token(2)); }},
+      {"replace", R"(["replace", "log", TEXT, NAME]: all of it, at once or not at all)",
+       {kText, kText, kName},
+       [](Call& call) {
+         call.machine.replace(call.text(1), as_bytes(call.text(2)), call.token(3));
        }},
-      {"append", R"(["append", "log", TEXT])", 3,
-       [](Arguments& its, Context& context) {
-         const std::string file = its.text(1);
-         const std::string text = its.text(2);
-         unless_wrong(its, [&] { context.machine.append(file, as_bytes(text)); });
-       }},
-      {"sync", R"(["sync", "log", NAME]: the event `io` with that name tells its end)", 3,
-       [](Arguments& its, Context& context) {
-         const std::string file = its.text(1);
-         const std::string name = its.name(2);
-         unless_wrong(its, [&] { context.machine.sync(file, context.names.number_of(name)); });
-       }},
-      {"read", R"(["read", "log", NAME]: the event `io` with that name has all of it)", 3,
-       [](Arguments& its, Context& context) {
-         const std::string file = its.text(1);
-         const std::string name = its.name(2);
-         unless_wrong(its, [&] { context.machine.read(file, context.names.number_of(name)); });
-       }},
-      {"replace", R"(["replace", "log", TEXT, NAME]: all of it, at once or not at all)", 4,
-       [](Arguments& its, Context& context) {
-         const std::string file = its.text(1);
-         const std::string text = its.text(2);
-         const std::string name = its.name(3);
-         unless_wrong(its, [&] {
-           context.machine.replace(file, as_bytes(text), context.names.number_of(name));
-         });
-       }},
-      {"claim", R"(["claim", "the leader of term 3", "node-2"])", 3,
-       [](Arguments& its, Context& context) {
-         const std::string what = its.text(1);
-         const std::string value = its.any(2);
-         unless_wrong(its, [&] { context.machine.claim(what, value); });
-       }},
-      {"leading", R"(["leading", true])", 2,
-       [](Arguments& its, Context& context) {
-         const bool leads = its.flag(1);
-         unless_wrong(its, [&] { context.machine.show_leading(leads); });
-       }},
-      {"stored", R"(["stored", KEY, VALUE])", 3,
-       [](Arguments& its, Context& context) {
-         const std::string key = its.text(1);
-         const std::string value = its.text(2);
-         unless_wrong(its, [&] { context.machine.show_stored(key, value); });
-       }},
-      {"removed", R"(["removed", KEY])", 2,
-       [](Arguments& its, Context& context) {
-         const std::string key = its.text(1);
-         unless_wrong(its, [&] { context.machine.show_removed(key); });
-       }},
-      {"log", R"(["log", TEXT]: for traces)", 2,
-       [](Arguments& its, Context& context) { context.machine.log(its.any(1)); }},
-      {"halt", R"(["halt", TEXT]: this process stops)", 2,
-       [](Arguments& its, Context& context) { context.machine.halt(its.any(1)); }},
-      {"fail", R"(["fail", TEXT]: what may never be; the run has failed)", 2,
-       [](Arguments& its, Context& context) { context.answer.failure = its.any(1); }},
-      {"reusable", R"(["reusable"]: `start` makes this process forget all that was before)", 1,
-       [](Arguments& /*none*/, Context& context) { context.answer.is_reusable = true; }},
+      {"claim", R"(["claim", "the leader of term 3", "node-2"])", {kText, kAny},
+       [](Call& call) { call.machine.claim(call.text(1), call.text(2)); }},
+      {"leading", R"(["leading", true])", {kFlag},
+       [](Call& call) { call.machine.show_leading(call.at(1).get<bool>()); }},
+      {"stored", R"(["stored", KEY, VALUE])", {kText, kText},
+       [](Call& call) { call.machine.show_stored(call.text(1), call.text(2)); }},
+      {"removed", R"(["removed", KEY])", {kText},
+       [](Call& call) { call.machine.show_removed(call.text(1)); }},
+      {"log", R"(["log", TEXT]: for traces)", {kAny},
+       [](Call& call) { call.machine.log(call.text(1)); }},
+      {"halt", R"(["halt", TEXT]: this process stops)", {kAny},
+       [](Call& call) { call.machine.halt(call.text(1)); }},
+      {"fail", R"(["fail", TEXT]: what may never be; the run has failed)", {kAny},
+       [](Call& call) { call.answer.failure = call.text(1); }},
+      {"reusable", R"(["reusable"]: `start` makes this process forget all that was before)", {},
+       [](Call& call) { call.answer.is_reusable = true; }},
   };
+  // clang-format on
   return all;
 }
 
@@ -267,7 +190,6 @@ tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& mach
         "7]]; what is for people goes to standard error");
   }
   JsonAnswer out;
-  Context context{.machine = machine, .names = names, .answer = out};
   for (const Json& action : actions) {
     if (!action.is_array() || action.empty() || !action.front().is_string()) {
       return tl::unexpected("it asked for `" + cut(dumped(action)) +
@@ -276,15 +198,17 @@ tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& mach
     }
     const auto& name = action.front().get_ref<const std::string&>();
     const auto& specs = action_specs();
-    const auto spec = std::find_if(specs.begin(), specs.end(),
-                                   [&name](const ActionSpec& each) { return each.name == name; });
+    const auto spec = std::ranges::find(specs, name, &ActionSpec::name);
     if (spec == specs.end()) return tl::unexpected(unknown_action(name));
-    Arguments its(action);
-    if (action.size() <= spec->most) spec->act(its, context);
+    Call call{action, machine, names, out, action.size() <= spec->arguments.size() + 1};
+    for (std::size_t i = 0; i < spec->arguments.size(); ++i) {
+      call.is_valid = call.is_valid && spec->arguments[i](call.at(i + 1));
+    }
+    if (call.is_valid) spec->act(call);
     if (out.failure) return out;
-    if (action.size() <= spec->most && !its.wrong()) continue;
+    if (call.is_valid) continue;
     return tl::unexpected("it asked for `" + cut(dumped(action)) + "`, but `" + name + "` is " +
-                          std::string(spec->takes));
+                          std::string(spec->usage));
   }
   return out;
 }
