@@ -43,7 +43,7 @@ bool report_workers_out_of_memory() {
   if (runs == 0) return false;
   print_error(error_text(
       "out of memory in " + reports::counted(runs, "run") + ": " + to_clause(memory_limit(true)),
-      "such a run has no verdict; allow more memory, lower -j, or make the scenario smaller"));
+      "these runs have no verdict; allow more memory, lower -j, or make the scenario smaller"));
   return true;
 }
 

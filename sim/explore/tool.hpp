@@ -1,46 +1,37 @@
-// Calls programs of others: git, sbatch, kubectl, parallel.
+// Runs external programs (git, sbatch, kubectl, parallel) and captures their output.
 //
-// Invariants:
-// 1. No shell reads the words.
-// 2. A tool has a process group of its own, so Ctrl-C reaches only rejoin, which then ends its jobs
-//    in order. A tool gets SIGTERM when rejoin dies.
+// A tool has its own process group, so Ctrl-C reaches only rejoin, which then cancels its jobs in
+// order. A tool receives SIGTERM when rejoin dies.
 #pragma once
 
-#include <sys/types.h>
-
-#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
+
+#include "sim/os/descriptor.hpp"
+#include "sim/os/subprocess.hpp"
 
 namespace rejoin::sim {
 
 class Tool {
  public:
-  // Starts it; the first word is looked up in PATH.
-  explicit Tool(std::vector<std::string> words);
-  ~Tool();  // ends it
-  Tool(const Tool&) = delete;
-  Tool& operator=(const Tool&) = delete;
+  explicit Tool(const std::vector<std::string>& arguments);
+  ~Tool();  // sends SIGTERM, then SIGKILL
 
-  // Waits at most so long, in real time.
-  [[nodiscard]] bool ends_within(int milliseconds);
-  // Its standard output if it has ended with status 0; else a sentence with its standard error.
-  [[nodiscard]] tl::expected<std::string, std::string> result() const;
-  [[nodiscard]] std::string standard_error() const;
+  [[nodiscard]] bool is_running() { return !process_.wait_for({}); }
+  // Waits up to two minutes. Returns its standard output, or a message with its standard error.
+  [[nodiscard]] tl::expected<std::string, std::string> result();
+  [[nodiscard]] std::string standard_error() const { return errors_.tail(); }
 
  private:
   std::string name_;
-  int out_;
-  int errors_;
-  ::pid_t process_ = -1;
-  std::optional<int> status_;  // as waitpid gives it
+  // A pipe would have to be drained, and the disk may be full.
+  os::Descriptor output_ = os::Descriptor::in_memory();
+  os::Descriptor errors_ = os::Descriptor::in_memory();
+  os::Subprocess process_;
 };
 
-// The result of a tool that gets two minutes. If it succeeds, `warnings` receives its standard
-// error.
-[[nodiscard]] tl::expected<std::string, std::string> call_tool(std::vector<std::string> words,
-                                                               std::string* warnings = nullptr);
-[[nodiscard]] bool is_in_path(const std::string& name);
+// The output of a program as one printable line.
+[[nodiscard]] std::string joined_lines(std::string output);
 
 }  // namespace rejoin::sim

@@ -1,17 +1,11 @@
 #include "sim/explore/workers.hpp"
 
-#include <fcntl.h>
 #include <poll.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -20,10 +14,13 @@
 #include <exception>
 #include <fstream>
 #include <new>
+#include <tuple>
 #include <utility>
 
 #include "model/check.hpp"
 #include "model/input_error.hpp"
+#include "sim/os/descriptor.hpp"
+#include "sim/os/subprocess.hpp"
 
 namespace rejoin::sim {
 
@@ -42,64 +39,13 @@ constexpr bool kSanitized = false;
 constexpr bool kSanitized = false;
 #endif
 
-constexpr std::size_t kLengthBytes = 8;
 constexpr std::size_t kLastWords = 64 * 1024;
 
-// Both false when the other side is gone.
-bool write_all(int to, ByteView bytes) {
-  while (!bytes.empty()) {
-    const ::ssize_t n = ::send(to, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return false;
-    bytes = bytes.subspan(static_cast<std::size_t>(n));
-  }
-  return true;
-}
-bool read_all(int from, std::span<std::uint8_t> into) {
-  while (!into.empty()) {
-    const ::ssize_t n = ::read(from, into.data(), into.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return false;
-    into = into.subspan(static_cast<std::size_t>(n));
-  }
-  return true;
-}
-
-std::array<std::uint8_t, kLengthBytes> bytes_of(std::uint64_t length) {
-  std::array<std::uint8_t, kLengthBytes> out{};
-  for (std::size_t i = 0; i < kLengthBytes; ++i) {
-    out[i] = static_cast<std::uint8_t>(length >> (8 * i));
-  }
-  return out;
-}
-std::uint64_t length_of(ByteView bytes) {
-  std::uint64_t out = 0;
-  for (std::size_t i = 0; i < kLengthBytes; ++i) out |= std::uint64_t{bytes[i]} << (8 * i);
-  return out;
-}
-bool write_frame(int to, ByteView bytes) {
-  return write_all(to, bytes_of(bytes.size())) && write_all(to, bytes);
-}
-
-void close_if_open(int& file) {
-  if (file >= 0) ::close(file);
-  file = -1;
-}
-
-std::string last_words_of(int file) {
-  const ::off_t size = ::lseek(file, 0, SEEK_END);
-  if (size <= 0) return {};
-  const auto length = std::min(static_cast<std::size_t>(size), kLastWords);
-  std::string out(length, '\0');
-  const ::ssize_t n = ::pread(file, out.data(), length, size - static_cast<::off_t>(length));
-  out.resize(n < 0 ? 0 : static_cast<std::size_t>(n));
-  return out;
-}
-
-std::string ending_of(int status) {
-  if (!WIFSIGNALED(status)) return "exit status " + std::to_string(WEXITSTATUS(status));
-  const int signal = WTERMSIG(status);
-  return "signal " + std::to_string(signal) + " (" + ::strsignal(signal) + ")";
+// Tasks and replies are sent as a length, in this machine's byte order, and then the bytes.
+bool write_frame(const os::Descriptor& socket, ByteView bytes) {
+  const std::size_t length = bytes.size();
+  return socket.send_all({reinterpret_cast<const std::uint8_t*>(&length), sizeof length}) &&
+         socket.send_all(bytes);
 }
 
 // What the process has had of processors so far.
@@ -161,21 +107,64 @@ std::uint64_t kernel_oom_kills() {
   return 0;
 }
 
-// `status` is waitpid's. Throws the InputError that the worker reported, if any.
-Workers::Death death_of(int status, bool hung, std::string words) {
-  const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
+// Throws the InputError that the worker reported, if any.
+Workers::Death death_of(os::WaitStatus status, bool hung, std::string words) {
   const std::size_t error = words.rfind(kInputErrorLine);
-  if (code == kInputErrorStatus && error != std::string::npos) {
+  if (status.code == kInputErrorStatus && error != std::string::npos) {
     throw InputError(words.substr(error + std::strlen(kInputErrorLine)));
   }
   const bool lacked_memory =
-      code == kOutOfMemoryStatus && words.find(kOutOfMemoryLine) != std::string::npos;
+      status.code == kOutOfMemoryStatus && words.find(kOutOfMemoryLine) != std::string::npos;
   return {.hung = hung,
           .last_words = std::move(words),
-          .ending = lacked_memory ? kOutOfMemoryEnding : ending_of(status)};
+          .ending = lacked_memory ? kOutOfMemoryEnding : status.text()};
+}
+
+// The main loop of a worker process.
+void serve(const os::Descriptor& socket, const os::Descriptor& errors, const Work& work,
+           std::uint64_t memory_max_bytes) {
+  // The parent decides what an interrupt of the terminal means.
+  std::signal(SIGINT, SIG_IGN);
+  std::signal(SIGTERM, SIG_IGN);
+  inherited_terminate = std::set_terminate(on_worker_terminate);
+  const ::rlimit no_core{0, 0};
+  ::setrlimit(RLIMIT_CORE, &no_core);
+  if (memory_max_bytes != 0 && !kSanitized) {
+    // Limits data, not address space: libraries may map much that they never touch.
+    ::rlimit memory{};
+    ::getrlimit(RLIMIT_DATA, &memory);
+    memory.rlim_cur = std::min<::rlim_t>(memory.rlim_cur, memory_max_bytes);
+    memory.rlim_max = memory.rlim_cur;
+    ::setrlimit(RLIMIT_DATA, &memory);
+  }
+  for (std::size_t length = 0; socket.read_exactly(&length, sizeof length);) {
+    errors.clear();
+    try {
+      Bytes task(length);
+      if (!socket.read_exactly(task.data(), length) || !write_frame(socket, work(task))) return;
+    } catch (const std::bad_alloc&) {
+      exit_out_of_memory();
+    } catch (const InputError& error) {
+      std::fprintf(stderr, "%s%s", kInputErrorLine, error.what());
+      ::_exit(kInputErrorStatus);
+    }
+  }
 }
 
 }  // namespace
+
+struct Workers::Worker {
+  std::optional<os::Subprocess> process;
+  os::Descriptor socket;  // tasks one way, replies the other
+  os::Descriptor errors;  // its standard error during the current task
+  std::uint32_t tasks = 0;
+  std::optional<std::uint64_t> task;
+  Bytes what;                            // of the task
+  bool again = false;                    // the task is retried after a death that did not count
+  std::chrono::nanoseconds began{};      // in processor time of the worker
+  std::chrono::nanoseconds looked_on{};  // real time since then, while this process ran
+  Bytes reply;                           // received so far
+};
 
 std::uint64_t Workers::out_of_memory_count() {
   return tasks_out_of_memory;
@@ -184,72 +173,30 @@ std::uint64_t Workers::out_of_memory_count() {
 Workers::Workers(const WorkerOptions& options, Work work)
     : options_(options), work_(std::move(work)), workers_(options.count) {
   CHECK_THAT(options.count != 0 && options.tasks_per_process != 0);
-  for (Worker& worker : workers_) failed_ = failed_ || !start(worker);
+  for (Worker& worker : workers_) restart(worker);
 }
 
-Workers::~Workers() {
-  for (Worker& worker : workers_) end(worker);
-}
+Workers::~Workers() = default;
 
-bool Workers::start(Worker& worker) {
-  int ends[2] = {-1, -1};
-  worker.words = ::memfd_create("rejoin-words", MFD_CLOEXEC);
-  if (worker.words < 0) return false;
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return false;
-  const ::pid_t parent = ::getpid();
-  std::fflush(nullptr);
-  worker.process = ::fork();
-  if (worker.process == 0) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != parent) ::_exit(1);
-    ::close(ends[0]);
-    // A line that others hold open would never end.
-    for (Worker& other : workers_) {
-      if (&other != &worker) close_if_open(other.line);
-    }
-    serve(ends[1], worker.words);
-  }
-  ::close(ends[1]);
-  worker.line = ends[0];
+void Workers::restart(Worker& worker) {
+  worker.process.reset();
+  worker.task.reset();
   worker.tasks = 0;
-  return worker.process > 0;
-}
-
-void Workers::serve(int line, int words) const noexcept {
-  // The parent decides what an interrupt of the terminal means.
-  std::signal(SIGINT, SIG_IGN);
-  std::signal(SIGTERM, SIG_IGN);
-  inherited_terminate = std::set_terminate(on_worker_terminate);
-  const ::rlimit no_core{0, 0};
-  ::setrlimit(RLIMIT_CORE, &no_core);
-  if (options_.memory_max_bytes != 0 && !kSanitized) {
-    // Of data, not of address space: what is mapped and never touched by a library costs nothing.
-    ::rlimit memory{};
-    ::getrlimit(RLIMIT_DATA, &memory);
-    memory.rlim_cur = std::min<::rlim_t>(memory.rlim_cur, options_.memory_max_bytes);
-    memory.rlim_max = memory.rlim_cur;
-    ::setrlimit(RLIMIT_DATA, &memory);
-  }
-  ::dup2(words, STDERR_FILENO);
-  const int nowhere = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  ::dup2(nowhere, STDIN_FILENO);
-  ::dup2(nowhere, STDOUT_FILENO);
-  std::array<std::uint8_t, kLengthBytes> length{};
-  while (read_all(line, length)) {
-    // Of each task its own words.
-    (void)::ftruncate(STDERR_FILENO, 0);
-    ::lseek(STDERR_FILENO, 0, SEEK_SET);
-    try {
-      Bytes task(static_cast<std::size_t>(length_of(length)));
-      if (!read_all(line, task) || !write_frame(line, work_(task))) break;
-    } catch (const std::bad_alloc&) {
-      exit_out_of_memory();
-    } catch (const InputError& error) {
-      std::fprintf(stderr, "%s%s", kInputErrorLine, error.what());
-      ::_exit(kInputErrorStatus);
-    }
-  }
-  ::_exit(0);
+  os::Descriptor theirs;
+  std::tie(worker.socket, theirs) = os::Descriptor::socket_pair();
+  worker.errors = os::Descriptor::in_memory();
+  failed_ = failed_ || !theirs;
+  if (failed_) return;
+  const os::ProcessOptions options{.input = os::kDevNull,
+                                   .output = os::kDevNull,
+                                   .errors = worker.errors.get(),
+                                   .parent_death_signal = SIGKILL};
+  worker.process.emplace(options, [&] {
+    // A socket that another process holds open never reports its end.
+    for (Worker& each : workers_) each.socket.close();
+    serve(theirs, worker.errors, work_, options_.memory_max_bytes);
+  });
+  if (worker.process->start_error()) failed_ = true;
 }
 
 void Workers::submit(std::uint64_t task, Bytes what) {
@@ -261,20 +208,15 @@ void Workers::submit(std::uint64_t task, Bytes what) {
 void Workers::hand_out() {
   for (Worker& worker : workers_) {
     if (waiting_.empty()) return;
-    if (worker.task || worker.process <= 0) continue;
-    if (worker.tasks == options_.tasks_per_process) {
-      end(worker);
-      if (!start(worker)) {
-        failed_ = true;
-        return;
-      }
-    }
+    if (worker.task) continue;
+    if (worker.tasks == options_.tasks_per_process) restart(worker);
+    if (failed_) return;
     // Should it be dead already, its end is read where replies are.
-    (void)write_frame(worker.line, waiting_.front().what);
+    (void)write_frame(worker.socket, waiting_.front().what);
     worker.task = waiting_.front().task;
     worker.what = std::move(waiting_.front().what);
     worker.again = waiting_.front().again;
-    worker.began = time_of(worker.process);
+    worker.began = time_of(worker.process->id());
     worker.looked_on = {};
     worker.reply.clear();
     ++worker.tasks;
@@ -283,7 +225,7 @@ void Workers::hand_out() {
 }
 
 std::chrono::nanoseconds Workers::left(const Worker& worker) const {
-  const std::chrono::nanoseconds busy = time_of(worker.process) - worker.began;
+  const std::chrono::nanoseconds busy = time_of(worker.process->id()) - worker.began;
   return std::min<std::chrono::nanoseconds>(options_.patience - busy,
                                             options_.idle_patience - worker.looked_on);
 }
@@ -300,7 +242,7 @@ std::optional<Workers::Answer> Workers::next(std::chrono::milliseconds wait) {
     for (Worker& worker : workers_) {
       if (!worker.task) continue;
       pause = std::min(pause, left(worker));
-      files.push_back({worker.line, POLLIN, 0});
+      files.push_back({worker.socket.get(), POLLIN, 0});
       busy.push_back(&worker);
     }
     const auto rounded = std::chrono::ceil<std::chrono::milliseconds>(pause).count();
@@ -327,15 +269,15 @@ std::optional<Workers::Answer> Workers::next(std::chrono::milliseconds wait) {
 // Takes what is there; an answer when that completes it, or ends the worker.
 std::optional<Workers::Answer> Workers::read_from(Worker& worker) {
   std::array<std::uint8_t, 64 * 1024> chunk;  // not cleared: that costs more than most answers
-  const ::ssize_t n = ::read(worker.line, chunk.data(), chunk.size());
-  if (n < 0 && errno == EINTR) return std::nullopt;
+  const ::ssize_t n = worker.socket.read_some(chunk.data(), chunk.size());
   if (n <= 0) return bury(worker, false);
   worker.reply.insert(worker.reply.end(), chunk.begin(), chunk.begin() + n);
-  if (worker.reply.size() < kLengthBytes) return std::nullopt;
-  const std::uint64_t length = length_of(worker.reply);
-  if (worker.reply.size() - kLengthBytes < length) return std::nullopt;
+  std::size_t length = 0;
+  if (worker.reply.size() < sizeof length) return std::nullopt;
+  std::memcpy(&length, worker.reply.data(), sizeof length);
+  if (worker.reply.size() - sizeof length < length) return std::nullopt;
   Answer out{.task = *worker.task,
-             .reply = Bytes(worker.reply.begin() + kLengthBytes, worker.reply.end()),
+             .reply = Bytes(worker.reply.begin() + sizeof length, worker.reply.end()),
              .death = {}};
   worker.task.reset();
   worker.reply.clear();
@@ -345,18 +287,16 @@ std::optional<Workers::Answer> Workers::read_from(Worker& worker) {
 }
 
 std::optional<Workers::Answer> Workers::bury(Worker& worker, bool hung) {
-  if (hung) ::kill(worker.process, SIGKILL);
-  int status = 0;
-  while (::waitpid(worker.process, &status, 0) < 0 && errno == EINTR) {}
-  worker.process = -1;
+  if (hung) worker.process->signal(SIGKILL);
+  const os::WaitStatus status = worker.process->wait();
   std::optional<Answer> out;
-  // Nobody kills himself with that signal: a machine that is short of memory does.
-  const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+  // SIGKILL comes from outside, usually from a kernel that is short of memory.
+  const bool killed = status.signal == SIGKILL;
   if (killed && !worker.again) {
     waiting_.push_front({.task = *worker.task, .what = std::move(worker.what), .again = true});
     oom_kills_ = kernel_oom_kills();
   } else {
-    Death death = death_of(status, hung, last_words_of(worker.words));
+    Death death = death_of(status, hung, worker.errors.tail(kLastWords));
     if (killed && !hung && kernel_oom_kills() > oom_kills_) {
       death.ending = kOutOfMemoryEnding;
       death.last_words += "out of memory: the kernel killed the process\n";
@@ -365,9 +305,7 @@ std::optional<Workers::Answer> Workers::bury(Worker& worker, bool hung) {
     out = Answer{.task = *worker.task, .reply = {}, .death = std::move(death)};
     --open_;
   }
-  worker.task.reset();
-  end(worker);
-  if (!start(worker)) failed_ = true;
+  restart(worker);
   hand_out();
   return out;
 }
@@ -376,20 +314,8 @@ void Workers::abandon() {
   open_ = 0;
   waiting_.clear();
   for (Worker& worker : workers_) {
-    if (!worker.task) continue;
-    worker.task.reset();
-    end(worker);
-    if (!start(worker)) failed_ = true;
+    if (worker.task) restart(worker);
   }
-}
-
-void Workers::end(Worker& worker) {
-  close_if_open(worker.line);
-  close_if_open(worker.words);
-  if (worker.process <= 0) return;
-  ::kill(worker.process, SIGKILL);
-  while (::waitpid(worker.process, nullptr, 0) < 0 && errno == EINTR) {}
-  worker.process = -1;
 }
 
 }  // namespace rejoin::sim

@@ -16,8 +16,6 @@
 // Not here: what tasks are (trial.hpp), and in which order answers are wanted.
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -86,34 +84,21 @@ class Workers {
 
  private:
   using Clock = std::chrono::steady_clock;
-  struct Worker {
-    ::pid_t process = -1;
-    int line = -1;   // a socket: tasks one way, replies the other
-    int words = -1;  // a file in memory: its standard error
-    std::uint32_t tasks = 0;
-    std::optional<std::uint64_t> task{};
-    Bytes what{};                          // of the task
-    bool again = false;                    // the task, after a death that did not count
-    std::chrono::nanoseconds began{};      // by the clock of the process
-    std::chrono::nanoseconds looked_on{};  // real time since then, while this process ran
-    Bytes reply{};                         // as far as it has come
-  };
+  struct Worker;
   struct Waiting {
     std::uint64_t task = 0;
     Bytes what;
     bool again = false;
   };
 
-  [[nodiscard]] bool start(Worker& worker);
-  // What work throws ends the process, and is not caught by whoever made the workers.
-  [[noreturn]] void serve(int line, int words) const noexcept;
+  // Replaces its process, or sets `failed_`.
+  void restart(Worker& worker);
   void hand_out();
   [[nodiscard]] std::optional<Answer> read_from(Worker& worker);
   // How long it may still take, at least.
   [[nodiscard]] std::chrono::nanoseconds left(const Worker& worker) const;
   // None: that death does not count, the task waits to be begun anew.
   [[nodiscard]] std::optional<Answer> bury(Worker& worker, bool hung);
-  static void end(Worker& worker);
 
   WorkerOptions options_;
   Work work_;

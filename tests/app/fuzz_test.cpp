@@ -102,7 +102,7 @@ TEST_CASE("fuzz command: what it cannot do is said before the first seed, with e
       {{"fuzz", kFuzz, "--max-time", "0s"}, "--max-time: `0s` is not a time"},
       {{"fuzz", kFuzz, "--out", "junitt"}, "did you mean `junit`?"},
       {{"fuzz", kFuzz, "--out", "json=/nowhere/x"}, "--out: cannot write `/nowhere/x`"},
-      {{"fuzz", kFuzz, "--save-dir", "/proc/none"}, "the folder `/proc/none` cannot be made"},
+      {{"fuzz", kFuzz, "--save-dir", "/proc/none"}, "cannot create directory `/proc/none`"},
       {{"fuzz", kFuzz, "--save-dir", "README.md"}, "README.md"},
       {{"fuzz", "scenarios/none.yaml"}, "scenarios/none.yaml"},
       {{"fuzz", kFuzz, "--sync", "rejoin-snc"}, "did you mean `rejoin-sync`?"},
@@ -384,7 +384,7 @@ TEST_CASE("fuzz command: a disk that is full midway is said, and what was saved 
   };
   const Finished full = limited("--runs 5000 --no-shrink");
   CHECK(full.status == 4);
-  CHECK_MESSAGE(has(full.err, "/journal.jsonl` cannot be written: "), full.err);
+  CHECK_MESSAGE((has(full.err, "cannot write `") && has(full.err, "/journal.jsonl`: ")), full.err);
   CHECK(has(full.out, "Stopped early"));
   check_saved_is_whole(folder);
   // Nobody waits for a million seeds to hear that their lines cannot be written.
@@ -410,7 +410,7 @@ TEST_CASE("shrink command: it writes a file that fails, with what it showed at i
       rejoin({"shrink", "scenarios/seed/t0-t5.yaml", "--no-expect", "--save", "/nowhere/x.yaml"});
   CHECK(nowhere.status == 2);
   CHECK(nowhere.out.empty());
-  CHECK(has(nowhere.err, "--save: `/nowhere/x.yaml` cannot be written"));
+  CHECK(has(nowhere.err, "--save: cannot write `/nowhere/x.yaml`"));
 }
 
 TEST_CASE("shrink command: a violation that stays away is nothing that a smaller file could show") {
@@ -473,7 +473,7 @@ TEST_CASE("run --bisect: a saved failure is bad while it shows what it was saved
           0);
   const Finished bad = rejoin({"run", file, "--bisect"});
   CHECK(bad.status == 1);
-  CHECK(has(bad.out, "bad: " + file + ": shows no-stale-read"));
+  CHECK(has(bad.out, "bad: " + file + ": reproduces no-stale-read"));
   CHECK(rejoin({"run", file, "--bisect", "--sync", "rejoin-sync"}).status == 0);
   const std::string yaml = read_file(file);
   const std::size_t at = yaml.find("  signature: ");
@@ -487,7 +487,7 @@ TEST_CASE("run --bisect: a saved failure is bad while it shows what it was saved
   const Finished good =
       rejoin({"run", saved_for("one-map-an-epoch-0", "one-map-an-epoch"), "--bisect"});
   CHECK(good.status == 0);
-  CHECK(has(good.out, "does not show one-map-an-epoch-0, but no-stale-read"));
+  CHECK(has(good.out, "does not reproduce one-map-an-epoch-0, but fails with no-stale-read"));
   // The same invariant in other words: perhaps.
   CHECK(rejoin({"run", saved_for("no-stale-read-0", "no-stale-read"), "--bisect"}).status == 125);
 }

@@ -91,8 +91,8 @@ TEST_CASE("--open without a browser says where the page is, and is no failure") 
   const Finished none =
       with_browser("BROWSER= PATH=/nowhere", "run " + kSeed + " --out html=" + page + " --open");
   CHECK(none.status == 0);
-  CHECK(has(none.err, "there is no browser here"));
-  CHECK(has(none.err, "open it by hand: " + page));
+  CHECK(has(none.err, "no browser found"));
+  CHECK(has(none.err, "open the page yourself: " + page));
   const Finished nowhere = rejoin({"run", kSeed, "--out", "html=-", "--open"});
   CHECK(nowhere.status == 2);
   CHECK(has(nowhere.err, "standard output"));

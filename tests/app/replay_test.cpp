@@ -87,7 +87,7 @@ TEST_CASE("replays that are alike have no difference") {
 TEST_CASE("the first step that differs is told from both sides, and no later one") {
   const auto found = difference({timer(1, 10), committed(1, 4), timer(2, 20)},
                                 {timer(1, 10), committed(1, 5), timer(2, 21)});
-  CHECK(has(found, "two replays part here:\n"));
+  CHECK(has(found, "the two runs diverge here:\n"));
   CHECK(has(found, "  here:  "));
   CHECK(has(found, "node-3      = Committed{group: 1, term: 0, index: 4"));
   CHECK(has(found, "  replay:"));
@@ -97,7 +97,7 @@ TEST_CASE("the first step that differs is told from both sides, and no later one
 
 TEST_CASE("an event that differs in its chain alone blames what came before it") {
   const auto found = difference({timer(1, 10)}, {timer(1, 11)});
-  CHECK(has(found, "part before this event"));
+  CHECK(has(found, "diverge before this event"));
   CHECK(has(found, "chain 0000000000000000000000000000000a"));
   CHECK(has(found, "chain 0000000000000000000000000000000b"));
 }
@@ -105,16 +105,16 @@ TEST_CASE("an event that differs in its chain alone blames what came before it")
 TEST_CASE("bytes that differ and that no text shows are told as such") {
   const Bytes one = {1, 2};
   const Bytes other = {1, 3};
-  CHECK(has(difference({timer(1, 10, one)}, {timer(1, 10, other)}), "in bytes that no text shows"));
+  CHECK(has(difference({timer(1, 10, one)}, {timer(1, 10, other)}), "in bytes that are not shown"));
 }
 
 TEST_CASE("the same events with another verdict are a difference") {
   CHECK(has(difference({timer(1, 10), end(Verdict::pass)}, {timer(1, 10), end(Verdict::fail)}),
-            "the end: "));
+            "end of run: "));
 }
 
 TEST_CASE("a replay that ends early is a difference") {
-  CHECK(has(difference({timer(1, 10), timer(2, 20)}, {timer(1, 10)}), "ended before that"));
+  CHECK(has(difference({timer(1, 10), timer(2, 20)}, {timer(1, 10)}), "(already ended)"));
 }
 
 TEST_CASE("whoever writes no step of a run has not taken the schedule") {

@@ -95,8 +95,7 @@ TEST_CASE("a second process, in another environment, does the same event for eve
 }
 
 // The program with planted bugs is another program. Until one is planted it does the same.
-TEST_CASE(
-    "another program is compared event by event, and where it parts is told from both sides" *
+TEST_CASE("another program is compared event by event, and where it parts is told from both sides" *
           doctest::test_suite("extended")) {
   const test::Finished same =
       test::rejoin({"run", kSeed, "--verify-with", REJOIN_BINARY_DIR "/rejoin-hunt"});
@@ -109,7 +108,7 @@ TEST_CASE(
   std::filesystem::permissions(buggy, std::filesystem::perms::owner_all);
   const test::Finished other = test::rejoin({"run", kSeed, "--verify-with", buggy});
   CHECK(other.status == 3);
-  CHECK(has(other.err, "seed 1: two replays part "));
+  CHECK(has(other.err, "seed 1: the two runs diverge "));
   CHECK(has(other.err, "\n  here:    "));
   CHECK(has(other.err, "\n  replay:  "));
   CHECK_FALSE(has(other.out, "Verified"));
@@ -118,7 +117,7 @@ TEST_CASE(
 TEST_CASE("a program to compare with that is not there, or is another, is told") {
   const test::Finished absent = test::rejoin({"run", kSeed, "--verify-with", "/no/such/program"});
   CHECK(absent.status == 4);
-  CHECK(has(absent.err, "there is no program `/no/such/program`"));
+  CHECK(has(absent.err, "cannot start `/no/such/program`: No such file"));
 }
 
 // 3 says that two replays differ; these replay nothing.
@@ -133,18 +132,18 @@ TEST_CASE("a program that does not take the schedule is no replay that differs")
       script("stale", "echo 'replay-steps: this canonical schedule is of format 0' >&2; exit 2");
   const std::string killed = script("killed", "kill -9 $$");
   const std::vector<std::pair<std::string, std::string>> programs = {
-      {"/bin/true", "it ended without a step"},
-      {"/bin/false", "it ended with status 1 without a step"},
-      {"/bin/echo", "it ended without a step"},
-      {stale, "it ended with status 2 without a step"},
-      {killed, "it was killed by signal 9 without a step"}};
+      {"/bin/true", "it ended and wrote no valid step"},
+      {"/bin/false", "it ended with exit status 1 and wrote no valid step"},
+      {"/bin/echo", "it ended and wrote no valid step"},
+      {stale, "it ended with exit status 2 and wrote no valid step"},
+      {killed, "it ended with signal 9 (Killed) and wrote no valid step"}};
   for (const auto& [program, how] : programs) {
     const test::Finished finished = test::rejoin({"run", kSeed, "--verify-with", program});
     INFO(program << ": " << finished.err);
     CHECK(finished.status == 4);
-    CHECK(has(finished.err, "`" + program + "` did not take the schedule: " + how));
-    CHECK(has(finished.err, "schedules are handed over as format 1, shape "));
-    CHECK_FALSE(has(finished.err, "two replays part"));
+    CHECK(has(finished.err, "`" + program + "` did not replay the schedule: " + how));
+    CHECK(has(finished.err, "schedule format 1, shape "));
+    CHECK_FALSE(has(finished.err, "the two runs diverge"));
     CHECK_FALSE(has(finished.out, "Verified"));
   }
   // What it says itself stays to be read.

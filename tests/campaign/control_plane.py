@@ -64,7 +64,7 @@ class ControlPlane(Case):
     def test_the_master_says_why_pods_are_rejected(self):
         self.enforce_restricted()
         said = self.notes_until("cannot create a pod", "--pod-security=unconfined")
-        self.assertIn("`kubectl` says: Warning: would violate PodSecurity", said)
+        self.assertIn("kubectl: Warning: would violate PodSecurity", said)
         self.assertIn("is forbidden: violates PodSecurity", said)
 
     def enforce_restricted(self):
@@ -94,7 +94,7 @@ class ControlPlane(Case):
                              json.dumps(status))
         said = self.finish(master, 1)
         self.assertNotIn("Warning", said)
-        self.assertIn("chunk 8..14 was ended by Kubernetes (Evicted): node pressure", said)
+        self.assertIn("chunk 8..14 was terminated by Kubernetes (Evicted): node pressure", said)
         self.assertEqual(indexes, ["0", "1", "2", "0"])
         self.assertEqual(json.loads(self.kubectl("get", "jobs", "-ojson"))["items"], [])
         self.assert_as_one_process(words)

@@ -68,7 +68,7 @@ struct Rig : BatchEngine, ChunkListener {
       ++tries[number];
       const std::string file = number == 1 && second ? second() : chunk_file(made_up(seeds));
       if (!file.empty())
-        REQUIRE(!write_file(plan.folder + "/" + seeds_word(seeds) + ".chunk", file));
+        REQUIRE(!os::write_atomically(plan.folder + "/" + seeds_word(seeds) + ".chunk", file));
     }
     return {};
   }
@@ -139,14 +139,15 @@ TEST_CASE_FIXTURE(Rig, "a chunk of another campaign is refused by name") {
   };
   CHECK(refusal(other(&ChunkOrigin::version)) ==
         "was written by another version: `x`, not `0.1.0`");
-  CHECK(refusal(other(&ChunkOrigin::scenario)) == "is of another scenario: `x`, not `mine`");
-  CHECK(refusal(other(&ChunkOrigin::flags)) == "was run with other flags: `x`, not `--sync none`");
-  CHECK(refusal(made_up({1, 10})) == "holds other seeds: `1..10`, not `11..20`");
+  CHECK(refusal(other(&ChunkOrigin::scenario)) == "belongs to another scenario: `x`, not `mine`");
+  CHECK(refusal(other(&ChunkOrigin::flags)) ==
+        "was run with different flags: `x`, not `--sync none`");
+  CHECK(refusal(made_up({1, 10})) == "contains different seeds: `1..10`, not `11..20`");
 }
 
 TEST_CASE_FIXTURE(Rig, "a lost chunk is tried three times, and the next master runs only that") {
   second = [] { return ""; };
-  CHECK(run().starts_with("chunk 11..20 was not finished in 3 attempts"));
+  CHECK(run().starts_with("chunk 11..20 did not finish in 3 attempts"));
   CHECK(told.ran == 45);
   second = {};
   CHECK(run().empty());

@@ -46,7 +46,7 @@ class Parallel(Case):
     def test_its_complaint_is_passed_on(self):
         said = self.rejoin(4, *SEARCH, "--on=parallel", "--engine-arg=--wrong", "--attempts=1")
         self.assertIn("Unknown option: wrong", said)
-        self.assertIn("chunk 1..1000 was not finished in 1 attempt; it never started", said)
+        self.assertIn("chunk 1..1000 did not finish in 1 attempt; it never started", said)
 
     def test_wrong_flags_are_refused(self):
         self.env["PATH"] = str(self.top)  # no engine can be reached

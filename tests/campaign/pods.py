@@ -112,7 +112,7 @@ class Pods(Case):
             {"status": {"containerStatuses": [{"state": {"waiting": waiting}}]}},
             {"status": {"conditions": [unschedulable]}}] * 2))
         said = self.rejoin(1, *WORDS, *ON)
-        for part in ("`kubectl` says: Warning: would violate a policy",
+        for part in ("kubectl: Warning: would violate a policy",
                      "cannot create a pod: must specify memory",
                      "(ImagePullBackOff): no such image", "(Unschedulable): no such claim"):
             self.assertEqual(said.count(part), 1, said)
@@ -124,16 +124,16 @@ class Pods(Case):
             "metadata": {"annotations": {"batch.kubernetes.io/job-completion-index": "1"}},
             "spec": {"containers": [{"resources": {"limits": {"memory": "64Mi"}}}]},
             "status": {"containerStatuses": [{"state": killed}]}}]))
-        self.assertIn("8..14 was not finished in 1 attempt; it exceeded the pod's memory limit of "
+        self.assertIn("8..14 did not finish in 1 attempt; it exceeded the pod's memory limit of "
                       "64Mi",
                       self.rejoin(4, *WORDS, *ON, "--attempts=1"))
 
     def test_an_unreachable_api_server_is_retried_but_a_missing_configuration_is_not(self):
         refused = "The connection to the server {} was refused"
         (self.top / "error").write_text(refused.format("localhost:8080"))
-        self.assertNotIn("trying again", self.rejoin(2, *WORDS, *ON))
+        self.assertNotIn("retrying", self.rejoin(2, *WORDS, *ON))
         (self.top / "error").write_text(refused.format("cluster.test:6443"))
-        self.assertIn("trying again", self.rejoin(1, *WORDS, *ON))
+        self.assertIn("retrying", self.rejoin(1, *WORDS, *ON))
         self.assertEqual(self.latest("merged", "lost"), [3, 0])
 
     def test_a_full_disk_loses_no_finished_chunk(self):
@@ -143,7 +143,7 @@ class Pods(Case):
         size = (self.found / "history.sqlite").stat().st_size
         resource.prlimit(master.pid, resource.RLIMIT_FSIZE, (size, size))
         self.release()
-        self.assertIn("history.sqlite` cannot be used", self.finish(master, 4))
+        self.assertRegex(self.finish(master, 4), "cannot use `.*history.sqlite`")
         self.assertEqual(len(list(chunks.glob("*.chunk"))), 3)
         self.assertNotIn("submitted", self.rejoin(1, *WORDS, *ON))
         self.assert_as_one_process(WORDS)
@@ -154,7 +154,7 @@ class Pods(Case):
         with open(self.folder / "store/node.py", "a") as code:
             code.write("# changed\n")
         self.release()
-        self.assertIn("1..1.chunk`, which ran other code: `node.py ", self.finish(master, 2))
+        self.assertIn("1..1.chunk`, which ran different code: `node.py ", self.finish(master, 2))
 
     def assert_inconclusive(self, why):
         for name in ("junit.xml", "github.txt", "campaign.sarif", "campaign.html"):

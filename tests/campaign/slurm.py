@@ -133,7 +133,7 @@ class Slurm(Case):
             send(pid, signal.SIGKILL)
         said = self.finish(master, 1)
         self.assertEqual(said.count("submitted"), 1, said)
-        self.assertIn("was ended by Slurm (NODE_FAIL)", said)
+        self.assertIn("was terminated by Slurm (NODE_FAIL)", said)
         self.assertIn("down", self.ask("sinfo", "-hn", "n2", "-o%T"))
         self.assertEqual(self.latest("state", "merged", "lost", "ran"), ["done", 7, 1, 2000])
         self.assertTrue(list(self.found.glob("*/shrunk.yaml")))

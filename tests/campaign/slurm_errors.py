@@ -28,7 +28,7 @@ class SlurmErrors(Case):
 
     def test_a_timeout_of_sbatch_is_retried(self):
         (self.top / "error").write_text("Socket timed out on send/recv operation")
-        self.assertIn("operation; trying again for 15 minutes", self.finish_search("--attempts=1"))
+        self.assertIn("operation; retrying for up to 15 minutes", self.finish_search("--attempts=1"))
         self.assertEqual(self.calls()[1:4], ["sbatch local", "scancel local", "sbatch local"])
 
     def test_a_rejected_job_is_not_retried(self):
@@ -47,17 +47,17 @@ class SlurmErrors(Case):
     def test_a_cluster_heading_is_no_running_job(self):
         self.env["SLURM_CLUSTERS"] = "big"
         (self.top / "fate").write_text("FAILED NonZeroExitCode")
-        self.assertIn("not finished in 3 attempts", self.rejoin(4, *WORDS, "--max-time=30s"))
+        self.assertIn("did not finish in 3 attempts", self.rejoin(4, *WORDS, "--max-time=30s"))
 
     def test_limits_are_reported_by_name(self):
         for fate, says in {
             "TIMEOUT TimeLimit": "it exceeded the job's time limit of 5:00 (TIMEOUT)",
             "COMPLETING TimeLimit": "it exceeded the job's time limit of 5:00 (TIMEOUT)",
             "OUT_OF_MEMORY None": "it exceeded the job's memory limit of 200M (OUT_OF_MEMORY)",
-            "NODE_FAIL NodeDown": "it was ended by Slurm (NODE_FAIL)",
+            "NODE_FAIL NodeDown": "it was terminated by Slurm (NODE_FAIL)",
         }.items():
             (self.top / "fate").write_text(fate)
-            self.assertIn(f"chunk 1..1 was not finished in 1 attempt; {says}",
+            self.assertIn(f"chunk 1..1 did not finish in 1 attempt; {says}",
                           self.rejoin(4, *WORDS, "--attempts=1"))
 
     def test_the_reason_of_a_pending_job_is_shown_once(self):

@@ -220,7 +220,7 @@ TEST_CASE("a space that is too large, and bounds that mean nothing, are refused"
   desk.refuses("one-write --faults 3 --max-schedules 500", "a sample suggests about");
   desk.refuses("one-write --from wirte", "did you mean `write`?");
   desk.refuses("one-write --from 2s --until 1s", "is later than --until");
-  desk.refuses("one-write --from 20s", "no node passes a message or a sync");
+  desk.refuses("one-write --from 20s", "no node sends, receives or syncs");
   desk.refuses("one-write --nodes node-4", "the cluster has no node-4");
   desk.refuses("one-write --messages ReplicaWrit", "did you mean `ReplicaWrite`?");
   desk.refuses("one-write --boundaries after-snd", "did you mean `after-send`?");

@@ -71,7 +71,7 @@ const ReplayedFailure* replayed_of(const CampaignRecord& record, const std::stri
 }
 
 void replace_in(const std::string& file, const std::string& from, const std::string& to) {
-  std::string text = content_of(file);
+  std::string text = os::read_or_empty(file);
   const std::size_t at = text.find(from);
   REQUIRE(at != std::string::npos);
   std::ofstream(file, std::ios::trunc) << text.replace(at, from.size(), to);
@@ -106,8 +106,8 @@ TEST_CASE("a device or a pipe that is to be written is written to, and stays wha
   REQUIRE(::mkfifo(pipe.c_str(), 0600) == 0);
   const int reader = ::open(pipe.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
   REQUIRE(reader >= 0);
-  CHECK_FALSE(try_to_write(pipe).has_value());
-  CHECK_FALSE(write_file(pipe, "format: 1\n").has_value());
+  CHECK_FALSE(os::check_writable(pipe).has_value());
+  CHECK_FALSE(os::write_atomically(pipe, "format: 1\n").has_value());
   std::string text(100, '\0');
   text.resize(
       static_cast<std::size_t>(std::max<::ssize_t>(0, ::read(reader, text.data(), text.size()))));
@@ -129,7 +129,7 @@ TEST_CASE("fuzz: without sync the stale read is found, shrunk, saved, and gone w
   const FailureGroup& group = result.record.groups.front();
   MESSAGE(group.shrunk_to);
   REQUIRE(group.saved == folder.path() + "/" + group.slug + "/shrunk.yaml");
-  const std::string yaml = content_of(group.saved);
+  const std::string yaml = os::read_or_empty(group.saved);
   MESSAGE(yaml);
   CHECK(found_signature(yaml) == group.slug);
   CHECK(fs::exists(folder.path() + "/" + group.slug + "/schedule.yaml"));
@@ -171,18 +171,18 @@ TEST_CASE("fuzz: of two campaigns into one folder the smaller file of a signatur
   REQUIRE_FALSE(first.record.groups.empty());
   const std::string small = first.record.groups.front().saved;
   REQUIRE(small.ends_with("/shrunk.yaml"));
-  const std::string kept = content_of(small);
+  const std::string kept = os::read_or_empty(small);
   const std::string large = fs::path(small).replace_filename("schedule.yaml").string();
-  CHECK(kept.size() < content_of(large).size());
+  CHECK(kept.size() < os::read_or_empty(large).size());
   // A smaller one is there already: the next campaign keeps it.
   options.seeds = {11, 40};
   (void)run_fuzz(scenario, folder.path(), options);
-  CHECK(content_of(small) == kept);
+  CHECK(os::read_or_empty(small) == kept);
   // A larger one gives way.
   fs::copy_file(large, small, fs::copy_options::overwrite_existing);
   options.seeds = {1, 10};
   (void)run_fuzz(scenario, folder.path(), options);
-  CHECK(content_of(small) == kept);
+  CHECK(os::read_or_empty(small) == kept);
 }
 
 TEST_CASE("fuzz: what is told of seeds depends neither on workers nor on shards") {
@@ -325,7 +325,7 @@ TEST_CASE(
     journal->begin("a.yaml", 2);
     journal->close("a.yaml");
   }
-  CHECK_FALSE(content_of(file).empty());
+  CHECK_FALSE(os::read_or_empty(file).empty());
   // A lock is of a process: another one is at work.
   int go[2] = {-1, -1};
   int ready[2] = {-1, -1};
@@ -341,8 +341,8 @@ TEST_CASE(
     ::_exit(journal && journal->is_alone() ? 0 : 1);
   }
   REQUIRE(::read(ready[0], &byte, 1) == 1);
-  CHECK(content_of(file).find("\"begin\":7") != std::string::npos);
-  CHECK(content_of(file).find("\"begin\":1") == std::string::npos);
+  CHECK(os::read_or_empty(file).find("\"begin\":7") != std::string::npos);
+  CHECK(os::read_or_empty(file).find("\"begin\":1") == std::string::npos);
   {
     const auto beside = Journal::open(folder.path());
     REQUIRE(beside.has_value());
@@ -371,13 +371,13 @@ TEST_CASE("fuzz: a saved file that shows its failure no longer gives way to one 
   const FailureGroup& group = first.record.groups.front();
   REQUIRE(group.saved.ends_with("/shrunk.yaml"));
   // As a file that was mended would be: the same signature, in a world where it does not happen.
-  std::string mended = content_of(group.saved);
+  std::string mended = os::read_or_empty(group.saved);
   const auto stale =
       load_scenario(group.saved, words(), {{.path = "sync", .value = "rejoin-sync"}});
   REQUIRE(stale.has_value());
   std::ofstream(group.saved, std::ios::trunc)
       << to_yaml(*stale->materialise(stale->seed())) << mended.substr(mended.find("found:\n"));
-  const std::string before = content_of(group.saved);
+  const std::string before = os::read_or_empty(group.saved);
   REQUIRE_FALSE(run_saved(group.saved).failed());
 
   const FuzzResult second = run_fuzz(scenario, folder.path(), options);
@@ -389,7 +389,8 @@ TEST_CASE("fuzz: a saved file that shows its failure no longer gives way to one 
   const Trial now = run_saved(second.record.groups.front().saved);
   REQUIRE(now.failed());
   CHECK(to_slug(now.signatures.front()) == group.slug);
-  CHECK(content_of(fs::path(group.saved).replace_filename("shrunk.old.yaml").string()) == before);
+  CHECK(os::read_or_empty(fs::path(group.saved).replace_filename("shrunk.old.yaml").string()) ==
+        before);
 }
 
 TEST_CASE("fuzz: a saved file that fails in another way than it did is told apart") {
@@ -429,8 +430,8 @@ TEST_CASE("fuzz: what was found and not shrunk is shrunk by the next campaign, o
   REQUIRE(replayed != nullptr);
   CHECK(replayed->shrunk_to.find(" runs") != std::string::npos);
   CHECK(replayed->file.ends_with("/shrunk.yaml"));
-  CHECK(is_minimal(content_of(replayed->file)));
-  CHECK(found_seed(content_of(replayed->file)) == first.record.groups.front().first_seed);
+  CHECK(is_minimal(os::read_or_empty(replayed->file)));
+  CHECK(found_seed(os::read_or_empty(replayed->file)) == first.record.groups.front().first_seed);
   const FuzzResult third = run_fuzz(quiet, folder.path(), next);
   replayed = replayed_of(third.record, slug);
   REQUIRE(replayed != nullptr);
@@ -496,7 +497,7 @@ TEST_CASE("fuzz: what a process said before it died does not spoil the file that
   const FuzzResult result = run_fuzz(scenario, folder.path(), options);
   REQUIRE(result.record.groups.size() == 1);
   const auto saved = load_scenario(result.record.groups[0].saved, words());
-  CHECK_MESSAGE(saved.has_value(), content_of(result.record.groups[0].saved).substr(0, 500));
+  CHECK_MESSAGE(saved.has_value(), os::read_or_empty(result.record.groups[0].saved).substr(0, 500));
 }
 
 TEST_CASE("fuzz: every way in which a run failed is a group, so that none hides another" *
@@ -525,7 +526,7 @@ TEST_CASE("fuzz: a folder that cannot be written to is known before the first se
   std::ofstream(folder.path() + "/file") << "x";
   const auto place = FuzzPlace::open(folder.path() + "/file/below");
   REQUIRE_FALSE(place.has_value());
-  CHECK(place.error().find("cannot be made") != std::string::npos);
+  CHECK(place.error().find("cannot create directory") != std::string::npos);
 }
 
 }  // namespace rejoin::sim::fuzz_test

@@ -198,11 +198,12 @@ TEST_CASE("a program that is not there, or cannot run, is refused before the run
   CHECK(wrong("pyhton3 node.py") == "`handler`: there is no program `pyhton3`");
   CHECK(wrong("python3 node.py") == "`handler`: there is no " + folder.path() + "/node.py");
   CHECK(wrong("./node") == "`handler`: there is no " + folder.path() + "/node");
-  CHECK(wrong("./plain.py") == "`handler`: " + folder.path() +
-                                   "/plain.py is not executable: chmod +x, or name what runs it");
+  CHECK(wrong("./plain.py") ==
+        "`handler`: " + folder.path() +
+            "/plain.py is not executable: chmod +x, or put its interpreter before it");
   CHECK(wrong("plain.py") ==
-        "`handler`: there is no program `plain.py`: for the file beside the scenario say "
-        "`./plain.py`");
+        "`handler`: there is no program `plain.py`: write `./plain.py` for the file next to the "
+        "scenario");
   CHECK(folder.schedule("{ library: ./libnone.so }").error() ==
         "`library`: there is no " + folder.path() + "/libnone.so: build it first");
 }

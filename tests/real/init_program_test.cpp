@@ -130,7 +130,7 @@ TEST_CASE("init says what a server does, and writes a scenario that finds what i
   // A second time it would overwrite it.
   const Tried again = tries.init("'python3 server.py http {data}/log'", "");
   CHECK(again.finished.status == 2);
-  CHECK(has(again.finished.err, "`scenario.yaml` is there already"));
+  CHECK(has(again.finished.err, "`scenario.yaml` already exists"));
   CHECK(again.scenario == tried.scenario);
 }
 
@@ -156,7 +156,7 @@ TEST_CASE("a scenario for a server that nobody knows how to ask runs, too" *
   const Tries tries;
   const Tried tried = tries.init("'python3 server.py silence {data}/log'", "");
   CHECK(tried.finished.status == 0);
-  CHECK(has(tried.finished.out, "No usual request stored a value"));
+  CHECK(has(tried.finished.out, "No common request stored a value"));
   CHECK(has(tried.scenario, "# read: "));
   const test::Finished run = tries.run("run scenario.yaml --seed " + std::to_string(test_seed()));
   CAPTURE(run.out);
@@ -177,10 +177,10 @@ TEST_CASE("init says why it can write no scenario for a program, and writes none
       {"./none", "/none"},
       {"no-such-program", "there is no program `no-such-program`"},
       {"./plain", "/plain is not executable: chmod +x"},
-      {"'python3 server.py'", "it ended (exit status 1)\n  it wrote:\n"},
+      {"'python3 server.py'", "it ended (exit status 1)\n  output:\n"},
       {"'sleep 1'", "ended (exit status 0)"},
-      {"'sleep 1000'", "it listens on no TCP port"},
-      {"'python3 server.py local {data}/log'", "it listens on 127.0.0.1:6379 alone"},
+      {"'sleep 1000'", "does not listen on a TCP port"},
+      {"'python3 server.py local {data}/log'", "listens only on 127.0.0.1:6379"},
       {"'./server {port}'", "nothing is known as {port}"},
   };
   for (const Wrong& wrong : all) {

@@ -53,7 +53,7 @@ test('`play` opens its page, and refuses what a page cannot run', { skip }, asyn
     ],
     ['play plain.yaml t0-t5', /takes one scenario/],
     ['play plain.yaml --save plain.yaml', /is the scenario to play/],
-    ['play --save plain.yaml/page.html', /cannot be written/],
+    ['play --save plain.yaml/page.html', /cannot write/],
     ['play t0-t6', /did you mean `t0-t5`/],
   ]) {
     const { status, stderr } = shell(`rejoin ${words}`);

@@ -1,59 +1,35 @@
 #include "sim/app/outputs/browser.hpp"
 
-#include <fcntl.h>
-#include <spawn.h>
-#include <unistd.h>
-
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <sstream>
+#include <range/v3/range/conversion.hpp>
+#include <range/v3/view/split.hpp>
 #include <vector>
 
-#include "sim/app/cli/commands.hpp"
-
-extern char** environ;
+#include "sim/os/file.hpp"
+#include "sim/os/subprocess.hpp"
 
 namespace rejoin::app {
 
 namespace {
-
-namespace fs = std::filesystem;
 
 std::string variable(const char* name) {
   const char* const value = std::getenv(name);
   return value == nullptr ? "" : value;
 }
 
-std::vector<std::string> split(const std::string& text, char at) {
-  std::vector<std::string> out;
-  std::istringstream in(text);
-  for (std::string part; std::getline(in, part, at);) {
-    if (!part.empty()) out.push_back(part);
-  }
-  return out;
-}
-
-bool is_program(const std::string& name) {
-  if (name.find('/') != std::string::npos) return ::access(name.c_str(), X_OK) == 0;
-  for (const std::string& folder : split(variable("PATH"), ':')) {
-    if (::access((folder + "/" + name).c_str(), X_OK) == 0) return true;
-  }
-  return false;
-}
-
-// The first of BROWSER's commands that is there, with the page in place of %s or at its end.
-std::vector<std::string> words_to_open(const std::string& path) {
-  std::vector<std::string> commands = split(variable("BROWSER"), ':');
-  commands.emplace_back("xdg-open");
-  for (const std::string& command : commands) {
-    std::vector<std::string> words = split(command, ' ');
-    if (words.empty() || !is_program(words.front())) continue;
+// The first installed command in BROWSER, with the path in place of %s or at its end.
+std::vector<std::string> browser_command(const std::string& path) {
+  const std::string commands = variable("BROWSER") + ":xdg-open";
+  for (const auto command : commands | ranges::views::split(':')) {
+    auto words = command | ranges::views::split(' ') | ranges::to<std::vector<std::string>>;
+    std::erase(words, "");
+    if (words.empty() || !os::has_program(words.front())) continue;
     bool placed = false;
     for (std::string& word : words) {
       const std::size_t at = word.find("%s");
       if (at == std::string::npos) continue;
-      word.replace(at, std::strlen("%s"), path);
+      word.replace(at, 2, path);
       placed = true;
     }
     if (!placed) words.push_back(path);
@@ -62,45 +38,25 @@ std::vector<std::string> words_to_open(const std::string& path) {
   return {};
 }
 
-// Returns at once; what it prints goes nowhere. False with errno in `error`.
-bool start(std::vector<std::string> words, int& error) {
-  std::vector<char*> pointers;
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  ::posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO);
-  ::posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  // An interrupt of this program is not one of the browser's.
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  ::pid_t process = 0;
-  error = ::posix_spawnp(&process, pointers.front(), &files, &attributes, pointers.data(), environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  ::posix_spawnattr_destroy(&attributes);
-  return error == 0;
-}
-
 }  // namespace
 
 std::string open_page(const std::string& path) {
   std::error_code ignored;
-  const fs::path whole = fs::absolute(path, ignored);
-  const std::vector<std::string> words = words_to_open(whole.string());
-  const std::string by_hand = "open it by hand: " + whole.string();
-  if (words.empty()) {
-    return "note: there is no browser here (neither BROWSER nor xdg-open); " + by_hand + "\n";
+  const std::string page = std::filesystem::absolute(path, ignored);
+  const auto note = [&page](const std::string& why) {
+    return "note: " + why + "; open the page yourself: " + page + "\n";
+  };
+  const std::vector<std::string> command = browser_command(page);
+  if (command.empty()) return note("no browser found (tried BROWSER and xdg-open)");
+  os::Subprocess browser(
+      command,
+      {.input = os::kDevNull, .output = os::kDevNull, .errors = os::kDevNull, .own_group = true});
+  browser.detach();
+  if (const auto error = browser.start_error()) {
+    return note("cannot run `" + command.front() + "`: " + error.message());
   }
-  int error = 0;
-  if (start(words, error)) {
-    const bool has_display = !variable("DISPLAY").empty() || !variable("WAYLAND_DISPLAY").empty();
-    if (has_display || words.front() != "xdg-open") return {};
-    return "note: there seems to be no display here; " + by_hand + "\n";
-  }
-  return "note: cannot run `" + words.front() + "`: " + std::strerror(error) + "; " + by_hand +
-         "\n";
+  const bool has_display = !variable("DISPLAY").empty() || !variable("WAYLAND_DISPLAY").empty();
+  return has_display || command.front() != "xdg-open" ? "" : note("no display found");
 }
 
 }  // namespace rejoin::app

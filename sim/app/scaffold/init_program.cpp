@@ -1,8 +1,11 @@
 #include "sim/app/scaffold/init_program.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <range/v3/view/take.hpp>
 #include <vector>
 
 #include "reports/terminal/page.hpp"
@@ -18,13 +21,9 @@ namespace {
 constexpr std::size_t kListedMax = 5;
 
 std::string shortened(const std::vector<std::string>& all) {
-  std::string out;
-  for (std::size_t n = 0; n < std::min(all.size(), kListedMax); ++n) {
-    out += (n == 0 ? "" : ", ") + all[n];
-  }
-  return all.size() <= kListedMax
-             ? out
-             : out + " and " + std::to_string(all.size() - kListedMax) + " more";
+  const std::string out = fmt::format("{}", fmt::join(all | ranges::views::take(kListedMax), ", "));
+  return all.size() <= kListedMax ? out
+                                  : fmt::format("{} and {} more", out, all.size() - kListedMax);
 }
 
 // ---- The scenario --------------------------------------------------------------------------
@@ -44,53 +43,58 @@ std::string requests_text(const ProgramLook& look) {
            (forms.value_at.empty() ? "" : "    value: " + forms.value_at + "\n");
   }
   const std::uint16_t likely = likely_port(look);
-  const std::string port = std::to_string(likely);
   if (look.protocols.at(likely) == Protocol::redis) {
-    return "    # It speaks the Redis protocol, and did not give back what SET had stored. Put in "
-           "how\n"
-           "    # clients ask your program, and take away the `# ` here and below.\n"
-           "    # read: \"redis :" +
-           port + " GET {key}\"\n    # write: \"redis :" + port + " SET {key} {value}\"\n";
+    return fmt::format(
+        R"(    # The program speaks the Redis protocol, but GET did not return what SET had stored.
+    # Fill in the requests, then uncomment them and the workload and check below.
+    # read: "redis :{0} GET {{key}}"
+    # write: "redis :{0} SET {{key}} {{value}}"
+)",
+        likely);
   }
-  return "    # No usual request stored a value. Put in how clients ask your program, and take "
-         "away the\n"
-         "    # `# ` here and below. If it speaks neither HTTP nor Redis: client: \"python3 "
-         "ask.py\".\n"
-         "    # read: \"GET :" +
-         port + "/{key}\"\n    # write: \"PUT :" + port + "/{key} {value}\"\n";
+  return fmt::format(
+      R"(    # No common request stored a value. Fill in the requests, then uncomment them and the workload
+    # and check below. For protocols other than HTTP and Redis, use client: "python3 ask.py".
+    # read: "GET :{0}/{{key}}"
+    # write: "PUT :{0}/{{key}} {{value}}"
+)",
+      likely);
 }
 
 std::string scenario_text(const std::string& program, const ProgramLook& look,
                           const std::string& program_folder) {
-  const bool is_asked = !look.forms.write.empty();
+  const bool has_requests = !look.forms.write.empty();
   const bool is_cluster = look.nodes > 1;
-  const std::string hash = is_asked ? "" : "# ";
-  std::string out =
-      "# Machines lose their power while clients read and write: is anything lost, or old?\n"
-      "format: 1\ncluster:\n";
-  out += "  nodes: " + std::to_string(look.nodes) +
-         (is_cluster ? "\n"
-                     : "  # more, once the command tells your program of the others: {others:" +
-                           std::to_string(likely_port(look)) + "}\n");
-  out += "  clients: 2\n  system:\n    program: " + quoted(program) + "\n";
-  if (program_folder != ".") out += "    folder: " + quoted(program_folder) + "\n";
-  out += requests_text(look);
-  out += "timeline:\n  " + hash +
-         "- { label: load, at: 1s, workload: { keys: key-1..key-5, for: 10s, clients: 2, "
-         "think: 10ms..100ms } }\n";
-  if (!is_asked) out += "  - { label: watch, at: 11s, wait: true }\n";
-  out +=
-      "# Each seed draws other outages.\n"
-      "nemesis:\n"
-      "  from: 2s\n"
-      "  until: 10s\n"
-      "  mode: outages\n"
-      "  faults:\n"
-      "    crash: { every: 1s..3s, for: 500ms..2s }\n";
-  out += std::string(is_cluster ? "    " : "    # ") +
-         "isolate: { every: 1s..3s, for: 500ms..2s }" + (is_cluster ? "" : "  # of several nodes") +
-         "\n";
-  return out + hash + "check: [linearizable]\n";
+  const std::string nodes_hint = fmt::format(
+      "  # for a cluster, pass the peers to your program with {{others:{}}}", likely_port(look));
+  return fmt::format(
+      R"(# Cuts the power while clients read and write, and checks for lost writes and stale reads.
+format: 1
+cluster:
+  nodes: {nodes}{nodes_hint}
+  clients: 2
+  system:
+    program: {program}
+{folder}{requests}timeline:
+  {off}- {{ label: load, at: 1s, workload: {{ keys: key-1..key-5, for: 10s, clients: 2, think: 10ms..100ms }} }}
+{watch}# Each seed draws different outages.
+nemesis:
+  from: 2s
+  until: 10s
+  mode: outages
+  faults:
+    crash: {{ every: 1s..3s, for: 500ms..2s }}
+    {isolate_off}isolate: {{ every: 1s..3s, for: 500ms..2s }}{isolate_hint}
+{off}check: [linearizable]
+)",
+      fmt::arg("nodes", look.nodes), fmt::arg("nodes_hint", is_cluster ? "" : nodes_hint),
+      fmt::arg("program", quoted(program)),
+      fmt::arg("folder",
+               program_folder == "." ? "" : "    folder: " + quoted(program_folder) + "\n"),
+      fmt::arg("requests", requests_text(look)), fmt::arg("off", has_requests ? "" : "# "),
+      fmt::arg("watch", has_requests ? "" : "  - { label: watch, at: 11s, wait: true }\n"),
+      fmt::arg("isolate_off", is_cluster ? "" : "# "),
+      fmt::arg("isolate_hint", is_cluster ? "" : "  # needs several nodes"));
 }
 
 // ---- What it saw ---------------------------------------------------------------------------
@@ -102,7 +106,7 @@ std::string ports_text(const ProgramLook& look) {
     if (port.is_datagram) {
       text += " (UDP)";
     } else if (port.is_local) {
-      text += " (of 127.0.0.1 alone)";
+      text += " (127.0.0.1 only)";
     } else {
       const Protocol protocol = look.protocols.at(port.number);
       if (protocol == Protocol::http) text += " (HTTP)";
@@ -132,7 +136,7 @@ void print_look(const std::string& program, const ProgramLook& look, const std::
   reports::Page page(report_width(), wants_colour());
   page.paragraph("`" + program + "` ran for 5 s of virtual time on " +
                  (look.nodes == 1 ? "one node" : std::to_string(look.nodes) + " nodes") +
-                 ". What node-1 did:");
+                 ". Observed on node-1:");
   reports::Table table{.columns = {{}, {}}, .rows = {}};
   const auto add = [&table](const char* what, std::string text) {
     table.rows.push_back({{what}, {std::move(text)}});
@@ -152,11 +156,12 @@ void print_look(const std::string& program, const ProgramLook& look, const std::
   page.table(table);
   page.blank();
   if (look.forms.write.empty()) {
-    page.paragraph("No usual request stored a value: " + file +
-                   " restarts it again and again, and says where to put in how clients ask it.");
+    page.paragraph(
+        "No common request stored a value, so " + file +
+        " only restarts the program. Its comments show where to add read and write requests.");
   } else {
-    page.paragraph("What clients wrote with `" + look.forms.write + "` came back from `" +
-                   look.forms.read + "`: so they do in " + file + ".");
+    page.paragraph("`" + look.forms.read + "` returned the value stored by `" + look.forms.write +
+                   "`, so " + file + " uses these requests.");
   }
   if (!look.inexact.empty()) page.paragraph("A replay may differ: " + look.inexact);
   page.section("Try next");
@@ -164,9 +169,9 @@ void print_look(const std::string& program, const ProgramLook& look, const std::
     page.verbatim(program_words() + " " + words, 2, reports::Paint::strong);
     page.paragraph(what, 6);
   };
-  suggest("run " + shell_word(file), "one run, with outages");
+  suggest("run " + shell_word(file), "Run once, with outages.");
   suggest("fuzz " + shell_word(file) + " -x",
-          "searches for an outage that breaks it, and says how to see it again");
+          "Search for a failure, and print how to reproduce it.");
   print(page.take());
 }
 
@@ -178,8 +183,8 @@ ExitStatus init_program(const std::string& program, const std::string& folder) {
   std::error_code error;
   if (fs::exists(fs::symlink_status(file, error))) {
     print_error(error_text(
-        "`" + file.string() + "` is there already",
-        "name another folder: rejoin init --program " + shell_word(program) + " my-scenario"));
+        "`" + file.string() + "` already exists",
+        "choose another directory: rejoin init --program " + shell_word(program) + " my-scenario"));
     return ExitStatus::bad_input;
   }
   if (program.find_first_not_of(" \t") == std::string::npos) {

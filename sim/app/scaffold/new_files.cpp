@@ -1,7 +1,10 @@
 #include "sim/app/scaffold/new_files.hpp"
 
+#include <fcntl.h>
+
 #include <cerrno>
-#include <cstdio>
+
+#include "sim/os/descriptor.hpp"
 
 namespace rejoin::app {
 
@@ -22,13 +25,10 @@ std::error_code NewFiles::make_folder(const fs::path& folder) {
 
 std::error_code NewFiles::write(const fs::path& path, const std::string& text) {
   if (const std::error_code error = make_folder(path.parent_path())) return error;
-  const auto last_error = [] { return std::error_code(errno, std::generic_category()); };
-  std::FILE* const file = std::fopen(path.c_str(), "wx");
-  if (file == nullptr) return last_error();
-  made_.push_back(path);
-  const bool is_written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
-  const std::error_code error = is_written ? std::error_code() : last_error();
-  return std::fclose(file) == 0 || error ? error : last_error();
+  os::Descriptor file = os::Descriptor::open(path, O_WRONLY | O_CREAT | O_EXCL);
+  if (file) made_.push_back(path);
+  if (file && file.write_all(as_bytes(text)) && file.close()) return {};
+  return {errno, std::generic_category()};
 }
 
 }  // namespace rejoin::app

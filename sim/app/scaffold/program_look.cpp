@@ -119,25 +119,25 @@ std::string ending_text(const Listening& heard) {
   const std::string how = heard.ended.substr(0, heard.ended.find('\n'));
   std::string out = "--program: " + how;
   const std::vector<std::string>& lines = heard.lines;
-  if (lines.empty()) return error_text(out, "it wrote nothing");
+  if (lines.empty()) return error_text(out, "the program printed nothing");
   const std::size_t first = lines.size() - std::min(lines.size(), kLastWords);
-  out += first == 0 ? "\n  it wrote:" : "\n  the last that it wrote:";
+  out += first == 0 ? "\n  output:" : "\n  last lines of output:";
   for (std::size_t n = first; n < lines.size(); ++n) out += "\n    " + lines[n];
   return error_text(out);
 }
 
 std::optional<std::string> port_problem(const std::vector<sim::ProgramLife::Port>& ports) {
   const auto is_reached = [](const auto& port) { return !port.is_local && !port.is_datagram; };
-  if (std::any_of(ports.begin(), ports.end(), is_reached)) return std::nullopt;
-  const auto local =
-      std::find_if(ports.begin(), ports.end(), [](const auto& port) { return !port.is_datagram; });
+  if (std::ranges::any_of(ports, is_reached)) return std::nullopt;
+  const auto local = std::ranges::find(ports, false, &sim::ProgramLife::Port::is_datagram);
   if (local == ports.end()) {
-    return error_text("--program: it listens on no TCP port, so no client can ask it",
-                      "name a server that stays in the foreground");
+    return error_text(
+        "--program: the program does not listen on a TCP port, so clients cannot reach it",
+        "use a server that stays in the foreground");
   }
-  return error_text("--program: it listens on 127.0.0.1:" + std::to_string(local->number) +
-                        " alone, which no other machine reaches",
-                    "have it listen on 0.0.0.0, or on {address}, which is its node's own");
+  return error_text("--program: the program listens only on 127.0.0.1:" +
+                        std::to_string(local->number) + ", which other machines cannot reach",
+                    "make it listen on 0.0.0.0, or on {address}, the address of its node");
 }
 
 Protocol protocol_of(const TrialRuns& trials, std::uint16_t port) {
@@ -219,12 +219,13 @@ std::string quoted(const std::string& text) {
 tl::expected<ProgramLook, std::string> look_at_program(const std::string& command) {
   ProgramLook out;
   const std::array<std::string_view, 4> of_others = {"{peers", "{others", "node-2", "10.0.0.2"};
-  if (std::any_of(of_others.begin(), of_others.end(),
-                  [&](std::string_view each) { return command.find(each) != std::string::npos; })) {
+  if (std::ranges::any_of(of_others, [&](std::string_view each) {
+        return command.find(each) != std::string::npos;
+      })) {
     out.nodes = 3;
   }
   ProgressLine progress;
-  progress.show("running it");
+  progress.show("running the program");
   const TrialRuns trials(command, out.nodes);
   {
     const sim::ProgramWitness witness;
@@ -240,18 +241,17 @@ tl::expected<ProgramLook, std::string> look_at_program(const std::string& comman
     heard.lines = out.lines;
     if (!heard.ended.empty()) return tl::unexpected(ending_text(heard));
     const auto& lives = witness.lives();
-    const auto own = std::find_if(lives.begin(), lives.end(),
-                                  [](const auto& life) { return life.node == "node-1"; });
+    const auto own = std::ranges::find(lives, "node-1", &sim::ProgramLife::node);
     if (own != lives.end()) out.life = *own;
     out.others = std::move(heard.others);
   }
   if (const auto problem = port_problem(out.life.ports)) return tl::unexpected(*problem);
   for (const auto& port : out.life.ports) {
     if (port.is_local || port.is_datagram) continue;
-    progress.show("asking port " + std::to_string(port.number));
+    progress.show("probing port " + std::to_string(port.number));
     out.protocols[port.number] = protocol_of(trials, port.number);
   }
-  progress.show("writing and reading");
+  progress.show("trying common requests");
   out.forms = forms_of(trials, out.protocols);
   return out;
 }

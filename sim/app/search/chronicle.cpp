@@ -24,15 +24,16 @@ std::optional<std::string> Chronicle::begin(const Remote* remote) {
   }
   if (remote == nullptr) return std::nullopt;
   if (const auto other = ledger_.unfinished_twin()) {
-    print_error("note: campaign " + std::to_string(*other) +
-                " did not finish these seeds, but cannot be resumed: the program, the scenario, "
-                "the flags or the project's commit have changed; if its master was killed, its "
-                "jobs (rejoin-*) may still be running\n");
+    print_error(
+        "note: campaign " + std::to_string(*other) +
+        " did not finish these seeds, but cannot be resumed: the program, the scenario, "
+        "the flags or the project's commit have changed; if its coordinator was killed, its "
+        "jobs (rejoin-*) may still be running\n");
   }
   if (const auto& failure = ledger_.failure()) {
     return error_text(
         *failure,
-        "make room on its disk, move the file away if it is damaged, or take another --save-dir");
+        "free some disk space, move the file away if it is damaged, or use another --save-dir");
   }
   return std::nullopt;
 }

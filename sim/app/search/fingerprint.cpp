@@ -8,7 +8,7 @@
 
 #include "model/hash.hpp"
 #include "sim/app/outputs/results_folder.hpp"
-#include "sim/explore/fuzz/findings.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::app {
 namespace {
@@ -26,7 +26,7 @@ void add_named_files(const Params& params, std::map<std::string, std::string>& o
           std::filesystem::path(std::get<std::string>(folder->second)) / word;
       std::error_code error;
       if (!std::filesystem::is_regular_file(file, error)) continue;
-      out[word] = short_hash(sim::content_of(file));
+      out[word] = short_hash(os::read_or_empty(file));
     }
   }
 }

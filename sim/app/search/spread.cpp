@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iomanip>
-#include <sstream>
 
 #include "model/check.hpp"
 #include "model/hash.hpp"
@@ -14,6 +12,7 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/outputs/campaign_outputs.hpp"
 #include "sim/app/search/fingerprint.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::app {
 
@@ -44,26 +43,30 @@ std::string chunk_flags(const FuzzCommand& command) {
   return out;
 }
 
-// In a worker, as drawing a schedule runs code of plugins.
-std::string code_of(const sim::Scenario& scenario) {
-  sim::Workers worker({.count = 1}, [&scenario](ByteView) {
-    std::string out;
+// Calls `describe` in a worker, because drawing a schedule runs plugin code. Empty on failure.
+std::string describe_schedule(const sim::Scenario& scenario,
+                              std::string (*describe)(const Schedule&)) {
+  sim::Workers worker({.count = 1}, [&](ByteView) {
     const auto schedule = scenario.materialise(scenario.seed());
-    if (!schedule) return encode(out);
-    for (const auto& [file, hash] : hashes_of_code(*schedule))
-      out += fmt::format("{}{} {}", out.empty() ? "" : ", ", file, hash);
-    return encode(out);
+    return encode(schedule ? describe(*schedule) : std::string());
   });
   const auto answer = sim::ask(worker, Bytes(1));
   return answer ? decode<std::string>(answer->reply).value_or("") : "";
 }
 
+std::string code_of(const Schedule& schedule) {
+  std::string out;
+  for (const auto& [file, hash] : hashes_of_code(schedule))
+    out += fmt::format("{}{} {}", out.empty() ? "" : ", ", file, hash);
+  return out;
+}
+
 // Builds of one commit differ by their plugins and by uncommitted changes, hence the hash.
 sim::ChunkOrigin origin_of(const FuzzCommand& command, const Job& job) {
-  return {.version = version_words() + ", build " + short_hash(sim::content_of(kSelf)),
+  return {.version = version_words() + ", build " + short_hash(os::read_or_empty(kSelf)),
           .scenario = job.scenario.name() + " " + short_hash(job.scenario.merged()),
           .flags = chunk_flags(command),
-          .code = code_of(job.scenario)};
+          .code = describe_schedule(job.scenario, code_of)};
 }
 
 // Shell text that sets `program`: to the copy on the volume if it runs there, else to this program
@@ -84,14 +87,9 @@ std::string node_command(const FuzzCommand& command, const Job& job,
                      chunk_flags(command), engine.cores);
 }
 
-// In a worker, for the same reason as code_of.
 bool runs_real_program(const sim::Scenario& scenario) {
-  sim::Workers worker({.count = 1}, [&scenario](ByteView) {
-    const auto schedule = scenario.materialise(scenario.seed());
-    return encode(schedule ? schedule->cluster.system.name : std::string());
-  });
-  const auto answer = sim::ask(worker, Bytes(1));
-  return answer && decode<std::string>(answer->reply).value_or("") == "program";
+  const auto system = [](const Schedule& schedule) { return schedule.cluster.system.name; };
+  return describe_schedule(scenario, system) == "program";
 }
 
 }  // namespace
@@ -113,7 +111,7 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
     if ((needed + "/").starts_with(mount + "/")) continue;
     return tl::unexpected(error_text(
         fmt::format("--volume: pods would not see `{}`, which is outside `{}`", needed, mount),
-        "the current folder and --save-dir must be on the volume"));
+        "the current directory and --save-dir must be on the volume"));
   }
   const sim::ChunkOrigin origin = spreading::origin_of(command, job);
   const std::string key =
@@ -151,10 +149,10 @@ ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOpti
                        .last = command.seeds.last};
   std::error_code error;
   if (std::filesystem::is_regular_file(command.chunk, error) &&
-      sim::read_chunk(sim::content_of(command.chunk), chunk.origin, command.seeds)) {
+      sim::read_chunk(os::read_or_empty(command.chunk), chunk.origin, command.seeds)) {
     return ExitStatus::as_expected;
   }
-  if (const auto problem = sim::try_to_write(command.chunk)) {
+  if (const auto problem = os::check_writable(command.chunk)) {
     print_error(error_text("--chunk: " + *problem));
     return ExitStatus::bad_input;
   }
@@ -171,7 +169,7 @@ ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOpti
     return is_interrupted() ? ExitStatus::interrupted : ExitStatus::own_failure;
   }
   chunk.tally = *std::move(tally);
-  const auto problem = sim::write_file(command.chunk, sim::chunk_file(chunk));
+  const auto problem = os::write_atomically(command.chunk, sim::chunk_file(chunk));
   if (problem) print_error(error_text(*problem));
   return problem ? ExitStatus::own_failure : ExitStatus::as_expected;
 }

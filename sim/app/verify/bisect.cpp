@@ -6,6 +6,7 @@
 #include "sim/app/guard.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::app {
 
@@ -17,8 +18,7 @@ struct Judged {
 };
 
 bool has(const sim::Trial& trial, std::string_view what) {
-  return std::any_of(trial.signatures.begin(), trial.signatures.end(),
-                     [what](const sim::Signature& signature) { return signature.what == what; });
+  return std::ranges::count(trial.signatures, what, &sim::Signature::what) != 0;
 }
 
 // What makes a run say nothing; empty when it says something.
@@ -33,18 +33,17 @@ std::string excuse(const sim::Trial& trial) {
 // `found`: the signature's name, `broke`: its first part, as the file says.
 Judged judged_by_found(const sim::Trial& trial, const std::string& found,
                        const std::string& broke) {
-  const auto is_it = [&found](const sim::Signature& signature) {
-    return sim::to_slug(signature) == found;
-  };
-  if (std::any_of(trial.signatures.begin(), trial.signatures.end(), is_it)) {
-    return {ExitStatus::not_as_expected, "shows " + found};
+  if (std::ranges::count(trial.signatures, found, sim::to_slug) != 0) {
+    return {ExitStatus::not_as_expected, "reproduces " + found};
   }
   const std::string reason = excuse(trial);
   if (!reason.empty()) return {ExitStatus::not_judged, reason};
   // The same bug may break the invariant with another code at another commit.
-  if (has(trial, broke)) return {ExitStatus::not_judged, "breaks " + broke + ", in another way"};
-  const std::string other = trial.failed() ? ", but " + trial.signatures.front().what : "";
-  return {ExitStatus::as_expected, "does not show " + found + other};
+  if (has(trial, broke))
+    return {ExitStatus::not_judged, "violates " + broke + " in a different way"};
+  const std::string other =
+      trial.failed() ? ", but fails with " + trial.signatures.front().what : "";
+  return {ExitStatus::as_expected, "does not reproduce " + found + other};
 }
 
 Judged judged_by_verdict(const sim::Trial& trial, bool died) {
@@ -65,7 +64,7 @@ ExitStatus worse(ExitStatus one, ExitStatus other) {
 
 std::string_view word_of(ExitStatus status) {
   if (status == ExitStatus::as_expected) return "good";
-  return status == ExitStatus::not_as_expected ? "bad" : "not to be judged";
+  return status == ExitStatus::not_as_expected ? "bad" : "skip";
 }
 
 }  // namespace
@@ -75,7 +74,7 @@ BisectVerdict judge_for_bisect(const std::vector<Job>& jobs, const Selection& se
                                                      .dispatch = guarded_dispatch()}));
   BisectVerdict out{.status = ExitStatus::as_expected, .died = false, .says = {}};
   for (const Job& job : jobs) {
-    const std::string yaml = sim::content_of(job.file);
+    const std::string yaml = os::read_or_empty(job.file);
     const std::optional<std::string> found = sim::found_signature(yaml);
     for (std::uint32_t i = 0; i < job.trials; ++i) {
       const std::uint64_t seed = job.first_seed + i;

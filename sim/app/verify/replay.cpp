@@ -1,15 +1,20 @@
 #include "sim/app/verify/replay.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
+#include <memory>
 
 #include "model/hash.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/app/outputs/trace.hpp"
-#include "sim/app/verify/second_process.hpp"
+#include "sim/os/descriptor.hpp"
+#include "sim/os/subprocess.hpp"
 #include "sim/run/verify/canonical.hpp"
 
 namespace rejoin::app {
@@ -32,7 +37,7 @@ std::string text_of(const sim::FactStep& step) {
   return to_text(line_of(step.at, step.event, step.source, step.fact));
 }
 std::string text_of(const sim::EndStep& step) {
-  return "the end: " + step.verdict + ", digest " + to_hex(step.digest);
+  return "end of run: " + step.verdict + ", digest " + to_hex(step.digest);
 }
 
 // The events are alike but for their chains: what was done before them differs.
@@ -47,17 +52,23 @@ bool differ_in_chain_only(const sim::RunStep& a, const sim::RunStep& b) {
 
 std::string told(ByteView here_bytes, const std::optional<sim::RunStep>& there) {
   const std::optional<sim::RunStep> here = sim::decode_step(here_bytes);
-  if (!here) return "a step of this run cannot be read\n";
-  std::string out = "two replays part here:\n";
+  if (!here) return "cannot decode a step of this run\n";
+  std::string out = "the two runs diverge here:\n";
   if (there && differ_in_chain_only(*here, *there)) {
     out =
-        "two replays part before this event: both take it, but what was written to disk or "
-        "published before it differs\n";
+        "the two runs diverge before this event: an earlier disk write or published fact differs\n";
   }
-  const std::string theirs = there ? to_text(*there) : "ended before that";
+  const std::string theirs = there ? to_text(*there) : "(already ended)";
   out += "  here:    " + to_text(*here) + "\n  replay:  " + theirs + "\n";
-  if (to_text(*here) == theirs) out += "  they differ in bytes that no text shows\n";
+  if (to_text(*here) == theirs) out += "  they differ in bytes that are not shown\n";
   return out;
+}
+
+// None of this may affect a run: the content of fresh memory, the time zone, the locale and the
+// address of the stack.
+std::vector<std::string> perturbed_environment() {
+  return {"MALLOC_PERTURB_=165", "TZ=Pacific/Chatham", "LC_ALL=tr_TR.UTF-8",
+          "REJOIN_PADDING=" + std::string(12'345, 'x')};
 }
 
 }  // namespace
@@ -101,36 +112,51 @@ ExitStatus execute(const ReplayCommand& command) {
 
 Verification run_verified(const Schedule& schedule, const sim::RunOptions& options,
                           const std::string& program) {
-  std::vector<std::string> words = {"replay-steps"};
-  if (!options.expectations) words.emplace_back("--no-expect");
-  SecondProcess second(program, words, sim::encode_schedule(schedule));
+  constexpr int kPipeBytes = 1 << 20;
+  constexpr std::size_t kBufferBytes = 64 * 1024;
+  std::vector<std::string> arguments = {program.empty() ? "rejoin" : program, "replay-steps"};
+  if (!options.expectations) arguments.emplace_back("--no-expect");
+  const std::string name = program.empty() ? "the second process" : "`" + program + "`";
+  // A file, because a pipe would block if the program did not read it.
+  os::Descriptor input = os::Descriptor::in_memory();
+  if (!input.write_all(sim::encode_schedule(schedule))) input.close();
+  ::lseek(input.get(), 0, SEEK_SET);
+  auto [reader, writer] = os::Descriptor::pipe();
+  (void)::fcntl(writer.get(), F_SETPIPE_SZ, kPipeBytes);  // if allowed, lets one side run ahead
+  os::Subprocess second(arguments, {.executable = program.empty() ? "/proc/self/exe" : program,
+                                    .environment = perturbed_environment(),
+                                    .input = input.get(),
+                                    .output = writer.get()});
+  writer.close();
   Verification out;
-  if (!second.started()) out.failure = "cannot start a second process";
-  Comparer comparer(second.output(), options.trace);
+  if (const auto error = second.start_error()) {
+    out.record = sim::run(schedule, options);
+    out.failure = "cannot start " + name + ": " + error.message();
+    return out;
+  }
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> steps(::fdopen(reader.release(), "rb"),
+                                                        std::fclose);
+  std::setvbuf(steps.get(), nullptr, _IOFBF, kBufferBytes);
+  Comparer comparer(steps.get(), options.trace);
   sim::RunOptions compared = options;
-  if (second.started()) compared.trace = &comparer;
+  compared.trace = &comparer;
   out.record = sim::run(schedule, compared);
-  if (!second.started()) return out;
   comparer.on_end(out.record);
-  const std::optional<std::string> ended = second.finish();
-  out.difference = comparer.difference();
-  if (!second.was_found()) {
-    out.failure = "there is no program `" + program + "`";
-    out.difference.reset();
-  } else if (ended == fmt::format("ended with status {}", kReplayOutOfMemory)) {
+  steps.reset();  // if the second process is still writing, SIGPIPE ends it
+  const os::WaitStatus status = second.wait();
+  const bool failed = !status.is_success() && status.signal != SIGPIPE;
+  const std::string ended = failed ? "ended with " + status.text() : "ended";
+  if (status.code == kReplayOutOfMemory) {
     out.failure = "out of memory in the second process: " + to_clause(memory_limit());
-    out.difference.reset();
   } else if (!comparer.took()) {
-    out.failure =
-        (program.empty() ? "the second process" : "`" + program + "`") +
-        " did not take the schedule: it " + ended.value_or("ended") +
-        " without a step of a run that this program can read\n  hint: --verify-with "
-        "takes a `rejoin` or `rejoin_digests` that was built from the same source: "
-        "`./dev digests` builds the latter (schedules are handed over as format " +
-        fmt::format("{}, shape {:016x})", sim::kCanonicalFormat, hash64(sim::schedule_shape()));
-    out.difference.reset();
-  } else if (ended) {
-    out.difference = out.difference.value_or("") + "  the second process " + *ended + "\n";
+    out.failure = fmt::format(
+        "{} did not replay the schedule: it {} and wrote no valid step\n  hint: --verify-with "
+        "needs a `rejoin` or `rejoin_digests` built from the same source (schedule format {}, "
+        "shape {:016x}); `./dev digests` builds the latter",
+        name, ended, sim::kCanonicalFormat, hash64(sim::schedule_shape()));
+  } else {
+    out.difference = comparer.difference();
+    if (failed) out.difference = out.difference.value_or("") + "  " + name + " " + ended + "\n";
   }
   return out;
 }

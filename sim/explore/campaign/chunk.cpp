@@ -50,8 +50,7 @@ std::string chunk_file(const SeedChunk& chunk) {
 
 tl::expected<SeedChunk, ChunkRefusal> read_chunk(std::string_view file, const ChunkOrigin& origin,
                                                  const SeedRange& seeds) {
-  if (take_chunk_line(file) != kChunkMagic)
-    return damaged_chunk("it does not begin as a chunk does");
+  if (take_chunk_line(file) != kChunkMagic) return damaged_chunk("it has no chunk header");
   const std::string_view checksum = take_chunk_line(file);
   if (checksum != to_hex(hash128(as_bytes(file)))) return damaged_chunk("its checksum is wrong");
   const std::string_view version = take_chunk_line(file);
@@ -63,14 +62,14 @@ tl::expected<SeedChunk, ChunkRefusal> read_chunk(std::string_view file, const Ch
   const ChunkOrigin& its = chunk->origin;
   // Flags first: they change the scenario, too.
   if (its.flags != origin.flags) {
-    return foreign_chunk("was run with other flags", its.flags, origin.flags);
+    return foreign_chunk("was run with different flags", its.flags, origin.flags);
   }
   if (its.scenario != origin.scenario) {
-    return foreign_chunk("is of another scenario", its.scenario, origin.scenario);
+    return foreign_chunk("belongs to another scenario", its.scenario, origin.scenario);
   }
-  if (its.code != origin.code) return foreign_chunk("ran other code", its.code, origin.code);
+  if (its.code != origin.code) return foreign_chunk("ran different code", its.code, origin.code);
   if (chunk->first != seeds.first || chunk->last != seeds.last) {
-    return foreign_chunk("holds other seeds", seeds_word({chunk->first, chunk->last}),
+    return foreign_chunk("contains different seeds", seeds_word({chunk->first, chunk->last}),
                          seeds_word(seeds));
   }
   if (!tally_fits(chunk->tally, seeds)) return damaged_chunk("its counts do not add up");

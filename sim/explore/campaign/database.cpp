@@ -77,7 +77,7 @@ std::uint64_t Database::number(const char* sql, std::initializer_list<Value> val
 }
 
 void Database::fail(const std::string& why) {
-  if (!failure_) failure_ = "`" + path_ + "` cannot be used: " + why;
+  if (!failure_) failure_ = "cannot use `" + path_ + "`: " + why;
   handle_.reset();  // closing rolls back
 }
 

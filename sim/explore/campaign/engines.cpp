@@ -10,12 +10,15 @@
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <range/v3/range/conversion.hpp>
+#include <range/v3/view/concat.hpp>
+#include <range/v3/view/split.hpp>
 #include <sstream>
 
 #include "model/text/printable.hpp"
 #include "reports/shell_word.hpp"
-#include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/tool.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::sim {
 
@@ -28,10 +31,8 @@ using Opened = tl::expected<std::unique_ptr<BatchEngine>, std::string>;
 // Each task reads a script with a line for every task of its job.
 constexpr std::uint64_t kTasksMax = 10'000;
 
-Words with_arguments(Words before, const EngineOptions& options, const Words& after) {
-  before.insert(before.end(), options.arguments.begin(), options.arguments.end());
-  before.insert(before.end(), after.begin(), after.end());
-  return before;
+Words with_arguments(const Words& before, const EngineOptions& options, const Words& after) {
+  return ranges::views::concat(before, options.arguments, after) | ranges::to<Words>;
 }
 
 std::optional<std::string> error_of(const tl::expected<std::string, std::string>& result) {
@@ -39,10 +40,7 @@ std::optional<std::string> error_of(const tl::expected<std::string, std::string>
 }
 
 Words split(const std::string& text, char separator) {
-  Words out;
-  std::istringstream in(text);
-  for (std::string part; std::getline(in, part, separator);) out.push_back(part);
-  return out;
+  return text | ranges::views::split(separator) | ranges::to<Words>;
 }
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
@@ -73,9 +71,9 @@ class Slurm final : public BatchEngine {
       if (!word.starts_with("-M") && !word.starts_with("--cluster=") && word != "--clusters" &&
           !word.starts_with("--clusters="))
         continue;
-      return tl::unexpected("`" + word +
-                            "` would reach sbatch, but not squeue and scancel: set the variable "
-                            "SLURM_CLUSTERS instead");
+      return tl::unexpected(
+          "`" + word +
+          "` applies to sbatch but not to squeue and scancel; set SLURM_CLUSTERS instead");
     }
     forget_filters();
     std::uint64_t tasks = kTasksMax;
@@ -85,7 +83,8 @@ class Slurm final : public BatchEngine {
       tasks = std::min(tasks, *most);
     }
     if (tasks == 0)
-      return tl::unexpected(std::string("this cluster has no job arrays: its MaxArraySize is 0"));
+      return tl::unexpected(
+          std::string("job arrays are disabled on this cluster (MaxArraySize is 0)"));
     return std::make_unique<Slurm>(options, tasks);
   }
 
@@ -127,12 +126,12 @@ class Slurm final : public BatchEngine {
   }
 
   std::optional<std::string> remove(const std::string& name) override {
-    return error_of(call_tool({"scancel", "--quiet", "--name=" + name}));
+    return error_of(Tool({"scancel", "--quiet", "--name=" + name}).result());
   }
 
   // The phrases are those of slurm_strerror.
   [[nodiscard]] bool is_transient(const std::string& error) const override {
-    return mentions(error, {"does not answer", "timed out", "Unable to contact slurm controller",
+    return mentions(error, {"did not respond", "timed out", "Unable to contact slurm controller",
                             "Communication connection failure", "Zero Bytes were transmitted",
                             "in standby mode", "temporarily", "try again", "Connection refused",
                             "Connection reset"});
@@ -151,7 +150,7 @@ class Slurm final : public BatchEngine {
     if (task.state == "PENDING") {
       if (is_one_of(task.reason, {"", "None", "Priority", "Resources", "JobArrayTaskLimit"}))
         return;
-      report({.kind = task.reason, .text = "Slurm keeps a job pending: " + task.reason});
+      report({.kind = task.reason, .text = "a Slurm job is pending: " + task.reason});
     } else if (task.state == "TIMEOUT" || task.reason == "TimeLimit") {
       ended("TIMEOUT", fmt::format("exceeded the job's time limit of {} (TIMEOUT); raise it with "
                                    "--engine-arg=--time=MINUTES, or lower --chunk-size",
@@ -162,7 +161,7 @@ class Slurm final : public BatchEngine {
                                          task.memory_limit));
     } else if (is_one_of(task.state,
                          {"BOOT_FAIL", "CANCELLED", "DEADLINE", "NODE_FAIL", "PREEMPTED"})) {
-      ended(task.state, "was ended by Slurm (" + task.state + ")");
+      ended(task.state, "was terminated by Slurm (" + task.state + ")");
     }
   }
 
@@ -183,7 +182,7 @@ class Slurm final : public BatchEngine {
     if (cluster == "all") return kUsualSize;
     Words words = {"scontrol", "show", "config"};
     if (!cluster.empty()) words.insert(words.begin() + 1, "--clusters=" + cluster);
-    const auto config = call_tool(words);
+    const auto config = Tool(words).result();
     if (!config) return tl::unexpected(config.error());
     const auto setting = [&config](const char* name) -> std::uint64_t {
       const std::size_t at = config->find('=', config->find(name));
@@ -221,7 +220,7 @@ class Kubernetes final : public BatchEngine {
   std::optional<std::string> submit(const EngineJob& job) override {
     const std::string file = job.script + ".json";
     if (auto problem = prepare_volume(job)) return problem;
-    if (auto problem = write_file(file, manifest(job))) return problem;
+    if (auto problem = os::write_atomically(file, manifest(job))) return problem;
     // kubectl reads the value of -f as a line of CSV, and names of folders may have commas.
     return error_of(kubectl({"create", "-f", '"' + doubled(file, '"') + '"'}));
   }
@@ -247,7 +246,7 @@ class Kubernetes final : public BatchEngine {
     // kubectl falls back on this address when it has no configuration.
     if (mentions(error, {"localhost:8080"})) return false;
     return mentions(error,
-                    {"does not answer", "was refused", "connection refused", "connection reset",
+                    {"did not respond", "was refused", "connection refused", "connection reset",
                      "connection lost", "i/o timeout", "handshake timeout", "deadline exceeded",
                      "unexpected EOF", "etcdserver:", "(InternalError)", "(ServerTimeout)",
                      "(ServiceUnavailable)", "(Timeout)", "(TooManyRequests)"});
@@ -263,7 +262,9 @@ class Kubernetes final : public BatchEngine {
   // Copies this program to the volume, and lets the pods' user write next to the script.
   std::optional<std::string> prepare_volume(const EngineJob& job) {
     if (!has_copied_) {
-      if (auto problem = write_file(options_.program, content_of("/proc/self/exe"))) return problem;
+      if (auto problem =
+              os::write_atomically(options_.program, os::read_or_empty("/proc/self/exe")))
+        return problem;
       ::chmod(options_.program.c_str(), 0755);  // if it fails, pods use the program of their image
       has_copied_ = true;
     }
@@ -331,8 +332,8 @@ class Kubernetes final : public BatchEngine {
       ended(exit_reason, "exceeded the pod's memory limit of " + limit +
                              " (OOMKilled); raise it with --limits memory=SIZE");
     } else if (!pod_reason.empty()) {
-      ended(pod_reason,
-            "was ended by Kubernetes (" + pod_reason + "): " + text_at(pod, "/status/message"));
+      ended(pod_reason, "was terminated by Kubernetes (" + pod_reason +
+                            "): " + text_at(pod, "/status/message"));
     } else if (is_one_of(exit_reason, {"StartError", "ContainerCannotRun"})) {
       ended(exit_reason, "could not start: " + state("terminated/message"));
     } else if (!is_one_of(state("waiting/reason"), {"", "ContainerCreating", "PodInitializing"})) {
@@ -415,7 +416,7 @@ class Parallel final : public BatchEngine {
       commands += fmt::format("sh {} {} || true", reports::shell_word(job.script), i) + '\0';
     }
     const std::string file = job.script + ".tasks";
-    if (auto problem = write_file(file, commands)) return problem;
+    if (auto problem = os::write_atomically(file, commands)) return problem;
     const std::string slots =
         options_.tasks_max != 0
             ? std::to_string(options_.tasks_max)
@@ -426,11 +427,11 @@ class Parallel final : public BatchEngine {
   }
 
   tl::expected<bool, std::string> is_active(const std::string& /*name*/) override {
-    return tool_ && !tool_->ends_within(0);
+    return tool_ && tool_->is_running();
   }
 
   std::optional<std::string> remove(const std::string& /*name*/) override {
-    auto complaint = tool_ && tool_->ends_within(0) ? error_of(tool_->result()) : std::nullopt;
+    auto complaint = tool_ && !tool_->is_running() ? error_of(tool_->result()) : std::nullopt;
     tool_.reset();
     return complaint;
   }
@@ -457,13 +458,12 @@ constexpr Known kKnown[] = {{"slurm", "sbatch", Slurm::open},
 }  // namespace
 }  // namespace engines
 
-tl::expected<std::string, std::string> BatchEngine::call(std::vector<std::string> words) {
-  const std::string tool = words.front();
-  std::string warnings;
-  auto result = call_tool(std::move(words), &warnings);
-  for (const std::string& line : engines::split(warnings, '\n')) {
+tl::expected<std::string, std::string> BatchEngine::call(const std::vector<std::string>& words) {
+  Tool tool(words);
+  auto result = tool.result();
+  for (const std::string& line : engines::split(result ? tool.standard_error() : "", '\n')) {
     if (!engines::mentions(line, {"Warning:", "warning:", "WARNING:"})) continue;
-    report({.kind = line, .text = "`" + tool + "` says: " + printable(line)});
+    report({.kind = line, .text = words.front() + ": " + printable(line)});
   }
   return result;
 }
@@ -477,10 +477,10 @@ std::vector<std::string> engine_names() {
 engines::Opened open_engine(const EngineOptions& options) {
   for (const engines::Known& each : engines::kKnown) {
     if (options.name != each.name) continue;
-    if (is_in_path(each.tool)) return each.open(options);
-    return tl::unexpected(fmt::format("it needs `{}`, which is not in PATH", each.tool));
+    if (os::has_program(each.tool)) return each.open(options);
+    return tl::unexpected(fmt::format("`{}` was not found in PATH", each.tool));
   }
-  return tl::unexpected(std::string("there is no such engine"));
+  return tl::unexpected(std::string("unknown batch backend"));
 }
 
 }  // namespace rejoin::sim

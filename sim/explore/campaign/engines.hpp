@@ -68,8 +68,8 @@ class BatchEngine {
 
  protected:
   void report(EngineNotice notice) { notices_.push_back(std::move(notice)); }
-  // Like call_tool, but reports the warnings that the tool prints.
-  [[nodiscard]] tl::expected<std::string, std::string> call(std::vector<std::string> words);
+  // Runs a Tool, and reports the warnings that it prints.
+  [[nodiscard]] tl::expected<std::string, std::string> call(const std::vector<std::string>& words);
 
  private:
   std::vector<EngineNotice> notices_;

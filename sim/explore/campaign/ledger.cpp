@@ -1,7 +1,6 @@
 #include "sim/explore/campaign/ledger.hpp"
 
 #include <fcntl.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -59,10 +58,6 @@ CampaignLedger::CampaignLedger(const std::string& folder)
   database_.run("PRAGMA synchronous = EXTRA");
 }
 
-CampaignLedger::~CampaignLedger() {
-  if (lock_ >= 0) ::close(lock_);
-}
-
 // The file's name is not ours alone: IPython, for one, has a history.sqlite.
 bool CampaignLedger::has_our_tables() {
   const char* const ours =
@@ -71,7 +66,8 @@ bool CampaignLedger::has_our_tables() {
   const std::uint64_t format = database_.number("PRAGMA user_version");
   const bool is_known = format == kLedgerFormat || format == kLedgerFormatWithoutCodes;
   if (!is_known) {
-    database_.fail("another version of rejoin wrote it, in format " + std::to_string(format));
+    database_.fail("it was written by another version of rejoin, in format " +
+                   std::to_string(format));
   }
   return is_known;
 }
@@ -129,16 +125,16 @@ void CampaignLedger::create_tables() {
 
 void CampaignLedger::open_lock(bool create) {
   const std::string file = folder_ + "/history.lock";
-  if (lock_ < 0) lock_ = ::open(file.c_str(), O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), 0666);
+  if (!lock_) lock_ = os::Descriptor::open(file, O_RDWR | (create ? O_CREAT : 0));
   // Whoever may only read can still ask who holds a lock.
-  if (lock_ < 0) lock_ = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
+  if (!lock_) lock_ = os::Descriptor::open(file, O_RDONLY);
 }
 
 // ---- Campaigns ----
 
 bool CampaignLedger::has_master(std::uint64_t id) const {
   struct ::flock byte = byte_of_campaign(id);
-  return ::fcntl(lock_, F_GETLK, &byte) == 0 && byte.l_type != F_UNLCK;
+  return ::fcntl(lock_.get(), F_GETLK, &byte) == 0 && byte.l_type != F_UNLCK;
 }
 
 bool CampaignLedger::begin(const PastCampaign& campaign, const std::string& key) {
@@ -162,7 +158,7 @@ bool CampaignLedger::begin(const PastCampaign& campaign, const std::string& key)
   open_lock(true);
   struct ::flock byte = byte_of_campaign(id_);
   // On a file system without locks, nobody has one.
-  const bool is_ours = ::fcntl(lock_, F_SETLK, &byte) == 0 || !has_master(id_);
+  const bool is_ours = ::fcntl(lock_.get(), F_SETLK, &byte) == 0 || !has_master(id_);
   database_.run(is_ours ? "COMMIT" : "ROLLBACK");
   return is_ours;
 }

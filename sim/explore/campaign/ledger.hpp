@@ -20,6 +20,7 @@
 #include "sim/explore/campaign/database.hpp"
 #include "sim/explore/campaign/project.hpp"
 #include "sim/explore/fuzz/tally.hpp"
+#include "sim/os/descriptor.hpp"
 
 namespace rejoin::sim {
 
@@ -37,9 +38,6 @@ struct ChunkBatch {
 class CampaignLedger {
  public:
   explicit CampaignLedger(const std::string& folder);
-  ~CampaignLedger();
-  CampaignLedger(const CampaignLedger&) = delete;
-  CampaignLedger& operator=(const CampaignLedger&) = delete;
 
   [[nodiscard]] const std::optional<std::string>& failure() const { return database_.failure(); }
   [[nodiscard]] ProjectHistory read();  // empty for a database of another program
@@ -87,7 +85,7 @@ class CampaignLedger {
 
   std::string folder_;
   Database database_;
-  int lock_ = -1;
+  os::Descriptor lock_;
   std::uint64_t id_ = 0;
   std::string engine_;
   double seconds_before_ = 0;

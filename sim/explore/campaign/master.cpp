@@ -14,7 +14,8 @@
 #include "model/text/printable.hpp"
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/explore/fuzz/findings.hpp"
+#include "sim/explore/tool.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::sim {
 
@@ -92,7 +93,7 @@ class ChunkMaster {
       ledger_.forget_chunks();
     }
     std::filesystem::create_directories(plan_.folder, error);
-    if (error) fail("`" + plan_.folder + "` cannot be made: " + error.message());
+    if (error) fail("cannot create directory `" + plan_.folder + "`: " + error.message());
     for (ChunkBatch& batch : batches_) {
       std::erase_if(batch.chunks, [this](std::uint64_t number) { return number >= slots_.size(); });
       for (const std::uint64_t number : batch.chunks) slots_[number].submitted = true;
@@ -101,8 +102,8 @@ class ChunkMaster {
     collect();
     done_before_ = done_;
     if (done_ == 0) return;
-    plan_.note(fmt::format("{} of {} were run before; --restart runs them again", grouped(done_),
-                           reports::counted(plan_.seeds.count(), "seed")));
+    plan_.note(fmt::format("resuming with {} of {} already done; use --restart to run them again",
+                           grouped(done_), reports::counted(plan_.seeds.count(), "seed")));
   }
 
   // The engine is asked first: all that an ended job has written is then there to be collected.
@@ -139,7 +140,7 @@ class ChunkMaster {
 
   void note_outage(const std::string& why) {
     const auto minutes = std::chrono::ceil<std::chrono::minutes>(plan_.outage_max).count();
-    plan_.note(why + "; trying again for " +
+    plan_.note(why + "; retrying for up to " +
                reports::counted(static_cast<std::uint64_t>(minutes), "minute"));
   }
 
@@ -214,7 +215,7 @@ class ChunkMaster {
     const EngineJob job{.name = batch.name,
                         .script = plan_.folder + "/" + batch.name + ".sh",
                         .tasks = batch.chunks.size()};
-    if (const auto problem = write_file(job.script, script_of(batch))) {
+    if (const auto problem = os::write_atomically(job.script, script_of(batch))) {
       fail(*problem);
       return true;
     }
@@ -291,18 +292,15 @@ class ChunkMaster {
     });
     const auto number = static_cast<std::uint64_t>(slot - slots_.begin());
     const std::string log = file_of(number, ".log");
-    std::string said = content_of(log);
-    said.erase(said.find_last_not_of('\n') + 1);
-    std::ranges::replace(said, '\n', ' ');
-    std::string why =
-        said.empty() ? "it was killed without a message" : "its log says: " + printable(said);
+    const std::string output = joined_lines(os::read_or_empty(log));
+    std::string why = output.empty() ? "it was killed and left an empty log" : "its log: " + output;
     std::error_code error;
     if (!std::filesystem::exists(log, error)) {
       why = "it never started, or its node cannot write to `" + plan_.folder + "`";
     }
     if (const auto cause = causes_.find(number); cause != causes_.end())
       why = "it " + cause->second;
-    fail(fmt::format("chunk {} was not finished in {}; {}", seeds_word(plan_.seeds_of(number)),
+    fail(fmt::format("chunk {} did not finish in {}; {}", seeds_word(plan_.seeds_of(number)),
                      reports::counted(plan_.attempts, "attempt"), why));
   }
 
@@ -326,10 +324,10 @@ class ChunkMaster {
       const std::uint64_t first = std::strtoull(path.filename().c_str(), nullptr, 10);
       const std::uint64_t number = (first - plan_.seeds.first) / plan_.size;
       if (number >= slots_.size() || path != file_of(number, ".chunk")) {
-        refuse(path, {.why = "is not one of the chunks of this campaign"});
+        refuse(path, {.why = "does not belong to this campaign"});
         continue;
       }
-      std::string file = content_of(path);
+      std::string file = os::read_or_empty(path);
       auto chunk = read_chunk(file, plan_.origin, plan_.seeds_of(number));
       if (!chunk) {
         refuse(path, chunk.error());
@@ -360,7 +358,7 @@ class ChunkMaster {
   void refuse(const std::string& path, const ChunkRefusal& refusal) {
     std::error_code error;
     std::filesystem::rename(path, path + ".refused", error);
-    const std::string text = "refused `" + printable(path) + "`, which " + refusal.why;
+    const std::string text = "rejected `" + printable(path) + "`, which " + refusal.why;
     if (refusal.damaged || failure_) {
       plan_.note(text);
     } else {
@@ -377,7 +375,7 @@ class ChunkMaster {
     const auto chunk = read_chunk(ledger_.chunk(number), plan_.origin, seeds);
     wanted_ = chunk && listener_.on_chunk(*chunk);
     if (chunk || ledger_.failure()) return;
-    fail(fmt::format("chunk {} in {} {}; --restart runs all chunks again", seeds_word(seeds),
+    fail(fmt::format("chunk {} in {} {}; use --restart to run all chunks again", seeds_word(seeds),
                      kLedgerFile, chunk.error().why));
   }
 

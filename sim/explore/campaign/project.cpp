@@ -23,7 +23,7 @@ std::string uncommitted_suffix(const std::string& folder) {
        {"history.sqlite", "journal.jsonl", "schedule*.yaml", "shrunk*.yaml", "trace.txt"}) {
     words.push_back(std::string(":(top,exclude,glob)**/") + own);
   }
-  const std::string changes = call_tool(words).value_or("");
+  const std::string changes = Tool(words).result().value_or("");
   return changes.empty() ? "" : fmt::format("+{:06x}", hash64(changes) >> 40U);
 }
 
@@ -35,8 +35,9 @@ Project Project::of(const std::string& scenario_file) {
   const std::string beside = std::filesystem::path(scenario_file).parent_path().string();
   for (const std::string& place : {beside, std::string(".")}) {
     if (place.empty()) continue;
-    const auto head = call_tool(
-        {"git", "-C", place, "log", "-1", "--no-show-signature", "--format=format:%H %s"});
+    const auto head =
+        Tool({"git", "-C", place, "log", "-1", "--no-show-signature", "--format=format:%H %s"})
+            .result();
     if (!head) continue;
     return {.folder = place,
             .commit = head->substr(0, kCommitDigits) + uncommitted_suffix(place),
@@ -50,7 +51,8 @@ bool Project::is_before(const std::string& other) const {
   const std::string ours = commit.substr(0, kCommitDigits);
   const std::string theirs = other.substr(0, kCommitDigits);
   if (folder.empty() || theirs.empty() || ours == theirs) return false;
-  return call_tool({"git", "-C", folder, "merge-base", "--is-ancestor", "--", ours, theirs})
+  return Tool({"git", "-C", folder, "merge-base", "--is-ancestor", "--", ours, theirs})
+      .result()
       .has_value();
 }
 

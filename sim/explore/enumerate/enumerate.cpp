@@ -164,8 +164,8 @@ class Enumerator {
 
   void save_progress() {
     const Bytes body = encode(progress_);
-    went_well(write_file(progress_file_in(findings_.folder()),
-                         head_of(body) + std::string(body.begin(), body.end())));
+    went_well(os::write_atomically(progress_file_in(findings_.folder()),
+                                   head_of(body) + std::string(body.begin(), body.end())));
     saved_ = Clock::now();
   }
 
@@ -187,8 +187,8 @@ class Enumerator {
 
   void save_as_found(const Group& group) {
     const Provenance from = provenance_of(group);
-    const std::string yaml =
-        failure_file(schedule_of(group), from, {"As `rejoin enumerate` found it."}, {}, nullptr);
+    const std::string yaml = failure_file(
+        schedule_of(group), from, {"Found by `rejoin enumerate`; not shrunk."}, {}, nullptr);
     const bool is_saved = went_well(findings_.save_schedule(group.signature, yaml));
     out_.kept.push_back({.file = is_saved ? from.folder + "/schedule.yaml" : "", .shrunk_to = {}});
   }
@@ -196,7 +196,7 @@ class Enumerator {
   void shrink_group(const Group& group, Enumeration::Kept& kept) {
     const Signature& signature = group.signature;
     if (waits_for_program(signature)) {
-      kept.shrunk_to = "not shrunk: each run would wait for the program that does not answer";
+      kept.shrunk_to = "not shrunk: every run would wait for the unresponsive program";
       return;
     }
     Workers workers({.count = options_.jobs, .patience = options_.patience},
@@ -213,7 +213,7 @@ class Enumerator {
                                .progress = show,
                                .sound = sound ? &*sound : nullptr});
     if (!found) {
-      if (why_stop().empty()) kept.shrunk_to = "not shrunk: it did not show again";
+      if (why_stop().empty()) kept.shrunk_to = "not shrunk: the failure did not reproduce";
       return;
     }
     workers.abandon();
@@ -254,7 +254,7 @@ std::string progress_file_in(const std::string& folder) {
 tl::expected<EnumerationProgress, std::string> load_progress(const std::string& folder,
                                                              const SpaceFingerprint& must_be) {
   const std::string path = progress_file_in(folder);
-  const std::string content = content_of(path);
+  const std::string content = os::read_or_empty(path);
   if (content.empty()) return tl::unexpected("`" + path + "` is missing or empty");
   const ByteView body = as_bytes(std::string_view(content).substr(content.find('\n') + 1));
   auto out = content.starts_with(enumerating::head_of(body)) ? decode<EnumerationProgress>(body)

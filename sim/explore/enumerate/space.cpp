@@ -138,7 +138,7 @@ SpaceRefusal too_large(const SpaceBounds& bounds, std::uint32_t faults_that_fit,
   std::string hint;
   if (faults_that_fit != 0) hint += fmt::format("lower --faults to {}, ", faults_that_fit);
   if (bounds.depth > 1) hint += "lower --depth, ";
-  if (bounds.downs.size() > 1) hint += "give one time to --down, ";
+  if (bounds.downs.size() > 1) hint += "give --down a single value, ";
   return {"the space has " + size + ", and the limit is " + grouped(size_max),
           hint + "narrow it with --from, --until, --nodes or --messages, or raise --max-schedules"};
 }
@@ -190,7 +190,7 @@ tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
   if (!answer) return tl::unexpected(counting::no_process());
   if (answer->death) {
     return tl::unexpected(
-        SpaceRefusal{"the scenario does not run to its end: " + trial_of(0, *answer->death).says,
+        SpaceRefusal{"the scenario does not finish: " + trial_of(0, *answer->death).says,
                      "`rejoin run` shows why"});
   }
   const auto plain = decode<counting::PlainRun>(answer->reply).value();
@@ -303,18 +303,19 @@ tl::expected<Space, SpaceRefusal> Space::count(SpaceOrigin origin, std::uint64_t
       return tl::unexpected(counting::too_large(bounds, faults - 1, out.counted_, guess, size_max));
     }
     if (!is_whole) {
-      return tl::unexpected(SpaceRefusal{.what = "stopped while counting, at " +
-                                                 grouped(out.counted_) + " schedules; none was run",
-                                         .why = counting::Why::stopped});
+      return tl::unexpected(SpaceRefusal{
+          .what =
+              "stopped while counting, at " + grouped(out.counted_) + " schedules; none were run",
+          .why = counting::Why::stopped});
     }
     out.sizes_.by_faults.push_back(out.size() - level.end);
   }
   if (const auto wrong = out.misnamed_message()) return tl::unexpected(*wrong);
   if (out.size() > 1) return out;
-  return tl::unexpected(SpaceRefusal{
-      "no node passes a message or a sync within these bounds",
-      "widen them; faults end with the timeline, which a last step `{ after: 1s, wait: true }` "
-      "makes longer"});
+  return tl::unexpected(
+      SpaceRefusal{"no node sends, receives or syncs within these bounds",
+                   "widen the bounds, or extend the timeline with a last step `{ after: 1s, wait: "
+                   "true }`: faults are injected only until it ends"});
 }
 
 }  // namespace rejoin::sim

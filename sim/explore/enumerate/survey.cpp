@@ -15,7 +15,7 @@ namespace {
 
 template <class List, class Item>
 bool admits(const List& list, const Item& item) {
-  return list.empty() || std::find(list.begin(), list.end(), item) != list.end();
+  return list.empty() || std::ranges::find(list, item) != list.end();
 }
 
 // Real programs name their messages by whatever bytes they send.
@@ -176,8 +176,7 @@ class Surveyor final : public TraceSink {
     std::map<NodeId, std::uint32_t> out;
     for (const auto& item : roles_) {
       const NodeId node = item.first;
-      const bool was_struck = std::any_of(faults_.begin(), faults_.end(),
-                                          [node](const auto& fault) { return fault.node == node; });
+      const bool was_struck = std::ranges::count(faults_, node, &AddedFault::node) != 0;
       if (was_struck || std::ranges::binary_search(origin_.distinct, node)) continue;
       const auto like = std::find_if(out.begin(), out.end(), [&](const auto& lower) {
         return lower.second != 0 && play_one_role(lower.first, node);

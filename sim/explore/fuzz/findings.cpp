@@ -4,13 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <charconv>
 #include <chrono>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -28,10 +25,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using Json = nlohmann::json;
-
-std::string why(int error) {
-  return std::strerror(error);
-}
 
 // As a scenario file may hold it: in one line, UTF-8 and without control characters. A process
 // that died may have said a lot more than a reader wants at the top of a file.
@@ -63,29 +56,6 @@ std::string in_quotes(std::string_view text) {
     out += c;
   }
   return out + "\"";
-}
-
-// Of this process alone, beside what it is to become. Machines that share a folder may have
-// processes of one id, as containers do.
-std::string part_of(const std::string& path) {
-  std::array<char, 256> host{};
-  ::gethostname(host.data(), host.size() - 1);
-  return path + "." + host.data() + "." + std::to_string(::getpid()) + ".part";
-}
-
-// Makes a rename survive a power failure, where the file system can.
-void sync_folder_of(const std::string& path) {
-  const int folder = ::open((fs::path(path).parent_path() / ".").c_str(), O_RDONLY | O_CLOEXEC);
-  if (folder < 0) return;
-  ::fsync(folder);
-  ::close(folder);
-}
-
-// A device or a pipe: what is written goes into it, and nothing may take its place.
-bool is_special(const std::string& path) {
-  std::error_code error;
-  const fs::file_status status = fs::status(path, error);
-  return fs::exists(status) && !fs::is_regular_file(status) && !fs::is_directory(status);
 }
 
 std::string dumped(const Json& json) {
@@ -121,11 +91,6 @@ std::string found_text(const std::string& yaml, const std::string& key) {
 std::optional<Signature> migrated_found(const std::string& yaml) {
   if (found_value(yaml, "code")) return std::nullopt;
   return migrated_signature(found_text(yaml, "signature"), found_text(yaml, "says"));
-}
-
-bool removes(const fs::path& path) {
-  std::error_code error;
-  return fs::remove(path, error);
 }
 
 // The lines of a timeline's step end before the next one begins: a comment goes behind the line
@@ -181,13 +146,6 @@ std::string failure_file(const Schedule& schedule, const Provenance& from,
   return out + yaml + found;
 }
 
-std::string content_of(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::ostringstream out;
-  out << in.rdbuf();
-  return out.str();
-}
-
 std::optional<std::string> found_signature(const std::string& yaml) {
   const std::optional<Signature> migrated = migrated_found(yaml);
   return migrated ? to_slug(*migrated) : found_value(yaml, "signature");
@@ -215,53 +173,14 @@ bool is_minimal(const std::string& yaml) {
   return found_value(yaml, "minimal") == "true";
 }
 
-std::optional<std::string> write_file(const std::string& path, const std::string& content) {
-  const bool replaces = !is_special(path);
-  const std::string beside = replaces ? part_of(path) : path;
-  const int flags = O_WRONLY | O_CLOEXEC | (replaces ? O_CREAT | O_TRUNC : 0);
-  const int file = ::open(beside.c_str(), flags, 0644);
-  if (file < 0) return "`" + path + "` cannot be written: " + why(errno);
-  int error = 0;
-  for (std::size_t at = 0; at < content.size() && error == 0;) {
-    const ::ssize_t n = ::write(file, content.data() + at, content.size() - at);
-    if (n >= 0) {
-      at += static_cast<std::size_t>(n);
-    } else if (errno != EINTR) {
-      error = errno;
-    }
-  }
-  if (replaces && error == 0 && ::fsync(file) != 0) error = errno;
-  if (::close(file) != 0 && error == 0) error = errno;
-  if (replaces && error == 0 && ::rename(beside.c_str(), path.c_str()) != 0) error = errno;
-  if (replaces && error == 0) sync_folder_of(path);
-  if (error == 0) return std::nullopt;
-  if (replaces) ::unlink(beside.c_str());
-  return "`" + path + "` cannot be written: " + why(error);
-}
-
-std::optional<std::string> try_to_write(const std::string& path) {
-  std::error_code error;
-  if (fs::is_directory(path, error)) return "`" + path + "` is a folder";
-  if (is_special(path)) {
-    if (::access(path.c_str(), W_OK) == 0) return std::nullopt;
-    return "`" + path + "` cannot be written: " + why(errno);
-  }
-  const std::string beside = part_of(path);
-  const int file = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (file < 0) return "`" + path + "` cannot be written: " + why(errno);
-  ::close(file);
-  ::unlink(beside.c_str());
-  return std::nullopt;
-}
-
 tl::expected<Findings, std::string> Findings::open(const std::string& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
   if (error) {
-    return tl::unexpected("the folder `" + folder + "` cannot be made: " + error.message());
+    return tl::unexpected("cannot create directory `" + folder + "`: " + error.message());
   }
   const std::string probe = folder + "/.probe-" + std::to_string(::getpid());
-  if (auto problem = write_file(probe, "x")) {
+  if (auto problem = os::write_atomically(probe, "x")) {
     return tl::unexpected(problem->replace(problem->find(probe), probe.size(), folder));
   }
   ::unlink(probe.c_str());
@@ -297,26 +216,19 @@ std::vector<Findings::Saved> Findings::saved_in(const std::string& folder) {
     const std::string name = entry.path().filename().string();
     const std::string file = smallest_saved(entry.path().string());
     if (file.empty()) continue;
-    const std::string found = is_slug(name) ? found_signature(content_of(file)).value_or("") : "";
+    const std::string found =
+        is_slug(name) ? found_signature(os::read_or_empty(file)).value_or("") : "";
     out.push_back({.slug = is_slug(found) ? found : name, .file = file});
   }
   std::ranges::sort(out, {}, [](const Saved& each) { return std::tie(each.slug, each.file); });
   return out;
 }
 
-std::optional<Findings::Saved> Findings::find(const Signature& signature) const {
-  const std::string slug = to_slug(signature);
-  for (Saved& each : saved()) {
-    if (each.slug == slug) return std::move(each);
-  }
-  return std::nullopt;
-}
-
 std::optional<std::string> Findings::save_schedule(const Signature& signature,
                                                    const std::string& yaml) {
   std::error_code error;
   fs::create_directories(folder_of(signature), error);
-  return write_file(folder_of(signature) + "/schedule.yaml", escape_controls(yaml));
+  return os::write_atomically(folder_of(signature) + "/schedule.yaml", escape_controls(yaml));
 }
 
 std::optional<std::string> Findings::save_shrunk(const Signature& signature,
@@ -325,8 +237,9 @@ std::optional<std::string> Findings::save_shrunk(const Signature& signature,
   std::error_code error;
   fs::create_directories(folder_of(signature), error);
   // The trace first: a file that says that it was shrunk has one.
-  if (auto problem = write_file(folder_of(signature) + "/trace.txt", trace)) return problem;
-  return write_file(folder_of(signature) + "/shrunk.yaml", escape_controls(yaml));
+  if (auto problem = os::write_atomically(folder_of(signature) + "/trace.txt", trace))
+    return problem;
+  return os::write_atomically(folder_of(signature) + "/shrunk.yaml", escape_controls(yaml));
 }
 
 void Findings::set_aside(const Signature& signature) {
@@ -343,7 +256,7 @@ void Findings::remove_parts() {
   for (const fs::directory_entry& entry : fs::directory_iterator(folder_, error)) {
     std::error_code inner;
     for (const fs::directory_entry& file : fs::directory_iterator(entry.path(), inner)) {
-      if (file.path().extension() == ".part") (void)removes(file.path());
+      if (file.path().extension() == ".part") fs::remove(file.path(), inner);
     }
   }
 }
@@ -356,11 +269,7 @@ bool Journal::lock(short type, bool wait) const {
   struct ::flock whole {};
   whole.l_type = type;
   whole.l_whence = SEEK_SET;
-  int result = -1;
-  do {
-    result = ::fcntl(file_, wait ? F_SETLKW : F_SETLK, &whole);
-  } while (result != 0 && errno == EINTR);
-  return result == 0;
+  return TEMP_FAILURE_RETRY(::fcntl(file_.get(), wait ? F_SETLKW : F_SETLK, &whole)) == 0;
 }
 
 tl::expected<Journal, std::string> Journal::open(const std::string& folder) {
@@ -368,14 +277,12 @@ tl::expected<Journal, std::string> Journal::open(const std::string& folder) {
   out.path_ = folder + "/journal.jsonl";
   out.campaign_ = std::to_string(std::chrono::system_clock::now().time_since_epoch().count()) +
                   "-" + std::to_string(::getpid());
-  out.file_ = ::open(out.path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (out.file_ < 0) {
-    return tl::unexpected("`" + out.path_ + "` cannot be written: " + why(errno));
-  }
+  out.file_ = os::Descriptor::open(out.path_, O_RDWR | O_CREAT | O_APPEND, 0644);
+  if (!out.file_) return tl::unexpected(os::write_error(out.path_));
   out.alone_ = out.lock(F_WRLCK, false);
   if (out.alone_) {
     out.read_unfinished();
-    if (out.unfinished_.empty() && ::ftruncate(out.file_, 0) == 0) out.ends_in_line_ = true;
+    if (out.unfinished_.empty() && out.file_.clear()) out.ends_in_line_ = true;
   }
   // A file system without locks has one campaign at a time: there is nothing to be done about it.
   (void)out.lock(F_RDLCK, true);
@@ -410,11 +317,7 @@ void Journal::read_unfinished() {
   };
   std::string rest;
   std::string chunk(kAtOnce, '\0');
-  for (::off_t at = 0;;) {
-    const ::ssize_t n = ::pread(file_, chunk.data(), chunk.size(), at);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) break;
-    at += n;
+  for (::ssize_t n = 0; (n = file_.read_some(chunk.data(), chunk.size())) > 0;) {
     rest.append(chunk, 0, static_cast<std::size_t>(n));
     std::size_t begin = 0;
     for (std::size_t end = rest.find('\n'); end != std::string::npos;
@@ -426,23 +329,6 @@ void Journal::read_unfinished() {
   }
   ends_in_line_ = rest.empty();
   for (const auto& [begun, campaign] : open) unfinished_.push_back(begun);
-}
-
-Journal::Journal(Journal&& other) noexcept {
-  *this = std::move(other);
-}
-Journal& Journal::operator=(Journal&& other) noexcept {
-  std::swap(path_, other.path_);
-  std::swap(campaign_, other.campaign_);
-  std::swap(file_, other.file_);
-  std::swap(alone_, other.alone_);
-  std::swap(ends_in_line_, other.ends_in_line_);
-  std::swap(unfinished_, other.unfinished_);
-  std::swap(failure_, other.failure_);
-  return *this;
-}
-Journal::~Journal() {
-  if (file_ >= 0) ::close(file_);
 }
 
 std::vector<std::uint64_t> Journal::unfinished(const std::string& scenario) const {
@@ -470,9 +356,10 @@ void Journal::close(const std::string& scenario) {
 // A line at a time, in one call: two campaigns may write to one journal.
 void Journal::write(const std::string& line) {
   if (failure_) return;
-  const ::ssize_t n = ::write(file_, line.data(), line.size());
+  const ::ssize_t n = ::write(file_.get(), line.data(), line.size());
   if (n == static_cast<::ssize_t>(line.size())) return;
-  failure_ = "`" + path_ + "` cannot be written: " + (n < 0 ? why(errno) : "the disk is full");
+  if (n >= 0) errno = ENOSPC;  // a short write
+  failure_ = os::write_error(path_);
 }
 
 }  // namespace rejoin::sim

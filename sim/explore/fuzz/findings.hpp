@@ -30,6 +30,8 @@
 #include "model/schedule.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/explore/trial.hpp"
+#include "sim/os/descriptor.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::sim {
 
@@ -67,8 +69,6 @@ struct Provenance {
 [[nodiscard]] std::optional<std::string> found_broke(const std::string& yaml);
 // The seed of the scenario that it was drawn from, if it says.
 [[nodiscard]] std::optional<std::uint64_t> found_seed(const std::string& yaml);
-// The whole file; empty when it cannot be read.
-[[nodiscard]] std::string content_of(const std::string& path);
 // The smallest schedule in the folder of a signature; empty when there is none.
 [[nodiscard]] std::string smallest_saved(const std::string& folder);
 
@@ -90,8 +90,6 @@ class Findings {
   // Of this and earlier campaigns, by name.
   [[nodiscard]] std::vector<Saved> saved() const { return saved_in(folder_); }
   [[nodiscard]] static std::vector<Saved> saved_in(const std::string& folder);
-  // The smallest there is of that signature so far.
-  [[nodiscard]] std::optional<Saved> find(const Signature& signature) const;
 
   // Each replaces what is there; the error is a sentence.
   [[nodiscard]] std::optional<std::string> save_schedule(const Signature& signature,
@@ -116,13 +114,6 @@ class Findings {
   std::map<Signature, std::string> assigned_;
 };
 
-// Replaces the file at once or not at all; the error is a sentence. A device or a pipe is written
-// to, never replaced.
-[[nodiscard]] std::optional<std::string> write_file(const std::string& path,
-                                                    const std::string& content);
-// Whether write_file could: nothing is left of the attempt.
-[[nodiscard]] std::optional<std::string> try_to_write(const std::string& path);
-
 // The journal: which seeds were begun and which ended, so that a campaign that was killed can say
 // what it was doing, and the next one begins with that.
 //
@@ -133,9 +124,6 @@ class Journal {
  public:
   // Appends to DIR/journal.jsonl. The error is a sentence.
   [[nodiscard]] static tl::expected<Journal, std::string> open(const std::string& folder);
-  Journal(Journal&& other) noexcept;
-  Journal& operator=(Journal&& other) noexcept;
-  ~Journal();
 
   // No other campaign was at work in the folder when this one began.
   [[nodiscard]] bool is_alone() const { return alone_; }
@@ -159,7 +147,7 @@ class Journal {
 
   std::string path_;
   std::string campaign_;  // this one, as lines name it
-  int file_ = -1;
+  os::Descriptor file_;
   bool alone_ = false;
   bool ends_in_line_ = true;  // what was there before
   std::vector<std::pair<std::string, std::uint64_t>> unfinished_;

@@ -37,7 +37,7 @@ struct SavedFailures::Loaded {
 };
 
 SavedFailures::Loaded SavedFailures::load(const Findings::Saved& saved) const {
-  Loaded out{.yaml = content_of(saved.file),
+  Loaded out{.yaml = os::read_or_empty(saved.file),
              .schedule = load_saved_schedule(saved.file, vocabulary_)};
   const std::optional<Signature> failure = found_failure(out.yaml);
   out.has_origin = failure && names_its_scenario(out.yaml);
@@ -71,7 +71,7 @@ void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
   const Schedule& schedule = *loaded.schedule;
   const std::optional<Workers::Answer> answer = ask(workers, task_of_schedule(schedule));
   if (!answer) {
-    out.report.says = "it could not be run";
+    out.report.says = "cannot start a process for the run";
     return;
   }
   const Trial trial = trial_of(schedule.seed, *answer);

@@ -8,6 +8,7 @@
 #include "sim/hosting/handler/json_actions.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/json_text.hpp"
+#include "sim/hosting/params.hpp"
 
 namespace rejoin::sim::hosting::handler {
 
@@ -25,10 +26,7 @@ class Handler final : public Replica {
   Handler(Machine& machine, const SystemOptions& options)
       : machine_(machine),
         settings_(options.settings),
-        program_(take_program({.command = options.params.get<std::string>("command"),
-                               .folder = options.params.get<std::string>("folder"),
-                               .patience = std::chrono::ceil<std::chrono::seconds>(
-                                   options.params.get<Duration>("patience"))})) {}
+        program_(take_program(ProgramOptions::from(options.params))) {}
   ~Handler() override {
     if (is_reusable_ && program_) keep_program(std::move(program_));
   }
@@ -114,32 +112,11 @@ std::string problem(const SystemOptions& options) {
 
 [[maybe_unused]] const bool registered = Systems::add(
     {.name = "handler",
-     .help = "a program of yours in any language, told of events in JSON lines",
-     .params = {{.name = "command",
-                 .type = ParamType::text,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "what starts it, as a shell takes it: python3 node.py",
-                 .choices = {}},
-                {.name = "folder",
-                 .type = ParamType::folder,
-                 .unit = "",
-                 .fallback = ".",
-                 .help = "where it is started, beside the scenario",
-                 .choices = {}},
-                {.name = "retries",
-                 .type = ParamType::flag,
-                 .unit = "",
-                 .fallback = "false",
-                 .help = "a request that comes again, with the same id, takes effect once: clients "
-                         "try again",
-                 .choices = {}},
-                {.name = "patience",
-                 .type = ParamType::duration,
-                 .unit = "",
-                 .fallback = "10s",
-                 .help = "for one answer, in real time",
-                 .choices = {}}},
+     .help = "your program, in any language, which receives events as JSON lines",
+     .params = {param("command", ParamType::text, "", "shell command, such as python3 node.py"),
+                working_directory_param(), retries_param(),
+                param("patience", ParamType::duration, "10s",
+                      "timeout for each reply, in real time")},
      .operations = {OperationKind::remove, OperationKind::increment, OperationKind::add,
                     OperationKind::discard},
      .takes_settings = true,

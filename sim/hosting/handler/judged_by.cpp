@@ -13,6 +13,7 @@
 #include "sim/hosting/deep_json.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/json_text.hpp"
+#include "sim/hosting/params.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim::hosting::judged_by {
@@ -45,10 +46,7 @@ class JudgedBy final : public Invariant {
       : Invariant(
             fact_set<fact::OperationInvoked, fact::OperationReturned, fact::Claimed,
                      fact::LeadingShown, fact::Logged, fact::FaultInjected, fact::FaultEnded>()),
-        options_{.command = params.get<std::string>("command"),
-                 .folder = params.get<std::string>("folder"),
-                 .patience =
-                     std::chrono::ceil<std::chrono::seconds>(params.get<Duration>("patience"))} {}
+        options_(ProgramOptions::from(params)) {}
 
   void after(const FactEvent& event, const World& /*world*/) override {
     if (const auto* invoked = std::get_if<fact::OperationInvoked>(&event.fact)) {
@@ -175,29 +173,15 @@ class JudgedBy final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<JudgedBy>(
-    "judged-by", "a program of yours finds nothing wrong with what happened",
-    "Checked at the end. The program is told in JSON lines what clients did, what nodes claimed, "
-    "who led and which faults struck, and writes a list of what is wrong, each with `says`, and "
-    "`node`, `key` and `evidence` if it likes. It is as trusted as the scenario that names it.",
+    "judged-by", "your own checker program finds no violation",
+    "Checked at the end of the run. The program receives client operations, node claims, "
+    "leadership changes and faults as JSON lines. It prints a list of violations, each with `says` "
+    "and optionally `node`, `key` and `evidence`. It is not sandboxed, so run only scenarios that "
+    "you trust.",
     false,
-    {{.name = "command",
-      .type = ParamType::text,
-      .unit = {},
-      .fallback = "",
-      .help = "what starts it, as a shell takes it: python3 judge.py",
-      .choices = {}},
-     {.name = "folder",
-      .type = ParamType::folder,
-      .unit = {},
-      .fallback = ".",
-      .help = "where it is started, beside the scenario",
-      .choices = {}},
-     {.name = "patience",
-      .type = ParamType::duration,
-      .unit = {},
-      .fallback = "60s",
-      .help = "for its answer, in real time",
-      .choices = {}}});
+    {param("command", ParamType::text, "", "shell command, such as python3 judge.py"),
+     working_directory_param(),
+     param("patience", ParamType::duration, "60s", "timeout for its verdict, in real time")});
 
 }  // namespace
 

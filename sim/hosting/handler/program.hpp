@@ -8,13 +8,16 @@
 // Not here: what the lines mean (handler.cpp).
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
+
+#include "model/params.hpp"
+#include "sim/os/descriptor.hpp"
+#include "sim/os/subprocess.hpp"
 
 namespace rejoin::sim {
 
@@ -23,6 +26,8 @@ struct ProgramOptions {
   std::string folder;                 // in which it is started
   std::chrono::seconds patience{10};  // for one answer, in real time
 
+  // From the parameters `command`, `folder` and `patience`.
+  [[nodiscard]] static ProgramOptions from(const Params& params);
   friend bool operator==(const ProgramOptions&, const ProgramOptions&) = default;
 };
 
@@ -36,9 +41,7 @@ struct LastAnswer {
 class Program {
  public:
   explicit Program(ProgramOptions options);
-  Program(const Program&) = delete;
-  Program& operator=(const Program&) = delete;
-  ~Program();
+  ~Program() { end(); }
 
   [[nodiscard]] const ProgramOptions& options() const { return options_; }
   // `line` ends with a newline; the answer comes without, and is good until the next. The error
@@ -50,7 +53,7 @@ class Program {
   [[nodiscard]] bool is_silent();
   // The end of what it wrote to standard error, in whole lines.
   [[nodiscard]] std::string last_words() const;
-  void forget_words();
+  void forget_words() { errors_.clear(); }
 
  private:
   [[nodiscard]] tl::expected<std::size_t, std::string> hear();
@@ -60,9 +63,9 @@ class Program {
   void end();
 
   ProgramOptions options_;
-  ::pid_t process_ = -1;
-  int line_ = -1;   // its standard input and output
-  int words_ = -1;  // its standard error
+  std::optional<os::Subprocess> process_;  // none: it has ended, or could not start
+  os::Descriptor socket_;                  // its standard input and output
+  os::Descriptor errors_ = os::Descriptor::in_memory();
   std::string answer_;
   std::size_t told_ = 0;  // of answer_, by the last ask
 };

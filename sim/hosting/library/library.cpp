@@ -4,11 +4,10 @@
 #include <unistd.h>
 
 #include <array>
+#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <string>
 #include <utility>
@@ -17,7 +16,9 @@
 #include "model/check.hpp"
 #include "model/system.hpp"
 #include "sim/hosting/handler/program.hpp"
+#include "sim/hosting/params.hpp"
 #include "sim/hosting/rejoin_system.h"
+#include "sim/os/file.hpp"
 
 namespace rejoin::sim::hosting::library {
 
@@ -191,13 +192,9 @@ void say(const char* text) {
 
 void on_crash(int signal) {
   std::array<char, 12> digits{};
-  std::size_t at = digits.size() - 1;
-  for (std::uint32_t rest = telling.node; at > 0 && (rest != 0 || at == digits.size() - 1);
-       rest /= 10) {
-    digits[--at] = static_cast<char>('0' + rest % 10);
-  }
+  std::to_chars(digits.data(), digits.data() + digits.size() - 1, telling.node);
   say("it crashed when node-");
-  say(&digits[at]);
+  say(digits.data());
   say(" was told of ");
   say(telling.of);
   say("\n");
@@ -287,33 +284,17 @@ std::string problem(const SystemOptions& options) {
   if (!std::filesystem::is_regular_file(path, error)) {
     return "there is no " + path + ": build it first";
   }
-  std::ifstream file(path, std::ios::binary);
-  const std::string bytes{std::istreambuf_iterator<char>(file), {}};
+  const std::string bytes = os::read_or_empty(path);
   return bytes.find("rejoin_system") == std::string::npos ? no_function(path) : "";
 }
 
 [[maybe_unused]] const bool registered = Systems::add(
     {.name = "library",
-     .help = "a shared library of yours with the C interface of rejoin_system.h",
-     .params = {{.name = "file",
-                 .type = ParamType::text,
-                 .unit = "",
-                 .fallback = "",
-                 .help = "the library, beside the scenario: ./libmine.so",
-                 .choices = {}},
-                {.name = "folder",
-                 .type = ParamType::folder,
-                 .unit = "",
-                 .fallback = ".",
-                 .help = "where it is, beside the scenario",
-                 .choices = {}},
-                {.name = "retries",
-                 .type = ParamType::flag,
-                 .unit = "",
-                 .fallback = "false",
-                 .help = "a request that comes again, with the same number, takes effect once: "
-                         "clients try again",
-                 .choices = {}}},
+     .help = "your shared library, which implements the C interface in rejoin_system.h",
+     .params = {param("file", ParamType::text, "", "path of the library, such as ./libmine.so"),
+                param("folder", ParamType::folder, ".",
+                      "its directory, relative to the scenario file"),
+                retries_param()},
      .operations = {OperationKind::remove, OperationKind::increment, OperationKind::add,
                     OperationKind::discard},
      .takes_settings = true,

@@ -6,6 +6,8 @@
 
 namespace rejoin::sim {
 
+struct Workers::Worker {};
+
 Workers::Workers(const WorkerOptions& options, Work work)
     : options_(options), work_(std::move(work)) {}
 Workers::~Workers() = default;

@@ -1,0 +1,26 @@
+// Scenario parameters that handlers, libraries and `judged-by` have in common.
+#pragma once
+
+#include <string_view>
+
+#include "model/params.hpp"
+
+namespace rejoin::sim::hosting {
+
+[[nodiscard]] inline ParamSpec param(std::string_view name, ParamType type,
+                                     std::string_view fallback, std::string_view help) {
+  return {
+      .name = name, .type = type, .unit = {}, .fallback = fallback, .help = help, .choices = {}};
+}
+
+[[nodiscard]] inline ParamSpec working_directory_param() {
+  return param("folder", ParamType::folder, ".",
+               "working directory, relative to the scenario file");
+}
+
+[[nodiscard]] inline ParamSpec retries_param() {
+  return param("retries", ParamType::flag, "false",
+               "clients retry requests, because the system applies a repeated request only once");
+}
+
+}  // namespace rejoin::sim::hosting
