@@ -92,7 +92,7 @@ ExitStatus execute(const CampaignCommand& command) {
     const std::string file = each.file.value_or(command.folder + name);
     if (file == "-") {
       print(text);
-    } else if (const auto problem = sim::write_file(file, escape_controls(text))) {
+    } else if (const auto problem = os::write_atomically(file, escape_controls(text))) {
       print_error(error_text(*problem, "--out KIND=FILE names a file elsewhere"));
       return ExitStatus::bad_input;
     } else if (command.open && each.kind == CampaignOutKind::html) {

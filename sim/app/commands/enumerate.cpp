@@ -35,7 +35,7 @@ sim::SpaceFingerprint fingerprint_of(Schedule schedule, const sim::SpaceBounds& 
   out["the hash of the scenario"] = short_hash(sim::to_yaml(schedule));
   out["the version"] = std::string(kVersion) + " " + build_commit();
   out["the program"] = fs::path(program_words()).filename().string();  // with a planted bug
-  out["the hash of the program"] = short_hash(sim::content_of("/proc/self/exe"));
+  out["the hash of the program"] = short_hash(os::read_or_empty("/proc/self/exe"));
   return out;
 }
 

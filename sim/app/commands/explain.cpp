@@ -1,6 +1,6 @@
 // `rejoin explain FILE`: why a run fails.
-#include "model/text/printable.hpp"
 #include "sim/explore/explain/explain.hpp"
+#include "model/text/printable.hpp"
 
 #include "reports/explanation/explanation.hpp"
 #include "reports/html.hpp"
@@ -79,7 +79,7 @@ tl::expected<Destinations, std::string> destinations_of(const ExplainCommand& co
                                : request.kind == OutKind::json ? "json"
                                                                : "txt";
     const std::string path = request.file.value_or(out.folder + "/explanation." + ending);
-    if (const auto problem = path == "-" ? std::nullopt : sim::try_to_write(path))
+    if (const auto problem = path == "-" ? std::nullopt : os::check_writable(path))
       return tl::unexpected(error_text("--out: " + *problem));
     out.files.emplace_back(request.kind, path);
   }
@@ -102,7 +102,7 @@ bool report(const Explanation& explanation, const Destinations& to, const std::s
       text = reports::html_page(explanation.scenario + ", explained", text);
     if (path == "-") {
       print(text);
-    } else if (const auto problem = sim::write_file(path, escape_controls(text))) {
+    } else if (const auto problem = os::write_atomically(path, escape_controls(text))) {
       errors += error_text("--out: " + *problem);
     } else {
       print_error("wrote " + path + "\n");

@@ -50,7 +50,7 @@ tl::expected<std::string, std::string> write_playground(const PlayCommand& comma
   const std::string page =
       reports::live_page(job.scenario.name() + ", rejoin playground",
                          play_setup(command.selection, job, job.first_seed), "null");
-  if (const auto problem = sim::write_file(path, page)) {
+  if (const auto problem = os::write_atomically(path, page)) {
     return tl::unexpected(error_text(*problem, "--save FILE names another place for the page"));
   }
   return path;

@@ -72,7 +72,7 @@ ExitStatus execute(const ShrinkCommand& command) {
     return ExitStatus::bad_input;
   }
   if (!command.save.empty()) {
-    if (const auto problem = sim::try_to_write(command.save)) {
+    if (const auto problem = os::check_writable(command.save)) {
       print_error(error_text("--save: " + *problem, "--save FILE names a file in another folder"));
       return ExitStatus::bad_input;
     }
@@ -116,7 +116,7 @@ ExitStatus execute(const ShrinkCommand& command) {
   const std::string yaml = file_of(*shrunk, *signature, portrait, command, job);
   if (command.save.empty()) {
     print(yaml);
-  } else if (const auto problem = sim::write_file(command.save, escape_controls(yaml))) {
+  } else if (const auto problem = os::write_atomically(command.save, escape_controls(yaml))) {
     // It could be written when this began: what it took long to find is not lost.
     print(yaml);
     print_error(error_text(*problem));
