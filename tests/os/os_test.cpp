@@ -106,7 +106,7 @@ TEST_CASE("a child gets its arguments, environment, directory and streams") {
 }
 
 TEST_CASE("a child that cannot start reports why") {
-  Subprocess missing({"rejoin-no-such-program"}, {});
+  Subprocess missing({"rejoin-no-such-program"}, ProcessOptions{});
   CHECK(missing.start_error() == std::errc::no_such_file_or_directory);
   CHECK(missing.wait().code == 127);
   CHECK(Subprocess(shell(":"), {.output = Descriptor().get()}).start_error());
@@ -120,12 +120,12 @@ TEST_CASE("a child that cannot start reports why") {
 TEST_CASE("waiting has a time limit, and the destructor kills and reaps") {
   ::pid_t id = 0;
   {
-    Subprocess child({"sleep", "600"}, {});
+    Subprocess child({"sleep", "600"}, ProcessOptions{});
     id = child.id();
     CHECK_FALSE(child.wait_for(5ms));
   }
   CHECK_FALSE(fs::exists("/proc/" + std::to_string(id)));
-  Subprocess child({"sleep", "600"}, {});
+  Subprocess child({"sleep", "600"}, ProcessOptions{});
   child.signal(SIGKILL);
   CHECK(child.wait_for(60s).value_or(WaitStatus{}).text() == "signal 9 (Killed)");
 }
