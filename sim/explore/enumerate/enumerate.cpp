@@ -82,7 +82,7 @@ class Enumerator {
   [[nodiscard]] std::string why_stop() const {
     if (options_.interrupted()) return "interrupted";
     const bool is_late = options_.time_max && Clock::now() - started_ >= *options_.time_max;
-    return is_late ? "the time is over" : out_.trouble.value_or("");
+    return is_late ? "reached the time limit" : out_.trouble.value_or("");
   }
   bool went_well(const std::optional<std::string>& problem) {
     if (!out_.trouble) out_.trouble = problem;
@@ -146,7 +146,7 @@ class Enumerator {
       failed = true;
     }
     if (!failed || ++progress_.failed - failed_before_ != options_.failures_max) return true;
-    out_.stopped = "the limit of failures was reached";
+    out_.stopped = "reached the failure limit";
     return false;
   }
 
