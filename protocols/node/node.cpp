@@ -1,14 +1,14 @@
 #include "protocols/node/node.hpp"
 
 #include <array>
-#include <span>
+#include <initializer_list>
+#include <string>
 #include <utility>
 
 #include "model/check.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/membership.hpp"
-#include "protocols/node/component.hpp"
 #include "protocols/node/wire_env.hpp"
 #include "protocols/partitioning/partitioning.hpp"
 #include "protocols/partitioning/placement.hpp"
@@ -41,12 +41,12 @@ class Bus final : public NodeBus {
   void publish(const Fact& fact) override { observer_.on_fact(source_, fact); }
 
   // Delivers what was posted, and what that posts, to every component in order.
-  void drain(std::span<Component* const> components) {
+  void drain(const std::vector<Component*>& components) {
     if (!events_.empty()) deliver_all(components);
   }
 
  private:
-  [[gnu::noinline]] void deliver_all(std::span<Component* const> components) {
+  [[gnu::noinline]] void deliver_all(const std::vector<Component*>& components) {
     for (std::size_t n = 0; n < events_.size(); ++n) {
       CHECK_THAT(n < kLocalEventsMax);
       const LocalEvent event = std::move(events_[n]);
@@ -80,16 +80,34 @@ struct Node::Impl {
         coordinator(env, bus, config.node, config.options.coordinator, cluster, raft, store, gate,
                     coordination, config.options.partitioning),
         sync(env, bus, config.node, config.options.sync, config.options.partitioning.replication,
-             cluster, store, gate, coordination),
-        components{&raft, &membership, &partitioning, &store, &coordinator, &sync} {
-    for (Component* each : components) CHECK_THAT(find(each->channel()) == each);
+             cluster, store, gate, coordination) {
+    for (Component* each : std::initializer_list<Component*>{&raft, &membership, &partitioning,
+                                                             &store, &coordinator, &sync}) {
+      add(*each);
+    }
     raft.add_group(kClusterGroup, cluster);
+    for (const ComponentFactory& make : config.components) {
+      add(*added.emplace_back(make({config.node, env, bus, cluster, raft, store})));
+    }
   }
 
-  // Null when no component has the channel: the id or kind is not one of ours.
+  void add(Component& component) {
+    const auto number = static_cast<unsigned>(component.channel());
+    if (number == 0 || number > kChannelMax || component.channel() == Channel::client) {
+      error = "a component uses channel " + std::to_string(number) + ", but channels are 1 to " +
+              std::to_string(kChannelMax) + ", except for that of clients";
+    } else if (by_channel[number] != nullptr) {
+      error = "two components use channel " + std::to_string(number);
+    } else {
+      by_channel[number] = &component;
+      components.push_back(&component);
+    }
+  }
+
+  // Null if no component has the channel.
   [[nodiscard]] Component* find(Channel channel) const {
-    const auto index = static_cast<std::size_t>(channel) - static_cast<std::size_t>(Channel::raft);
-    return index < components.size() ? components[index] : nullptr;
+    const auto number = static_cast<unsigned>(channel);
+    return number <= kChannelMax ? by_channel[number] : nullptr;
   }
 
   [[nodiscard]] Component& owner_of(std::uint64_t id) const {
@@ -118,7 +136,10 @@ struct Node::Impl {
   Store store;
   Coordinator coordinator;
   SyncManager sync;
-  std::array<Component*, 6> components;  // in the order of their channels
+  std::vector<std::unique_ptr<Component>> added;
+  std::vector<Component*> components;  // in the order in which they start and get local events
+  std::array<Component*, kChannelMax + 1> by_channel{};
+  std::string error;  // why the list of components is invalid
 };
 
 Node::Node(Env& env, Observer& observer, const NodeConfig& config)
@@ -126,6 +147,7 @@ Node::Node(Env& env, Observer& observer, const NodeConfig& config)
 Node::~Node() = default;
 
 void Node::start() {
+  if (!impl_->error.empty()) return impl_->env.halt(impl_->error);
   for (Component* component : impl_->components) component->start();
   impl_->bus.drain(impl_->components);
 }

@@ -1,22 +1,47 @@
-// A node: the fixed array of its components on one Env, and the bus between them.
+// A node: a list of components on one Env, and the bus between them.
 //
 // Invariants:
 // 1. Outside events (start, message, timer, completion) go to one component; then the local events
-//    that it posted are drained, in order, each to every component in the order raft, membership,
-//    partitioning, store, coordinator, sync, until none is left.
+//    that it posted are drained, in order, each to every component in the order of the list,
+//    until none is left. The list is raft, membership, partitioning, store, coordinator, sync, and
+//    then NodeConfig::components.
 // 2. A frame that is corrupt, of an unknown kind, or refused by its component changes no state and
 //    is published as MessageRejected.
+// 3. Each component has a channel of its own, from 1 to kChannelMax, and not Channel::client.
+//    Otherwise the node halts when it starts, and names the channel.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/options.hpp"
+#include "protocols/node/component.hpp"
 
 namespace rejoin {
+
+class ClusterStateMachine;
+class Store;
+namespace raft {
+class Consensus;
+}  // namespace raft
+
+// The kernel counts traffic for this many channels.
+inline constexpr unsigned kChannelMax = 15;
+
+// What a component is made from. The references outlive the component.
+struct NodeParts {
+  NodeId node;
+  Env& machine;  // the component wraps it in a SubEnv with its own channel
+  NodeBus& bus;
+  const ClusterStateMachine& cluster;
+  raft::Consensus& consensus;
+  Store& store;
+};
+using ComponentFactory = std::function<std::unique_ptr<Component>(const NodeParts&)>;
 
 struct NodeConfig {
   NodeId node;
@@ -24,6 +49,8 @@ struct NodeConfig {
   NodeOptions options;
   WireFormat reads = kFirstFormat;     // the newest that this software reads and speaks
   std::shared_ptr<Commons> commons{};  // with the other nodes of a simulation; may be null
+  // Made anew at each start. A channel needs no enumerator: write `Channel{9}`.
+  std::vector<ComponentFactory> components{};
 };
 
 class Node final : public Process {
