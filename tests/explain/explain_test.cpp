@@ -167,8 +167,8 @@ TEST_CASE("a failure may need no fault, and a file may not fail") {
 
 TEST_CASE("a write that was not synced is lost in the crash") {
   const Json it = explained({"why-not-synced", "--weathers", "0", "--without", "crash"});
-  check_says(it["chain"], {"node-3 stores write client-1/2", "node-3 crashes",
-                           "before it was safe on its disk"});
+  check_says(it["chain"],
+             {"node-3 stores write client-1/2", "node-3 crashes", "before it was durable"});
   CHECK(it["twin"]["without"].get<Labels>() == Labels{"crash"});
 }
 

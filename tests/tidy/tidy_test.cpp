@@ -96,6 +96,9 @@ void check_includes(const Source& source, std::vector<std::string>& complaints) 
     std::smatch match;
     if (!std::regex_search(source.lines[n], match, include)) continue;
     const std::string to = house_folder(match[1].str());
+    if (to == "protocols" && is_below(source.path, "sim/run/observers")) {
+      complaints.push_back(source.path + ": an observer learns of protocols only through System");
+    }
     if (to == from) continue;
     const auto allowed = kMayInclude.find(from);
     if (allowed == kMayInclude.end() || !allowed->second.contains(to)) {

@@ -7,7 +7,7 @@
 // 2. A mutant is a Variation, so it stays within what the file allows.
 // 3. A run that failed has no mutants: they would mostly show the same failure again.
 //
-// Not here: what features are (sim/run/observers/phase_watch.hpp), and who runs what (campaign.hpp).
+// Not here: what features are (sim/run/observers/sightings.hpp), and who runs what (campaign.hpp).
 #pragma once
 
 #include <cstdint>
