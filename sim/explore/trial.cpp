@@ -20,8 +20,8 @@ enum class Question : std::uint8_t { run_seed, run_schedule, draw, portrait, run
 struct TrialTask {
   Question question{};
   std::uint64_t seed = 0;
-  Bytes schedule;
-  Signature signature;
+  Bytes schedule{};
+  Signature signature{};
   Bytes variation{};
   REJOIN_FIELDS(question, seed, schedule, signature, variation)
 };
@@ -235,10 +235,10 @@ Trial trial_of(std::uint64_t seed, const Workers::Death& death) {
   out.seed = seed;
   out.verdict = Verdict::fail;
   if (death.hung) {
-    out.says = "the run hung, and was ended";
+    out.says = "the run hung and was killed";
     out.signatures.push_back({.what = "hang", .role = {}, .shape = {}});
   } else {
-    out.says = "the process that ran it died: " + death.ending;
+    out.says = "the worker process died: " + death.ending;
     out.signatures.push_back(crash_signature(readable(death.last_words), death.ending));
   }
   std::string words = readable(death.last_words);
@@ -248,32 +248,20 @@ Trial trial_of(std::uint64_t seed, const Workers::Death& death) {
 }
 
 Bytes task_of_seed(std::uint64_t seed) {
-  return encode(
-      TrialTask{.question = Question::run_seed, .seed = seed, .schedule = {}, .signature = {}});
+  return encode(TrialTask{.question = Question::run_seed, .seed = seed});
 }
 Bytes task_of_schedule(const Schedule& schedule) {
-  return encode(TrialTask{.question = Question::run_schedule,
-                          .seed = 0,
-                          .schedule = encode_schedule(schedule),
-                          .signature = {}});
+  return encode(
+      TrialTask{.question = Question::run_schedule, .schedule = encode_schedule(schedule)});
 }
 Bytes task_of_draw(std::uint64_t seed, const Bytes& variation) {
-  return encode(TrialTask{.question = Question::draw,
-                          .seed = seed,
-                          .schedule = {},
-                          .signature = {},
-                          .variation = variation});
+  return encode(TrialTask{.question = Question::draw, .seed = seed, .variation = variation});
 }
 Bytes task_of_guided(std::uint64_t seed, const Bytes& variation) {
-  return encode(TrialTask{.question = Question::run_guided,
-                          .seed = seed,
-                          .schedule = {},
-                          .signature = {},
-                          .variation = variation});
+  return encode(TrialTask{.question = Question::run_guided, .seed = seed, .variation = variation});
 }
 Bytes task_of_portrait(const Schedule& schedule, const Signature& signature) {
   return encode(TrialTask{.question = Question::portrait,
-                          .seed = 0,
                           .schedule = encode_schedule(schedule),
                           .signature = signature});
 }
@@ -308,7 +296,7 @@ std::optional<Workers::Answer> ask(Workers& workers, Bytes task) {
 tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed,
                                          const Bytes& variation) {
   const std::optional<Workers::Answer> answer = ask(workers, task_of_draw(seed, variation));
-  if (!answer) return tl::unexpected(NoSchedule{.why = "no process can be made"});
+  if (!answer) return tl::unexpected(NoSchedule{.why = "cannot start a worker process"});
   if (answer->death) {
     return tl::unexpected(
         NoSchedule{.why = trial_of(seed, *answer->death).broke.front(), .died = true});

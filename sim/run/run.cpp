@@ -2,15 +2,12 @@
 
 #include <algorithm>
 #include <memory>
-#include <optional>
 
 #include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
-#include "sim/kernel/network/network.hpp"
 #include "sim/run/observers/activity.hpp"
-#include "sim/run/observers/coverage.hpp"
 #include "sim/run/observers/event_recorder.hpp"
-#include "sim/run/observers/phase_watch.hpp"
+#include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
@@ -45,37 +42,22 @@ RunRecord describe_run(const Schedule& schedule) {
   return record;
 }
 
-std::string_view phase_of(const World& world) {
-  if (world.leader().is_none()) return "electing";
-  const auto any = [&world](auto is) {
-    return std::any_of(world.nodes().begin(), world.nodes().end(),
-                       [&is](const auto& item) { return is(item.second); });
-  };
-  if (any([](const ShadowNode& node) { return node.up && !node.repairing.empty(); })) {
-    return "repairing";
-  }
-  if (any([](const ShadowNode& node) { return node.up && !node.member; })) return "joining";
-  if (any([](const ShadowNode& node) { return !node.up && node.member; })) return "member down";
-  return "steady";
-}
-
-// One run: facts flow from the kernel to the judges (whose world is the shadow of the cluster), to
-// the recorder and to the timeline, which acts on the kernel.
-class Runner final : public KernelListener, public TimelineListener {
+// One run. Facts flow from the kernel to the checkers, which keep the shadow state, then to the
+// observers, and then to the timeline, which acts on the kernel.
+class Runner final : public KernelListener {
  public:
   Runner(const Schedule& schedule, const RunOptions& options)
       : schedule_(schedule),
         system_(system_of(schedule)),
         options_(options),
         record_(describe_run(schedule)),
+        judges_(system_->shape(), invariants_to_check(schedule), schedule.check_params),
+        view_{.schedule = schedule, .kernel = kernel_, .world = judges_.world()},
+        activity_(view_, record_),
         events_(options.events == nullptr
                     ? nullptr
-                    : std::make_unique<EventRecorder>(*options.events, options.trace)),
-        coverage_(options.reached == nullptr ? std::nullopt
-                                             : std::optional<Coverage>(std::in_place, schedule)),
-        watch_(options.sightings == nullptr
-                   ? nullptr
-                   : std::make_unique<PhaseWatch>(schedule, options.guides, *options.sightings)),
+                    : std::make_unique<EventRecorder>(view_, *options.events, options.messages)),
+        recorder_(view_, options, record_, events_.get()),
         kernel_({.seed = schedule.seed,
                  .fifo = schedule.fifo,
                  .network = schedule.network,
@@ -83,20 +65,11 @@ class Runner final : public KernelListener, public TimelineListener {
                  .host = schedule.host,
                  .disk = schedule.disk,
                  .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr},
-                *this, trace()),
-        judges_(system_->shape(), invariants_to_check(schedule), schedule.check_params),
-        recorder_(schedule, judges_.world(), record_,
-                  {.events = events_.get(),
-                   .unexplained = options.unexplained,
-                   .verdict_only = options.verdict_only &&
-                                   (!options.expectations || schedule.expect.metrics.empty())}),
-        timeline_(schedule, kernel_, judges_.world(), *this),
-        last_phase_(schedule, kernel_, judges_.world(), timeline_),
-        activity_(schedule, record_) {
+                *this, add_observers()),
+        timeline_(schedule, kernel_, judges_.world(), observers_),
+        last_phase_(schedule, kernel_, judges_.world(), timeline_) {
+    observers_.add(last_phase_);
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
-    if (events_ != nullptr) {
-      events_->attach(kernel_, judges_.world(), schedule.cluster.clients);
-    }
   }
   ~Runner() override {
     if (options_.dispatch != nullptr) *options_.dispatch = {};
@@ -105,6 +78,7 @@ class Runner final : public KernelListener, public TimelineListener {
   Runner& operator=(const Runner&) = delete;
 
   RunRecord run() {
+    observers_.notify(&RunObserver::on_start, view_);
     if (options_.weather != nullptr) kernel_.change_weather(*options_.weather);
     build_cluster(kernel_, *system_, schedule_,
                   options_.dispatch == nullptr ? nullptr : &options_.dispatch->under_way);
@@ -122,39 +96,28 @@ class Runner final : public KernelListener, public TimelineListener {
     recorder_.before_fact(at, source, told);
     // The history that is kept is the one that is judged.
     const Fact& fact = judges_.on_fact(at, event, source, told);
-    if (events_ != nullptr) events_->after_fact(at, source, fact);
-    recorder_.on_fact(at, source, fact);
-    if (coverage_) coverage_->watch(at, source, fact, judges_.world());
-    if (watch_) watch_->watch(at, source, fact, judges_.world());
-    last_phase_.on_fact(source, fact);
-    activity_.on_fact(at, fact);
+    observers_.after_fact(at, source, fact);
     timeline_.on_fact(at, source, fact);
   }
   void on_control(std::uint64_t id) override { timeline_.on_control(id); }
-  void on_fired(std::size_t step) override {
-    if (options_.phases != nullptr) phase_ = phase_of(judges_.world());
-    const Step& fired = schedule_.timeline[step];
-    if (const auto* inject = watch_ ? std::get_if<action::Inject>(&fired.action) : nullptr) {
-      watch_->before_strike(*inject, {schedule_, kernel_, judges_.world(), fired.label});
-    }
-    recorder_.on_step_fired(step, kernel_.now());
-  }
-  void on_completed(std::size_t step) override { recorder_.on_step_completed(step, kernel_.now()); }
-  void on_expired(std::size_t step) override { recorder_.on_step_expired(step, kernel_.now()); }
-  void on_injected(std::size_t step, const std::string& says, const Injection& injection) override {
-    recorder_.on_step_injected(step, says, injection);
-    const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
-    activity_.on_injected(kernel_.now(), inject, injection);
-    if (injection.touched == 0) return;
-    if (watch_) watch_->after_strike(inject, kernel_.now());
-    if (options_.phases != nullptr) ++(*options_.phases)[inject.fault][std::string(phase_)];
-  }
 
  private:
-  [[nodiscard]] TraceSink* trace() {
-    const bool is_traced = events_ != nullptr || options_.trace != nullptr;
-    if (watch_ && watch_->wants_messages() && !is_traced) return watch_.get();
-    return events_ != nullptr && options_.messages ? events_.get() : options_.trace;
+  // Returns the trace that they need from the kernel, which does not exist yet.
+  TraceSink* add_observers() {
+    if (options_.trace != nullptr) observers_.add_trace(*options_.trace);
+    observers_.add(activity_);  // First, because its on_end completes the record.
+    if (events_) observers_.add(*events_);
+    observers_.add(recorder_);
+    if (options_.phases || options_.reached || options_.sightings) {
+      phases_ = std::make_unique<PhaseTracker>(view_, options_);
+      if (options_.sightings && options_.guides) {
+        features_ = feature_observer(view_, *phases_, *options_.sightings);
+        observers_.add(*features_);
+      }
+      observers_.add(*phases_);
+    }
+    for (RunObserver* each : options_.observers) observers_.add(*each);
+    return observers_.trace();
   }
 
   [[nodiscard]] bool clients_are_up() const {
@@ -216,25 +179,11 @@ class Runner final : public KernelListener, public TimelineListener {
     judges_.at_end(kernel_.now(), kernel_.events(),
                    {.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); },
                     .rebalance_delay = schedule_.node.partitioning.rebalance_delay});
-    for (std::size_t step = 0; step < schedule_.timeline.size(); ++step) {
-      recorder_.on_step_did(step, timeline_.done_by(step));
-    }
-    recorder_.finish(kernel_);
-    // What reads before it writes was told of later than it began.
-    const auto is_earlier = [](const Operation& a, const Operation& b) {
-      return a.invoked < b.invoked;
-    };
-    if (!std::ranges::is_sorted(record_.history, is_earlier))
-      std::ranges::stable_sort(record_.history, is_earlier);
-    if (coverage_) *options_.reached = coverage_->finish(kernel_.traffic());
-    if (watch_) watch_->finish(kernel_);
-    if (events_ != nullptr) events_->finish(kernel_.now());
+    recorder_.finish(timeline_);
     record_.violations = judges_.violations();
     // That a program failed explains what came after it.
-    if (std::any_of(record_.violations.begin(), record_.violations.end(),
-                    [](const Violation& each) { return each.invariant == "programs-behave"; })) {
-      std::stable_sort(record_.violations.begin(), record_.violations.end(),
-                       [](const Violation& a, const Violation& b) { return a.at < b.at; });
+    if (std::ranges::count(record_.violations, "programs-behave", &Violation::invariant) != 0) {
+      std::ranges::stable_sort(record_.violations, {}, &Violation::at);
     }
     record_.judged = judges_.judged();
     record_.unjudged = judges_.unjudged();
@@ -242,7 +191,7 @@ class Runner final : public KernelListener, public TimelineListener {
     record_.virtual_end = kernel_.now();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
-    activity_.withdraw_excuses_of_nemesis();
+    observers_.notify(&RunObserver::on_end, record_);
   }
 
   // What the first of them waits for, and how much of the schedule was played without it: an edit
@@ -265,25 +214,28 @@ class Runner final : public KernelListener, public TimelineListener {
   }
 
   [[nodiscard]] static std::string_view why_unfired(const Trigger& trigger) {
-    if (std::holds_alternative<trigger::When>(trigger)) return "what it waits for did not happen";
-    if (std::holds_alternative<trigger::Quiet>(trigger)) return "it was never quiet for that long";
-    return "what comes before it did not end";
+    if (std::holds_alternative<trigger::When>(trigger))
+      return "its `when` condition never occurred";
+    if (std::holds_alternative<trigger::Quiet>(trigger))
+      return "the cluster was never quiet for that long";
+    return "the previous step did not complete";
   }
 
   const Schedule& schedule_;
   const std::unique_ptr<System> system_;
   const RunOptions& options_;
   RunRecord record_;
-  std::unique_ptr<EventRecorder> events_;  // null: nobody wants them
-  std::optional<Coverage> coverage_;       // none: nobody asks
-  std::unique_ptr<PhaseWatch> watch_;      // null: likewise
-  Kernel kernel_;
   Judges judges_;
+  const RunView view_;
+  Activity activity_;
+  std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;
+  std::unique_ptr<PhaseTracker> phases_;   // likewise
+  std::unique_ptr<RunObserver> features_;  // likewise
+  Observers observers_;
+  Kernel kernel_;
   Timeline timeline_;
   LastPhase last_phase_;
-  Activity activity_;
-  std::string_view phase_;  // in which the step that strikes fired
 };
 
 }  // namespace

@@ -19,6 +19,7 @@ namespace rejoin::sim {
 
 struct WrongRead;  // sim/run/observers/why.hpp
 
+class RunObserver;  // sim/run/observers/observer.hpp
 struct Reached;
 struct Sightings;
 
@@ -28,34 +29,29 @@ struct Dispatch {
   const Kernel* kernel = nullptr;  // of the run; null when none is alive
 };
 
+// No pointer is owned, and each may be null. `trace` and the fields from `events` to `guides` are
+// shorthands for built-in observers.
 struct RunOptions {
-  bool expectations = true;      // judge `expect`; off for --no-expect, where every violation fails
-  TraceSink* trace = nullptr;    // not owned; may be null
-  Dispatch* dispatch = nullptr;  // likewise
-  // Other luck from some event on. The schedule stays: its steps, operations and the draws of
-  // faults for their targets. May be null.
+  bool expectations = true;  // check `expect`; if false, every violation fails the run
+  TraceSink* trace = nullptr;
+  Dispatch* dispatch = nullptr;
+  // Reseeds the run from some event on. Steps, operations and the targets of faults stay the same.
   const FreshWeather* weather = nullptr;
-  // Where pictures of the run are to find what they need; null: nothing is recorded for them. It
-  // changes nothing of the run.
-  RunEvents* events = nullptr;
-  // False: `events` get no messages, facts and ghosts, which take most of the time to record.
-  bool messages = true;
-  // Where stale reads are listed that have no `why` in the record, because only a replay tells it:
-  // see `explain` in sim/run/observers/why.hpp. Null: nobody will ask.
+  RunEvents* events = nullptr;  // receives what diagrams of the run show
+  bool messages = true;  // if false, `events` gets no messages, facts or ghosts, which are slow
+  // Receives the stale reads whose `why` needs a replay: see `explain` in observers/why.hpp.
   std::vector<WrongRead>* unexplained = nullptr;
-  // Where faults that touched something are counted, by fault and by the phase of the cluster in
-  // which they struck: `electing` (no leader), `repairing`, `joining`, `member down`, `steady`, the
-  // first of them that holds. May be null.
+  // Counts the faults that touched something, by fault and by the first phase of the cluster that
+  // applies: `electing` (no leader), `repairing`, `joining`, `member down`, `steady`.
   std::map<std::string, std::map<std::string, std::uint64_t>>* phases = nullptr;
-  // Where it is told what the run came through (sim/run/observers/coverage.hpp). May be null.
-  Reached* reached = nullptr;
-  // Where it is told in which phases faults met their victims (sim/run/observers/sightings.hpp); with
-  // `guides`, also what guided search needs. May be null.
-  Sightings* sightings = nullptr;
-  bool guides = false;
-  // True: the record may lack what no verdict depends on: the nodes and words of its table, reads,
-  // history, log and metrics. A search asks so, and replays what fails.
+  Reached* reached = nullptr;      // see observers/coverage.hpp
+  Sightings* sightings = nullptr;  // see observers/sightings.hpp
+  bool guides = false;             // `sightings` also gets the feedback for guided search
+  // If true, the record may lack whatever no verdict depends on: the nodes and text of its table,
+  // reads, history, log and metrics. A search sets this, and replays the runs that fail.
   bool verdict_only = false;
+  // Called after the built-in observers, in this order. None of them is null.
+  std::vector<RunObserver*> observers{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

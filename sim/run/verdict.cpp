@@ -8,6 +8,7 @@
 #include "model/system.hpp"
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/systems/system.hpp"
 
@@ -69,33 +70,11 @@ void check_violations(const Schedule& schedule, RunRecord& record) {
   }
 }
 
-// `loss did nothing (steps rain and drizzle)`, of faults that were asked for and might as well not
-// have been.
-std::vector<std::string> idle_faults(const RunRecord& record) {
-  std::map<std::string, std::vector<std::string>> labels;  // by what is to be said of them
-  for (const FaultRecord& fault : record.faults) {
-    if (fault.may_miss || (fault.touched != 0 && fault.did != 0)) continue;
-    labels[fault.fault + (fault.touched == 0 ? " touched nothing" : " did nothing")].push_back(
-        fault.label);
-  }
-  std::vector<std::string> out;
-  for (const auto& [says, of] : labels) {
-    std::string list;
-    for (std::size_t i = 0; i < of.size(); ++i) {
-      list += (i == 0 ? "" : i + 1 == of.size() ? " and " : ", ") + of[i];
-    }
-    out.push_back(says + (of.size() == 1 ? " (step " : " (steps ") + list + ")");
-  }
-  return out;
-}
-
-// What proves nothing: invariants that never judged, faults that touched or did nothing. Where the
-// file allows for that, so does who asks for no expectations: it is no failure that is expected.
+// The reasons why a pass would prove nothing, except for those that `expect.vacuous` allows.
 std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& record) {
   std::vector<std::string> out;
   const auto allowed = [&](const std::string& name) {
-    const std::vector<std::string>& names = schedule.expect.vacuous;
-    return std::find(names.begin(), names.end(), name) != names.end();
+    return std::ranges::count(schedule.expect.vacuous, name) != 0;
   };
   if (std::string never = never_served(record.served); !never.empty()) {
     out.push_back(std::move(never));
@@ -106,11 +85,17 @@ std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& reco
     const bool never = judged == record.judged.end() || judged->second == 0;
     if (!never || allowed(name)) continue;
     const auto why = record.unjudged.find(name);
-    const bool told = why != record.unjudged.end() && !why->second.empty();
-    out.push_back(name + " never judged" + (told ? " (" + why->second + ")" : ""));
+    const bool has_reason = why != record.unjudged.end() && !why->second.empty();
+    out.push_back(name + " had nothing to check" + (has_reason ? " (" + why->second + ")" : ""));
   }
-  for (const std::string& idle : idle_faults(record)) {
-    if (!allowed(idle.substr(0, idle.find(' ')))) out.push_back(idle);
+  std::map<std::string, std::vector<std::string>> idle;  // labels of steps, by reason
+  for (const FaultRecord& fault : record.faults) {
+    if (fault.may_miss || (fault.touched != 0 && fault.did != 0) || allowed(fault.fault)) continue;
+    const char* const reason = fault.touched == 0 ? " found nothing to act on" : " had no effect";
+    idle[fault.fault + reason].push_back(fault.label);
+  }
+  for (const auto& [reason, labels] : idle) {
+    out.push_back(reason + (labels.size() == 1 ? " (step " : " (steps ") + list_text(labels) + ")");
   }
   if (record.judged.empty() && schedule.expect.metrics.empty()) {
     out.push_back("no invariant was checked");
@@ -118,15 +103,11 @@ std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& reco
   return out;
 }
 
-std::string join(const std::vector<std::string>& items) {
+std::string join(const std::vector<std::string>& items, const char* separator = ", ") {
   std::string out;
-  for (const std::string& item : items) out += (out.empty() ? "" : ", ") + item;
+  for (const std::string& item : items) out += (out.empty() ? "" : separator) + item;
   return out;
 }
-
-}  // namespace
-
-namespace {
 
 bool reads(const Schedule& schedule) {
   return std::any_of(schedule.timeline.begin(), schedule.timeline.end(), [](const Step& step) {
@@ -137,36 +118,15 @@ bool reads(const Schedule& schedule) {
   });
 }
 
-}  // namespace
-
-std::vector<std::string> invariants_to_check(const Schedule& schedule) {
-  std::set<std::string> names(schedule.check.begin(), schedule.check.end());
-  const auto system = system_of(schedule);
-  if (schedule.limits.promises) {
-    for (const Promise& promise : system->promises()) {
-      if (promise.unmet.empty()) names.insert(promise.invariant);
-    }
-  } else {
-    std::erase_if(names, [](const std::string& name) { return Invariants::find(name)->liveness; });
-  }
-  if (!names.empty() && reads(schedule)) names.emplace("answers-name-their-writes");
-  for (std::string& name : system->always_checked()) names.insert(std::move(name));
-  return {names.begin(), names.end()};
-}
-
-namespace {
-
-// What broke and would be promised, were it not for a condition: that is why it broke.
-void warn_of_conditions(const Schedule& schedule, RunRecord& record) {
-  for (const Promise& promise : system_of(schedule)->promises()) {
-    const bool broke = std::any_of(
-        record.violations.begin(), record.violations.end(),
-        [&](const Violation& violation) { return violation.invariant == promise.invariant; });
-    if (!broke || promise.unmet.empty()) continue;
-    std::string takes;
-    for (const std::string& each : promise.unmet) takes += (takes.empty() ? "" : "; ") + each;
-    record.warnings.push_back(promise.mechanism + " promises " + promise.invariant +
-                              " under a condition that this run does not meet: " + takes);
+// An unmet condition of a guarantee explains why its invariant was violated.
+void warn_of_conditions(const System& system, RunRecord& record) {
+  for (const Promise& promise : system.promises()) {
+    if (promise.unmet.empty()) continue;
+    if (std::ranges::count(record.violations, promise.invariant, &Violation::invariant) == 0)
+      continue;
+    record.warnings.push_back(
+        promise.mechanism + " guarantees " + promise.invariant +
+        " only under a condition that this run does not meet: " + join(promise.unmet, "; "));
   }
 }
 
@@ -200,6 +160,21 @@ void blame_failed_program(RunRecord& record) {
 
 }  // namespace
 
+std::vector<std::string> invariants_to_check(const Schedule& schedule) {
+  std::set<std::string> names(schedule.check.begin(), schedule.check.end());
+  const auto system = system_of(schedule);
+  if (schedule.limits.promises) {
+    for (const Promise& promise : system->promises()) {
+      if (promise.unmet.empty()) names.insert(promise.invariant);
+    }
+  } else {
+    std::erase_if(names, [](const std::string& name) { return Invariants::find(name)->liveness; });
+  }
+  if (!names.empty() && reads(schedule)) names.emplace("answers-name-their-writes");
+  for (std::string& name : system->always_checked()) names.insert(std::move(name));
+  return {names.begin(), names.end()};
+}
+
 const Violation* input_error_of(const RunRecord& record) {
   const auto found = std::ranges::find(record.violations, kInputError, &Violation::code);
   return found == record.violations.end() ? nullptr : &*found;
@@ -212,9 +187,10 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
     check_metrics(schedule, record);
     check_steps(schedule, record);
   }
-  const std::vector<std::string> idle = system_of(schedule)->doubts();
+  const std::unique_ptr<System> system = system_of(schedule);
+  const std::vector<std::string> idle = system->doubts();
   record.warnings.insert(record.warnings.end(), idle.begin(), idle.end());
-  warn_of_conditions(schedule, record);
+  warn_of_conditions(*system, record);
   std::set<std::string> broken;
   for (const Violation& violation : record.violations) {
     if (!violation.expected) broken.insert(violation.invariant);
@@ -223,7 +199,7 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
   if (end != End::settled) {
     record.verdict = Verdict::unbounded;
     record.verdict_says =
-        "the run did not end within its bound of " +
+        "the run did not end within its limit of " +
         (end == End::out_of_time
              ? to_text(schedule.limits.virtual_time) + " (limits.virtual-time)"
              : std::to_string(schedule.limits.events) + " events (limits.events)");
@@ -236,7 +212,7 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
     record.verdict_says = record.unmet.front();
   } else if (!empty.empty() && !schedule.expect.nothing) {
     record.verdict = Verdict::vacuous;
-    record.verdict_says = "proves nothing: " + join(empty);
+    record.verdict_says = "inconclusive: " + join(empty);
   } else {
     record.verdict = Verdict::pass;
     record.verdict_says = record.violations.empty()

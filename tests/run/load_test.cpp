@@ -235,13 +235,13 @@ TEST_CASE("load: numbers that make no workload are told") {
   };
   CHECK(problem([](auto&) {}).empty());
   CHECK(problem([](auto& load) { load.lasts = 1s; }) ==
-        "a workload has either `operations` or `for`");
+        "a workload needs either `operations` or `for`, but not both");
   CHECK(problem([](auto& load) { load.mix.erase(OperationKind::read); }) ==
-        "the shares of `mix` are 100% together, not 50%");
+        "the shares of `mix` must add up to 100%, not 50%");
   CHECK(problem([](auto& load) { load.mix[OperationKind::configure] = {}; }) ==
-        "`set` is no operation of a workload");
+        "a workload cannot contain `set` operations");
   CHECK(problem([](auto& load) { load.value_size = {.min = 2, .max = 1}; }) ==
-        "`value-size` is the wrong way round: write the smaller size first");
+        "`value-size` is reversed: write the smaller size first");
   const auto endless = [](auto& load) {
     load.operations.reset();
     load.lasts = 1s;
@@ -255,11 +255,11 @@ TEST_CASE("load: numbers that make no workload are told") {
           endless(load);
           load.rate_per_hour = 3'600;
           load.think = {1ms, 1s};
-        }) == "`rate` is of an open loop and `think` of a closed one: one of them");
+        }) == "use either `rate` (an open loop) or `think` (a closed loop), not both");
   CHECK(problem([](auto& load) {
           load.keep = {{.client = ClientId(1), .first = 3, .last = 4},
                        {.client = ClientId(1), .first = 4, .last = 5}};
-        }).starts_with("`keep` is ranges"));
+        }).starts_with("`keep` must list"));
 }
 
 }  // namespace rejoin::sim::load_test

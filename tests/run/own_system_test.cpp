@@ -182,7 +182,7 @@ TEST_CASE("a page makes up no message that was never sent: what messages carry i
 TEST_CASE("a refused write is no write: a value that comes of it was never written") {
   const RunRecord record = run_of("refuses", "linearizable");
   CHECK(record.violations.empty());
-  CHECK(record.verdict_says == "proves nothing: no write was acknowledged");
+  CHECK(record.verdict_says == "inconclusive: no write was acknowledged");
   CHECK(record.history.front().result == ResultKind::unavailable);
   CHECK(record.metrics.at("acknowledged_writes") == 0);
 }
@@ -211,24 +211,24 @@ TEST_CASE("what a system cannot do or does not show is refused before the run") 
   CHECK(complaint(none + "check: [membership-agrees]\n") ==
         "membership-agrees judges what test-store does not show");
   CHECK(complaint("timeline: [{ label: w, when: { removed: node-1 }, write: key-1 }]\n") ==
-        "step w waits for what only the built-in node shows");
+        "step w waits for an event that only the built-in node reports");
   CHECK(complaint("timeline: [{ label: s, set: { mode: fast } }]\n") ==
-        "test-store knows no configure");
+        "test-store does not support configure");
   CHECK(complaint("timeline: [{ label: d, write: key-1 }, { label: e, delete: key-1 }]\n") ==
-        "test-store knows no delete");
+        "test-store does not support delete");
   CHECK(complaint("timeline: [{ label: w, write: { key: key-1, level: all } }]\n") ==
-        "levels are those of the built-in node");
+        "only the built-in node has consistency levels");
   CHECK(complaint(none + "check: [writes-follow-reads]\n") ==
-        "writes-follow-reads judges reads that return several values, and test-store answers with "
+        "writes-follow-reads checks reads that return several values, but test-store returns only "
         "one");
   CHECK(complaint("timeline: [{ label: c, crash: member }]\n") ==
-        "members and owners are those of the built-in node");
+        "only the built-in node has members and owners");
   CHECK(complaint("timeline: [{ label: m, move: node-1 }]\n") == "move is for the built-in node");
   CHECK(complaint("timeline: [{ label: m, restart: { target: node-1, wipe: data } }]\n") ==
-        "only the built-in node's files are told apart as consensus and data");
+        "only the built-in node separates consensus files from data files");
   CHECK(complaint("client: { tries: 3 }\n" + none) ==
-        "client.tries asks clients to try again, and test-store does not say that it recognises a "
-        "request that comes again");
+        "client.tries makes clients retry, but test-store does not declare that it detects "
+        "duplicate requests");
 }
 
 TEST_CASE("a nemesis draws nothing that the system has no place for" *

@@ -82,7 +82,7 @@ TEST_CASE("a step whose fact never comes is reported, not waited for until the e
   CHECK(record.verdict == Verdict::fail);
   REQUIRE_FALSE(record.unmet.empty());
   CHECK(record.unmet.front() ==
-        "step T2 never fired: what it waits for did not happen; 1 of 5 steps were applied");
+        "step T2 never fired: its `when` condition never occurred; 1 of 5 steps were applied");
 }
 
 TEST_CASE("a pass in which an invariant never judged is vacuous") {
@@ -92,8 +92,10 @@ TEST_CASE("a pass in which an invariant never judged is vacuous") {
   RunRecord record = run(schedule);
   CHECK(record.verdict == Verdict::vacuous);
   CHECK(record.verdict_says ==
-        "proves nothing: no-stale-read never judged (no read that promises freshness was of a key "
-        "with an acknowledged write), no-stale-read-after-repair never judged (no node answered "
+        "inconclusive: no-stale-read had nothing to check (no read that promises freshness was of "
+        "a key "
+        "with an acknowledged write), no-stale-read-after-repair had nothing to check (no node "
+        "answered "
         "reads of a partition that it had reported repaired)");
   schedule.expect.vacuous = {"no-stale-read", "no-stale-read-after-repair"};
   record = run(schedule);

@@ -62,7 +62,7 @@ TEST_CASE("a node that stops by itself has halted, and a node that is killed has
   const RunRecord failed = play(timeline("io-error"));
   REQUIRE(row(failed, "halted") != nullptr);
   CHECK(fired_at(failed, "halted") >= MonotonicTime(5s));
-  CHECK(row(failed, "halted")->what == "node-2 has stopped by itself");
+  CHECK(row(failed, "halted")->what == "node-2 has halted");
   CHECK(row(play(timeline("crash")), "halted") == nullptr);
 }
 
@@ -108,7 +108,7 @@ TEST_CASE("a node that finds its disk corrupt says so") {
             step("rot", at(5s), rot), step("cycle", trigger::Next{}, inject("restart", NodeId(2))),
             step("found", when(What::storage_corrupt, NodeId(2)), action::Wait{})});
   CHECK(fired_at(record, "found") >= MonotonicTime(5s));
-  CHECK(row(record, "found")->what == "node-2 finds its disk corrupt");
+  CHECK(row(record, "found")->what == "node-2 detects disk corruption");
 }
 
 TEST_CASE("a gate opens on the node that comes back, and a hook runs") {
@@ -121,7 +121,7 @@ TEST_CASE("a gate opens on the node that comes back, and a hook runs") {
   };
   const RunRecord gate = comes_back(when(What::gate_opened, NodeId(3)));
   CHECK(fired_at(gate, "seen") > fired_at(gate, "back"));
-  CHECK(row(gate, "seen")->what == "node-3 opens a gate");
+  CHECK(row(gate, "seen")->what == "node-3 lifts a read fence");
   const RunRecord hook = comes_back(when(What::hook_fired));
   CHECK(fired_at(hook, "seen") > fired_at(hook, "back"));
   CHECK(row(hook, "seen")->what == "a hook has run on some node");
@@ -150,7 +150,7 @@ TEST_CASE("a node is upgraded when it starts with other software, and not when i
                                  step("restart", at(5s), inject("restart", NodeId(2))),
                                  step("upgrade", at(10s), inject("upgrade", NodeId(2)))});
   CHECK(fired_at(record, "upgraded") == MonotonicTime(10s));
-  CHECK(row(record, "upgraded")->what == "node-2 runs other software");
+  CHECK(row(record, "upgraded")->what == "node-2 runs a different version");
 }
 
 TEST_CASE("a step can wait for one node to lead, and only that node fires it") {

@@ -93,9 +93,9 @@ TEST_CASE("a key that returns for want of a tombstone is not blamed on the confl
     const RunRecord record =
         explained(schedule_of("sync: read-repair\ntombstones: " + rule + "\n" + kMissedDelete));
     check_why(record, "all",
-              {"node-1 had applied the delete but " + words, "nothing there opposed",
+              {"node-1 had applied the delete but " + words, "could not override",
                "node-3 was down from 2.000s", "the delete never reached it"});
-    check_why(record, "again", {words, "nothing opposed the value of 0.000s", "a repair"});
+    check_why(record, "again", {words, "so it accepted the value of 0.000s", "a repair"});
   }
 }
 
@@ -285,8 +285,8 @@ TEST_CASE("a node that was asked and does not own the key is told with the owner
     if (!read.stale) continue;
     ++wrong;
     CHECK(read.why.find("; node-4 does not own partition-") != std::string::npos);
-    CHECK(read.why.find(" (node-1, node-2 and node-3 do), so nobody keeps a copy up to date "
-                        "there") != std::string::npos);
+    CHECK(read.why.find(" (node-1, node-2 and node-3 do), so its copy is not kept up to date") !=
+          std::string::npos);
   }
   CHECK(wrong == 14);
 }

@@ -27,11 +27,12 @@ bool expects_failures(const Expectation& expect) {
 
 }  // namespace
 
-void Activity::on_injected(MonotonicTime at, const action::Inject& inject,
+void Activity::on_injected(const Step& step, const std::string& /*says*/,
                            const Injection& injection) {
+  const auto& inject = std::get<action::Inject>(step.action);
   if (injection.touched != 0) {
     Disturbances& faults = inject.may_miss ? drawn_ : scripted_;
-    faults.last = at;
+    faults.last = kernel_.now();
     if (injection.end) ++faults.in_force;
     return;
   }
@@ -40,7 +41,7 @@ void Activity::on_injected(MonotonicTime at, const action::Inject& inject,
   if (inject.may_miss && !is_conditional) ++record_.missed[inject.fault];
 }
 
-void Activity::absorb(MonotonicTime at, const Fact& fact) {
+void Activity::after_fact(MonotonicTime at, const FactSource& /*source*/, const Fact& fact) {
   if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
     count(returned->operation);
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
@@ -85,12 +86,12 @@ void Activity::note_served(const std::string& kind, const Outcomes& outcomes, Ex
   if (outcomes.succeeded != 0 || !is_excused) record_.served[kind] = outcomes.succeeded;
 }
 
-void Activity::withdraw_excuses_of_nemesis() {
+void Activity::on_end(const RunRecord& /*record*/) {
   note_served("writes", writes_, Excuse::nemesis);
   note_served("reads", reads_, Excuse::nemesis);
   const std::string never = never_served(record_.served);
   if (record_.verdict != Verdict::pass || never.empty() || schedule_.expect.nothing) return;
-  record_.warnings.push_back(never + ", perhaps because of the faults of the nemesis");
+  record_.warnings.push_back(never + ", possibly because of faults that the nemesis injected");
 }
 
 void Activity::finish() {

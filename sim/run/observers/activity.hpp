@@ -11,28 +11,25 @@
 #include <optional>
 #include <string>
 
-#include "model/facts.hpp"
-#include "model/run_record.hpp"
-#include "model/schedule.hpp"
-#include "sim/faults/fault.hpp"
+#include "sim/run/observers/observer.hpp"
 
 namespace rejoin::sim {
 
-class Activity {
+class Activity final : public RunObserver {
  public:
-  Activity(const Schedule& schedule, RunRecord& record) : schedule_(schedule), record_(record) {}
+  Activity(const RunView& run, RunRecord& record)
+      : schedule_(run.schedule), kernel_(run.kernel), record_(record) {}
 
-  void on_fact(MonotonicTime at, const Fact& fact) {
-    if (is_any<fact::OperationReturned, fact::OperationAbandoned, fact::FaultEnded,
-               fact::LeadingShown>(fact)) {
-      absorb(at, fact);
-    }
+  [[nodiscard]] FactSet interests() const override {
+    return fact_set<fact::OperationReturned, fact::OperationAbandoned, fact::FaultEnded,
+                    fact::LeadingShown>();
   }
-  void on_injected(MonotonicTime at, const action::Inject& inject, const Injection& injection);
-  // Sets RunRecord::served, and warns of faults that waited for a leader that was never shown.
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
+  void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
+  // Before the verdict: sets RunRecord::served, and warns of faults that never found a leader.
   void finish();
-  // After the verdict: adds to RunRecord::served what only the nemesis had excused.
-  void withdraw_excuses_of_nemesis();
+  // Adds to RunRecord::served what only the nemesis had excused.
+  void on_end(const RunRecord& record) override;
 
  private:
   enum class Excuse : std::uint8_t { none, nemesis, scenario };
@@ -46,12 +43,12 @@ class Activity {
     [[nodiscard]] bool disturbed(const Operation& operation) const;
   };
 
-  void absorb(MonotonicTime at, const Fact& fact);
   void count(const Operation& operation);
   [[nodiscard]] Excuse excuse_of(const Operation& failed) const;
   void note_served(const std::string& kind, const Outcomes& outcomes, Excuse up_to);
 
   const Schedule& schedule_;
+  const Kernel& kernel_;
   RunRecord& record_;
   Outcomes writes_;
   Outcomes reads_;

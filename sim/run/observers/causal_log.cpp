@@ -4,21 +4,12 @@
 #include <utility>
 #include <variant>
 
-#include "protocols/coordinator/messages.hpp"
-
 #include "model/node_map.hpp"
 #include "sim/run/metrics/stale_copies.hpp"
-#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 
 namespace {
-
-template <class M>
-std::optional<M> message_in(MessageKind kind, ByteView frame) {
-  const std::optional<Frame> decoded = kind == M::kind ? decode_frame(frame) : std::nullopt;
-  return decoded && decoded->kind == M::kind ? decode<M>(decoded->body) : std::nullopt;
-}
 
 template <class K, class V>
 const V& entry_or(const std::map<K, V>& map, const K& key, const V* fallback) {
@@ -36,7 +27,10 @@ void set_span(std::vector<Span>& spans, bool holds, MonotonicTime at) {
 }  // namespace
 
 CausalLog::CausalLog(const Schedule& schedule, Scope scope)
-    : options_(schedule.node), scope_(std::move(scope)), world_(system_of(schedule)->shape()) {
+    : options_(schedule.node),
+      scope_(std::move(scope)),
+      system_(system_of(schedule)),
+      world_(system_->shape()) {
   for (const auto& [id, node] : world_.nodes()) {
     set_span(nodes_[id].down, true, {});
     set_span(nodes_[id].outside, !node.member, {});
@@ -85,10 +79,11 @@ CausalLog::Transfer* CausalLog::transfer(RequestId write, Address from, Address 
 
 void CausalLog::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
                         ByteView frame, const Tag& tag) {
-  if (const auto sent = message_in<ReplicaWrite>(tag.kind, frame)) {
-    if (!writes_.contains(sent->id)) return;
+  const std::optional<OperationMessage> sent = system_->interpret(tag.kind, frame);
+  if (!sent) return;
+  if (sent->kind == OperationMessage::write && writes_.contains(sent->id)) {
     Write& write = writes_.at(sent->id);
-    tagged_[tag.identity] = sent->id;
+    tagged_[{tag.kind, tag.identity}] = sent->id;
     write.owners = sent->owners;
     if (write.version < sent->version) {
       write.version = sent->version;
@@ -96,40 +91,40 @@ void CausalLog::on_send(MonotonicTime at, std::uint64_t event, Address from, Add
     }
     write.transfers.push_back(
         {.from = node_at(from), .to = node_at(to), .attempt = tag.attempt, .sent = {at, event}});
-  } else if (const auto reply = message_in<ReplicaWriteReply>(tag.kind, frame)) {
-    Transfer* const asked = transfer(reply->id, to, from, reply->attempt);
-    if (asked != nullptr && !reply->accepted) asked->fate = Transfer::Fate::declined;
-  } else if (const auto answer = message_in<ClientReply>(tag.kind, frame)) {
-    if (!reads_.contains(answer->id)) return;
-    Quorum& quorum = reads_.at(answer->id).quorums[node_at(from)];
-    quorum.decided = quorum.decided || quorum.attempt == answer->attempt;
-  } else if (tag.kind == ReplicaRepair::kind && hearing_ != nullptr) {
+  } else if (sent->kind == OperationMessage::write_reply) {
+    Transfer* const asked = transfer(sent->id, to, from, sent->attempt);
+    if (asked != nullptr && !sent->accepted) asked->fate = Transfer::Fate::declined;
+  } else if (sent->kind == OperationMessage::answer && reads_.contains(sent->id)) {
+    Quorum& quorum = reads_.at(sent->id).quorums[node_at(from)];
+    quorum.decided = quorum.decided || quorum.attempt == sent->attempt;
+  } else if (sent->kind == OperationMessage::read_repair && hearing_ != nullptr) {
     hearing_->decided = true;  // Blocking read repair delays the answer.
   }
 }
 
 void CausalLog::on_event(const TraceEvent& event) {
   hearing_ = nullptr;
-  if (event.kind != EventKind::deliver || is_client(event.host) || world_.is_fixed()) return;
+  if (event.kind != EventKind::deliver || is_client(event.host)) return;
+  const std::optional<OperationMessage> got = system_->interpret(event.message, event.payload);
+  if (!got) return;
   const Instant now{event.at, event.event};
-  if (const auto write = message_in<ReplicaWrite>(event.message, event.payload)) {
-    Transfer* const sent = transfer(write->id, event.from, event.host, write->attempt);
+  if (got->kind == OperationMessage::write) {
+    Transfer* const sent = transfer(got->id, event.from, event.host, got->attempt);
     if (sent == nullptr) return;
     sent->fate = Transfer::Fate::arrived;
     sent->ended = now;
-  } else if (const auto reply = message_in<ReplicaReadReply>(event.message, event.payload)) {
-    if (!reply->accepted || !reads_.contains(reply->id)) return;
-    Quorum& quorum = reads_.at(reply->id).quorums[node_at(event.host)];
-    if (quorum.decided || quorum.attempt != reply->attempt) return;
-    quorum.heard.insert(reply->replica);
+  } else if (got->kind == OperationMessage::read_reply) {
+    if (!got->accepted || !reads_.contains(got->id)) return;
+    Quorum& quorum = reads_.at(got->id).quorums[node_at(event.host)];
+    if (quorum.decided || quorum.attempt != got->attempt) return;
+    quorum.heard.insert(got->replica);
     hearing_ = &quorum;
-  } else if (const auto read = message_in<ReplicaRead>(event.message, event.payload)) {
-    note_look(read->id, node_at(event.host), now, read->attempt);
-  } else if (const auto request = message_in<ClientRequest>(event.message, event.payload)) {
-    if (!reads_.contains(request->id)) return;
-    note_look(request->id, node_at(event.host), now, request->attempt);
-    Quorum& quorum = reads_.at(request->id).quorums[node_at(event.host)];
-    if (quorum.attempt < request->attempt) quorum = {.attempt = request->attempt, .heard = {}};
+  } else if (got->kind == OperationMessage::read) {
+    note_look(got->id, node_at(event.host), now, got->attempt);
+  } else if (got->kind == OperationMessage::request && reads_.contains(got->id)) {
+    note_look(got->id, node_at(event.host), now, got->attempt);
+    Quorum& quorum = reads_.at(got->id).quorums[node_at(event.host)];
+    if (quorum.attempt < got->attempt) quorum = {.attempt = got->attempt, .heard = {}};
   }
 }
 
@@ -155,8 +150,9 @@ void CausalLog::on_mishap(MonotonicTime at, std::uint64_t event, Address from, A
 
 CausalLog::Transfer* CausalLog::end_transfer(Instant now, Address from, Address to,
                                              const Tag& tag) {
-  if (tag.kind != ReplicaWrite::kind || !tagged_.contains(tag.identity)) return nullptr;
-  Transfer* const lost = transfer(tagged_.at(tag.identity), from, to, tag.attempt);
+  const auto write = tagged_.find({tag.kind, tag.identity});
+  if (write == tagged_.end()) return nullptr;
+  Transfer* const lost = transfer(write->second, from, to, tag.attempt);
   if (lost == nullptr || lost->fate != Transfer::Fate::under_way) return nullptr;
   lost->fate = Transfer::Fate::lost;
   lost->ended = now;

@@ -4,7 +4,7 @@
 // Invariants:
 // 1. Nothing is inferred: each entry is a message, a fact, or a change of the shadow state.
 // 2. Every list is in the order of the run.
-// 3. Only the messages of the built-in node are interpreted.
+// 3. Messages appear only if the system can interpret them (System::interpret).
 //
 // Not here: the analysis and its sentences (why.hpp).
 #pragma once
@@ -12,9 +12,11 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "model/facts.hpp"
@@ -22,6 +24,7 @@
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/observers/why.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 
@@ -94,6 +97,7 @@ class CausalLog : public TraceSink {
     Instant returned;
   };
 
+  // The schedule must outlive the run that is logged.
   CausalLog(const Schedule& schedule, Scope scope);
 
   [[nodiscard]] const NodeOptions& options() const { return options_; }
@@ -130,15 +134,16 @@ class CausalLog : public TraceSink {
 
   NodeOptions options_;
   Scope scope_;
+  std::shared_ptr<const System> system_;
   World world_;
   std::deque<Noted> facts_;
   std::map<Key, Copies> copies_;
   std::map<RequestId, Write> writes_;
   std::map<RequestId, Read> reads_;
   std::map<NodeId, Node> nodes_;
-  std::map<std::uint64_t, RequestId> tagged_;  // writes by Tag::identity
-  std::uint64_t view_ = 0;                     // World::view when membership was last noted
-  Quorum* hearing_ = nullptr;                  // the one that gets an answer in this event
+  std::map<std::pair<MessageKind, std::uint64_t>, RequestId> tagged_;  // writes by their Tag
+  std::uint64_t view_ = 0;     // World::view when membership was last noted
+  Quorum* hearing_ = nullptr;  // the one that gets an answer in this event
   Copies no_copies_;
   Write no_write_;
   Read no_read_;

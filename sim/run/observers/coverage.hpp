@@ -1,95 +1,98 @@
-// What a run came through: phases of protocols, pairs of them, branches of recovery, and kinds of
-// messages. A campaign of which no seed came through something has not tried it, however many
-// seeds passed.
-//
-// Invariants:
-// 1. It watches, and changes nothing of the run.
-// 2. What this schedule has no place for is not among what it could have come through.
+// Coverage: the protocol situations that a run reached, and the kinds of message that it sent. A
+// search that never reached a situation has not tested it, however many seeds passed.
 #pragma once
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "model/facts.hpp"
 #include "model/records/campaign_record.hpp"
 #include "model/schedule.hpp"
-#include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
 
 namespace rejoin::sim {
 
-// By name, how often; 0: it could have been, and was not.
+// Counts by name. Whatever the schedule cannot reach has no entry.
 struct Reached {
   std::map<std::string, std::uint64_t> phases{};    // `read during a repair`
   std::map<std::string, std::uint64_t> messages{};  // by kind: 1, or 0
 };
 
-// Of the sums of many runs, what is 0. Of messages only those that no scenario is without: of
-// consensus and membership, and not their answers.
+// The entries that are 0 in the sum of many runs. It lists only those messages that every scenario
+// can send: the requests of consensus and membership.
 [[nodiscard]] std::vector<Unreached> unreached(const Reached& reached);
 
-class Coverage {
- public:
-  enum Phase : std::uint8_t {
-    leader_replaced,
-    entry_taken_back,
-    log_compacted,
-    snapshot_installed,
-    started_from_snapshot,
-    crash_while_compacting,
-    member_removed,
-    member_returned,
-    leader_lost_at_new_map,
-    repair_completed,
-    repair_failed,
-    read_during_repair,
-    write_during_repair,
-    crash_during_repair,
-    leader_lost_during_repair,
-    disk_lost_during_repair,
-    nobody_up,
-    write_lost_by_crash,
-    hint_stored,
-    hint_delivered,
-    tombstone_collected,
-    concurrent_writes,
-    kPhases,
-  };
-
-  explicit Coverage(const Schedule& schedule) : schedule_(schedule) {}
-  // After the world has absorbed the fact.
-  void watch(MonotonicTime at, const FactSource& source, const Fact& fact, const World& world);
-  [[nodiscard]] Reached finish(const Traffic& traffic) const;
-
- private:
-  struct Node {
-    bool up = false;
-    bool leads = false;
-    bool has_log = false;     // more than what the founders or a snapshot gave it
-    bool compacted = false;   // its log, ever
-    bool compacting = false;  // until the next sync
-    MonotonicTime map{};      // when it applied the last one, as the leader
-    std::set<PartitionId> repairing{};
-  };
-
-  void count(Phase phase) { ++counts_[phase]; }
-  void on_consensus(MonotonicTime at, Node& node, const Fact& fact);
-  void on_repair(Node& node, const Fact& fact);
-  void on_data(const Node& node, const Fact& fact);
-  void on_stop(MonotonicTime at, NodeId id, Node& node, const World& world);
-  void on_leader_lost(MonotonicTime at, Node& node);
-  void on_read(const Operation& read, const World& world);
-  [[nodiscard]] bool any_repairs() const;
-
-  const Schedule& schedule_;
-  std::array<std::uint64_t, kPhases> counts_{};
-  std::map<NodeId, Node> nodes_;
-  bool led_ = false;  // somebody has
+// What a schedule must have for a milestone to be reachable.
+enum MilestoneNeed : std::uint8_t {
+  kNeedsBuiltin = 1,
+  kNeedsCrashes = 2,  // a fault kills or restarts a node
+  kNeedsRepairs = 4,
+  kNeedsHints = 8,
+  kNeedsCollection = 16,
+  kNeedsSiblings = 32,
 };
+
+// A situation that the phase tracker counts.
+struct MilestoneSpec {
+  std::string_view name;  // a key in JSON
+  unsigned needs;
+  std::string_view how;           // a scenario reaches it
+  std::string_view message = {};  // that is only sent there
+};
+inline constexpr MilestoneSpec kMilestones[] = {
+    {"leader replaced by another", kNeedsBuiltin, "a fault with `target: leader`"},
+    {"entry taken back", kNeedsBuiltin, "`isolate: leader` while settings are `set`"},
+    {"log compacted", kNeedsBuiltin, "`raft.snapshot-entries: 4`, and steps that `set`"},
+    {"snapshot sent to a server that lagged", kNeedsBuiltin,
+     "`raft: { snapshot-entries: 4, trailing-entries: 0 }`, and steps that `set` while a node is "
+     "away",
+     "InstallSnapshot"},
+    {"start from a compacted log", kNeedsCrashes | kNeedsBuiltin,
+     "`raft.snapshot-entries: 4`, steps that `set`, and a crash after them"},
+    {"crash while a log is compacted", kNeedsCrashes | kNeedsBuiltin,
+     "`raft.snapshot-entries: 1`, slow disks, and crashes while settings are `set`"},
+    {"member removed", kNeedsBuiltin, "a node that fails `membership.failures` health checks"},
+    {"member back after its removal", kNeedsBuiltin,
+     "a node that fails `membership.failures` health checks, and time for it to rejoin"},
+    {"leader lost at a new map", kNeedsBuiltin,
+     "a nemesis with `{ fault: crash, target: leader, when: { rebalanced: any } }`"},
+    {"repair completed", kNeedsRepairs, "a node that returns, and time to repair it"},
+    {"repair failed", kNeedsRepairs,
+     "faults that last longer than `fetch.timeout` while a node returns"},
+    {"read during a repair", kNeedsRepairs,
+     "reads while a node returns; `network.latency-by-purpose.repair` makes repairs slow"},
+    {"write during a repair", kNeedsRepairs,
+     "writes while a node returns; `network.latency-by-purpose.repair` makes repairs slow"},
+    {"crash during a repair", kNeedsCrashes | kNeedsRepairs,
+     "a nemesis with `{ fault: crash, when: { repair-started: any } }`"},
+    {"leader lost during a repair", kNeedsRepairs,
+     "a nemesis with `{ fault: crash, target: leader, when: { repair-started: any } }`"},
+    {"disk lost during another node's repair", kNeedsCrashes | kNeedsRepairs,
+     "`restart: { target: node-2, wipe: true }` when another node has just returned"},
+    {"no node up", kNeedsCrashes, "`crash: { target: nodes }`, in a nemesis of `mode: outages`"},
+    {"unsynced write lost by a crash", kNeedsCrashes | kNeedsBuiltin,
+     "slow disks, and crashes while clients write"},
+    {"hint stored", kNeedsHints, "an owner cut off while clients write"},
+    {"hint delivered", kNeedsHints, "an owner cut off while clients write, and time after it"},
+    {"tombstone collected", kNeedsCollection,
+     "deletes, and a run longer than the delay of `tombstones`"},
+    {"siblings", kNeedsSiblings, "several clients that write the same keys"},
+};
+
+// An index into kMilestones. An unknown name does not compile.
+struct Milestone {
+  consteval Milestone(const char* name) {
+    while (kMilestones[index].name != name) ++index;
+  }
+  std::size_t index = 0;
+};
+using MilestoneCounts = std::array<std::uint64_t, std::size(kMilestones)>;
+
+[[nodiscard]] Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
+                                  const Traffic& traffic);
 
 }  // namespace rejoin::sim

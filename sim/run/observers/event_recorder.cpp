@@ -22,25 +22,8 @@ constexpr std::size_t kRequestsMax = 1'000'000;
 
 bool is_routine(const Fact& fact) {
   if (const auto* health = std::get_if<fact::HealthChecked>(&fact)) return health->healthy;
-  return std::holds_alternative<fact::SyncRequested>(fact) ||
-         std::holds_alternative<fact::SyncCompleted>(fact) ||
-         std::holds_alternative<fact::StoreDurable>(fact) ||
-         std::holds_alternative<fact::HintsDurable>(fact) ||
-         std::holds_alternative<fact::RecordWritten>(fact) ||
-         std::holds_alternative<fact::CommandApplied>(fact) ||
-         std::holds_alternative<fact::EntryAppended>(fact) ||
-         std::holds_alternative<fact::EntryApplied>(fact) ||
-         std::holds_alternative<fact::Committed>(fact) ||
-         std::holds_alternative<fact::OperationInvoked>(fact) ||
-         std::holds_alternative<fact::OperationReturned>(fact);
-}
-
-// Told by syncs of a disk alone; what they make durable, the spans of replicas say.
-bool is_noise(const Fact& fact) {
-  return std::holds_alternative<fact::SyncRequested>(fact) ||
-         std::holds_alternative<fact::SyncCompleted>(fact) ||
-         std::holds_alternative<fact::StoreDurable>(fact) ||
-         std::holds_alternative<fact::HintsDurable>(fact);
+  return is_any<fact::RecordWritten, fact::CommandApplied, fact::EntryAppended, fact::EntryApplied,
+                fact::Committed, fact::OperationInvoked, fact::OperationReturned>(fact);
 }
 
 constexpr std::string_view kKeyField = "key: \"";
@@ -78,9 +61,12 @@ std::uint32_t Interner::of(std::string_view text) {
   return number;
 }
 
-EventRecorder::EventRecorder(RunEvents& events, TraceSink* next)
+EventRecorder::EventRecorder(const RunView& run, RunEvents& events, bool messages)
     : events_(events),
-      next_(next),
+      messages_(messages),
+      kernel_(run.kernel),
+      world_(run.world),
+      times_(run.world),
       kinds_(events.kinds),
       keys_(events.keys),
       strings_(events.strings),
@@ -92,22 +78,16 @@ EventRecorder::EventRecorder(RunEvents& events, TraceSink* next)
         DropReason::queue_full, DropReason::reset}) {
     events_.fates.emplace_back(to_name(reason));
   }
-}
-
-void EventRecorder::attach(const Kernel& kernel, const World& world, std::uint32_t clients) {
-  kernel_ = &kernel;
-  world_ = &world;
-  times_.emplace(world);
   const auto add = [this](Address address, std::string name) {
     hosts_[address] = static_cast<std::uint32_t>(events_.hosts.size());
     events_.hosts.push_back(std::move(name));
   };
-  for (const auto& [id, node] : world.nodes()) add(Address(id.value), to_name(id));
+  for (const auto& [id, node] : world_.nodes()) add(Address(id.value), to_name(id));
   events_.nodes = static_cast<std::uint32_t>(events_.hosts.size());
-  for (std::uint32_t c = 1; c <= clients; ++c) {
+  events_.clients = run.schedule.cluster.clients;
+  for (std::uint32_t c = 1; c <= events_.clients; ++c) {
     add(client_address(ClientId(c)), to_name(ClientId(c)));
   }
-  events_.clients = clients;
 }
 
 // A node that has moved is the same host; a twin is another one.
@@ -115,9 +95,9 @@ std::uint32_t EventRecorder::host_of(Address address) {
   const auto known = hosts_.find(address);
   if (known != hosts_.end()) return known->second;
   std::string name = to_name(address);
-  for (const auto& [id, node] : world_->nodes()) {
-    if (kernel_->address_of(id) == address) return hosts_[address] = id.value - 1;
-    const std::vector<Address> twins = kernel_->twins_of(id);
+  for (const auto& [id, node] : world_.nodes()) {
+    if (kernel_.address_of(id) == address) return hosts_[address] = id.value - 1;
+    const std::vector<Address> twins = kernel_.twins_of(id);
     if (std::find(twins.begin(), twins.end(), address) != twins.end()) {
       name = "twin of " + to_name(id);
     }
@@ -129,7 +109,7 @@ std::uint32_t EventRecorder::host_of(Address address) {
 
 std::uint32_t EventRecorder::host_of(const FactSource& source) {
   if (source.twin) {
-    const std::vector<Address> twins = kernel_->twins_of(source.node);
+    const std::vector<Address> twins = kernel_.twins_of(source.node);
     if (!twins.empty()) return host_of(twins.front());
   }
   if (!source.node.is_none()) return source.node.value - 1;
@@ -185,7 +165,6 @@ std::string message_name(ByteView frame, const Tag& tag) {
 
 void EventRecorder::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
                             ByteView frame, const Tag& tag) {
-  if (next_ != nullptr) next_->on_send(at, event, from, to, frame, tag);
   if (from == to) return;  // no network carries it
   const std::string text = describe_frame(frame);
   RunEvents::Message message{.sent = at,
@@ -212,7 +191,6 @@ void EventRecorder::on_send(MonotonicTime at, std::uint64_t event, Address from,
 }
 
 void EventRecorder::on_event(const TraceEvent& event) {
-  if (next_ != nullptr) next_->on_event(event);
   if (event.kind != EventKind::deliver) return;
   const auto link = under_way_.find({event.from, event.host});
   if (link == under_way_.end()) return;
@@ -244,9 +222,8 @@ EventRecorder::UnderWay* EventRecorder::find_tagged(const Link& link, const Tag&
   return found == known->second.end() ? nullptr : &*found;
 }
 
-void EventRecorder::on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to,
+void EventRecorder::on_drop(MonotonicTime /*at*/, std::uint64_t /*event*/, Address from, Address to,
                             const Tag& tag, DropReason reason) {
-  if (next_ != nullptr) next_->on_drop(at, event, from, to, tag, reason);
   const UnderWay* const lost = find_tagged({from, to}, tag);
   if (lost == nullptr) return;
   const std::uint64_t serial = lost->serial;
@@ -257,9 +234,8 @@ void EventRecorder::on_drop(MonotonicTime at, std::uint64_t event, Address from,
                 [serial](const UnderWay& each) { return each.serial == serial; });
 }
 
-void EventRecorder::on_mishap(MonotonicTime at, std::uint64_t event, Address from, Address to,
+void EventRecorder::on_mishap(MonotonicTime at, std::uint64_t /*event*/, Address from, Address to,
                               const Tag& tag, Mishap mishap) {
-  if (next_ != nullptr) next_->on_mishap(at, event, from, to, tag, mishap);
   UnderWay* const found = find_tagged({from, to}, tag);
   if (found == nullptr) return;
   if (mishap == Mishap::corrupted) found->corrupted = true;
@@ -279,13 +255,13 @@ void EventRecorder::on_mishap(MonotonicTime at, std::uint64_t event, Address fro
 
 void EventRecorder::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                             const Fact& fact) {
-  if (next_ != nullptr) next_->on_fact(at, event, source, fact);
-  if (is_noise(fact)) {
+  // The spans of replicas already show what these make durable.
+  if (is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HintsDurable>(
+          fact)) {
     ++events_.hidden.facts;
     return;
   }
-  const bool fault = std::holds_alternative<fact::FaultInjected>(fact) ||
-                     std::holds_alternative<fact::FaultEnded>(fact);
+  const bool fault = is_any<fact::FaultInjected, fact::FaultEnded>(fact);
   if (fault && (marks_.empty() || marks_.back() != at)) marks_.push_back(at);
   const std::string text = describe(fact);
   const std::string_view key = field(text, kKeyField, "\"");
@@ -297,10 +273,6 @@ void EventRecorder::on_fact(MonotonicTime at, std::uint64_t event, const FactSou
                            .key = key.empty() ? RunEvents::kNone : keys_.of(key),
                            .routine = is_routine(fact)});
   if (events_.facts.size() >= 2 * kFactsMax) thin_above(2 * kMessagesMax, kFactsMax);
-}
-
-void EventRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
-  times_->on_fact(at, source, fact);
 }
 
 void EventRecorder::thin_above(std::size_t messages, std::size_t facts) {
@@ -325,10 +297,10 @@ void EventRecorder::on_stale(const Operation& read, const Operation& missed,
 void EventRecorder::add_ghost(NodeId lacks, const Operation& write) {
   if (sent_ == 0) return;  // messages are not recorded, so none can be missed
   // What the messages of another system carry, only that system knows.
-  if (lacks.is_none() || lacks == write.served_by || world_->is_fixed()) return;
+  if (lacks.is_none() || lacks == write.served_by || world_.is_fixed()) return;
   const std::uint32_t to = lacks.value - 1;
   const std::uint32_t key = keys_.of(write.key);
-  if (!haunted_.emplace(std::pair(to, write.id), true).second) return;
+  if (!haunted_.emplace(to, write.id).second) return;
   const auto carried = carried_.find({to, key});
   if (carried != carried_.end() && carried->second >= write.invoked) return;
   const auto unseen = carried_unseen_.find(to);
@@ -350,7 +322,7 @@ std::string EventRecorder::why_never(NodeId lacks, const Operation& write) const
   const std::string out = "no message with " + write.key + " was sent to " + to_name(lacks) +
                           " after " + to_name(write.id) + " began; at its acknowledgement " +
                           to_name(lacks) + " was ";
-  const auto& spans = times_->spans()[lacks.value - 1];
+  const auto& spans = times_.spans()[lacks.value - 1];
   const MonotonicTime acknowledged = write.returned.value_or(write.invoked);
   const auto during =
       std::find_if(spans.rbegin(), spans.rend(),
@@ -361,24 +333,20 @@ std::string EventRecorder::why_never(NodeId lacks, const Operation& write) const
   return out + (state == NodeState::evicted ? "not a member" : "up");
 }
 
-void EventRecorder::add_ghosts() {
-  for (const auto& [key, history] : world_->keys()) {
-    for (const auto& [id, node] : world_->nodes()) {
-      if (world_->copy_of(id, key) == Copy::current) continue;
-      for (const Operation* write : world_->newest_acknowledged(history)) add_ghost(id, *write);
+void EventRecorder::on_end(const RunRecord& record) {
+  for (const auto& [key, history] : world_.keys()) {
+    for (const auto& [id, node] : world_.nodes()) {
+      if (world_.copy_of(id, key) == Copy::current) continue;
+      for (const Operation* write : world_.newest_acknowledged(history)) add_ghost(id, *write);
     }
   }
-}
-
-void EventRecorder::finish(MonotonicTime end) {
-  add_ghosts();
   std::stable_sort(
       events_.ghosts.begin(), events_.ghosts.end(),
       [](const RunEvents::Ghost& a, const RunEvents::Ghost& b) { return a.at < b.at; });
-  times_->finish(end);
-  events_.spans = times_->spans();
-  events_.hidden.spans += times_->joined();
-  events_.stores = std::move(times_->stores());
+  times_.finish(record.virtual_end);
+  events_.spans = times_.spans();
+  events_.hidden.spans += times_.joined();
+  events_.stores = std::move(times_.stores());
   if (events_.messages.size() > kMessagesMax || events_.facts.size() > kFactsMax) {
     thin_above(kMessagesMax, kFactsMax);
   }

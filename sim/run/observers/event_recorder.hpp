@@ -17,16 +17,14 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "model/records/run_events.hpp"
-#include "model/run_record.hpp"
-#include "sim/invariants/world.hpp"
-#include "sim/kernel/kernel.hpp"
+#include "sim/run/observers/observer.hpp"
 #include "sim/run/observers/replica_times.hpp"
 
 namespace rejoin::sim {
@@ -42,24 +40,24 @@ class Interner {
   std::map<std::string, std::uint32_t, std::less<>> index_;
 };
 
-class EventRecorder final : public TraceSink {
+class EventRecorder final : public RunObserver {
  public:
   static constexpr std::size_t kMessagesMax = 200'000;
   static constexpr std::size_t kFactsMax = 200'000;
   static constexpr std::size_t kGhostsMax = 2'000;
 
-  // `next` is told everything, too; it may be null.
-  EventRecorder(RunEvents& events, TraceSink* next);
+  // `messages` false: records no messages, facts or ghosts.
+  EventRecorder(const RunView& run, RunEvents& events, bool messages);
 
-  // Before the first event. Neither is owned.
-  void attach(const Kernel& kernel, const World& world, std::uint32_t clients);
-  // After the world has absorbed the fact.
-  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact);
   // A read that returned was stale.
   void on_stale(const Operation& read, const Operation& missed, const std::string& why);
-  // Once, when the run has ended.
-  void finish(MonotonicTime end);
 
+  [[nodiscard]] FactSet interests() const override { return ~FactSet(); }
+  [[nodiscard]] bool wants_trace() const override { return messages_; }
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override {
+    times_.on_fact(at, source, fact);
+  }
+  void on_end(const RunRecord& record) override;
   void on_event(const TraceEvent& event) override;
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& fact) override;
@@ -87,16 +85,15 @@ class EventRecorder final : public TraceSink {
   [[nodiscard]] UnderWay* find_tagged(const Link& link, const Tag& tag);
   [[nodiscard]] std::uint32_t key_in(std::string_view text);
   void note_carried(std::uint32_t to, const Tag& tag, std::string_view text, MonotonicTime at);
-  void add_ghosts();
   void add_ghost(NodeId lacks, const Operation& write);
   [[nodiscard]] std::string why_never(NodeId lacks, const Operation& write) const;
   void thin_above(std::size_t messages, std::size_t facts);
 
   RunEvents& events_;
-  TraceSink* next_;
-  const Kernel* kernel_ = nullptr;
-  const World* world_ = nullptr;
-  std::optional<ReplicaTimes> times_;
+  const bool messages_;
+  const Kernel& kernel_;
+  const World& world_;
+  ReplicaTimes times_;
   Interner kinds_;
   Interner keys_;
   Interner strings_;
@@ -108,7 +105,7 @@ class EventRecorder final : public TraceSink {
   // that do not show all that they carry.
   std::map<std::pair<std::uint32_t, std::uint32_t>, MonotonicTime> carried_;
   std::map<std::uint32_t, MonotonicTime> carried_unseen_;
-  std::map<std::pair<std::uint32_t, RequestId>, bool> haunted_;  // host and write: has its ghost
+  std::set<std::pair<std::uint32_t, RequestId>> haunted_;  // host and write: has its ghost
   std::vector<MonotonicTime> marks_;
   std::uint64_t sent_ = 0;
 };

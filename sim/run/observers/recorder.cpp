@@ -9,6 +9,7 @@
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/why.hpp"
 #include "sim/run/timeline/step_words.hpp"
+#include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {
 
@@ -31,20 +32,22 @@ bool may_start_nodes(const Step& step) {
 
 }  // namespace
 
-Recorder::Recorder(const Schedule& schedule, const World& world, RunRecord& record,
-                   const Wanted& wanted)
-    : schedule_(schedule),
-      world_(world),
+Recorder::Recorder(const RunView& run, const RunOptions& options, RunRecord& record,
+                   EventRecorder* events)
+    : schedule_(run.schedule),
+      kernel_(run.kernel),
+      world_(run.world),
       record_(record),
-      events_(wanted.events),
-      unexplained_(wanted.unexplained),
-      verdict_only_(wanted.verdict_only),
+      events_(events),
+      unexplained_(options.unexplained),
+      verdict_only_(options.verdict_only &&
+                    (!options.expectations || schedule_.expect.metrics.empty())),
       keeps_history_(!verdict_only_),
-      stale_time_(world),
-      convergence_(schedule),
-      fewest_copies_(world) {
+      stale_time_(world_),
+      convergence_(schedule_),
+      fewest_copies_(world_) {
   std::size_t operations = 0;
-  for (const Step& step : schedule.timeline) {
+  for (const Step& step : schedule_.timeline) {
     const auto* operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr) operations += operate->keys.size() + operate->settings.size();
     if (operate != nullptr && operate->kind == OperationKind::read) read_steps_.insert(step.label);
@@ -55,28 +58,28 @@ Recorder::Recorder(const Schedule& schedule, const World& world, RunRecord& reco
 
 // ---- The table -----------------------------------------------------------------------------
 
-void Recorder::on_step_fired(std::size_t step, MonotonicTime at) {
+void Recorder::on_fired(const Step& step) {
   take_late_rows();
-  row_of_step_[step] = record_.transitions.size();
+  const MonotonicTime at = kernel_.now();
+  row_of_step_[index_of(step)] = record_.transitions.size();
   record_.transitions.push_back({.at = at,
                                  .completed = at,
-                                 .label = schedule_.timeline[step].label,
-                                 .what = verdict_only_ ? "" : words_of(schedule_.timeline[step]),
+                                 .label = step.label,
+                                 .what = verdict_only_ ? "" : words_of(step),
                                  .nodes = {}});
 }
 
-void Recorder::on_step_completed(std::size_t step, MonotonicTime at) {
-  const std::size_t row = row_of_step_.at(step);
-  record_.transitions[row].completed = at;
-  if (verdict_only_) return;
-  const Step& what = schedule_.timeline[step];
-  complete_row(row, changes_data(what), may_start_nodes(what));
+void Recorder::on_completed(const Step& step) {
+  const std::size_t row = row_of_step_.at(index_of(step));
+  record_.transitions[row].completed = kernel_.now();
+  if (!verdict_only_) complete_row(row, changes_data(step), may_start_nodes(step));
 }
 
-void Recorder::on_step_expired(std::size_t step, MonotonicTime at) {
+void Recorder::on_expired(const Step& step) {
   if (verdict_only_) return;
   take_late_rows();
-  const Transition& began = record_.transitions[row_of_step_.at(step)];
+  const MonotonicTime at = kernel_.now();
+  const Transition& began = record_.transitions[row_of_step_.at(index_of(step))];
   record_.transitions.push_back({.at = at,
                                  .completed = at,
                                  .label = end_label(began.label),
@@ -102,37 +105,36 @@ void Recorder::close_rows(MonotonicTime at, const FactSource& source, const Fact
   if (at > rows_due_ || (!by_step && !source.twin && !source.node.is_none())) take_late_rows();
 }
 
-void Recorder::on_step_injected(std::size_t step, const std::string& says,
-                                const Injection& injection) {
-  const Step& what = schedule_.timeline[step];
-  const auto& inject = std::get<action::Inject>(what.action);
+void Recorder::on_injected(const Step& step, const std::string& says, const Injection& injection) {
+  const auto& inject = std::get<action::Inject>(step.action);
   const FaultSpec& spec = *Faults::find(inject.fault);
-  record_.transitions[row_of_step_.at(step)].what = says;
-  fault_of_step_[step] = record_.faults.size();
+  record_.transitions[row_of_step_.at(index_of(step))].what = says;
+  fault_of_step_[index_of(step)] = record_.faults.size();
   // Of what is done in a moment, what it touched is all that it did.
   const bool momentary = spec.does.empty() || (injection.touched != 0 && injection.is_momentary());
-  record_.faults.push_back({.label = what.label,
+  record_.faults.push_back({.label = step.label,
                             .fault = inject.fault,
                             .may_miss = inject.may_miss,
                             .touched = injection.touched,
                             .unit = std::string(spec.touches),
                             .of = std::string(momentary ? spec.touches : spec.does)});
   if (injection.touched != 0) ++record_.injected[inject.fault];
-  if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(what);
+  if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(step);
   // A fault that may miss makes no entry by missing.
   if (injection.touched != 0 || inject.may_miss) return;
   record_.injected.try_emplace(inject.fault, 0);
-  record_.warnings.push_back(what.label + ": " + says + ": the fault touched nothing");
+  record_.warnings.push_back(step.label + ": " + says + ": the fault found nothing to act on");
 }
 
-void Recorder::on_step_did(std::size_t step, std::uint64_t did) {
-  const auto found = fault_of_step_.find(step);
-  if (found == fault_of_step_.end()) return;
-  FaultRecord& fault = record_.faults[found->second];
-  fault.did = did;
-  if (fault.touched == 0 || did != 0 || fault.may_miss) return;
-  record_.warnings.push_back(fault.label + ": " + record_.transitions[row_of_step_.at(step)].what +
-                             ": the fault did nothing");
+void Recorder::add_effects(const Timeline& timeline) {
+  for (const auto& [step, index] : fault_of_step_) {
+    FaultRecord& fault = record_.faults[index];
+    fault.did = timeline.done_by(step);
+    if (fault.touched == 0 || fault.did != 0 || fault.may_miss) continue;
+    record_.warnings.push_back(fault.label + ": " +
+                               record_.transitions[row_of_step_.at(step)].what +
+                               ": the fault had no effect");
+  }
 }
 
 // What clients were answered: known when the run has ended, for an answer may never come.
@@ -222,7 +224,16 @@ void Recorder::keep_history(const Fact& fact) {
   }
 }
 
-void Recorder::follow(MonotonicTime at, const FactSource& source, const Fact& fact) {
+FactSet Recorder::interests() const {
+  constexpr FactSet kOperations = fact_set<fact::OperationInvoked, fact::OperationReturned>();
+  if (verdict_only_) return keeps_history_ ? kOperations : FactSet();
+  return ~fact_set<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable,
+                   fact::HealthChecked, fact::EntryAppended, fact::Committed, fact::EntryApplied>();
+}
+
+void Recorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  keep_history(fact);
+  if (verdict_only_) return;
   if (is_any<fact::GateOpened>(fact) && !source.twin) return take_rows_of(source.node);
   is_row_current_ = false;
   count(source, fact);
@@ -416,15 +427,26 @@ void Recorder::count_conflicts() {
   }
 }
 
-void Recorder::finish(const Kernel& kernel) {
-  const Traffic& traffic = kernel.traffic();
+void Recorder::finish(const Timeline& timeline) {
+  add_effects(timeline);
+  const Traffic& traffic = kernel_.traffic();
   record_.messages = traffic.messages;
   record_.bytes = traffic.bytes;
   record_.messages_by_purpose = traffic.messages_by_purpose;
   record_.bytes_by_purpose = traffic.bytes_by_purpose;
-  if (verdict_only_) return;
-  take_late_rows();
-  add_answers();
+  if (!verdict_only_) {
+    take_late_rows();
+    add_answers();
+    add_metrics();
+  }
+  // An operation that reads before it writes is reported later than it began.
+  if (!std::ranges::is_sorted(record_.history, {}, &Operation::invoked)) {
+    std::ranges::stable_sort(record_.history, {}, &Operation::invoked);
+  }
+}
+
+void Recorder::add_metrics() {
+  const Traffic& traffic = kernel_.traffic();
   count_lost();
   count_conflicts();
   for (const NodeSnapshot& snapshot : row()) {
@@ -442,20 +464,20 @@ void Recorder::finish(const Kernel& kernel) {
     set_metric(purpose + "_messages", traffic.messages_by_purpose[p]);
     set_metric(purpose + "_bytes", traffic.bytes_by_purpose[p]);
   }
-  for (const auto& [name, value] : client_figures(record_.history, given_up_, kernel.now())) {
+  for (const auto& [name, value] : client_figures(record_.history, given_up_, kernel_.now())) {
     record_.metrics[name] = value;
   }
-  set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel.now()).count()));
-  set_metric("stale_key_ns", static_cast<std::uint64_t>(stale_time_.copies(kernel.now()).count()));
+  set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel_.now()).count()));
+  set_metric("stale_key_ns", static_cast<std::uint64_t>(stale_time_.copies(kernel_.now()).count()));
   set_metric("stale_copies_max", stale_time_.peak());
-  record_.staleness = stale_time_.curve(kernel.now());
+  record_.staleness = stale_time_.curve(kernel_.now());
   set_metric("messages", traffic.messages);
   set_metric("bytes", traffic.bytes);
   set_metric("dropped_messages", traffic.dropped);
   set_metric("duplicated_messages", traffic.duplicated);
   set_metric("corrupted_messages", traffic.corrupted);
   set_metric("retransmitted_messages", traffic.retransmitted);
-  set_metric("disk_bytes", kernel.disk_bytes_written());
+  set_metric("disk_bytes", kernel_.disk_bytes_written());
   record_.metrics["min_copies"] = fewest_copies_.fewest();
   record_.metrics["converged_after_ns"] =
       converged ? std::optional<std::int64_t>(convergence_.time().count()) : std::nullopt;

@@ -11,30 +11,21 @@
 #include <utility>
 #include <vector>
 
-#include "model/facts.hpp"
-#include "model/run_record.hpp"
-#include "model/schedule.hpp"
-#include "sim/faults/fault.hpp"
-#include "sim/invariants/world.hpp"
-#include "sim/kernel/kernel.hpp"
 #include "sim/run/metrics/convergence.hpp"
 #include "sim/run/metrics/fewest_copies.hpp"
 #include "sim/run/metrics/stale_time.hpp"
+#include "sim/run/observers/observer.hpp"
 #include "sim/run/observers/why.hpp"
 
 namespace rejoin::sim {
 
 class EventRecorder;
+class Timeline;
 
-class Recorder {
+class Recorder final : public RunObserver {
  public:
-  // Who else wants to know of stale reads; either may be null.
-  struct Wanted {
-    EventRecorder* events = nullptr;
-    std::vector<WrongRead>* unexplained = nullptr;  // as RunOptions has it
-    bool verdict_only = false;                      // likewise
-  };
-  Recorder(const Schedule& schedule, const World& world, RunRecord& record, const Wanted& wanted);
+  // `events` receives the stale reads; it may be null.
+  Recorder(const RunView& run, const RunOptions& options, RunRecord& record, EventRecorder* events);
 
   // Before the world absorbs the fact.
   void before_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -43,26 +34,19 @@ class Recorder {
         is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact))
       close_rows(at, source, fact);
   }
-  // After the world has absorbed the fact.
-  void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
-    // The most frequent ones are nothing to it.
-    if (is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HealthChecked,
-               fact::EntryAppended, fact::Committed, fact::EntryApplied>(fact))
-      return;
-    if (keeps_history_ && is_any<fact::OperationInvoked, fact::OperationReturned>(fact))
-      keep_history(fact);
-    if (!verdict_only_) follow(at, source, fact);
-  }
-  void on_step_fired(std::size_t step, MonotonicTime at);
-  void on_step_completed(std::size_t step, MonotonicTime at);
-  void on_step_injected(std::size_t step, const std::string& says, const Injection& injection);
-  void on_step_expired(std::size_t step, MonotonicTime at);
-  // Once, when the run has ended, for each of those.
-  void on_step_did(std::size_t step, std::uint64_t did);
-  // Once, when the run has ended: metrics and traffic.
-  void finish(const Kernel& kernel);
+  [[nodiscard]] FactSet interests() const override;
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
+  void on_fired(const Step& step) override;
+  void on_completed(const Step& step) override;
+  void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
+  void on_expired(const Step& step) override;
+  // Before the verdict: the effects of faults, traffic and metrics.
+  void finish(const Timeline& timeline);
 
  private:
+  [[nodiscard]] std::size_t index_of(const Step& step) const {
+    return static_cast<std::size_t>(&step - schedule_.timeline.data());
+  }
   const std::vector<NodeSnapshot>& row();
   void take_row(std::size_t transition);
   void complete_row(std::size_t transition, bool writes, bool starts_nodes);
@@ -76,7 +60,8 @@ class Recorder {
   void count(const FactSource& source, const Fact& fact);
   void note(MonotonicTime at, const FactSource& source, const Fact& fact);
   void keep_history(const Fact& fact);
-  void follow(MonotonicTime at, const FactSource& source, const Fact& fact);
+  void add_effects(const Timeline& timeline);
+  void add_metrics();
   void warn(const std::string& warning);
   void count_lost();
   void count_unread();
@@ -85,6 +70,7 @@ class Recorder {
   void set_metric(const std::string& name, std::uint64_t value);
 
   const Schedule& schedule_;
+  const Kernel& kernel_;
   const World& world_;
   RunRecord& record_;
   EventRecorder* events_;
@@ -118,7 +104,7 @@ class Recorder {
   // A leader that replays its log after a restart applies these again.
   std::set<std::tuple<LogIndex, NodeId, Incarnation>> removals_;
   std::set<std::pair<Epoch, std::uint64_t>> maps_;  // with their fingerprints
-  std::set<Key> resurrected_;  // read after their delete
+  std::set<Key> resurrected_;                       // read after their delete
   // Writes that a concurrent one replaced at some replica, or kept from it; and those that a rule
   // hides behind a concurrent one, wherever they are.
   std::set<RequestId> overruled_;

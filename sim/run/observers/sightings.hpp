@@ -1,12 +1,13 @@
-// What a search learns from one run: which fault struck in which phase of which protocol, which
-// states the run came through, and which nodes each acknowledgement depended on.
+// What a search learns from one run: the protocol phases in which faults were injected, the states
+// that the run reached, and the nodes that each acknowledgement depended on.
 //
-// Not here: how it is observed (phase_watch.hpp), and what is made of it (sim/explore/fuzz/guide.hpp).
+// Not here: how the search uses it (sim/explore/fuzz/guide.hpp).
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,10 @@
 #include "model/time.hpp"
 
 namespace rejoin::sim {
+
+class PhaseTracker;
+class RunObserver;
+struct RunView;
 
 // `protocol: phase`. A node can be in several at once.
 inline constexpr std::array<std::string_view, 18> kNodePhaseNames = {
@@ -65,5 +70,11 @@ struct Sightings {
   std::vector<MonotonicTime> first_seen{};  // of each feature
   std::array<std::vector<Reliance>, Reliance::kKinds> reliances{};
 };
+
+// Collects the features of `out`. They name no node, key or time, so runs that differ only in those
+// look alike. It must receive each fact before `phases` does.
+[[nodiscard]] std::unique_ptr<RunObserver> feature_observer(const RunView& run,
+                                                            const PhaseTracker& phases,
+                                                            Sightings& out);
 
 }  // namespace rejoin::sim

@@ -22,7 +22,7 @@ using Transfer = CausalLog::Transfer;
 using Text = std::string;
 
 constexpr const char* kUnknown = "the cause is unknown";
-constexpr const char* kNothingSince = "nothing has brought it since";
+constexpr const char* kNothingSince = "nothing has repaired it since";
 
 Text seconds(MonotonicTime at) {
   return to_seconds_text(at);
@@ -135,7 +135,7 @@ class Replica {
     if (store.versions == VersionScheme::none && in_read)
       return out + "without versions, the coordinator cannot tell which copy is newer";
     if (store.versions == VersionScheme::none)
-      return out + "without versions, whatever arrives last stays";
+      return out + "without versions, the last write to arrive wins";
     if (other == nullptr) return out + kUnknown;
     if (orders_totally(store.versions)) return out + later_stamp(log_.write(id), is_older);
     const bool chooses = store.conflict != "natural" && store.conflict != "siblings";
@@ -246,14 +246,14 @@ class Replica {
         return {{end.at, had + ", but discarded it with a tombstone" + when}};
       if (copies_[held].erased) {
         return {{end.at,
-                 had + " but " + no_tombstone() + ", so nothing opposed " + named(written->origin) +
+                 had + " but " + no_tombstone() + ", so it accepted " + named(written->origin) +
                      (by_repair ? " when a repair brought that" : " when that arrived") + when}};
       }
       return {{end.at, had + ", but" + when + (by_repair ? " a repair" : " another write") +
                            " replaced it with " + preferred(written->origin)}};
     }
     Text how = (is_any<fact::ProcessHalted>(end.fact) ? " and halted" : " and crashed") + when +
-               ", before it was safe on its disk";
+               ", before it was durable";
     if (is_any<fact::DiskWiped>(end.fact)) how = ", but its data was wiped" + when;
     if (is_any<fact::PartitionDropped>(end.fact))
       how = ", but dropped its copy of the partition" + when;
@@ -285,21 +285,21 @@ class Replica {
     }
     if (sent != nullptr && !arrived && !(down && is_long(*down, write_)) &&
         (sent->fate == Transfer::Fate::under_way || sent->ended.event > now_.event))
-      return {{sent->sent.at, sending(*sent, it) + ", and it was still on its way"}};
+      return {{sent->sent.at, sending(*sent, it) + ", and it was still in flight"}};
     if (down && !arrived) return {{done, never_reached(node_, *down, write_)}, since(done)};
     if (sent != nullptr) return {{sent->ended.at, fate_of(*sent, it)}, since(sent->ended.at)};
     if (const std::optional<Span> out = during_write(node.outside)) {
       const Text from = out->from == MonotonicTime{} ? "" : " from " + seconds(out->from);
       const Text until = out->until ? " until " + seconds(*out->until) : from.empty() ? "" : " on";
       return {{done, name_ + " was not a member of the cluster" + from + until +
-                         ", so nobody sent it the " + noun_of(write_)},
+                         ", so it was not sent the " + noun_of(write_)},
               since(done, true)};
     }
     const std::vector<NodeId>& owners = log_.write(write_.id).owners;
     const bool owned = owners.empty() || std::ranges::count(owners, node_) != 0;
-    return {{done, owned ? "nobody sent " + it + " to " + name_ + " (" + kUnknown + ")"
+    return {{done, owned ? "no node sent " + it + " to " + name_ + " (" + kUnknown + ")"
                          : name_ + " did not own " + to_name(partition()) +
-                               " then, so nobody sent it the " + noun_of(write_)},
+                               " then, so it was not sent the " + noun_of(write_)},
             since(done)};
   }
 
@@ -314,11 +314,11 @@ class Replica {
       return out + ", which rejected it because their partition maps differed";
     if (sent.fate == Transfer::Fate::arrived) {
       if (last_fact([this](const Noted& noted) { return noted.who == "twin of " + name_; }))
-        return out + ", but another process that runs as " + name_ + " took it";
+        return out + ", but another process that runs as " + name_ + " received it";
       if (span(node.down, sent.ended.at, sent.ended.at))
         return out + ", which went down before it had stored it";
       if (span(node.starting, sent.ended.at, sent.ended.at))
-        return out + ", which was still starting and did not take it";
+        return out + ", which was still starting and did not accept it";
       return out + ", which received it and did not store it (" + kUnknown + ")";
     }
     if (!sent.reason) return out + ", but the message was corrupted";
@@ -334,7 +334,7 @@ class Replica {
       case DropReason::too_large:
         return out + ", but the network drops messages of that size";
       case DropReason::queue_full:
-        return out + ", but the message met a full queue and was dropped";
+        return out + ", but a full queue dropped the message";
       case DropReason::reset:
         return out + ", but the connection broke";
     }
@@ -353,7 +353,7 @@ class Replica {
       return (out->from == MonotonicTime{}
                   ? "; it has not joined the cluster yet, and "
                   : "; it was removed from the cluster at " + seconds(out->from) +
-                        " and is not back yet, and ") +
+                        " and has not rejoined, and ") +
              Text(kNothingSince);
     }
     if (Text repair = last_repair(broke); !repair.empty()) return repair;
@@ -373,7 +373,7 @@ class Replica {
         hint == nullptr && !said_outside && !ever_had() && during_write(outside) &&
         std::ranges::any_of(log_.options().sync.mechanisms,
                             [](const auto& each) { return each.name == "hinted-handoff"; });
-    return (got_no_hint ? "; it was not a member then, so nobody kept a hint for it" : "") +
+    return (got_no_hint ? "; it was not a member then, so no hint was stored for it" : "") +
            (", and " + Text(kNothingSince));
   }
 
@@ -439,7 +439,7 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
   if (replica.has() && !replica.has_record() && !log.world().is_fixed()) {
     return to_name(node) + " had applied " +
            (missed.kind == OperationKind::remove ? it : "a newer delete") + " but " +
-           replica.no_tombstone() + ", so nothing there opposed the older value";
+           replica.no_tombstone() + ", so it could not override the older value";
   }
   if (replica.has()) {
     const auto seen = read.observed.empty() ? std::nullopt : std::optional(read.observed.front());
@@ -448,7 +448,7 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
   if (std::vector<NodeId> owners = look.owners; !owners.empty()) {
     std::stable_sort(owners.begin(), owners.end());
     return to_name(node) + " does not own " + to_name(noted.partition) + " (" + list_text(owners) +
-           (owners.size() == 1 ? " does" : " do") + "), so nobody keeps a copy up to date there";
+           (owners.size() == 1 ? " does" : " do") + "), so its copy is not kept up to date";
   }
   causes.push_back(cause_of(replica, missed));
   const Replica::Lack lack = replica.lack(it);
@@ -464,7 +464,7 @@ Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Ope
   if (!log.world().shows_stores() || log.read(read.id).returned.at != read.returned) {
     out.summary += why::kUnknown;
     out.summary += log.world().shows_stores()
-                       ? ", because a replay of the run went differently"
+                       ? ", because a replay of the run diverged"
                        : ", because this system does not show what its nodes store";
     return out;
   }

@@ -1,7 +1,9 @@
 // The built-in node as one system among others: the only file that joins it to the kernel.
 #include <algorithm>
+#include <type_traits>
 
 #include "model/random.hpp"
+#include "protocols/coordinator/messages.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/node/node.hpp"
 #include "protocols/partitioning/placement.hpp"
@@ -17,6 +19,21 @@ namespace {
 
 // Of a cluster of any size: enough that some are up, few enough that nobody asks a thousand.
 constexpr std::size_t kSeedsMax = 16;
+
+template <class M>
+std::optional<OperationMessage> read_as(OperationMessage::Kind kind, ByteView bytes) {
+  const std::optional<Frame> frame = decode_frame(bytes);
+  const auto message = frame && frame->kind == M::kind ? decode<M>(frame->body) : std::nullopt;
+  if (!message) return std::nullopt;
+  OperationMessage out{.kind = kind, .id = message->id, .attempt = message->attempt};
+  if constexpr (requires { message->accepted; }) out.accepted = message->accepted;
+  if constexpr (std::is_same_v<M, ReplicaReadReply>) out.replica = message->replica;
+  if constexpr (std::is_same_v<M, ReplicaWrite>) {
+    out.version = message->version;
+    out.owners = message->owners;
+  }
+  return out;
+}
 
 class BuiltinNode final : public System {
  public:
@@ -67,6 +84,26 @@ class BuiltinNode final : public System {
                     (may_change ? kPairBytes * nodes : 0));
   }
 
+  [[nodiscard]] bool repairs() const override {
+    return std::ranges::any_of(options_.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
+      const MechanismSpec* const spec = Mechanisms::find(each.name);
+      return spec != nullptr && spec->repairs != nullptr && spec->repairs(each.params);
+    });
+  }
+  [[nodiscard]] std::optional<OperationMessage> interpret(MessageKind kind,
+                                                          ByteView frame) const override {
+    using Part = OperationMessage;
+    if (kind == ClientRequest::kind) return read_as<ClientRequest>(Part::request, frame);
+    if (kind == ClientReply::kind) return read_as<ClientReply>(Part::answer, frame);
+    if (kind == ReplicaWrite::kind) return read_as<ReplicaWrite>(Part::write, frame);
+    if (kind == ReplicaWriteReply::kind)
+      return read_as<ReplicaWriteReply>(Part::write_reply, frame);
+    if (kind == ReplicaRead::kind) return read_as<ReplicaRead>(Part::read, frame);
+    if (kind == ReplicaReadReply::kind) return read_as<ReplicaReadReply>(Part::read_reply, frame);
+    if (kind == ReplicaRepair::kind) return Part{.kind = Part::read_repair};
+    return std::nullopt;
+  }
+
   [[nodiscard]] std::vector<Promise> promises() const override { return promises_of(schedule_); }
   [[nodiscard]] std::vector<std::string> doubts() const override { return doubts_about(schedule_); }
 
@@ -76,17 +113,20 @@ class BuiltinNode final : public System {
       out.push_back({.where = {}, .what = std::move(what), .allowed = std::move(allowed)});
     };
     const PartitioningOptions& partitioning = options_.partitioning;
-    if (partitioning.partitions == 0) complain("a cluster has at least one partition");
+    if (partitioning.partitions == 0) complain("a cluster needs at least one partition");
     const ConflictSpec* const conflict = Conflicts::find(options_.store.conflict);
     const bool merges = conflict != nullptr && conflict->change != nullptr;
     if (schedule_.client.read_first && !merges && !tracks_causality(options_.store.versions)) {
-      complain("read-first replaces what was read, which takes versions that track causality",
-               "version-vector or dvv, or a conflict whose values are changed, such as set");
+      complain(
+          "read-first overwrites the values that it read, which needs versions that track "
+          "causality",
+          "version-vector or dvv, or a conflict whose values are changed, such as set");
     }
     if (partitioning.shortage == MapShortage::refuse &&
         founder_count(schedule_) < partitioning.replication && partitioning.founded_with_map) {
       complain(
-          "with shortage: refuse, at least as many nodes found the cluster as replication asks");
+          "with shortage: refuse, the cluster needs at least as many initial members as "
+          "cluster.replication");
     }
     if (Placements::find(partitioning.placement) == nullptr) {
       complain("unknown placement " + partitioning.placement);
@@ -104,8 +144,8 @@ class BuiltinNode final : public System {
                     [](const auto& each) { return each.name == "hinted-handoff"; });
     if (options_.coordinator.sloppy && !keeps_hints) {
       complain(
-          "with coordinator.sloppy a write is kept for an owner that is down, and nothing here "
-          "would give it to that owner later",
+          "with coordinator.sloppy a write is stored for an owner that is down, but no "
+          "mechanism would deliver it later",
           "add hinted-handoff to `sync`");
     }
     if (auto wrong = level_problem("client.write", schedule_.client.write)) out.push_back(*wrong);

@@ -13,6 +13,7 @@
 #include "model/text/printable.hpp"
 #include "model/value_name.hpp"
 #include "protocols/client/messages.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 
@@ -95,76 +96,18 @@ std::string call_text(std::string_view name, const T&... arguments) {
 
 using Calls = std::vector<std::string>;
 
-// ---- The second replica --------------------------------------------------------------------
-
-// The machine of a second replica of the same life: what it asks for is written down, and not done.
-class Shadow final : public Machine {
- public:
-  Shadow(const Machine& machine, Env& env, std::uint64_t life, const SystemSpec& spec,
-         const SystemOptions& options)
-      : machine_(machine), draws_(env, life), replica_(spec.make(*this, options)) {}
-
-  [[nodiscard]] Replica& replica() { return *replica_; }
-  [[nodiscard]] Calls take() { return std::exchange(calls_, {}); }
-
-  [[nodiscard]] NodeId node() const override { return machine_.node(); }
-  [[nodiscard]] const std::vector<NodeId>& nodes() const override { return machine_.nodes(); }
-  [[nodiscard]] MonotonicTime now() const override { return machine_.now(); }
-  [[nodiscard]] WallTime wall_now() const override { return machine_.wall_now(); }
-  [[nodiscard]] std::uint64_t random(std::string_view purpose) override {
-    return draws_.next(purpose);
-  }
-  void send(NodeId to, std::string_view kind, std::string body) override {
-    note("send", to, kind, body);
-  }
-  void arm(std::uint64_t timer, Duration after) override {
-    note("arm", timer, static_cast<std::uint64_t>(after.count()));
-  }
-  void disarm(std::uint64_t timer) override { note("disarm", timer); }
-  void send_datagram(NodeId to, std::string_view kind, std::string body) override {
-    note("send_datagram", to, kind, body);
-  }
-  void append(std::string_view file, ByteView data) override { note("append", file, data); }
-  void sync(std::string_view file, std::uint64_t token) override { note("sync", file, token); }
-  [[nodiscard]] bool has_room(std::string_view file, std::uint64_t bytes) const override {
-    return machine_.has_room(file, bytes);
-  }
-  void read(std::string_view file, std::uint64_t token) override { note("read", file, token); }
-  void replace(std::string_view file, ByteView data, std::uint64_t token) override {
-    note("replace", file, data, token);
-  }
-  void answer(const SystemRequest& request, const SystemAnswer& answer) override {
-    note("answer", std::string_view(to_name(request.id)), answer);
-  }
-  void halt(std::string_view reason) override { note("halt", reason); }
-  void fail(std::string_view what) override { note("fail", what); }
-  void claim(std::string_view what, std::string_view value) override { note("claim", what, value); }
-  void show_leading(bool leads) override { note("show_leading", std::uint64_t{leads}); }
-  void show_stored(const Key& key, const Value& value) override {
-    note("show_stored", std::string_view(key), std::string_view(value));
-  }
-  void show_removed(const Key& key) override { note("show_removed", std::string_view(key)); }
-  void log(std::string_view text) override { note("log", text); }
-  void doubt(std::string_view why) override { note("doubt", why); }
-
- private:
-  template <class... T>
-  void note(std::string_view name, const T&... arguments) {
-    calls_.push_back(call_text(name, arguments...));
-  }
-
-  const Machine& machine_;
-  Draws draws_;
-  Calls calls_;
-  std::unique_ptr<Replica> replica_;
-};
-
 // ---- The process ---------------------------------------------------------------------------
 
+// To check determinism, a second OwnReplica, the shadow, gets the same events. Its calls are
+// recorded for comparison, and have no effect.
 class OwnReplica final : public Process, public Machine {
  public:
-  OwnReplica(Env& env, Observer& observer, OwnReplicaOptions options)
-      : env_(env), observer_(observer), options_(std::move(options)), draws_(env, options_.life) {
+  OwnReplica(Env& env, Observer& observer, OwnReplicaOptions options, bool is_shadow = false)
+      : env_(env),
+        observer_(observer),
+        options_(std::move(options)),
+        is_shadow_(is_shadow),
+        draws_(env, options_.life) {
     for (const NodeAddress& each : options_.nodes) nodes_.push_back(each.node);
     const SystemSpec* const spec = spec_of(options_.system);
     CHECK_THAT(spec != nullptr);
@@ -176,8 +119,8 @@ class OwnReplica final : public Process, public Machine {
     const auto make = is_node ? spec->make : spec->make_services;
     CHECK_THAT(make != nullptr);
     replica_ = make(*this, options_.system);
-    if (options_.is_checked) {
-      shadow_ = std::make_unique<Shadow>(*this, env, options_.life, *spec, options_.system);
+    if (options_.is_checked && !is_shadow) {
+      shadow_ = std::make_unique<OwnReplica>(env, observer, options_, true);
     }
   }
 
@@ -222,43 +165,38 @@ class OwnReplica final : public Process, public Machine {
     return draws_.next(purpose);
   }
   void send(NodeId to, std::string_view kind, std::string body) override {
-    note("send", to, kind, body);
-    send_by(Transport::stream, to, kind, std::move(body));
+    if (note("send", to, kind, body)) send_by(Transport::stream, to, kind, std::move(body));
   }
   void send_datagram(NodeId to, std::string_view kind, std::string body) override {
-    note("send_datagram", to, kind, body);
-    send_by(Transport::datagram, to, kind, std::move(body));
+    if (note("send_datagram", to, kind, body))
+      send_by(Transport::datagram, to, kind, std::move(body));
   }
   void arm(std::uint64_t timer, Duration after) override {
-    note("arm", timer, static_cast<std::uint64_t>(after.count()));
+    if (!note("arm", timer, static_cast<std::uint64_t>(after.count()))) return;
     if (timer == kNoTimer) return fail("it armed timer 2^64 - 1, the one number that no timer has");
     env_.arm(TimerId(timer), env_.now() + std::max(after, Duration{}));
   }
   void disarm(std::uint64_t timer) override {
-    note("disarm", timer);
+    if (!note("disarm", timer)) return;
     if (timer != kNoTimer) env_.disarm(TimerId(timer));
   }
   void append(std::string_view file, ByteView data) override {
-    note("append", file, data);
-    env_.append(file, data);
+    if (note("append", file, data)) env_.append(file, data);
   }
   void sync(std::string_view file, std::uint64_t token) override {
-    note("sync", file, token);
-    env_.sync(file, IoToken(token));
+    if (note("sync", file, token)) env_.sync(file, IoToken(token));
   }
   [[nodiscard]] bool has_room(std::string_view file, std::uint64_t bytes) const override {
     return env_.has_room(file, bytes);
   }
   void read(std::string_view file, std::uint64_t token) override {
-    note("read", file, token);
-    env_.read(file, IoToken(token));
+    if (note("read", file, token)) env_.read(file, IoToken(token));
   }
   void replace(std::string_view file, ByteView data, std::uint64_t token) override {
-    note("replace", file, data, token);
-    env_.replace(file, data, IoToken(token));
+    if (note("replace", file, data, token)) env_.replace(file, data, IoToken(token));
   }
   void answer(const SystemRequest& request, const SystemAnswer& answer) override {
-    note("answer", std::string_view(to_name(request.id)), answer);
+    if (!note("answer", std::string_view(to_name(request.id)), answer)) return;
     if (answer.result == ResultKind::none && address_of(answer.instead).is_none()) {
       return fail("it told " + to_name(request.id.client) + " to ask node " +
                   std::to_string(answer.instead.value) + ", and there is none");
@@ -276,12 +214,12 @@ class OwnReplica final : public Process, public Machine {
     send_for_request(env_, client_address(request.id.client), reply);
   }
   void halt(std::string_view reason) override {
-    note("halt", reason);
+    if (!note("halt", reason)) return;
     has_ended_ = true;
     env_.halt(reason);
   }
   void fail(std::string_view what) override {
-    note("fail", what);
+    if (!note("fail", what)) return;
     if (std::exchange(has_ended_, true)) return;
     // What it said last stands behind a line of its own.
     const std::size_t end = std::min(what.find('\n'), what.size());
@@ -292,28 +230,24 @@ class OwnReplica final : public Process, public Machine {
   }
 
   void claim(std::string_view what, std::string_view value) override {
-    note("claim", what, value);
-    publish(fact::Claimed{std::string(what), std::string(value)});
+    if (note("claim", what, value)) publish(fact::Claimed{std::string(what), std::string(value)});
   }
   void show_leading(bool leads) override {
-    note("show_leading", std::uint64_t{leads});
+    if (!note("show_leading", std::uint64_t{leads})) return;
     if (std::exchange(leads_, leads) != leads) publish(fact::LeadingShown{leads});
   }
   void show_stored(const Key& key, const Value& value) override {
-    note("show_stored", std::string_view(key), std::string_view(value));
-    show(key, value, false);
+    if (note("show_stored", std::string_view(key), std::string_view(value)))
+      show(key, value, false);
   }
   void show_removed(const Key& key) override {
-    note("show_removed", std::string_view(key));
-    show(key, {}, true);
+    if (note("show_removed", std::string_view(key))) show(key, {}, true);
   }
   void log(std::string_view text) override {
-    note("log", text);
-    publish(fact::Logged{std::string(text)});
+    if (note("log", text)) publish(fact::Logged{std::string(text)});
   }
   void doubt(std::string_view why) override {
-    note("doubt", why);
-    publish(fact::ReplayMayDiffer{std::string(why)});
+    if (note("doubt", why)) publish(fact::ReplayMayDiffer{std::string(why)});
   }
 
  private:
@@ -348,8 +282,8 @@ class OwnReplica final : public Process, public Machine {
     const Outside outside(*this);
     event(*replica_);
     if (!shadow_) return;
-    event(shadow_->replica());
-    compare(what(), std::exchange(calls_, {}), shadow_->take());
+    event(*shadow_->replica_);
+    compare(what(), std::exchange(calls_, {}), std::exchange(shadow_->calls_, {}));
   }
 
   void compare(const std::string& what, const Calls& first, const Calls& second) {
@@ -361,9 +295,11 @@ class OwnReplica final : public Process, public Machine {
          text(a, first.end()) + " and for " + text(b, second.end()));
   }
 
+  // Records a call of the replica, and returns whether to carry it out.
   template <class... T>
-  void note(std::string_view name, const T&... arguments) {
+  bool note(std::string_view name, const T&... arguments) {
     if (options_.is_checked) calls_.push_back(call_text(name, arguments...));
+    return !is_shadow_;
   }
 
   void send_by(Transport transport, NodeId to, std::string_view kind, std::string body) {
@@ -443,6 +379,7 @@ class OwnReplica final : public Process, public Machine {
   Env& env_;
   Observer& observer_;
   const OwnReplicaOptions options_;
+  const bool is_shadow_;
   std::vector<NodeId> nodes_;
   Draws draws_;
   bool is_outside_ = false;
@@ -456,7 +393,7 @@ class OwnReplica final : public Process, public Machine {
   std::uint64_t at_once_ = 0;
   Calls calls_;  // of the event under way, when they are compared
   std::unique_ptr<Replica> replica_;
-  std::unique_ptr<Shadow> shadow_;
+  std::unique_ptr<OwnReplica> shadow_;
 };
 
 }  // namespace

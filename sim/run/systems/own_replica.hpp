@@ -16,9 +16,6 @@
 
 namespace rejoin::sim {
 
-// What its nodes tell each other. Traces call it by the name that the system gives it.
-inline constexpr MessageKind kOwnMessage{Channel::coordinator, 200};
-
 // SystemAnswer::redirect, by the request, its next attempt and the node that gets it. The text is
 // kept beside the client's messages, whose format the built-in node shares.
 using Redirects = std::map<std::tuple<RequestId, std::uint32_t, NodeId>, std::string>;

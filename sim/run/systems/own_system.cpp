@@ -139,12 +139,12 @@ class OwnSystem final : public System {
       out.push_back({.where = {}, .what = std::move(what), .allowed = std::move(allowed)});
     };
     if (spec_ == nullptr) {
-      complain("unknown system " + options_.name, "`rejoin list systems` names them");
+      complain("unknown system " + options_.name, "`rejoin list systems` lists them");
       return out;
     }
     for (const ParamSpec& param : spec_->params) {
       if (!options_.params.has(param.name)) {
-        complain(options_.name + " lacks its parameter " + std::string(param.name),
+        complain(options_.name + " needs the parameter " + std::string(param.name),
                  std::string(param.help));
       }
     }
@@ -154,21 +154,21 @@ class OwnSystem final : public System {
       }
     }
     if (!schedule_.node.sync.mechanisms.empty()) {
-      complain("sync mechanisms are those of the built-in node, and `cluster.system` runs " +
-                   options_.name + " in its place",
-               "drop `sync`");
+      complain("sync mechanisms need the built-in node, but `cluster.system` runs " +
+                   options_.name + " instead",
+               "remove `sync`");
     }
     for (const std::string& name : schedule_.check) {
       const auto known = std::find(kOfSeveralValues.begin(), kOfSeveralValues.end(), name);
       if (known == kOfSeveralValues.end()) continue;
-      complain(name + " judges reads that return several values, and " + options_.name +
-                   " answers with one",
+      complain(name + " checks reads that return several values, but " + options_.name +
+                   " returns only one",
                "linearizable, read-your-writes, monotonic-reads, or another");
     }
     if (schedule_.client.tries > 1 && !recognises_retries()) {
-      complain("client.tries asks clients to try again, and " + options_.name +
-                   " does not say that it recognises a request that comes again",
-               "drop `tries`, or say `retries: true` of a system that does");
+      complain("client.tries makes clients retry, but " + options_.name +
+                   " does not declare that it detects duplicate requests",
+               "remove `tries`, or set `retries: true` if the system does");
     }
     return out;
   }
@@ -182,7 +182,7 @@ class OwnSystem final : public System {
     const auto* const when = std::get_if<trigger::When>(&step.trigger);
     if (when != nullptr && !is_shown(when->what)) {
       complain(
-          "step " + step.label + " waits for what only the built-in node shows",
+          "step " + step.label + " waits for an event that only the built-in node reports",
           "leader, logged, started, ended, crashed, halted, sync-requested, sync-completed, quiet");
     }
     if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
@@ -193,7 +193,7 @@ class OwnSystem final : public System {
       for (const auto& [name, value] : inject->params.all()) {
         const auto* const whom = std::get_if<Selectors>(&value);
         if (whom == nullptr || std::none_of(whom->begin(), whom->end(), is_of_builtin)) continue;
-        complain("members and owners are those of the built-in node",
+        complain("only the built-in node has members and owners",
                  "nodes, random, leader, node-1, or other names of hosts");
       }
       const auto wipe = inject->params.all().find("wipe");
@@ -201,7 +201,7 @@ class OwnSystem final : public System {
                            (wipe->second == ParamValue(std::string("consensus")) ||
                             wipe->second == ParamValue(std::string("data")));
       if (by_part) {
-        complain("only the built-in node's files are told apart as consensus and data",
+        complain("only the built-in node separates consensus files from data files",
                  "wipe: true, or half");
       }
     }
@@ -216,13 +216,14 @@ class OwnSystem final : public System {
     }
     for (const OperationKind kind : kinds) {
       if (!takes(kind)) {
-        complain(options_.name + " knows no " + std::string(to_name(kind)), operations_text());
+        complain(options_.name + " does not support " + std::string(to_name(kind)),
+                 operations_text());
       } else if (spec_->lacks != nullptr) {
         const std::string lacks = spec_->lacks(options_, kind);
         if (!lacks.empty()) complain("`system` does not say " + lacks, "");
       }
     }
-    if (has_level) complain("levels are those of the built-in node", "drop the level");
+    if (has_level) complain("only the built-in node has consistency levels", "remove the level");
     return out;
   }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,22 @@
 #include "sim/run/validate/check.hpp"
 
 namespace rejoin::sim {
+
+// The kind of all messages between the nodes of a registered system. Traces show the name that the
+// system gives each message.
+inline constexpr MessageKind kOwnMessage{Channel::coordinator, 200};
+
+// The part that a message plays in a client's operation.
+struct OperationMessage {
+  enum Kind : std::uint8_t { request, answer, write, write_reply, read, read_reply, read_repair };
+  Kind kind{};
+  RequestId id{};
+  std::uint32_t attempt = 0;
+  bool accepted = false;         // of a reply
+  NodeId replica{};              // of a read_reply
+  Version version{};             // of a write
+  std::vector<NodeId> owners{};  // of a write, according to its coordinator
+};
 
 class System {
  public:
@@ -35,6 +52,14 @@ class System {
   [[nodiscard]] virtual FactSet publishes() const = 0;
   // About how much memory its nodes take before any data, in bytes; 0: nobody can tell.
   [[nodiscard]] virtual std::uint64_t memory_bytes() const { return 0; }
+
+  // Whether its nodes repair partitions.
+  [[nodiscard]] virtual bool repairs() const { return false; }
+  // None if the message serves no operation, is corrupt, or cannot be interpreted.
+  [[nodiscard]] virtual std::optional<OperationMessage> interpret(MessageKind /*kind*/,
+                                                                  ByteView /*frame*/) const {
+    return std::nullopt;
+  }
 
   // Invariants that its parts promise, beside those that a file asks for.
   [[nodiscard]] virtual std::vector<Promise> promises() const { return {}; }

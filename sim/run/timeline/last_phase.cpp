@@ -14,22 +14,10 @@ namespace {
 
 constexpr std::string_view kLabel = "last phase";  // no step has it: labels have no spaces
 
-std::string joined(const std::vector<std::string>& names) {
-  std::string out;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    if (i != 0) out += i + 1 == names.size() ? " and " : ", ";
-    out += names[i];
-  }
-  return out;
-}
-
 }  // namespace
 
-void LastPhase::on_fact(const FactSource& source, const Fact& fact) {
-  constexpr FactSet kInterests =
-      fact_set<fact::ProcessStarted, fact::ProcessHalted, fact::StorageCorrupt, fact::DiskWiped,
-               fact::RepairFailed, fact::RepairCompleted>();
-  if (!kInterests.contains(fact.index()) || source.node.is_none() || source.twin) return;
+void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const Fact& fact) {
+  if (source.node.is_none() || source.twin) return;
   Past& past = past_[source.node];
   if (std::holds_alternative<fact::ProcessStarted>(fact)) {
     past.started = true;
@@ -162,7 +150,7 @@ void LastPhase::finish(RunRecord& record) const {
   row.label = kLabel;
   row.what = "all faults end";
   if (!started_.empty()) {
-    row.what += "; " + joined(started_) + (started_.size() == 1 ? " starts" : " start");
+    row.what += "; " + list_text(started_) + (started_.size() == 1 ? " starts" : " start");
   }
   row.nodes = world_.snapshots();
   if (!must_recover) return;

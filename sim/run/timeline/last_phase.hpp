@@ -19,22 +19,21 @@
 #include <utility>
 #include <vector>
 
-#include "model/facts.hpp"
-#include "model/run_record.hpp"
-#include "model/schedule.hpp"
-#include "sim/invariants/world.hpp"
-#include "sim/kernel/kernel.hpp"
+#include "sim/run/observers/observer.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
 namespace rejoin::sim {
 
-class LastPhase {
+class LastPhase final : public RunObserver {
  public:
   LastPhase(const Schedule& schedule, Kernel& kernel, const World& world, Timeline& timeline)
       : schedule_(schedule), kernel_(kernel), world_(world), timeline_(timeline) {}
 
-  // From the start of the run on, after the world has absorbed it.
-  void on_fact(const FactSource& source, const Fact& fact);
+  [[nodiscard]] FactSet interests() const override {
+    return fact_set<fact::ProcessStarted, fact::ProcessHalted, fact::StorageCorrupt,
+                    fact::DiskWiped, fact::RepairFailed, fact::RepairCompleted>();
+  }
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
 
   void begin();
   // When it will have been quiet for long enough, unless something changes.

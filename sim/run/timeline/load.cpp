@@ -209,10 +209,10 @@ namespace {
 
 std::optional<std::string> problem_of_count(const action::Workload& workload) {
   if (workload.operations.has_value() == workload.lasts.has_value()) {
-    return "a workload has either `operations` or `for`";
+    return "a workload needs either `operations` or `for`, but not both";
   }
-  if (workload.operations && *workload.operations == 0) return "`operations` is above zero";
-  if (workload.lasts && *workload.lasts <= Duration{}) return "`for` is above zero";
+  if (workload.operations && *workload.operations == 0) return "`operations` must be above zero";
+  if (workload.lasts && *workload.lasts <= Duration{}) return "`for` must be above zero";
   const std::string too_many = "more than " + std::to_string(kOperationsMax) + " operations";
   if (workload.operations && *workload.operations > kOperationsMax) return too_many;
   if (!workload.lasts) return std::nullopt;
@@ -221,8 +221,8 @@ std::optional<std::string> problem_of_count(const action::Workload& workload) {
   if (workload.rate_per_hour != 0) {
     if (lasts * workload.rate_per_hour / kHour > kOperationsMax) return too_many;
   } else if (workload.think.min <= Duration{}) {
-    return "a closed loop with `for` needs `think` above zero: else nothing but the cluster bounds "
-           "how many operations there are";
+    return "a closed loop with `for` needs `think` above zero, or the number of operations has no "
+           "limit";
   } else if (lasts / static_cast<Wide>(workload.think.min.count()) * workload.clients >
              kOperationsMax) {
     return too_many;
@@ -233,11 +233,11 @@ std::optional<std::string> problem_of_count(const action::Workload& workload) {
 std::optional<std::string> problem_of_mix(const action::Workload& workload) {
   std::uint64_t sum = 0;
   for (const auto& [kind, share] : workload.mix) {
-    if (kind == OperationKind::configure) return "`set` is no operation of a workload";
+    if (kind == OperationKind::configure) return "a workload cannot contain `set` operations";
     sum += share.ppm;
   }
   if (sum != kPpm) {
-    return "the shares of `mix` are 100% together, not " +
+    return "the shares of `mix` must add up to 100%, not " +
            to_text(ParamValue(Share{.ppm = static_cast<std::uint32_t>(std::min<std::uint64_t>(
                                         sum, std::numeric_limits<std::uint32_t>::max()))}));
   }
@@ -248,29 +248,30 @@ std::optional<std::string> problem_of_mix(const action::Workload& workload) {
 
 std::optional<std::string> problem_of(const action::Workload& workload) {
   if (workload.keys.empty()) return "a workload needs `keys`";
-  if (workload.clients == 0) return "`clients` is a number from 1";
+  if (workload.clients == 0) return "`clients` must be at least 1";
   if (auto problem = problem_of_count(workload)) return problem;
   if (auto problem = problem_of_mix(workload)) return problem;
   if (workload.value_size.min > workload.value_size.max) {
-    return "`value-size` is the wrong way round: write the smaller size first";
+    return "`value-size` is reversed: write the smaller size first";
   }
   if (workload.value_size.max > kValueBytesMax) {
-    return "`value-size` is at most " + to_text(ParamValue(Size{kValueBytesMax}));
+    return "`value-size` must be at most " + to_text(ParamValue(Size{kValueBytesMax}));
   }
-  if (workload.think.min > workload.think.max) return "`think` is the wrong way round";
-  if (workload.rate_per_hour > kRatePerHourMax) return "`rate` is at most 1000000/s";
+  if (workload.think.min > workload.think.max)
+    return "`think` is reversed: write the shorter time first";
+  if (workload.rate_per_hour > kRatePerHourMax) return "`rate` must be at most 1000000/s";
   if (workload.rate_per_hour != 0 && workload.think != DurationRange{}) {
-    return "`rate` is of an open loop and `think` of a closed one: one of them";
+    return "use either `rate` (an open loop) or `think` (a closed loop), not both";
   }
-  if (workload.elements == 0) return "`elements` is a number from 1";
-  if (workload.popularity.exponent_ppm > kExponentMaxPpm) return "`zipf` is at most 10";
+  if (workload.elements == 0) return "`elements` must be at least 1";
+  if (workload.popularity.exponent_ppm > kExponentMaxPpm) return "`zipf` must be at most 10";
   for (std::size_t i = 0; workload.keep && i < workload.keep->size(); ++i) {
     const auto& range = (*workload.keep)[i];
     const bool apart = i == 0 || (*workload.keep)[i - 1].client < range.client ||
                        ((*workload.keep)[i - 1].client == range.client &&
                         (*workload.keep)[i - 1].last < range.first);
     if (range.first == 0 || range.first > range.last || !apart) {
-      return "`keep` is ranges such as client-1/3..9, ascending and apart";
+      return "`keep` must list ascending, disjoint ranges such as client-1/3..9";
     }
   }
   return std::nullopt;

@@ -1,6 +1,7 @@
 #include "sim/run/timeline/step_words.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 #include "model/text/excerpt.hpp"
@@ -63,47 +64,32 @@ std::string says(const Trigger& trigger) {
   const auto* when = std::get_if<trigger::When>(&trigger);
   if (when == nullptr) return "wait";
   const std::string node = says_whom(*when);
-  switch (when->what) {
-    case What::removed:
-      return node + " is removed";
-    case What::joined:
-      return node + " has joined";
-    case What::leader:
-      return when->node.is_none() && when->who.empty() ? "there is a leader" : node + " leads";
-    case What::rebalanced:
-      return "partitions are rebalanced";
-    case What::repair_started:
-      return node + " begins to repair";
-    case What::repair_completed:
-      return node + " has repaired a partition";
-    case What::started:
-      return when->text + " has begun";
-    case What::ended:
-      return when->text + " has ended";
-    case What::crashed:
-      return node + " has crashed";
-    case What::halted:
-      return node + " has stopped by itself";
-    case What::storage_corrupt:
-      return node + " finds its disk corrupt";
-    case What::gate_opened:
-      return node + " opens a gate";
-    case What::hook_fired:
-      return "a hook has run on " + node;
-    case What::upgraded:
-      return node + " runs other software";
-    case What::logged:
-      return "a program writes `" + when->text + "`";
-    case What::committed_index:
-      return "entry " + std::to_string(when->count) + " is committed";
-    case What::committed_count:
-      return std::to_string(when->count) + " more entries are committed";
-    case What::sync_requested:
-      return node + " begins its sync " + std::to_string(when->count);
-    case What::sync_completed:
-      return node + " ends its sync " + std::to_string(when->count);
-  }
-  return "wait";
+  const std::string count = std::to_string(when->count);
+  const bool is_anyone = when->node.is_none() && when->who.empty();
+  const std::pair<What, std::string> texts[] = {
+      {What::removed, node + " is removed"},
+      {What::joined, node + " has joined"},
+      {What::leader, is_anyone ? "there is a leader" : node + " leads"},
+      {What::rebalanced, "partitions are rebalanced"},
+      {What::repair_started, node + " starts a repair"},
+      {What::repair_completed, node + " has repaired a partition"},
+      {What::started, when->text + " has started"},
+      {What::ended, when->text + " has ended"},
+      {What::crashed, node + " has crashed"},
+      {What::halted, node + " has halted"},
+      {What::storage_corrupt, node + " detects disk corruption"},
+      {What::gate_opened, node + " lifts a read fence"},
+      {What::hook_fired, "a hook has run on " + node},
+      {What::upgraded, node + " runs a different version"},
+      {What::logged, "a program logs `" + when->text + "`"},
+      {What::committed_index, "entry " + count + " is committed"},
+      {What::committed_count, count + " more entries are committed"},
+      {What::sync_requested, node + " starts disk sync " + count},
+      {What::sync_completed, node + " completes disk sync " + count},
+  };
+  const auto* const found =
+      std::ranges::find(texts, when->what, &std::pair<What, std::string>::first);
+  return found == std::end(texts) ? "wait" : found->second;
 }
 
 std::string says(const action::Workload& workload) {
@@ -111,7 +97,7 @@ std::string says(const action::Workload& workload) {
   out += workload.operations ? std::to_string(*workload.operations) + " operations"
                              : to_text(workload.lasts.value_or(Duration{}));
   out += " on " + list_keys(workload.keys);
-  if (workload.keep) out += ", as far as it is kept";
+  if (workload.keep) out += ", selected operations only";
   return out;
 }
 
@@ -140,7 +126,7 @@ std::string words_of(const Step& step) {
       out = "set ";
       break;
     case OperationKind::increment:
-      out = "count " + (operate->value.empty() ? std::string("1") : operate->value) + " on ";
+      out = "add " + (operate->value.empty() ? std::string("1") : operate->value) + " to counter ";
       break;
     case OperationKind::add:
       out = "add " + (operate->value.empty() ? "an element" : excerpt(operate->value)) + " to ";

@@ -4,32 +4,17 @@
 #include <set>
 #include <utility>
 
-#include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
 
 namespace rejoin::sim {
 namespace {
 
-using Kind = Selector::Kind;
-
-// Who a selector means: nodes and clients by name, since that is how people are told, and hosts
-// that have no name of their own (a twin).
-struct Found {
-  std::vector<NodeId> nodes;
-  std::vector<ClientId> clients;
-  std::vector<Address> hosts;
-};
+using Who = Selector::Kind;
 
 std::vector<NodeId> all_nodes(const Moment& moment) {
   std::vector<NodeId> out;
   for (std::uint32_t n = 1; n <= moment.schedule.cluster.nodes; ++n) out.emplace_back(n);
-  return out;
-}
-
-std::vector<ClientId> all_clients(const Moment& moment) {
-  std::vector<ClientId> out;
-  for (std::uint32_t c = 1; c <= moment.schedule.cluster.clients; ++c) out.emplace_back(c);
   return out;
 }
 
@@ -93,12 +78,12 @@ std::vector<NodeId> nodes_in(const std::string& site, const Moment& moment) {
 }
 
 // Whose twins that are up a fault of machines strikes, too: those of whole groups.
-bool holds_twins(Kind kind) {
-  return kind == Kind::zone || kind == Kind::nodes || kind == Kind::all || kind == Kind::others;
+bool holds_twins(Who kind) {
+  return kind == Who::zone || kind == Who::nodes || kind == Who::all || kind == Who::others;
 }
 
 // The second machines of these nodes that a selector means without naming them.
-std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Kind kind, const Moment& moment,
+std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Who kind, const Moment& moment,
                               const std::vector<Address>& named_apart) {
   std::vector<Address> out;
   if (!moment.of_network && !holds_twins(kind)) return out;
@@ -120,79 +105,56 @@ std::vector<NodeId> without(std::vector<NodeId> nodes, const std::vector<NodeId>
   return nodes;
 }
 
-Found find(const Selector& selector, const Moment& moment) {
+std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
   const std::string name = to_text(selector);
-  const std::vector<NodeId> nodes = all_nodes(moment);
+  std::vector<NodeId> nodes = all_nodes(moment);
   const std::size_t majority = nodes.size() / 2 + 1;
   switch (selector.kind) {
-    case Kind::node:
-      return {.nodes = {selector.node}, .clients = {}, .hosts = {}};
-    case Kind::client:
-      return {.nodes = {}, .clients = {selector.client}, .hosts = {}};
-    case Kind::leader: {
-      const NodeId leader = moment.world.leader();
-      return {.nodes = leader.is_none() ? std::vector<NodeId>() : std::vector<NodeId>{leader},
-              .clients = {},
-              .hosts = {}};
-    }
-    case Kind::follower:
-      return {draw_from(members(moment, false), 1, name, moment), {}, {}};
-    case Kind::followers:
-      return {members(moment, false), {}, {}};
-    case Kind::member:
-      return {draw_from(members(moment, true), 1, name, moment), {}, {}};
-    case Kind::members:
-      return {members(moment, true), {}, {}};
-    case Kind::majority:
-      return {draw_from(nodes, majority, "majority", moment), {}, {}};
-    case Kind::minority:
+    case Who::node:
+      return {selector.node};
+    case Who::leader:
+      return without({moment.world.leader()}, {NodeId()});
+    case Who::follower:
+    case Who::member:
+      return draw_from(members(moment, selector.kind == Who::member), 1, name, moment);
+    case Who::followers:
+    case Who::members:
+      return members(moment, selector.kind == Who::members);
+    case Who::majority:
+      return draw_from(nodes, majority, "majority", moment);
+    case Who::minority:
       // By the draws of the majority: in one step they are each other's complement.
-      return {without(nodes, draw_from(nodes, majority, "majority", moment)), {}, {}};
-    case Kind::random:
-      return {draw_from(nodes, selector.count, "random", moment), {}, {}};
-    case Kind::owner: {
-      std::vector<NodeId> found = owners(moment, selector.argument);
-      found.resize(std::min<std::size_t>(1, found.size()));
-      return {std::move(found), {}, {}};
-    }
-    case Kind::owners:
-      return {owners(moment, selector.argument), {}, {}};
-    case Kind::zone:
-      return {nodes_in(selector.argument, moment), {}, {}};
-    case Kind::nodes:
-      return {nodes, {}, {}};
-    case Kind::clients:
-      return {{}, all_clients(moment), {}};
-    case Kind::all:
-      return {nodes, all_clients(moment), {}};
-    case Kind::others:
-      return {};  // needs the other sets
-    case Kind::twin:
-      return {{}, {}, moment.kernel.twins_of(selector.node)};
+      return without(nodes, draw_from(nodes, majority, "majority", moment));
+    case Who::random:
+      return draw_from(nodes, selector.count, "random", moment);
+    case Who::owner:
+    case Who::owners:
+      nodes = owners(moment, selector.argument);
+      if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
+      return nodes;
+    case Who::zone:
+      return nodes_in(selector.argument, moment);
+    case Who::nodes:
+    case Who::all:
+      return nodes;
+    case Who::client:
+    case Who::clients:
+    case Who::twin:
+    case Who::others:  // needs the other sets
+      break;
   }
-  CHECK_THAT(false);
-  return {};  // not reached, but a compiler that does not optimise cannot tell
-}
-
-std::vector<Address> addresses(const Found& found, const Moment& moment) {
-  std::vector<Address> out = found.hosts;
-  for (const NodeId node : found.nodes) out.push_back(moment.kernel.address_of(node));
-  for (const ClientId client : found.clients) out.push_back(moment.kernel.address_of(client));
-  std::erase_if(out, [](Address host) { return host.is_none(); });
-  std::stable_sort(out.begin(), out.end());
-  out.erase(std::unique(out.begin(), out.end()), out.end());
-  return out;
+  return {};
 }
 
 // The selector with who was found, where that says more than it says itself.
 Selector told(Selector selector, std::vector<NodeId> nodes) {
   switch (selector.kind) {
-    case Kind::node:
-    case Kind::client:
-    case Kind::nodes:
-    case Kind::clients:
-    case Kind::all:
-    case Kind::twin:
+    case Who::node:
+    case Who::client:
+    case Who::nodes:
+    case Who::clients:
+    case Who::all:
+    case Who::twin:
       return selector;
     default:
       break;
@@ -212,32 +174,37 @@ struct Among {
   std::vector<Address> named_apart;  // twins, by twin(NODE)
 };
 
-// Appends who is meant to `hosts`, and what to say of it to `said`.
-void resolve_set(const Selectors& selectors, const Among& among, const Moment& moment,
-                 std::vector<Address>& hosts, Selectors& said) {
-  Found all;
+// Returns the hosts that are meant, sorted, and appends their description to `said`.
+std::vector<Address> resolve_set(const Selectors& selectors, const Among& among,
+                                 const Moment& moment, Selectors& said) {
+  const Kernel& kernel = moment.kernel;
+  std::set<Address> out;
   for (const Selector& selector : selectors) {
-    Found found = selector.kind == Kind::others
-                      ? Found{.nodes = among.others, .clients = {}, .hosts = {}}
-                      : find(selector, moment);
-    const std::vector<Address> twins =
-        twins_of(found.nodes, selector.kind, moment, among.named_apart);
-    said.push_back(told(selector, found.nodes));
-    all.nodes.insert(all.nodes.end(), found.nodes.begin(), found.nodes.end());
-    all.clients.insert(all.clients.end(), found.clients.begin(), found.clients.end());
-    all.hosts.insert(all.hosts.end(), found.hosts.begin(), found.hosts.end());
-    all.hosts.insert(all.hosts.end(), twins.begin(), twins.end());
+    const Who kind = selector.kind;
+    const auto nodes = kind == Who::others ? among.others : find_nodes(selector, moment);
+    said.push_back(told(selector, nodes));
+    for (const NodeId node : nodes) out.insert(kernel.address_of(node));
+    const auto twins = kind == Who::twin ? kernel.twins_of(selector.node)
+                                         : twins_of(nodes, kind, moment, among.named_apart);
+    out.insert(twins.begin(), twins.end());
+    if (kind == Who::client) out.insert(kernel.address_of(selector.client));
+    if (kind != Who::clients && kind != Who::all) continue;
+    for (std::uint32_t c = 1; c <= moment.schedule.cluster.clients; ++c) {
+      out.insert(kernel.address_of(ClientId(c)));
+    }
   }
-  hosts = addresses(all, moment);
+  out.erase(Address());
+  return {out.begin(), out.end()};
 }
 
 Among among(const std::vector<Selectors>& sets, const Moment& moment) {
   Among out{.others = all_nodes(moment), .named_apart = {}};
   for (const Selectors& set : sets) {
     for (const Selector& selector : set) {
-      const Found found = find(selector, moment);
-      out.others = without(std::move(out.others), found.nodes);
-      out.named_apart.insert(out.named_apart.end(), found.hosts.begin(), found.hosts.end());
+      out.others = without(std::move(out.others), find_nodes(selector, moment));
+      if (selector.kind != Who::twin) continue;
+      for (const Address twin : moment.kernel.twins_of(selector.node))
+        out.named_apart.push_back(twin);
     }
   }
   return out;
@@ -246,17 +213,14 @@ Among among(const std::vector<Selectors>& sets, const Moment& moment) {
 }  // namespace
 
 std::vector<Address> resolve(const Selectors& selectors, const Moment& moment) {
-  std::vector<Address> hosts;
   Selectors said;
-  resolve_set(selectors, among({selectors}, moment), moment, hosts, said);
-  return hosts;
+  return resolve_set(selectors, among({selectors}, moment), moment, said);
 }
 
 std::vector<NodeId> resolve_nodes(const Selectors& selectors, const Moment& moment) {
   std::vector<NodeId> out;
   for (const Selector& selector : selectors) {
-    const Found found = find(selector, moment);
-    out.insert(out.end(), found.nodes.begin(), found.nodes.end());
+    for (const NodeId node : find_nodes(selector, moment)) out.push_back(node);
   }
   return out;
 }
@@ -271,7 +235,7 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
     if (spec.type == ParamType::hosts) {
       const auto& selectors = params.get<Selectors>(name);
       Selectors said;
-      resolve_set(selectors, among({selectors}, now), now, out.hosts[name], said);
+      out.hosts[name] = resolve_set(selectors, among({selectors}, now), now, said);
       out.said.set(name, std::move(said));
     } else if (spec.type == ParamType::host_sets) {
       const auto& sets = params.get<std::vector<Selectors>>(name);
@@ -280,7 +244,7 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
       auto& hosts = out.sets[name];
       hosts.resize(sets.size());
       for (std::size_t s = 0; s < sets.size(); ++s) {
-        resolve_set(sets[s], named, now, hosts[s], said[s]);
+        hosts[s] = resolve_set(sets[s], named, now, said[s]);
       }
       out.said.set(name, std::move(said));
     }
@@ -303,7 +267,7 @@ bool withhold_unless_tolerated(Targets& targets, const Moment& moment) {
 
 const Step* first_step_at_leader(const Schedule& schedule) {
   const auto has_leader = [](const Selectors& set) {
-    return std::ranges::count(set, Kind::leader, &Selector::kind) != 0;
+    return std::ranges::count(set, Who::leader, &Selector::kind) != 0;
   };
   for (const Step& step : schedule.timeline) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);

@@ -14,11 +14,11 @@
 namespace rejoin::sim {
 
 Timeline::Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
-                   TimelineListener& listener)
+                   const Observers& observers)
     : schedule_(schedule),
       kernel_(kernel),
       world_(world),
-      listener_(listener),
+      observers_(observers),
       workload_(system_of(schedule)->client_options()),
       steps_(schedule.timeline.size()) {
   for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
@@ -155,7 +155,7 @@ void Timeline::on_control(std::uint64_t id) {
 void Timeline::fire(std::size_t step) {
   const Step& what = schedule_.timeline[step];
   steps_[step].phase = Phase::fired;
-  listener_.on_fired(step);
+  observers_.notify(&RunObserver::on_fired, schedule_.timeline[step]);
   for (std::size_t s = 0; s < steps_.size(); ++s) {
     const auto* when = std::get_if<trigger::When>(&schedule_.timeline[s].trigger);
     if (when != nullptr && steps_[s].phase == Phase::waiting &&
@@ -203,7 +203,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
-  listener_.on_injected(step, says, state.injection);
+  observers_.notify(&RunObserver::on_injected, schedule_.timeline[step], says, state.injection);
   if (state.injection.touched == 0) {
     if (state.injection.end) state.injection.end();
     state.injection = {};
@@ -220,7 +220,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
 void Timeline::expire(std::size_t step) {
   if (!steps_[step].injection.end) return;  // An `end` step came first.
   take_back(step);
-  listener_.on_expired(step);
+  observers_.notify(&RunObserver::on_expired, schedule_.timeline[step]);
 }
 
 void Timeline::take_back(std::size_t step) {
@@ -304,7 +304,7 @@ void Timeline::complete(std::size_t step) {
   if (steps_[step].phase == Phase::completed) return;
   steps_[step].phase = Phase::completed;
   ++completed_;
-  listener_.on_completed(step);
+  observers_.notify(&RunObserver::on_completed, schedule_.timeline[step]);
   if (step + 1 < steps_.size()) reach(step + 1);
 }
 

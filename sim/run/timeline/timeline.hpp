@@ -30,26 +30,15 @@
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
+#include "sim/run/observers/observer.hpp"
 #include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
 
-class TimelineListener {
- public:
-  virtual ~TimelineListener() = default;
-  virtual void on_fired(std::size_t step) = 0;      // before its action
-  virtual void on_completed(std::size_t step) = 0;  // after its action and all its operations
-  // `says` names whom it hit: `the leader (node-2) pauses`. The injection outlives the call.
-  virtual void on_injected(std::size_t step, const std::string& says,
-                           const Injection& injection) = 0;
-  // After the step's fault was reverted because its `for:` is over.
-  virtual void on_expired(std::size_t step) = 0;
-};
-
 class Timeline final : public Agenda {
  public:
   Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
-           TimelineListener& listener);
+           const Observers& observers);
 
   void begin();  // reaches the first step
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -135,7 +124,7 @@ class Timeline final : public Agenda {
   const Schedule& schedule_;
   Kernel& kernel_;
   const World& world_;
-  TimelineListener& listener_;
+  const Observers& observers_;
   Workload workload_;
   std::vector<State> steps_;
   std::vector<std::size_t> watching_;  // steps that wait for a fact, or did at the last; ascending

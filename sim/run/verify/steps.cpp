@@ -2,7 +2,6 @@
 
 #include <array>
 
-#include "sim/run/verdict.hpp"
 #include "sim/run/verify/canonical.hpp"
 
 namespace rejoin::sim {
@@ -27,74 +26,51 @@ Hash128 get_hash(Reader& in) {
   return {.high = words[0] << 32U | words[1], .low = words[2] << 32U | words[3]};
 }
 
-RunStep get_event(Reader& in) {
-  EventStep step;
-  in.get(step.at);
-  in.get(step.event);
-  in.get(step.kind);
-  in.get(step.host);
-  in.get(step.from);
-  in.get(step.id);
-  in.get(step.message.value);
-  in.get(step.payload);
-  step.chain = get_hash(in);
-  return step;
+template <class... T>
+void put_all(Writer& out, const T&... fields) {
+  (out.put(fields), ...);
 }
 
-RunStep get_fact(Reader& in) {
-  FactStep step;
-  in.get(step.at);
-  in.get(step.event);
-  in.get(step.source.node);
-  in.get(step.source.client);
-  in.get(step.source.incarnation);
-  in.get(step.source.twin);
-  in.get(step.fact);
-  return step;
+template <class... T>
+void get_all(Reader& in, T&... fields) {
+  (in.get(fields), ...);
 }
 
-RunStep get_end(Reader& in) {
-  EndStep step;
-  in.get(step.at);
-  in.get(step.events);
-  in.get(step.verdict);
-  step.digest = get_hash(in);
-  return step;
+std::optional<RunStep> get_step(Reader& in) {
+  What what{};
+  in.get(what);
+  if (what == What::event) {
+    EventStep s;
+    get_all(in, s.at, s.event, s.kind, s.host, s.from, s.id, s.message.value, s.payload);
+    s.chain = get_hash(in);
+    return s;
+  }
+  if (what == What::fact) {
+    FactStep s;
+    FactSource& source = s.source;
+    get_all(in, s.at, s.event, source.node, source.client, source.incarnation, source.twin, s.fact);
+    return s;
+  }
+  if (what != What::end) return std::nullopt;
+  EndStep s;
+  get_all(in, s.at, s.events, s.verdict);
+  s.digest = get_hash(in);
+  return s;
 }
 
 }  // namespace
 
 std::optional<RunStep> decode_step(ByteView bytes) {
   Reader in(bytes);
-  What what{};
-  in.get(what);
-  std::optional<RunStep> step;
-  switch (what) {
-    case What::event:
-      step = get_event(in);
-      break;
-    case What::fact:
-      step = get_fact(in);
-      break;
-    case What::end:
-      step = get_end(in);
-      break;
-  }
+  std::optional<RunStep> step = get_step(in);
   if (!in.ok() || !in.at_end()) step.reset();
   return step;
 }
 
 void StepSink::on_event(const TraceEvent& event) {
   scratch_.clear();
-  scratch_.put(What::event);
-  scratch_.put(event.at);
-  scratch_.put(event.event);
-  scratch_.put(event.kind);
-  scratch_.put(event.host);
-  scratch_.put(event.from);
-  scratch_.put(event.id);
-  scratch_.put(event.message.value);
-  scratch_.varint(event.payload.size());
+  put_all(scratch_, What::event, event.at, event.event, event.kind, event.host, event.from,
+          event.id, event.message.value, event.payload.size());
   scratch_.raw(event.payload);
   put_hash(scratch_, event.chain);
   on_step(scratch_.view());
@@ -103,23 +79,16 @@ void StepSink::on_event(const TraceEvent& event) {
 void StepSink::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                        const Fact& fact) {
   scratch_.clear();
-  scratch_.put(What::fact);
-  scratch_.put(at);
-  scratch_.put(event);
-  scratch_.put(source.node);
-  scratch_.put(source.client);
-  scratch_.put(source.incarnation);
-  scratch_.put(source.twin);
+  put_all(scratch_, What::fact, at, event, source.node, source.client, source.incarnation,
+          source.twin);
   encode_fact(scratch_, fact);
   on_step(scratch_.view());
 }
 
 void StepSink::on_end(const RunRecord& record) {
   scratch_.clear();
-  scratch_.put(What::end);
-  scratch_.put(record.virtual_end);
-  scratch_.put(record.events);
-  scratch_.put(std::string(to_name(record.verdict)) + ", " + record.verdict_says);
+  put_all(scratch_, What::end, record.virtual_end, record.events,
+          std::string(to_name(record.verdict)) + ", " + record.verdict_says);
   put_hash(scratch_, record.digest);
   on_step(scratch_.view());
 }
@@ -163,8 +132,9 @@ bool replay_steps(std::FILE* in, std::FILE* out, const RunOptions& options) {
   }
   StepWriter writer(out);
   RunOptions traced = options;
-  traced.trace = &writer;
-  writer.on_end(run(*schedule, traced));
+  traced.trace = nullptr;
+  traced.observers.push_back(&writer);
+  (void)run(*schedule, traced);
   return std::fflush(out) == 0;
 }
 

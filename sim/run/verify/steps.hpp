@@ -17,7 +17,7 @@
 #include "model/facts.hpp"
 #include "model/run_record.hpp"
 #include "model/wire.hpp"
-#include "sim/kernel/kernel.hpp"
+#include "sim/run/observers/observer.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::sim {
@@ -50,18 +50,14 @@ using RunStep = std::variant<EventStep, FactStep, EndStep>;
 [[nodiscard]] std::optional<RunStep> decode_step(ByteView bytes);
 
 // Turns what a run does into steps.
-class StepSink : public TraceSink {
+// Sends and drops are left out: they follow from the events, and show in later ones.
+class StepSink : public RunObserver {
  public:
+  [[nodiscard]] bool wants_trace() const override { return true; }
   void on_event(const TraceEvent& event) override;
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& fact) override;
-  // What is sent or dropped follows from the events, and shows in those that come of it.
-  void on_send(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/, Address /*to*/,
-               ByteView /*frame*/, const Tag& /*tag*/) override {}
-  void on_drop(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/, Address /*to*/,
-               const Tag& /*tag*/, DropReason /*reason*/) override {}
-  // To be called with what the run came to.
-  void on_end(const RunRecord& record);
+  void on_end(const RunRecord& record) override;
 
  protected:
   virtual void on_step(ByteView step) = 0;
