@@ -1,9 +1,8 @@
-// Reports of campaigns: campaign records in, text out.
+// The reports of a search (`rejoin fuzz`), in every format but SARIF and HTML.
 #pragma once
 
 #include <cstddef>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "model/records/campaign_record.hpp"
@@ -13,30 +12,29 @@ namespace rejoin::reports {
 struct CampaignTextOptions {
   bool colour = false;
   std::size_t width = 100;
+  std::size_t files = 1;  // the number of summaries that share the screen
 };
 
-// For people: what failed, each with a block that can be copied; what was covered; how fast.
+// The full report: each failure with its command, the coverage tables, and the verdict.
 [[nodiscard]] std::string campaign_text(const CampaignRecord& record,
                                         const CampaignTextOptions& options);
-// The end of that: the verdict, and what else made it one.
+// The verdict, and the warnings that qualify it.
 [[nodiscard]] std::string campaign_verdict(const CampaignRecord& record,
                                            const CampaignTextOptions& options);
-// One object, or an array for several.
+// The verdict, as many failures as fit, and the next command, in at most 31 lines. The verdict and
+// the first failure are always included, even if they exceed this file's share of the screen.
+[[nodiscard]] std::string campaign_summary(const CampaignRecord& record,
+                                           const CampaignTextOptions& options);
+// One object, or an array for several records.
 [[nodiscard]] std::string campaign_json(const std::vector<CampaignRecord>& records);
-// JUnit XML, as the readers of Jenkins, GitLab and GitHub take it: a suite a scenario, a case for
-// each way of failing, and one for all the seeds that passed.
+// JUnit XML: a suite for each scenario, a case for each failure, and one for all passing seeds.
 [[nodiscard]] std::string campaign_junit(const std::vector<CampaignRecord>& records);
-// Workflow commands of GitHub Actions: at most ten annotations of errors (it shows no more of a
-// step), the last of which says how many there are besides.
+// GitHub Actions annotations. GitHub shows ten for a step, so the tenth counts the rest.
 [[nodiscard]] std::string campaign_github(const std::vector<CampaignRecord>& records);
-// Markdown, for the summary of a step.
+// Markdown, for the summary of a GitHub Actions step.
 [[nodiscard]] std::string campaign_markdown(const std::vector<CampaignRecord>& records);
 
-// Lines that can be copied into a report of a bug, and what belongs to it, as text.
-[[nodiscard]] std::string failure_block(const CampaignRecord& record, const FailureGroup& group);
-[[nodiscard]] std::string replayed_block(const CampaignRecord& record,
-                                         const ReplayedFailure& failure);
-// Of an invariant that judged nothing in any seed: that, and why where it is known.
+// Says that the invariant had nothing to check in any seed, and why if that is known.
 [[nodiscard]] std::string never_judged_text(const CampaignRecord& record,
                                             const std::string& invariant);
 

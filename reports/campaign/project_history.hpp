@@ -19,11 +19,5 @@ struct ProjectTextOptions {
 // For scripts, and for the page (page/src/views/history.ts). `top`: the folder that holds them.
 [[nodiscard]] std::string project_history_json(const std::vector<ProjectHistory>& all,
                                                const std::string& top);
-// A JSON array of `{kind, campaign, commit}`.
-[[nodiscard]] std::string turns_json(const FailureHistory& history);
-
-// The saved failures that do not apply to a campaign, and how to delete them, in one line without
-// its end. Empty if there are none.
-[[nodiscard]] std::string not_replayed_text(const CampaignRecord& record);
 
 }  // namespace rejoin::reports

@@ -198,9 +198,9 @@ TEST_CASE("fuzz command: what --sync and --set make of a scenario has failures o
   CHECK(has(read_file(saved.front()), "\n  flags: \"--sync none\"\n"));
   CHECK(has(none.out, "reproduce  rejoin run results/fuzz/partition-rejoin/sync=none/"));
   // The scenario itself has nothing to do with them.
-  const Finished plain = there("fuzz " + file + " --runs 10");
+  const Finished plain = there("fuzz " + file + " --runs 10 -v");
   CHECK_MESSAGE(plain.status == 0, plain.out << plain.err);
-  CHECK_FALSE(has(plain.out, "Saved before"));
+  CHECK_FALSE(has(plain.out, "Saved failures"));
   CHECK_FALSE(has(plain.out, "sync=none"));
   (void)there("fuzz " + file + " --set 'name=a b' --runs 1");
   CHECK(fs::exists(scratch.path("results/fuzz")));
@@ -268,11 +268,32 @@ TEST_CASE("fuzz command: it stops at the first failure, or after so many, and sa
   const Finished one = rejoin(
       {"fuzz", kFuzz, "--sync", "none", "-x", "--no-shrink", "--save-dir", scratch.path("one")});
   CHECK(one.status == 1);
-  CHECK(has(one.out, "Stopped early: 1 failure is enough."));
+  CHECK(has(one.out, "Stopped early: reached the limit of 1 failure."));
   const Finished three = rejoin({"fuzz", kFuzz, "--sync", "none", "--max-failures", "3",
                                  "--no-shrink", "--save-dir", scratch.path("three")});
   CHECK(has(three.out, "3 of "));
-  CHECK(has(three.out, "Stopped early: 3 failures is enough."));
+  CHECK(has(three.out, "Stopped early: reached the limit of 3 failures."));
+}
+
+TEST_CASE("fuzz command: the default output fits on a screen, and -v gives the full report" *
+          doctest::test_suite("extended")) {
+  const Scratch scratch;
+  std::vector<std::string> words = {"fuzz",       kFuzz,
+                                    "--sync",     "none",
+                                    "--runs",     "100",
+                                    "--save-dir", scratch.path("found"),
+                                    "--out",      "text=" + scratch.path("text")};
+  // The second search also replays the failures that the first one saved.
+  for (int search = 0; search < 2; ++search) {
+    const Finished done = rejoin(words);
+    INFO(done.out << done.err);
+    CHECK(lines_of(done.out + done.err).size() <= 35);
+    CHECK(done.out.starts_with("FAIL partition-rejoin"));
+    CHECK(has(done.out, "Next: rejoin explain " + scratch.path("found")));
+  }
+  CHECK(has(read_file(scratch.path("text")), "\nCoverage\n"));
+  words.emplace_back("-v");
+  CHECK(has(rejoin(words).out, "\nCoverage\n"));
 }
 
 TEST_CASE("fuzz command: the seed of a run may be the hash of a commit") {
@@ -321,10 +342,11 @@ TEST_CASE(
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "step gone never fired"));
   CHECK(has(in_one_line(ran.out), "1 of 3 steps were applied"));
-  const Finished done = rejoin({"fuzz", kFuzz, "--runs", "1", "--save-dir", scratch.path("found")});
+  const Finished done =
+      rejoin({"fuzz", kFuzz, "--runs", "1", "-v", "--save-dir", scratch.path("found")});
   CHECK(done.status == 1);
   CHECK(has(done.out, "no longer fits"));
-  CHECK(has(done.out, "unknown-2/shrunk.yaml: "));
+  CHECK(has(done.out, "unknown-2/shrunk.yaml"));
   CHECK(has(in_one_line(done.out), "1 of 3 steps were applied"));
 }
 

@@ -88,11 +88,11 @@ TEST_CASE("campaign: one that never judged what it was to judge shows no failure
   record.passed = record.ran;
   const std::string text = campaign_text(record, {});
   CHECK(has(text, "FAIL partition-rejoin, none, seeds 1..2000: 0 of 2,000 seeds failed"));
-  CHECK(has(text, "Failed: no-resurrection judged nothing in any seed."));
+  CHECK(has(text, "Failed: no-resurrection had nothing to check in any seed."));
   CHECK_FALSE(has(text, "Failures"));
   record.unjudged["no-resurrection"] = "no key was deleted";
   CHECK(has(campaign_text(record, {.width = 200}),
-            "no-resurrection judged nothing in any seed (for one, no key was deleted)."));
+            "no-resurrection had nothing to check in any seed (for example, no key was deleted)."));
   record.judged["no-resurrection"] = 1;
   CHECK(has(campaign_text(record, {}), "PASS partition-rejoin, none, seeds 1..2000: 0 of"));
 }
@@ -126,7 +126,7 @@ TEST_CASE("campaign: every report says of a campaign what its exit status does")
     check(passed, true);
     CHECK(has(campaign_junit({passed}), "name=\"judged: no-resurrection\""));
     // A campaign that was stopped might have.
-    passed.stopped = "the time is over";
+    passed.stopped = "reached the time limit";
     check(passed, false);
   }
   SUBCASE("what was saved before fails in another way") {
@@ -187,10 +187,10 @@ TEST_CASE("campaign: what was saved before and fails still fails the campaign, i
   const std::string text = campaign_text(record, {});
   CHECK(has(text, "FAIL partition-rejoin"));
   CHECK(has(text, "still fails"));
-  CHECK(has(text, "c/shrunk.yaml: unknown fault `gone`"));
+  CHECK(has(text, "no longer fits: unknown fault `gone`\n  saved      c/shrunk.yaml"));
   CHECK(has(campaign_junit({record}), "failures=\"2\" errors=\"0\">"));
   CHECK(count(campaign_github({record}), "::error ") == 2);
-  CHECK(has(campaign_markdown({record}), "saved before, no longer fits: c/shrunk.yaml"));
+  CHECK(has(campaign_markdown({record}), "saved failure no longer fits: c/shrunk.yaml"));
 }
 
 TEST_CASE("campaign: the JSON has every field, one object or an array") {
@@ -240,7 +240,7 @@ TEST_CASE("campaign: what no seed came through is said wherever the campaign is,
   record.reached = {{"read during a repair", 0}, {"repair completed", 12}};
   record.unreached = {{.what = "read during a repair", .how = "reads while a node returns"}};
   const std::string text = campaign_text(record, {});
-  CHECK(has(text, "no seed reached       what reaches it\n"));
+  CHECK(has(text, "no seed reached       how to reach it\n"));
   CHECK(has(text, "read during a repair  reads while a node returns\n"));
   const std::string json = campaign_json({record});
   CHECK(has(json, "\"repair completed\": 12"));
@@ -260,12 +260,12 @@ TEST_CASE("campaign: GitHub gets ten annotations at most, in one line each, the 
   const std::string commands = campaign_github({record});
   CHECK(count(commands, "\n") == 10);
   CHECK(count(commands, "::error ") == 10);
-  CHECK(has(commands, "and 6 more ways of failing"));
+  CHECK(has(commands, "and 6 more failures"));
   CHECK(commands.starts_with(
       "::error file=scenarios/fuzz/partition-rejoin.yaml,title=no-stale-read (4 seeds)::"
       "no-stale-read: a direct read of key-7 at node-3 returned NOT FOUND%0A"));
   record.groups.resize(10);
-  CHECK_FALSE(has(campaign_github({record}), "more ways"));
+  CHECK_FALSE(has(campaign_github({record}), "more failures"));
 }
 
 TEST_CASE("campaign: a summary is a table whose cells keep their bars") {
@@ -274,7 +274,7 @@ TEST_CASE("campaign: a summary is a table whose cells keep their bars") {
   const std::string text = campaign_markdown({record});
   CHECK(text.starts_with("### ❌ partition-rejoin with none\n"));
   CHECK(has(text, "<code>rejoin run a&#124;b</code>"));
-  CHECK(has(text, "seeds 1..2000: 4 of 2,000 seeds failed. 250 seeds a second."));
+  CHECK(has(text, "seeds 1..2000: 4 of 2,000 seeds failed, 250 seeds/s."));
 }
 
 TEST_CASE("campaign: in a summary the words of a file are text, be they HTML, Markdown or a name") {

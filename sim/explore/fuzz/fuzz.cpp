@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/explore/fuzz/saved_failures.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/coverage.hpp"
 
 namespace rejoin::sim {
@@ -71,8 +72,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   bool on_trial(const Trial& trial) override {
     take(trial);
     if (options_.failures_max == 0 || tally_.failing.size() < options_.failures_max) return true;
-    result_.record.stopped = std::to_string(options_.failures_max) +
-                             (options_.failures_max == 1 ? " failure" : " failures") + " is enough";
+    result_.record.stopped = "reached the limit of " + count_text(options_.failures_max, "failure");
     return false;
   }
 
@@ -103,7 +103,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (options_.interrupted()) {
       interrupt();
     } else if (options_.time_max && Clock::now() - started_ >= *options_.time_max) {
-      result_.record.stopped = "the time is over";
+      result_.record.stopped = "reached the time limit";
     } else if (journal_.failure()) {
       result_.record.stopped = *journal_.failure();
     } else if (const auto trouble = options_.trouble()) {
@@ -177,7 +177,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   void run_elsewhere() {
     std::string& stopped = result_.record.stopped;
     if (!options_.elsewhere(*this) && stopped.empty()) {
-      break_off("the chunks could not all be merged");
+      break_off("some chunks could not be merged");
     } else if (tally_.ran == 0 && !last_chunk_ && !stopped.empty() && !result_.interrupted) {
       stopped += ", and no chunk had finished (a smaller --chunk-size gives results sooner)";
     }
@@ -287,7 +287,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     Provenance from = provenance_of(group.signature, group.report.first_seed);
     from.says = group.report.says;
     from.folder = findings_.folder_of(group.signature);
-    const std::string yaml = failure_file(*schedule, from, {"As it was found."}, {}, nullptr);
+    const std::string yaml =
+        failure_file(*schedule, from, {"The schedule as found, before shrinking."}, {}, nullptr);
     if (const auto problem = findings_.save_schedule(group.signature, yaml)) {
       fail(*problem);
       return;
@@ -307,8 +308,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     shrinking_since_ = Clock::now();
     std::vector<Group*> groups;
     for (Group& group : groups_) {
-      if (group.minimal)
-        group.report.shrunk_to = "the saved file, of which nothing more can be left out";
+      if (group.minimal) group.report.shrunk_to = "the saved file, which is already minimal";
       if (group.schedule && !group.minimal) groups.push_back(&group);
     }
     std::vector<Saved*> rest;
@@ -372,8 +372,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   Smaller shrunk(const Schedule& schedule, Provenance from) {
     const Signature signature = from.signature;
     if (waits_for_program(signature)) {
-      return {.text = "not shrunk: each run would wait for the program that does not answer",
-              .file = {}};
+      return {.text = "not shrunk: every run would wait for the unresponsive program", .file = {}};
     }
     FuzzProgress progress{.doing = "shrinking " + signature.what,
                           .seconds_max = seconds_max(),
@@ -389,7 +388,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
                 .stop = [this] { return options_.interrupted() || is_time_over(); },
                 .progress = show,
                 .sound = sound_ ? &*sound_ : nullptr});
-    if (!found) return {.text = "not shrunk: it did not show again", .file = {}};
+    if (!found) return {.text = "not shrunk: the failure did not reproduce", .file = {}};
     const std::string file = findings_.folder_of(signature) + "/shrunk.yaml";
     Smaller out{.text = to_text(*found), .file = file};
     const std::size_t weight = weight_of(found->schedule);

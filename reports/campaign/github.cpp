@@ -1,0 +1,85 @@
+// A search for GitHub Actions: annotations, and the Markdown summary of the step.
+#include <fmt/ranges.h>
+
+#include "reports/campaign/campaign.hpp"
+#include "reports/campaign/wording.hpp"
+#include "reports/markup.hpp"
+#include "reports/terminal/page.hpp"
+#include "reports/values.hpp"
+
+namespace rejoin::reports {
+namespace campaign_report {
+namespace {
+
+// The characters that a workflow command reserves, in its message and in its properties.
+constexpr std::string_view kInMessage = "%\r\n";
+constexpr std::string_view kInProperty = "%\r\n:,";
+
+std::string percent_encoded(std::string_view text, std::string_view reserved) {
+  std::string out;
+  for (const char c : text) {
+    out += reserved.find(c) == reserved.npos ? std::string(1, c) : fmt::format("%{:02X}", +c);
+  }
+  return out;
+}
+
+std::string annotation(const Problem& problem) {
+  return fmt::format("::error file={},title={}::{}\n", percent_encoded(problem.file, kInProperty),
+                     percent_encoded(problem.title, kInProperty),
+                     percent_encoded(fmt::to_string(fmt::join(problem.block, "\n")), kInMessage));
+}
+
+std::string markdown_of(const CampaignRecord& record) {
+  const std::string_view not_failed = verdict_of(record) == "pass" ? "✅" : "⚠️ Interrupted:";
+  std::string out = fmt::format("### {} {} with {}\n\n{}.\n\n", failed(record) ? "❌" : not_failed,
+                                markdown_cell(record.scenario), markdown_cell(what_ran(record)),
+                                result_text(record));
+  Texts important = regression_texts(record);
+  if (std::string why = why_inconclusive(record); !why.empty()) important.push_back(why);
+  for (const std::string& each : important) out += fmt::format("**{}**\n\n", markdown_cell(each));
+  if (!record.groups.empty()) {
+    out += "| failure | seeds | first seed | shrunk to | reproduce |\n|---|--:|--:|---|---|\n";
+    for (const FailureGroup& group : record.groups) {
+      out += fmt::format("| {} | {} | {} | {} | {} |\n", markdown_cell(group.what),
+                         grouped(group.count), group.first_seed, markdown_cell(group.shrunk_to),
+                         markdown_code(group.reproduce));
+    }
+    out += '\n';
+  }
+  Texts items;
+  for (const ReplayedFailure& each : record.replayed) {
+    items.push_back("saved failure " + problem_of(record, each).title + ": " + each.file);
+  }
+  if (!record.not_replayed.empty()) items.push_back(not_replayed_text(record, true));
+  for (const auto& name : never_judged(record)) items.push_back(never_judged_text(record, name));
+  for (const Unreached& each : record.unreached) items.push_back(unreached_text(each));
+  for (const std::string& each : items) out += fmt::format("- {}\n", markdown_cell(each));
+  return items.empty() ? out : out + '\n';
+}
+
+}  // namespace
+}  // namespace campaign_report
+
+std::string campaign_github(const std::vector<CampaignRecord>& records) {
+  constexpr std::size_t kShown = 10;
+  std::vector<std::string> lines;
+  for (const CampaignRecord& record : records) {
+    for (const auto& problem : campaign_report::problems_of(record)) {
+      lines.push_back(campaign_report::annotation(problem));
+    }
+  }
+  if (lines.size() > kShown) {
+    lines[kShown - 1] = fmt::format("::error title=More::and {} more failures; see the summary\n",
+                                    lines.size() - kShown + 1);
+    lines.resize(kShown);
+  }
+  return fmt::to_string(fmt::join(lines, ""));
+}
+
+std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
+  std::string out;
+  for (const CampaignRecord& record : records) out += campaign_report::markdown_of(record);
+  return out;
+}
+
+}  // namespace rejoin::reports

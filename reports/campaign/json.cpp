@@ -1,0 +1,241 @@
+// Searches and their history as JSON, for scripts and for the pages (page/src/data.ts).
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "model/release.hpp"
+#include "reports/campaign/campaign.hpp"
+#include "reports/campaign/campaign_page.hpp"
+#include "reports/campaign/project_history.hpp"
+#include "reports/campaign/wording.hpp"
+#include "reports/values.hpp"
+
+namespace rejoin::reports {
+namespace campaign_report {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::string dumped(const Json& json, int indent = 2) {
+  return json.dump(indent, ' ', false, Json::error_handler_t::replace);
+}
+
+Json array_of(const auto& items, const auto& convert) {
+  Json out = Json::array();
+  for (const auto& item : items) out.push_back(convert(item));
+  return out;
+}
+
+Json turn_json(const FailureTurn& turn) {
+  return {{"kind", to_name(turn.kind)}, {"campaign", turn.campaign}, {"commit", turn.commit}};
+}
+
+Json unreached_json(const Unreached& each) {
+  return {{"what", each.what}, {"how", each.how}};
+}
+
+Json skipped_json(const SkippedFailure& each) {
+  return {{"signature", each.slug}, {"folder", each.folder}, {"why", each.why}};
+}
+
+Json record_json(const CampaignRecord& record) {
+  const auto with_history = [&record](const std::string& slug, Json out) {
+    const FailureHistory history = history_in(record, slug);
+    out["returned"] = history.has_returned();
+    out["history"] = array_of(history.turns, turn_json);
+    return out;
+  };
+  const auto group_json = [&](const FailureGroup& group) {
+    return with_history(group.slug, {{"signature", group.slug},
+                                     {"broke", group.what},
+                                     {"code", group.code},
+                                     {"role", group.role},
+                                     {"says", group.says},
+                                     {"first_seed", group.first_seed},
+                                     {"mutant", group.mutant},
+                                     {"count", group.count},
+                                     {"saved", group.saved},
+                                     {"shrunk_to", group.shrunk_to},
+                                     {"reproduce", group.reproduce}});
+  };
+  const auto replayed_json = [&](const ReplayedFailure& each) {
+    return with_history(each.slug, {{"signature", each.slug},
+                                    {"file", each.file},
+                                    {"outcome", outcome_name(each.outcome)},
+                                    {"says", each.says},
+                                    {"shrunk_to", each.shrunk_to},
+                                    {"reproduce", each.reproduce}});
+  };
+  Json never_hit = Json::object();
+  for (const PhaseRow& row : phase_rows(record)) {
+    if (!row.never.empty()) never_hit[row.phase] = row.never;
+  }
+  return {{"scenario", record.scenario},
+          {"file", record.file},
+          {record.system.empty() ? "sync" : "system", what_ran(record)},
+          {"commit", record.commit},
+          {"project_commit", record.project_commit},
+          {"first_seed", record.first_seed},
+          {"last_seed", record.last_seed},
+          {"ran", record.ran},
+          {"verdict", verdict_of(record)},
+          {"passed", record.passed},
+          {"vacuous", record.vacuous},
+          {"failed", record.failed},
+          {"left_ran", record.left_ran},
+          {"left_failed", record.left_failed},
+          {"events", record.events},
+          {"wall_seconds", record.seconds},
+          {"stopped", record.stopped},
+          {"failures", array_of(record.groups, group_json)},
+          {"replayed", array_of(record.replayed, replayed_json)},
+          {"not_replayed", array_of(record.not_replayed, skipped_json)},
+          {"judged", record.judged},
+          {"injected", record.injected},
+          {"missed", record.missed},
+          {"served", record.served},
+          {"warnings", record.warnings},
+          {"struck_in", record.struck_in},
+          {"phases_entered", record.phases_entered},
+          {"never_hit", never_hit},
+          {"mutations", record.mutations},
+          {"reached", record.reached},
+          {"messages_sent", record.messages_sent},
+          {"unreached", array_of(record.unreached, unreached_json)}};
+}
+
+Json page_failure_json(const FailureGroup& group) {
+  return {{"signature", group.slug},
+          {"invariant", group.what},
+          {"says", group.says},
+          {"seeds", group.count},
+          {"first", group.first_seed},
+          {"mutant", group.mutant},
+          {"file", group.saved},
+          {"command", group.reproduce},
+          {"shrunk", group.shrunk_to.empty() ? Json() : Json(group.shrunk_to)}};
+}
+
+Json planted_json(const PlantedBug& bug) {
+  return {{"bug", bug.bug},         {"invariant", bug.invariant}, {"median", bug.median},
+          {"p90", bug.p90},         {"found", bug.found},         {"of", bug.of},
+          {"seconds", bug.seconds}, {"guided", bug.guided},       {"swarms", bug.swarms}};
+}
+
+// The number of failing seeds in bins of equal width. The last bin may be shorter.
+Json rate_json(const CampaignRecord& record) {
+  constexpr std::uint64_t kBins = 50;
+  Json out = Json::array();
+  if (record.ran == 0) return out;
+  const std::uint64_t span = record.ran + record.skipped;
+  const std::uint64_t width = (span + kBins - 1) / kBins;
+  auto seed = record.failing.begin();
+  for (std::uint64_t done = 0; done < span; done += width) {
+    const std::uint64_t length = std::min(width, span - done);
+    const std::uint64_t last = record.first_seed + done + (length - 1);
+    std::uint64_t failed = 0;
+    for (; seed != record.failing.end() && *seed <= last; ++seed) ++failed;
+    out.push_back({{"seed", last}, {"failed", failed}});
+  }
+  return out;
+}
+
+Json page_json(const CampaignRecord& record, std::string_view version) {
+  Json regressions = Json::array();
+  for (const auto& [slug, history] : record.history) {
+    if (history.has_returned())
+      regressions.push_back({{"signature", slug}, {"story", history.text()}});
+  }
+  Json coverage = Json::array();
+  for (const auto& [fault, phases] : record.injected_in) {
+    for (const auto& [phase, n] : phases) {
+      coverage.push_back({{"fault", fault}, {"phase", phase}, {"n", n}});
+    }
+  }
+  return {{"kind", "campaign"},
+          {"rejoin", version},
+          {"scenario", record.scenario},
+          {"file", record.file},
+          {"system", record.system},
+          {"sync", record.sync},
+          {"first", record.first_seed},
+          {"seeds", record.ran},
+          {"failed", record.failed},
+          {"vacuous", record.vacuous},
+          {"per_second", per_second(record)},
+          {"stopped", record.stopped},
+          {"inconclusive", failed(record) || verdict_of(record) == "interrupted"},
+          {"why_inconclusive", record.broke_off ? "" : why_inconclusive(record)},
+          {"regressions", regressions},
+          {"failures", array_of(record.groups, page_failure_json)},
+          {"rate", rate_json(record)},
+          {"coverage", coverage},
+          {"unreached", array_of(record.unreached, unreached_json)},
+          {"planted", array_of(record.planted, planted_json)},
+          {"searches", array_of(record.searches, planted_json)},
+          {"strikes",
+           {{"faults", faults_injected(record)},
+            {"entered", record.phases_entered},
+            {"struck", record.struck_in}}},
+          {"guidance", guidance_text(record)}};
+}
+
+Json past_campaign_json(const PastCampaign& each) {
+  return {{"id", each.id},
+          {"started", each.started},
+          {"scenario", each.scenario},
+          {"flags", each.flags},
+          {"commit", each.commit},
+          {"subject", each.subject},
+          {"rejoin", each.version},
+          {"engine", each.engine},
+          {"seeds", each.seeds},
+          {"state", each.state},
+          {"stopped", each.stopped},
+          {"chunks", each.chunks},
+          {"merged", each.merged},
+          {"lost", each.lost},
+          {"ran", each.ran},
+          {"failed", each.failed},
+          {"wall_seconds", each.seconds},
+          {"per_second", per_second(each)}};
+}
+
+Json past_failure_json(const PastFailure& each) {
+  Json seen = Json::array();
+  for (const auto& [id, seeds] : each.seeds) seen.push_back({{"campaign", id}, {"seeds", seeds}});
+  return {{"signature", each.slug},
+          {"state", state_of(each)},
+          {"says", each.says},
+          {"smallest", each.file},
+          {"reproduce", command_for("run", each.file)},
+          {"story", each.history.text()},
+          {"history", array_of(each.history.turns, turn_json)},
+          {"seen", seen}};
+}
+
+Json folder_json(const ProjectHistory& each) {
+  return {{"folder", each.folder},
+          {"campaigns", array_of(each.campaigns, past_campaign_json)},
+          {"failures", array_of(each.failures, past_failure_json)}};
+}
+
+}  // namespace
+}  // namespace campaign_report
+
+std::string campaign_json(const std::vector<CampaignRecord>& records) {
+  const auto all = campaign_report::array_of(records, campaign_report::record_json);
+  return campaign_report::dumped(records.size() == 1 ? all.front() : all) + "\n";
+}
+
+std::string campaign_page_json(const CampaignRecord& record, std::string_view version) {
+  return campaign_report::dumped(campaign_report::page_json(record, version), -1);
+}
+
+std::string project_history_json(const std::vector<ProjectHistory>& all, const std::string& top) {
+  const auto folders = campaign_report::array_of(all, campaign_report::folder_json);
+  return campaign_report::dumped(
+             {{"kind", "history"}, {"rejoin", kVersion}, {"file", top}, {"folders", folders}}) +
+         "\n";
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,95 @@
+// A search as JUnit XML, in the dialect that Jenkins, GitLab and GitHub read.
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "reports/campaign/campaign.hpp"
+#include "reports/campaign/wording.hpp"
+#include "reports/markup.hpp"
+
+namespace rejoin::reports {
+namespace campaign_report {
+namespace {
+
+// JUnit readers merge cases that have the same class and name. Two files may have the same name,
+// and a failure may have been saved twice.
+std::string unique_name(const std::string& name, std::set<std::string>& taken) {
+  std::string out = name;
+  for (std::size_t n = 2; !taken.insert(out).second; ++n) out = fmt::format("{} #{}", name, n);
+  return out;
+}
+
+struct Suite {
+  std::string name;
+  std::string xml{};
+  std::set<std::string> cases{};
+  std::size_t failures = 0;
+  std::size_t skipped = 0;
+
+  void add(const std::string& title, const std::string& file, const std::string& content = "") {
+    xml += fmt::format("    <testcase classname=\"{}\" name=\"{}\" file=\"{}\"{}\n", xml_text(name),
+                       xml_text(unique_name(title, cases)), xml_text(file),
+                       content.empty() ? "/>" : ">\n      " + content + "\n    </testcase>");
+  }
+};
+
+void add_cases(Suite& suite, const CampaignRecord& record) {
+  const auto skip = [&](const std::string& title, const std::string& message) {
+    ++suite.skipped;
+    suite.add(title, record.file, fmt::format("<skipped message=\"{}\"/>", xml_text(message)));
+  };
+  for (const Problem& each : problems_of(record)) {
+    ++suite.failures;
+    suite.add(each.name, each.file,
+              fmt::format("<failure type=\"{}\" message=\"{}\">{}</failure>", xml_text(each.type),
+                          xml_text(each.message),
+                          xml_text(fmt::format("{}\n", fmt::join(each.block, "\n")))));
+  }
+  for (const ReplayedFailure& each : record.replayed) {
+    if (each.outcome == ReplayedFailure::Outcome::mended)
+      suite.add("saved: " + each.slug, each.file);
+  }
+  if (verdict_of(record) == "interrupted") {
+    skip("the remaining seeds", "the search was interrupted after " + result_text(record));
+  }
+  // Seeds are grouped, because thousands of passing cases would hide the few that matter.
+  if (record.vacuous != 0) {
+    skip(fmt::format("{} seeds that proved nothing", record.vacuous),
+         "they passed, but an invariant had nothing to check or a fault had no effect");
+  }
+  for (const Unreached& each : record.unreached)
+    skip("reached: " + each.what, unreached_text(each));
+  suite.add(fmt::format("{} seeds that passed", record.passed - record.vacuous), record.file);
+}
+
+}  // namespace
+}  // namespace campaign_report
+
+std::string campaign_junit(const std::vector<CampaignRecord>& records) {
+  std::string suites;
+  std::size_t tests = 0;
+  std::size_t failures = 0;
+  std::set<std::string> names;
+  for (const CampaignRecord& record : records) {
+    const bool is_shared = std::ranges::any_of(records, [&record](const CampaignRecord& other) {
+      return other.scenario == record.scenario && other.file != record.file;
+    });
+    campaign_report::Suite suite{campaign_report::unique_name(
+        record.scenario + (is_shared ? " (" + record.file + ")" : ""), names)};
+    campaign_report::add_cases(suite, record);
+    suites += fmt::format(
+        "  <testsuite name=\"{}\" file=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"0\" "
+        "skipped=\"{}\" time=\"{:.3f}\">\n{}  </testsuite>\n",
+        xml_text(suite.name), xml_text(record.file), suite.cases.size(), suite.failures,
+        suite.skipped, record.seconds, suite.xml);
+    tests += suite.cases.size();
+    failures += suite.failures;
+  }
+  return fmt::format(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites tests=\"{}\" failures=\"{}\" "
+      "errors=\"0\">\n{}</testsuites>\n",
+      tests, failures, suites);
+}
+
+}  // namespace rejoin::reports

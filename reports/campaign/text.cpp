@@ -1,0 +1,240 @@
+// A search for a terminal: the full report, and the summary that fits on one screen.
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "model/run_record.hpp"
+#include "reports/campaign/campaign.hpp"
+#include "reports/campaign/wording.hpp"
+#include "reports/terminal/abridged.hpp"
+#include "reports/values.hpp"
+
+namespace rejoin::reports {
+namespace campaign_report {
+namespace {
+
+// A screen has 35 lines. The rest is left for two errors with their hints.
+constexpr std::size_t kSummaryLines = 31;
+constexpr std::size_t kSummaryBlocks = 2;
+
+void add_table(Page& page, const Table& table) {
+  if (table.rows.empty()) return;
+  page.blank();
+  page.table(table);
+}
+
+void add_block(Page& page, const Problem& problem) {
+  page.section(problem.name);
+  for (const std::string& line : problem.block) page.verbatim(line, 2);
+}
+
+void add_failures(Page& page, const CampaignRecord& record) {
+  using enum ReplayedFailure::Outcome;
+  Table saved{{{"result"}, {"file"}}, {}};
+  for (const ReplayedFailure& each : record.replayed) {
+    saved.rows.push_back(
+        {{problem_of(record, each).title, each.outcome == mended ? Paint::good : Paint::bad},
+         {each.file}});
+  }
+  if (!saved.rows.empty()) {
+    page.section("Saved failures");
+    page.table(saved);
+  }
+  for (const ReplayedFailure& each : record.replayed) {
+    if (each.outcome != mended) add_block(page, problem_of(record, each));
+  }
+  if (record.groups.empty()) return;
+  page.section("Failures");
+  Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}, {}};
+  for (const FailureGroup& each : record.groups) {
+    found.rows.push_back({{grouped(each.count)}, {std::to_string(each.first_seed)}, {each.slug}});
+  }
+  page.table(found);
+  for (const FailureGroup& each : record.groups) add_block(page, problem_of(record, each));
+}
+
+void add_coverage(Page& page, const CampaignRecord& record) {
+  const auto cell = [](std::uint64_t count) {
+    return Cell{grouped(count), count == 0 ? Paint::warn : Paint::plain};
+  };
+  page.section("Coverage");
+  Table checks{{{"invariant"}, {"checks", Align::right}}, {}};
+  for (const auto& [name, count] : record.judged) checks.rows.push_back({{name}, cell(count)});
+  page.table(checks);
+
+  Table faults{{{"fault"}, {"injected", Align::right}}, {}};
+  if (!record.missed.empty()) faults.columns.push_back({"no target", Align::right});
+  auto injected = record.injected;
+  auto missed = record.missed;
+  for (const auto& [name, count] : record.missed) injected.try_emplace(name, 0);
+  for (const auto& [name, count] : injected) {
+    faults.rows.push_back({{name}, cell(count), {grouped(missed[name])}});
+    faults.rows.back().resize(faults.columns.size());
+  }
+  add_table(page, faults);
+
+  Table phases{{{"phase of the target"}, {"faults", Align::right}, {"never injected"}}, {}};
+  for (const PhaseRow& row : phase_rows(record)) {
+    const std::string never = fmt::to_string(fmt::join(row.never, ", "));
+    phases.rows.push_back(
+        {{row.phase}, {grouped(row.injected)}, {row.injected == 0 ? "all" : never, Paint::warn}});
+  }
+  add_table(page, phases);
+  if (const std::string guidance = guidance_text(record); !guidance.empty()) {
+    page.blank();
+    page.paragraph(guidance, 2);
+  }
+
+  Table unreached{{{"no seed reached"}, {"how to reach it"}}, {}};
+  for (const Unreached& each : record.unreached) {
+    unreached.rows.push_back({{each.what, Paint::warn}, {each.how}});
+  }
+  add_table(page, unreached);
+}
+
+// A brief verdict has a bounded length, and includes the warnings that the full report has in its
+// tables.
+std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions& options,
+                         bool brief) {
+  Page page(options.width, options.colour);
+  const auto add = [&](const Texts& texts, std::size_t lines, Paint paint) {
+    if (brief && !texts.empty()) {
+      const std::string all = fmt::to_string(fmt::join(texts, " "));
+      return page.paragraph(abridged(all, lines, options.width), 0, 0, paint);
+    }
+    for (const std::string& text : texts) page.paragraph(text, 0, 0, paint);
+  };
+  std::string verdict = verdict_of(record);
+  const Paint paint = verdict == "pass" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
+  for (char& letter : verdict) letter = static_cast<char>(letter - 'a' + 'A');
+  const std::string subject = record.scenario + ", " + what_ran(record);
+  add({fmt::format("{} {}, {}", verdict, brief ? abridged(subject, 1, options.width) : subject,
+                   result_text(record))},
+      4, paint);
+  Texts reasons;
+  if (verdict == "VACUOUS") {
+    reasons.push_back("The search proves nothing: " + never_served(record.served) +
+                      " in any seed.");
+  }
+  if (!record.stopped.empty()) reasons.push_back("Stopped early: " + record.stopped + ".");
+  for (const std::string& name : never_judged(record)) {
+    reasons.push_back("Failed: " + never_judged_text(record, name) + ".");
+  }
+  add(reasons, 3, failed(record) ? Paint::bad : Paint::plain);
+  add(regression_texts(record), 2, Paint::bad);
+  if (brief && record.not_replayed.size() > 1) {
+    add({not_replayed_text(record, false)}, 1, Paint::warn);
+  } else if (!record.not_replayed.empty()) {
+    page.verbatim(not_replayed_text(record, true), 0, Paint::warn);
+  }
+  if (!brief) return page.take();
+  Texts missed;
+  for (const auto& [name, count] : record.missed) {
+    missed.push_back(fmt::format("{} ({})", name, counted(count, "time")));
+  }
+  if (!missed.empty()) {
+    add({fmt::format("Faults that had no target: {}.", fmt::join(missed, ", "))}, 1, Paint::warn);
+  }
+  if (const std::size_t count = record.warnings.size(); count != 0) {
+    add({(count == 1 ? "Warning: " : fmt::format("Warning (1 of {}): ", count)) +
+         record.warnings.front()},
+        3, Paint::warn);
+  }
+  return page.take();
+}
+
+struct Entry {
+  Problem problem;
+  std::string line;  // stands in for the block
+  bool needs_block = true;
+};
+
+// A saved failure that a seed found again has its block under that seed.
+std::vector<Entry> entries_of(const CampaignRecord& record) {
+  std::vector<Entry> out;
+  for (const FailureGroup& each : record.groups) {
+    out.push_back({problem_of(record, each),
+                   fmt::format("{} failed in {}", each.slug, counted(each.count, "seed"))});
+  }
+  for (const ReplayedFailure& each : record.replayed) {
+    const Problem problem = problem_of(record, each);
+    out.push_back({problem, fmt::format("saved failure {} {}", each.slug, problem.title),
+                   each.outcome != ReplayedFailure::Outcome::mended &&
+                       std::ranges::count(record.groups, each.slug, &FailureGroup::slug) == 0});
+  }
+  std::ranges::stable_partition(out, &Entry::needs_block);
+  return out;
+}
+
+// The first `shown` entries, of which the first `blocks` have their whole block.
+std::string entries_text(const std::vector<Entry>& entries, std::size_t blocks, std::size_t shown,
+                         const CampaignTextOptions& options) {
+  Page page(options.width, options.colour);
+  for (std::size_t i = 0; i < blocks; ++i) {
+    const Problem& problem = entries[i].problem;
+    page.section(problem.name);
+    page.paragraph(abridged(problem.block.front(), 3, options.width - 4), 2, 4);
+    for (std::size_t k = 1; k < problem.block.size(); ++k) page.verbatim(problem.block[k], 2);
+  }
+  if (blocks < entries.size()) page.blank();
+  for (std::size_t i = blocks; i < shown; ++i) page.verbatim(entries[i].line, 0);
+  if (shown < entries.size())
+    page.verbatim(fmt::format("... and {} more", entries.size() - shown), 0);
+  return (blocks == 0 ? "" : "\n") + page.take();
+}
+
+std::string next_text(const CampaignRecord& record, const CampaignTextOptions& options) {
+  Page page(options.width, options.colour);
+  if (!record.groups.empty() && !record.groups.front().saved.empty()) {
+    page.verbatim("Next: " + command_for("explain", record.groups.front().saved), 0);
+  }
+  const std::size_t count = record.unreached.size();
+  page.verbatim(
+      "Add -v for the full report" +
+          (count == 0 ? "." : ", with " + counted(count, "situation") + " that no seed reached."),
+      0, Paint::dim);
+  return "\n" + page.take();
+}
+
+}  // namespace
+}  // namespace campaign_report
+
+std::string campaign_text(const CampaignRecord& record, const CampaignTextOptions& options) {
+  Page page(options.width, options.colour);
+  campaign_report::add_failures(page, record);
+  campaign_report::add_coverage(page, record);
+  if (!record.warnings.empty()) page.section("Warnings (the first of each kind)");
+  for (const std::string& each : record.warnings) page.paragraph("- " + each, 2, 4, Paint::warn);
+  page.blank();
+  return page.take() + campaign_report::verdict_text(record, options, false);
+}
+
+std::string campaign_verdict(const CampaignRecord& record, const CampaignTextOptions& options) {
+  return campaign_report::verdict_text(record, options, true);
+}
+
+std::string campaign_summary(const CampaignRecord& record, const CampaignTextOptions& options) {
+  const std::size_t lines = campaign_report::kSummaryLines / options.files;
+  const std::string verdict = campaign_verdict(record, options);
+  const std::string next = campaign_report::next_text(record, options);
+  const auto entries = campaign_report::entries_of(record);
+  const auto wanted = static_cast<std::size_t>(
+      std::ranges::count(entries, true, &campaign_report::Entry::needs_block));
+  std::size_t blocks = std::min(wanted, campaign_report::kSummaryBlocks);
+  std::size_t shown = std::min(entries.size(), blocks + lines);
+  // Give up the second block first, then the single lines, and then the next command.
+  for (;;) {
+    const std::string out =
+        verdict + campaign_report::entries_text(entries, blocks, shown, options);
+    if (height_of(out + next) <= lines) return out + next;
+    if (blocks > 1) {
+      --blocks;
+    } else if (shown > std::max<std::size_t>(blocks, 1)) {
+      --shown;
+    } else {
+      return out;
+    }
+  }
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,199 @@
+#include "reports/campaign/wording.hpp"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "reports/campaign/campaign.hpp"
+#include "reports/shell_word.hpp"
+#include "reports/terminal/page.hpp"
+
+namespace rejoin::reports {
+
+std::string never_judged_text(const CampaignRecord& record, const std::string& invariant) {
+  const auto why = record.unjudged.find(invariant);
+  const bool is_known = why != record.unjudged.end() && !why->second.empty();
+  return invariant + " had nothing to check in any seed" +
+         (is_known ? " (for example, " + why->second + ")" : "");
+}
+
+namespace campaign_report {
+namespace {
+
+using Replay = ReplayedFailure::Outcome;
+
+// Adds the fields that have a value, and then the history of the failure.
+Problem with_block(Problem problem, const CampaignRecord& record, const std::string& slug,
+                   std::vector<std::pair<std::string, std::string>> fields) {
+  const FailureHistory history = history_in(record, slug);
+  fields.emplace_back("project", record.project_commit);
+  fields.emplace_back(history.has_returned() ? "regression" : "history", history.text());
+  problem.block = {problem.type + ": " + problem.message};
+  for (const auto& [label, value] : fields) {
+    if (!value.empty()) problem.block.push_back(fmt::format("{:<11}{}", label, value));
+  }
+  return problem;
+}
+
+// A search that stopped early without a failure vouches only for the seeds that it ran.
+std::string seeds_text(const CampaignRecord& record) {
+  const std::string asked = fmt::format("{}..{}", record.first_seed, record.last_seed);
+  const bool is_short = record.ran <= record.last_seed - record.first_seed;
+  if (record.stopped.empty() || !is_short || verdict_of(record) == "fail") return "seeds " + asked;
+  if (record.skipped != 0) return "some seeds of " + asked;
+  return fmt::format("seeds {}..{} of {}", record.first_seed, record.first_seed + record.ran - 1,
+                     asked);
+}
+
+}  // namespace
+
+Problem problem_of(const CampaignRecord& record, const FailureGroup& group) {
+  std::string seed = std::to_string(group.first_seed);
+  if (group.mutant) seed += " (a mutated schedule: only the saved file reproduces it)";
+  if (group.count > 1) seed += fmt::format(", the first of {}", group.count);
+  const std::string title = fmt::format("{} ({})", group.what, counted(group.count, "seed"));
+  return with_block({group.slug, record.file, group.what, title, group.says, {}}, record,
+                    group.slug,
+                    {{"shrunk to", group.shrunk_to},
+                     {"saved", group.saved},
+                     {"reproduce", group.reproduce},
+                     {"seed", seed},
+                     {"commit", record.commit}});
+}
+
+Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
+  // "Still fails" would be wrong for a failure that was fixed in between.
+  const bool is_back =
+      saved.outcome == Replay::fails && history_in(record, saved.slug).has_returned();
+  const std::string title = is_back ? "fails again" : outcome_name(saved.outcome);
+  return with_block(
+      {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved.slug,
+      {{"shrunk to", saved.shrunk_to}, {"saved", saved.file}, {"reproduce", saved.reproduce}});
+}
+
+std::vector<Problem> problems_of(const CampaignRecord& record) {
+  std::vector<Problem> out;
+  for (const FailureGroup& group : record.groups) out.push_back(problem_of(record, group));
+  for (const ReplayedFailure& saved : record.replayed) {
+    if (saved.outcome == Replay::mended) continue;
+    out.push_back(problem_of(record, saved));
+    out.back().type = outcome_name(saved.outcome);
+  }
+  for (const std::string& name : never_judged(record)) {
+    const std::string why = never_judged_text(record, name);
+    out.push_back({"judged: " + name, record.file, "never judged", "never checked", why, {why}});
+  }
+  if (const std::string why = why_inconclusive(record); !why.empty()) {
+    out.push_back({"the search", record.file, "inconclusive", "inconclusive", why, {why}});
+  }
+  return out;
+}
+
+std::string outcome_name(ReplayedFailure::Outcome outcome) {
+  switch (outcome) {
+    case Replay::fails:
+      return "still fails";
+    case Replay::differs:
+      return "fails in another way";
+    case Replay::mended:
+      return "no longer fails";
+    case Replay::no_longer_fits:
+      break;
+  }
+  return "no longer fits";
+}
+
+std::string result_text(const CampaignRecord& record) {
+  std::string out = fmt::format("{}: {} of {} failed", seeds_text(record), grouped(record.failed),
+                                counted(record.ran, "seed"));
+  if (record.vacuous != 0) out += fmt::format(", {} proved nothing", grouped(record.vacuous));
+  const auto still = std::ranges::count_if(record.replayed, [](const ReplayedFailure& each) {
+    return each.outcome == Replay::fails || each.outcome == Replay::differs;
+  });
+  if (still == 1) out += "; 1 saved failure still fails";
+  if (still > 1) out += fmt::format("; {} saved failures still fail", still);
+  if (record.left_ran != 0) {
+    out += fmt::format("; {} of {} seeds left over from a killed campaign failed",
+                       grouped(record.left_failed), grouped(record.left_ran));
+  }
+  const double rate = per_second(record);
+  return record.seconds > 0 ? fmt::format("{}, {:.{}f} seeds/s", out, rate, rate < 10 ? 1 : 0)
+                            : out;
+}
+
+Texts regression_texts(const CampaignRecord& record) {
+  Texts out;
+  for (const auto& [slug, history] : record.history) {
+    if (history.has_returned()) out.push_back("Regression: " + slug + ", " + history.text() + ".");
+  }
+  return out;
+}
+
+std::string unreached_text(const Unreached& unreached) {
+  return "no seed reached: " + unreached.what +
+         (unreached.how.empty() ? "" : " (" + unreached.how + ")");
+}
+
+std::string not_replayed_text(const CampaignRecord& record, bool with_command) {
+  Texts reasons;
+  std::string folders;
+  for (const SkippedFailure& each : record.not_replayed) {
+    if (std::ranges::count(reasons, each.why) == 0) reasons.push_back(each.why);
+    folders += " " + shell_word(each.folder.starts_with('-') ? "./" + each.folder : each.folder);
+  }
+  const std::size_t count = record.not_replayed.size();
+  return fmt::format("Not replayed: {} {} {}.", counted(count, "saved failure"),
+                     count == 1 ? "has" : "have", fmt::join(reasons, " or ")) +
+         (with_command ? fmt::format(" To delete {}: rm -r{}", count == 1 ? "it" : "them", folders)
+                       : "");
+}
+
+std::string guidance_text(const CampaignRecord& record) {
+  std::uint64_t mutated = 0;
+  Texts kinds;
+  for (const auto& [name, count] : record.mutations) {
+    mutated += count;
+    kinds.push_back(grouped(count) + " " + name);
+  }
+  if (mutated == 0) return "";
+  return fmt::format("Guided by coverage: {} of {} seeds ran a mutation of an earlier run ({}).",
+                     grouped(mutated), grouped(record.ran), fmt::join(kinds, ", "));
+}
+
+Texts faults_injected(const CampaignRecord& record) {
+  std::set<std::string> faults;
+  for (const auto& [fault, count] : record.injected) faults.insert(fault);
+  for (const auto& [fault, phases] : record.struck_in) faults.insert(fault);
+  return {faults.begin(), faults.end()};
+}
+
+std::vector<PhaseRow> phase_rows(const CampaignRecord& record) {
+  const Texts faults = faults_injected(record);
+  std::vector<PhaseRow> out;
+  if (faults.empty()) return out;
+  for (const auto& [phase, runs] : record.phases_entered) {
+    PhaseRow& row = out.emplace_back(PhaseRow{.phase = phase});
+    for (const std::string& fault : faults) {
+      const auto phases = record.struck_in.find(fault);
+      if (phases != record.struck_in.end() && phases->second.contains(phase)) {
+        row.injected += phases->second.at(phase);
+      } else {
+        row.never.push_back(fault);
+      }
+    }
+  }
+  return out;
+}
+
+std::string state_of(const PastFailure& failure) {
+  if (failure.history.is(FailureTurn::Kind::fixed)) return "fixed";
+  return failure.history.has_returned() ? "returned" : "open";
+}
+
+std::string command_for(const std::string& verb, const std::string& file) {
+  return file.empty() ? "" : fmt::format("{} {} {}", program_words(), verb, shell_word(file));
+}
+
+}  // namespace campaign_report
+}  // namespace rejoin::reports
