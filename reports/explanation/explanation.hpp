@@ -1,6 +1,6 @@
 // An explanation as text, and as JSON, which is also the data of its page.
 //
-// Invariant: text and page say the same sentences; they are made once, in explanation_words.cpp.
+// Invariant: the text and the page use the same sentences, which words.cpp makes.
 #pragma once
 
 #include <cstddef>
@@ -21,10 +21,13 @@ struct ExplanationOptions {
 
 [[nodiscard]] std::string explanation_text(const Explanation& explanation,
                                            const ExplanationOptions& options);
+// The conclusions, the main events and the next commands, in at most 31 lines.
+[[nodiscard]] std::string explanation_summary(const Explanation& explanation,
+                                              const ExplanationOptions& options);
 [[nodiscard]] std::string explanation_json(const Explanation& explanation,
                                            const ExplanationOptions& options);
 
-// The conclusions of each part, in paragraphs; none for a part that is missing.
+// The paragraphs of each part, with its conclusion first. A part that is missing has none.
 struct ExplanationWords {
   struct Next {
     std::string command;

@@ -1,8 +1,11 @@
-// An explanation for a terminal.
+// An explanation for a terminal: the full report, and the summary that fits on one screen.
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <span>
 
 #include "reports/explanation/explanation.hpp"
-#include "reports/terminal/page.hpp"
+#include "reports/terminal/abridged.hpp"
 
 namespace rejoin::reports {
 namespace explaining {
@@ -10,18 +13,17 @@ namespace {
 
 // Of faults and of steps; JSON and the page have them all.
 constexpr std::size_t kRowsMax = 12;
+// A screen has 35 lines. The rest is left for the names of the files that were written.
+constexpr std::size_t kSummaryLines = 31;
 
 void put_paragraphs(Page& page, const std::vector<std::string>& texts) {
   for (const std::string& text : texts) page.paragraph(text, 2);
 }
 
 void put_faults(Page& page, const std::vector<Explanation::Fault>& faults) {
-  Table table{.columns = {{"step"},
-                          {"time", Align::right},
-                          {"fault"},
-                          {"role"},
-                          {"with only this one removed"}},
-              .rows = {}};
+  Table table{
+      .columns = {{"step"}, {"time", Align::right}, {"fault"}, {"role"}, {"without this fault"}},
+      .rows = {}};
   std::vector<std::string> others;
   for (const Explanation::Fault& fault : faults) {
     const bool matters = fault.need != Explanation::Need::unneeded;
@@ -68,12 +70,12 @@ void put_curve(Page& page, const Explanation& all) {
   page.blank();
   page.table(table);
   if (table.rows.size() < all.curve.size())
-    page.paragraph("Points that equal both of their neighbours are not shown.", 2, 2, Paint::dim);
+    page.paragraph("Repeated results are not shown.", 2, 2, Paint::dim);
 }
 
-void put_chain(Page& page, const Explanation::Chain& chain) {
+void put_links(Page& page, const std::vector<Explanation::Link>& links) {
   Table table{.columns = {{"", Align::right}, {""}, {""}}, .rows = {}};
-  for (const Explanation::Link& link : chain.links) {
+  for (const Explanation::Link& link : links) {
     const bool is_bad = link.kind == "fault" || link.kind == "lost" || link.kind == "violation";
     table.rows.push_back(
         {{to_seconds_text(link.at)}, {link.kind, is_bad ? Paint::bad : Paint::dim}, {link.says}});
@@ -83,7 +85,7 @@ void put_chain(Page& page, const Explanation::Chain& chain) {
 
 void put_pairs(Page& page, const std::string& title, const std::vector<Explanation::Pair>& pairs) {
   if (pairs.empty()) return;
-  Table table{.columns = {{title}, {"this run"}, {"the twin"}}, .rows = {}};
+  Table table{.columns = {{title}, {"this run"}, {"counterfactual run"}}, .rows = {}};
   std::size_t shown = 0;
   for (const Explanation::Pair& pair : pairs) {
     if (shown == kRowsMax || (pairs.size() > kRowsMax && !pair.differs)) continue;
@@ -98,9 +100,40 @@ void put_pairs(Page& page, const std::string& title, const std::vector<Explanati
   page.blank();
   page.table(table);
   if (shown < pairs.size())
-    page.paragraph(
-        "These are the first that differ; --open shows all " + std::to_string(pairs.size()) + ".",
-        2, 2, Paint::dim);
+    page.paragraph("Only the first differences are shown; --open shows all " +
+                       std::to_string(pairs.size()) + ".",
+                   2, 2, Paint::dim);
+}
+
+// Removes the least important link: the earliest one of the least important kind.
+void drop_link(std::vector<Explanation::Link>& links) {
+  static constexpr std::string_view kByImportance[] = {"violation", "fault", "lost",  "evidence",
+                                                       "client",    "write", "state", "message"};
+  links.erase(std::ranges::max_element(links, {}, [](const Explanation::Link& link) {
+    return std::ranges::find(kByImportance, link.kind);
+  }));
+}
+
+// At most 24 lines.
+std::string conclusions(const Explanation& all, const ExplanationWords& words,
+                        const ExplanationOptions& options) {
+  Page page(options.width, options.colour);
+  const auto put = [&](const std::vector<std::string>& texts, std::size_t lines) {
+    if (!texts.empty()) page.paragraph(abridged(texts.front(), lines, options.width - 2), 2);
+  };
+  const auto put_all = [&](const auto& texts, std::size_t lines) {
+    if (!texts.empty()) put({fmt::to_string(fmt::join(texts, " "))}, lines);
+  };
+  page.paragraph(abridged(all.scenario + ", " + words.headline, 2, options.width - 2), 0, 2,
+                 Paint::strong);
+  put(words.failure, 3);
+  put(words.chain, 4);
+  put(words.faults, 3);
+  put(words.twin, 2);
+  put(words.weather, 5);
+  if (!words.failure.empty()) put_all(std::span(words.failure).subspan(1), 2);
+  put_all(words.notes, 3);
+  return page.take();
 }
 
 }  // namespace
@@ -118,30 +151,49 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
   explaining::put_paragraphs(page, words.failure);
   if (begin("Which faults are necessary?", words.faults))
     explaining::put_faults(page, explanation.faults);
-  if (begin("When could it still have gone well?", words.weather))
+  if (begin("When could the run still have passed?", words.weather))
     explaining::put_curve(page, explanation);
   if (!explanation.chain.links.empty()) {
     page.section("How did it happen?");
     explaining::put_paragraphs(page, words.chain);
     if (!words.chain.empty()) page.blank();
-    explaining::put_chain(page, explanation.chain);
+    explaining::put_links(page, explanation.chain.links);
   }
-  if (begin("What would have happened otherwise?", words.twin) && explanation.twin) {
+  if (begin("How does a counterfactual run differ?", words.twin) && explanation.twin) {
     const Explanation::Contrast& contrast = explanation.twin->contrast;
     explaining::put_pairs(page, "difference", contrast.partings);
     explaining::put_pairs(page, "step", contrast.steps);
     if (!contrast.steps.empty())
-      page.paragraph("Under each step are the nodes that differ once it is complete.", 2, 2,
-                     Paint::dim);
+      page.paragraph("Each step lists the nodes whose state differs after it.", 2, 2, Paint::dim);
     explaining::put_pairs(page, "request", contrast.operations);
   }
   begin("Notes", words.notes);
-  if (!words.next.empty()) page.section("Try next");
+  if (!words.next.empty()) page.section("Next");
   for (const ExplanationWords::Next& next : words.next) {
     page.verbatim(next.command, 2);
     page.paragraph(next.why, 6, 6, Paint::dim);
   }
   return page.take();
+}
+
+std::string explanation_summary(const Explanation& explanation, const ExplanationOptions& options) {
+  const ExplanationWords words = explanation_words(explanation, options);
+  const std::string head = explaining::conclusions(explanation, words, options);
+  std::vector<Explanation::Link> links = explanation.chain.links;
+  for (Explanation::Link& link : links) link.says = abridged(link.says, 2, options.width * 3 / 4);
+  while (links.size() > explaining::kRowsMax) explaining::drop_link(links);
+  for (;; explaining::drop_link(links)) {
+    Page page(options.width, options.colour);
+    if (!links.empty()) explaining::put_links(page, links);
+    page.blank();
+    for (const auto& next :
+         std::span(words.next).first(std::min<std::size_t>(words.next.size(), 2))) {
+      page.verbatim("Next: " + next.command, 0);
+    }
+    if (explanation.failure) page.verbatim("Add -v for the full report.", 0, Paint::dim);
+    std::string out = head + "\n" + page.take();
+    if (links.empty() || height_of(out) <= explaining::kSummaryLines) return out;
+  }
 }
 
 }  // namespace rejoin::reports

@@ -116,7 +116,7 @@ TEST_CASE("the last chance is the last one, also where the chance comes back") {
 }
 
 TEST_CASE("T0-T5 needs the crash and the restart, and no luck") {
-  const Json it = explained({"t0-t5", "--weathers", "5"});
+  const Json it = explained({"t0-t5", "--reseeds", "5"});
   CHECK(it["causes"].get<Causes>() == Causes{{"T1", "T4"}});
   CHECK(it["faults"][0]["without"]["result"] == "passes");
   CHECK(it["faults"][0]["without"]["pinned"].get<Labels>() == Labels{"T2"});
@@ -126,6 +126,20 @@ TEST_CASE("T0-T5 needs the crash and the restart, and no luck") {
   check_says(it["chain"], {"node-3 crashes", "removes node-3", "node-1 stores write client-1/125",
                            "the write never reached it", "node-3 restarts", "NOT FOUND"});
   check_says(it["twin"]["partings"], {"on node-3", "NOT FOUND", "client-1/125"});
+}
+
+TEST_CASE("explain prints one screen, and the full report with -v or --out text") {
+  const auto printed = [](const std::string& flag) {
+    const test::Finished done = test::rejoin({"explain", "t0-t5", "--weathers", "1", flag});
+    return done.out + done.err;
+  };
+  const std::string summary = printed("-j1");
+  CHECK(std::ranges::count(summary, '\n') <= 35);
+  check_says(summary,
+             {"fails with no-stale-read", "Cause: ", "T1 and T4", "node-3 crashes", "Next: "});
+  const std::string full = printed("-v");
+  check_says(full, {"Which faults are necessary?", "counterfactual run"});
+  CHECK(printed("--out=text=-") == full);
 }
 
 TEST_CASE("one message that is lost 3 times in 10 leaves a chance of 70% until it is sent" *
@@ -143,7 +157,7 @@ TEST_CASE("one message that is lost 3 times in 10 leaves a chance of 70% until i
 
 TEST_CASE("two faults that each suffice are redundant, and the twin lacks both") {
   const test::Scratch scratch;
-  const Json it = explained({"--weathers", "0", scratch.write("two.yaml", R"(format: 1
+  const Json it = explained({"--reseeds", "0", scratch.write("two.yaml", R"(format: 1
 timeline:
   - { label: idle, at: 2s, pause: node-2, for: 10ms }
   - { label: loss, at: 5s, loss: { share: 100%, from: node-1, to: node-3 }, for: 1s }
@@ -159,14 +173,14 @@ check: [no-stale-read]
 }
 
 TEST_CASE("a failure may need no fault, and a file may not fail") {
-  const Json it = explained({"read-before-acknowledged", "--weathers", "2"});
+  const Json it = explained({"read-before-acknowledged", "--reseeds", "2"});
   CHECK(it["causes"].get<Causes>() == Causes{Labels{}});
   CHECK(it["decisive_step"]["label"] == "slow");
   CHECK(explained({"t0-t5", "--sync", "rejoin-sync", "--no-expect"})["failure"].is_null());
 }
 
 TEST_CASE("a write that was not synced is lost in the crash") {
-  const Json it = explained({"why-not-synced", "--weathers", "0", "--without", "crash"});
+  const Json it = explained({"why-not-synced", "--reseeds", "0", "--without", "crash"});
   check_says(it["chain"], {"node-3 stores write client-1/2", "node-3 crashes",
                            "before it was safe on its disk"});
   CHECK(it["twin"]["without"].get<Labels>() == Labels{"crash"});
@@ -174,7 +188,7 @@ TEST_CASE("a write that was not synced is lost in the crash") {
 
 TEST_CASE("a write that a node reads back from its disk after a crash is not said to be lost") {
   const test::Scratch scratch;
-  const Json it = explained({"--weathers", "0", scratch.write("back.yaml", R"(format: 1
+  const Json it = explained({"--reseeds", "0", scratch.write("back.yaml", R"(format: 1
 versions: timestamp
 timeline:
   - { label: slow, at: 5s, slow-disk: { target: node-2, extra: 2s }, for: 500ms }
@@ -202,7 +216,7 @@ timeline:
   - { label: ask, at: 5s, read: { key: key-1, via: node-3, direct: true } }
 check: [no-stale-read]
 )");
-  const Json it = explained({"--weathers", "0", file});
+  const Json it = explained({"--reseeds", "0", file});
   for (const Json& link : it["chain"]) {
     if (link["kind"] == "lost") check_says(link, {"node-3"});
   }
@@ -216,18 +230,18 @@ TEST_CASE("run and explain give the same cause" * doctest::test_suite("extended"
        {"t0-t5", "why-clock-behind", "why-coordinated", "why-cut-off", "why-lost-message",
         "why-not-synced", "why-old-identity", "why-removed", "why-wiped-data", "why-wiped-disk"}) {
     CAPTURE(name);
-    const std::string summary = explained({name, "--weathers", "0", "-j", "1"})["says"]["chain"][0];
+    const std::string summary = explained({name, "--reseeds", "0", "-j", "1"})["says"]["chain"][0];
     const Json report = Json::parse(test::rejoin({"run", name, "--format", "json"}).out);
     std::size_t same = 0;
     for (const Json& read : report["reads"])
-      same += read["why"].is_string() && "In short: " + std::string(read["why"]) + "." == summary;
+      same += read["why"].is_string() && "Cause: " + std::string(read["why"]) + "." == summary;
     CHECK(same != 0);
   }
 }
 
 TEST_CASE("a failure without a read has a cause too, or says that it has none") {
   const test::Scratch scratch;
-  const Json it = explained({"--weathers", "0", scratch.write("half.yaml", R"(format: 1
+  const Json it = explained({"--reseeds", "0", scratch.write("half.yaml", R"(format: 1
 client: { write: all, tries: 1 }
 timeline:
   - { label: down, at: 2s, crash: node-3, for: 4s }
@@ -238,7 +252,7 @@ check: [replicas-converge]
   check_says(it["says"]["chain"], {"got no acknowledgement", "node-3 was down from 2.000s"});
   // The twin lacks the fault, and so its end.
   check_says(it["twin"]["steps"], {"down ends", "(removed)"});
-  const Json unknown = explained({"--weathers", "0", scratch.write("alone.yaml", R"(format: 1
+  const Json unknown = explained({"--reseeds", "0", scratch.write("alone.yaml", R"(format: 1
 timeline:
   - { label: down, at: 2s, crash: [node-1, node-2] }
   - { label: put, set: { colour: blue }, expect: ok }
@@ -250,7 +264,7 @@ timeline:
 TEST_CASE("a node that never returns to its cluster is a failure to explain" *
           doctest::test_suite("extended")) {
   const test::Scratch scratch;
-  const Json it = explained({"--weathers", "0", scratch.write("founder.yaml", R"(format: 1
+  const Json it = explained({"--reseeds", "0", scratch.write("founder.yaml", R"(format: 1
 cluster: { nodes: 3, founders: 1 }
 timeline:
   - { label: others, at: 2s, restart: [node-2, node-3] }
@@ -264,7 +278,7 @@ limits: { core: nodes }
 
 TEST_CASE("the chain says when a crash that waited for its boundary came") {
   const test::Scratch scratch;
-  const Json it = explained({"--weathers", "0", scratch.write("trap.yaml", R"(format: 1
+  const Json it = explained({"--reseeds", "0", scratch.write("trap.yaml", R"(format: 1
 timeline:
   - label: trap
     at: 2s
@@ -278,14 +292,14 @@ check: [no-stale-read]
 
 TEST_CASE("a cut that was healed does not end a second time") {
   const std::string chain =
-      explained({"cases/partial-partition", "--weathers", "0"})["chain"].dump();
+      explained({"cases/partial-partition", "--reseeds", "0"})["chain"].dump();
   CHECK(chain.find("the network heals") != std::string::npos);
   CHECK(chain.find("step cut ends") == std::string::npos);
 }
 
 TEST_CASE("a repair that comes between the look at a copy and the answer is not denied") {
   const test::Scratch scratch;
-  const Json it = explained({"--weathers", "0", scratch.write("late.yaml", R"(format: 1
+  const Json it = explained({"--reseeds", "0", scratch.write("late.yaml", R"(format: 1
 cluster: { nodes: 3, clients: 2, partitions: 1 }
 network: { latency: 1ms }
 versions: timestamp
@@ -328,7 +342,7 @@ TEST_CASE("an interrupt keeps the finished parts and nothing of the others" *
 
 TEST_CASE("explain knows names, and refuses what it cannot use") {
   check_says(test::rejoin({"explain", "crash"}).out, {"One of the faults", "crash: "});
-  CHECK(explained({"t0-t5", "--weathers", "0", "--failure",
+  CHECK(explained({"t0-t5", "--reseeds", "0", "--failure",
                    "replicas_converge"})["failure"]["name"] == "replicas-converge");
   const std::vector<std::pair<Labels, std::string>> wrong = {
       {{"explain"}, "one scenario file or one name"},
@@ -336,7 +350,7 @@ TEST_CASE("explain knows names, and refuses what it cannot use") {
       {{"explain", "crash", "--open"}, "--open applies to a scenario"},
       {{"explain", "t0-t5", "--failure", "linearizable"}, "replicas-converge"},
       {{"explain", "t0-t5", "--without", "T3"}, "faults: T1, T4"},
-      {{"explain", "t0-t5", "--weathers", "many"}, "a whole number"},
+      {{"explain", "t0-t5", "--reseeds", "many"}, "a whole number"},
       {{"explain", "t0-t5", "--out", "csv"}, "html"}};
   for (const auto& [words, says] : wrong) {
     const test::Finished finished = test::rejoin(words);

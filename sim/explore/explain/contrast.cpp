@@ -60,7 +60,7 @@ std::optional<Pair> first_answer_apart(const Twins& runs) {
     const Operation* const other = theirs[ours.id];
     if (other == nullptr || !is_same_request(ours, *other) || answered(ours) == answered(*other))
       continue;
-    return Pair{.title = "first answer that differs",
+    return Pair{.title = "first response that differs",
                 .original = {answer_line(ours)},
                 .twin = {answer_line(*other)}};
   }
@@ -88,7 +88,7 @@ Pair step_pair(const Transition& ours, const Recording& twin, const Labels& with
   const auto theirs = std::ranges::find(twin.record.transitions, ours.label, &Transition::label);
   if (theirs == twin.record.transitions.end()) return out;
   out.twin = {to_seconds_text(theirs->at) + " " + theirs->what};
-  if (has(twin.summary.pinned, ours.label)) out.twin.front() += " (pinned to this time)";
+  if (has(twin.summary.pinned, ours.label)) out.twin.front() += " (at its original time)";
   for (const std::string& label : without) {
     if (ours.label == label || ours.label == end_label(label)) out.twin = {"(removed)"};
   }
@@ -144,7 +144,7 @@ Explanation::Contrast contrast_of(const Twins& runs, const Explanation::Failure&
   for (const Operation* ours : operations_in(runs.original, failure)) {
     Pair pair{.title = to_name(ours->id),
               .original = fate_of(runs.original, *ours),
-              .twin = {"is not made"}};
+              .twin = {"(not sent)"}};
     const Operation* const theirs = runs.twin.operation(ours->id);
     if (theirs != nullptr && is_same_request(*ours, *theirs)) {
       pair.twin = fate_of(runs.twin, *theirs);

@@ -64,7 +64,8 @@ class Inquiry {
     lab_.announce("following the messages");
     out_.chain = lab_.chain(causing_);
     if (out_.chain.links.empty() && !lab_.stopped()) {
-      out_.notes.emplace_back("There is no chain: the process that recorded the run died.");
+      out_.notes.emplace_back(
+          "No events are shown, because the process that recorded the run died.");
     }
     if (const Labels without = twin_lacks(); !without.empty()) make_twin({.without = without});
     if (options_.weathers == 0) return;
@@ -130,14 +131,14 @@ class Inquiry {
   }
 
   void make_twin(const Variant& variant) {
-    lab_.announce("running the twin");
+    lab_.announce("making the counterfactual run");
     Explanation::Twin twin{.without = variant.without, .outcome = lab_.outcomes({variant}).front()};
     twin.contrast = lab_.contrast(variant, twin.outcome.pinned);
     if (!lab_.stopped()) out_.twin = std::move(twin);
   }
 
   std::uint32_t measure(std::uint64_t event) {
-    lab_.announce("trying weathers from event " + grouped(event) + " (point " +
+    lab_.announce("reseeding from event " + grouped(event) + " (point " +
                   std::to_string(points_.size() + 1) + ")");
     std::vector<Variant> variants;
     for (std::uint32_t n = 1; n <= options_.weathers; ++n)
@@ -193,8 +194,8 @@ class Inquiry {
     }
     if (schedule_.cluster.system.name == "program") {
       out_.notes.emplace_back(
-          "A real program seeds its thread order and random bytes when it starts. Fresh weather "
-          "changes its network and disk at once, and those two at its next start.");
+          "A real program seeds its thread order and random bytes when it starts, so reseeding "
+          "changes them only at its next start. Its network and disk change at once.");
     }
     if (end > Recording::kEventsMax) {
       out_.notes.push_back("Only the first " + grouped(std::uint64_t{Recording::kEventsMax}) +

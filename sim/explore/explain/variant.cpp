@@ -173,7 +173,8 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
   if (has(variant.unjudged, name))
     return is(Result::undecided, "the failure is not exposed: " + name + " has nothing to check");
   if (remaining.empty()) return is(Result::passes, "the run passes");
-  return is(Result::passes, "this failure is gone, but not " + list_text(remaining));
+  return is(Result::passes,
+            "this failure is gone, but the run still fails with " + list_text(remaining));
 }
 
 }  // namespace rejoin::sim::explaining

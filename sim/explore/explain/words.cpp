@@ -1,4 +1,6 @@
 // Facts, messages, operations and events in sentences for somebody who has not seen the code.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "model/text/excerpt.hpp"
@@ -226,10 +228,9 @@ std::string told_event(const Recording& run, std::uint64_t event) {
   for (const RunEvents::Message& message : run.pictured.messages) {
     if (message.send_event == event) add(told(run.pictured, message), kPartsShown);
   }
-  if (parts.empty()) return "the timeline moves on";
-  std::string out;
-  for (const std::string& part : parts) out += (out.empty() ? "" : "; ") + part;
-  return out + (more == 0 ? "" : "; and " + std::to_string(more) + " more");
+  if (parts.empty()) return "the timeline advances";
+  if (more != 0) parts.push_back(fmt::format("and {} more", more));
+  return fmt::to_string(fmt::join(parts, "; "));
 }
 
 }  // namespace rejoin::sim::explaining

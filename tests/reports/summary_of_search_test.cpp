@@ -1,0 +1,126 @@
+// The summaries that `rejoin fuzz` and `rejoin explain` print by default, on extreme records.
+#include <doctest/doctest.h>
+
+#include <sstream>
+
+#include "reports/campaign/campaign.hpp"
+#include "reports/explanation/explanation.hpp"
+#include "reports/terminal/abridged.hpp"
+
+namespace rejoin::reports::summary_of_search_test {
+namespace {
+
+std::string long_text() {
+  std::string out;
+  for (int i = 0; i < 300; ++i) out += "many\nwords \x1b ";
+  return out;
+}
+
+void check_summary(const std::string& text, const std::vector<std::string>& parts) {
+  INFO(text);
+  CHECK(height_of(text) <= 31);
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) CHECK(display_width(line) <= 100);
+  for (const std::string& part : parts) CHECK_MESSAGE(text.find(part) != text.npos, part);
+}
+
+CampaignRecord passing_search() {
+  CampaignRecord out{};
+  out.scenario = "store";
+  out.sync = "none";
+  out.commit = out.project_commit = "0123456789ab";
+  out.first_seed = 1;
+  out.last_seed = out.ran = out.passed = 1'000;
+  return out;
+}
+
+void add_failures(CampaignRecord& record, int count) {
+  for (int i = 0; i < count; ++i) {
+    const std::string slug = "bug-" + std::to_string(i);
+    record.groups.push_back({slug, "linearizable", "", long_text(), 7, 2, slug + ".yaml", "1 key",
+                             "rejoin run " + slug});
+    record.history[slug].turns = {{FailureTurn::Kind::returned, 3, ""}};
+  }
+}
+
+void add_warnings(CampaignRecord& record) {
+  record.vacuous = 900;
+  for (int i = 0; i < 50; ++i) {
+    record.missed["fault-" + std::to_string(i)] = 3;
+    record.warnings.push_back(long_text());
+    record.not_replayed.push_back({"old", "found/old", "another " + std::to_string(i)});
+    record.unreached.push_back({"a state", "a fault"});
+  }
+}
+
+}  // namespace
+
+TEST_CASE("abridged text keeps its start, and never needs more lines than it was given") {
+  CHECK(abridged("one two three", 1, 13) == "one two three");
+  CHECK(abridged("one two three", 1, 12) == "one two ...");
+  CHECK(wrap(abridged(std::string(50, 'x') + " y z", 1, 12), 12).size() == 1);
+}
+
+TEST_CASE("the summary of a search fits on a screen, however much it found") {
+  for (const int count : {1, 2, 3, 30, 500}) {
+    CampaignRecord record = passing_search();
+    add_failures(record, count);
+    const std::vector<std::string> block = {"FAIL store",
+                                            "  linearizable: many words",
+                                            "shrunk to  1 key",
+                                            "saved      bug-0.yaml",
+                                            "reproduce  rejoin run bug-0",
+                                            "seed       7",
+                                            "commit     0123456789ab",
+                                            "Regression: bug-0"};
+    check_summary(campaign_summary(record, {}), block);
+    check_summary(campaign_summary(record, {}), {"explain bug-0.yaml", "Add -v"});
+    if (count >= 30) check_summary(campaign_summary(record, {}), {"bug-1 failed in 2", " more\n"});
+    add_warnings(record);
+    record.system = long_text();
+    record.stopped = long_text();
+    record.replayed.resize(200, {"old", "old.yaml", {}, long_text(), "", "rejoin run old.yaml"});
+    check_summary(campaign_summary(record, {}), block);
+  }
+}
+
+TEST_CASE("the summary of a passing search keeps the warnings that qualify it") {
+  CampaignRecord record = passing_search();
+  CHECK(height_of(campaign_summary(record, {.files = 30})) == 1);
+  add_warnings(record);
+  record.stopped = "reached the time limit";
+  for (const std::size_t files : {1U, 30U}) {
+    const std::string text = campaign_summary(record, {.files = files});
+    CHECK(text.starts_with("PASS store"));
+    check_summary(text, {"900 proved nothing", "Stopped early", "Not replayed: 50 saved failures",
+                         "had no target: fault-0 (3 times)", "Warning (1 of 50)"});
+  }
+  record.interrupted = true;
+  record.ran = 950;
+  CHECK(campaign_summary(record, {}).starts_with("INTERRUPTED store, none, seeds 1..950 of"));
+}
+
+TEST_CASE("the summary of an explanation fits on a screen, however long its parts are") {
+  Explanation all{.scenario = long_text(), .weathers = 100, .interrupted = true};
+  for (int i = 0; i < 100; ++i) {
+    const std::string label = "step-" + std::to_string(i);
+    all.failures.push_back({.name = "expect-" + label, .says = long_text(), .event = 9});
+    all.faults.push_back({.label = label, .what = long_text()});
+    all.causes.push_back({label, "last"});
+    all.chain.links.push_back({.kind = i % 2 == 0 ? "message" : "fault", .says = long_text()});
+    all.curve.emplace_back();
+    all.notes.push_back(long_text());
+  }
+  all.failure = all.failures.front();
+  all.chain.links.push_back({.kind = "violation", .says = "the run fails"});
+  all.chain.summary = long_text();
+  all.last_chance = Explanation::Turn{.what = long_text()};
+  all.twin = Explanation::Twin{.outcome = {.says = long_text()}};
+  check_summary(explanation_summary(all, {.arguments = "s.yaml"}),
+                {"Failure: ", "Cause: ", "Interrupted", "the run fails", "run s.yaml --open"});
+  all.failure.reset();
+  all.interrupted = false;
+  check_summary(explanation_summary(all, {}), {"--failure expect-step-0"});
+}
+
+}  // namespace rejoin::reports::summary_of_search_test
