@@ -1,6 +1,6 @@
-# Searches scenarios/fuzz for failures: on each push from the seed that its commit names, so that
-# every commit looks elsewhere and can be looked at again; each night for longer, and elsewhere each
-# night. What failed once and was mended (scenarios/regressions/) is run first.
+# Runs the regression tests in scenarios/regressions/, then searches scenarios/fuzz for failures.
+# A push starts from a seed derived from its commit, so the search can be repeated. The nightly run
+# searches for longer, with different seeds each night.
 #
 # To do the same in another repository, see .github/actions/rejoin/README.md.
 name: fuzz
@@ -12,7 +12,7 @@ on:
   workflow_dispatch:
     inputs:
       seed:
-        description: The seed or commit to begin with
+        description: The first seed, or a commit hash
         required: false
 
 permissions:

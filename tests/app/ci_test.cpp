@@ -128,12 +128,13 @@ TEST_CASE("ci: bad input ends with status 2, says what is wrong, and leaves no o
   const std::vector<Mistake> mistakes = {
       {{kProgram}, "names no file to search"},
       {{kProgram, "REJOIN_SCENARIOS=two*.yaml"}, "two*.yaml"},
-      {{kProgram, "REJOIN_SCENARIOS='one.yaml"}, "a quote is open"},
-      {{kProgram, "REJOIN_SCENARIOS=one.yaml", "REJOIN_ARGS=--set \"a"}, "a quote is open"},
+      {{kProgram, "REJOIN_SCENARIOS='one.yaml"}, "a quote is not closed"},
+      {{kProgram, "REJOIN_SCENARIOS=one.yaml", "REJOIN_ARGS=--set \"a"}, "a quote is not closed"},
       {{kProgram, "REJOIN_SCENARIOS=one.yaml", "REJOIN_MAX_TIME=ten"}, "--max-time: `ten`"},
       {{kProgram, "REJOIN_SCENARIOS=one.yaml", "REJOIN_SEEDS=1..9", "REJOIN_RUNS=3"}, "--seeds"},
       {{kProgram, "REJOIN_SCENARIOS=one.yaml", "REJOIN_SYNC=$(touch run)"}, "--sync"},
-      {{"REJOIN_PROGRAM=./none", "REJOIN_SCENARIOS=one.yaml"}, "`./none` is no program"}};
+      {{"REJOIN_PROGRAM=./none", "REJOIN_SCENARIOS=one.yaml"},
+       "`./none` is not an executable program"}};
   fs::create_directories(scratch.path("results/fuzz"));
   for (const Mistake& mistake : mistakes) {
     CAPTURE(mistake.err);

@@ -1,56 +1,56 @@
 name: rejoin
 description: >-
-  Searches scenarios of a replicated system for failures: first those that earlier runs saved, then
-  new seeds. Keeps each failure as a small file that replays it.
+  Searches scenarios of a replicated system for failures. Replays the failures that earlier runs
+  saved, tries new seeds, and saves each failure as a small file that reproduces it.
 
 inputs:
   scenarios:
-    description: Scenario files to search; * is expanded, and a name with spaces goes in quotes
+    description: Scenario files to search. * is expanded. Quote names that contain spaces.
     required: true
   run:
-    description: Scenario files to run first, as they are, such as failures that were mended
+    description: Scenario files to run once before the search, such as regression tests.
     default: ""
   program:
     description: >-
-      A rejoin that is there, as a path or a name. Without it the action builds its own, on Debian 12
-      (`container: debian:12`)
+      The path or name of an installed rejoin. By default the action builds rejoin, which needs
+      Debian 12 (`container: debian:12`).
     default: ""
   max-time:
-    description: How long to search each file; shrinking what failed may take as long again
+    description: The time limit for searching each file. Shrinking may take the same time again.
     default: 5m
   seed:
     description: >-
-      The first seed, a number or a hash. By default the commit, or in a scheduled run its number, so
-      that every run looks elsewhere
+      The first seed, as a number or a hash. The default is the commit, or the run number in a
+      scheduled run, so that every run tries different seeds.
     default: ""
   runs:
-    description: How many seeds; 1000000, so that max-time ends the search
+    description: The number of seeds. The default is 1000000, so that max-time ends the search.
     default: ""
   seeds:
-    description: "A..B: these seeds, instead of seed and runs"
+    description: "A range of seeds, A..B. Replaces seed and runs."
     default: ""
   sync:
-    description: Sync mechanisms instead of those of the files, as A or A+B
+    description: Sync mechanisms, as A or A+B. Overrides those in the files.
     default: ""
   args:
-    description: "More flags of rejoin fuzz, such as --set versions=timestamp"
+    description: "More flags for rejoin fuzz, such as -v or --set versions=timestamp."
     default: ""
   name:
-    description: Of the artifact, and of the failures that are kept; one for each job that uses this
+    description: The name of the artifact and of the failure cache. Use a different one in each job.
     default: rejoin
 
 # Inputs reach the script by the environment: written into it, they would be code.
 runs:
   using: composite
   steps:
-    - name: Name the sources
+    - name: Compute the cache key
       id: sources
       if: inputs.program == ''
       shell: sh
       run: |
         key=$("$GITHUB_ACTION_PATH/fuzz.sh" key)
         echo "key=$key" >>"$GITHUB_OUTPUT"
-    - name: Restore what was compiled
+    - name: Restore the compiler cache
       id: compiled
       if: inputs.program == ''
       uses: actions/cache/restore@v5
@@ -63,7 +63,7 @@ runs:
       shell: sh
       run: '"$GITHUB_ACTION_PATH/fuzz.sh" build'
     # Before the search: a run that finds something is red, and compiled all the same.
-    - name: Keep what was compiled
+    - name: Save the compiler cache
       if: inputs.program == '' && steps.compiled.outputs.cache-hit != 'true'
       uses: actions/cache/save@v5
       with:
@@ -89,7 +89,7 @@ runs:
         REJOIN_ARGS: ${{ inputs.args }}
       run: '"$GITHUB_ACTION_PATH/fuzz.sh"'
     # Also of a run that failed, was cancelled or ran out of time: those have something to keep.
-    - name: Keep saved failures
+    - name: Cache saved failures
       if: always()
       uses: actions/cache/save@v5
       with:

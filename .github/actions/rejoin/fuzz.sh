@@ -1,24 +1,23 @@
 #!/bin/sh
-# Searches scenarios for failures in continuous integration: GitHub's (action.yml calls this),
-# GitLab's or any other. README.md beside this file has an example of each.
+# Searches scenarios for failures in any CI system. action.yml calls this script on GitHub.
 #
-#   fuzz.sh          search. Exits as `rejoin fuzz` does: 0 nothing failed, 1 something did, 2 bad input
+#   fuzz.sh          search; exits like `rejoin fuzz`: 0 passed, 1 failed, 2 bad input
 #   fuzz.sh build    only build the program
-#   fuzz.sh key      print a name for the sources of the program, for caches
+#   fuzz.sh key      print a hash of the program's sources, for use as a cache key
 #
-# The environment says what to do. In lists, quote what has spaces; nothing in them is run.
+# Environment variables. In lists, quote items that contain spaces. No item is run as a command.
 #   REJOIN_SCENARIOS  files to search; * is expanded
-#   REJOIN_RUN        files to run first, as they are: failures that were mended, for example
-#   REJOIN_PROGRAM    a rejoin that is there; without it, one is built from this repository
-#   REJOIN_MAX_TIME   how long to search each file (5m); shrinking may take as long again
-#   REJOIN_SEED       the first seed (the commit; in a scheduled run, the number of the run)
-#   REJOIN_RUNS       how many seeds (1000000)
-#   REJOIN_SEEDS      A..B: these seeds, instead of the two above
-#   REJOIN_SYNC       sync mechanisms instead of those of the files
-#   REJOIN_ARGS       more flags of `rejoin fuzz`
+#   REJOIN_RUN        files to run once before the search, such as regression tests
+#   REJOIN_PROGRAM    an installed rejoin (default: build one from this repository)
+#   REJOIN_MAX_TIME   time limit for each file (default: 5m); shrinking may take as long again
+#   REJOIN_SEED       the first seed (default: the commit, or the number of a scheduled run)
+#   REJOIN_RUNS       the number of seeds (default: 1000000)
+#   REJOIN_SEEDS      a range of seeds, A..B; replaces the two above
+#   REJOIN_SYNC       sync mechanisms that override those in the files
+#   REJOIN_ARGS       more flags for `rejoin fuzz`, such as -v for the full report
 #
-# Below the current folder, results/fuzz/ gets saved failures, junit.xml and rejoin.sarif. Keep it
-# from run to run: the next search replays what it holds first.
+# Saved failures, junit.xml and rejoin.sarif go to results/fuzz/. Cache that directory between runs:
+# the next search replays the saved failures first.
 set -eu
 # Unquoted variables below are split at line ends alone.
 IFS='
@@ -35,7 +34,7 @@ fail() { # MESSAGE
 # The words of a list, a line each.
 words() { # VARIABLE LIST
   printf '%s\n' "$2" | xargs -n 1 printf '%s\n' 2>/dev/null ||
-    fail "$1: \`$2\` cannot be split into words: a quote is open"
+    fail "$1: \`$2\` cannot be split into words: a quote is not closed"
 }
 
 # The files that a list names, a line each. One that is not there stays as it is: rejoin says so.
@@ -50,8 +49,8 @@ files() { # VARIABLE LIST
 }
 
 build() {
-  [ -x "$checkout/dev" ] || fail "$checkout is no repository of rejoin: name a program in \
-REJOIN_PROGRAM, or call fuzz.sh where it belongs"
+  [ -x "$checkout/dev" ] || fail "$checkout is not a rejoin repository: set REJOIN_PROGRAM, \
+or call the fuzz.sh inside the repository"
   REJOIN_BUILD_DIR=build/release "$checkout/dev" run --help >/dev/null
 }
 
@@ -80,7 +79,7 @@ case ${1:-} in
     } | sha256sum | cut -c1-32
     exit
     ;;
-  *) fail "\`$1\` is no command of fuzz.sh: build, key or none" ;;
+  *) fail "\`$1\` is not a command of fuzz.sh: use build, key or no argument" ;;
 esac
 
 [ -n "${REJOIN_SCENARIOS:-}" ] ||
@@ -93,7 +92,7 @@ set -f # every * is expanded
 if [ -n "${REJOIN_PROGRAM:-}" ]; then
   program=$(command -v "$REJOIN_PROGRAM") || program=''
   if [ ! -f "$program" ] || [ ! -x "$program" ]; then
-    fail "REJOIN_PROGRAM: \`$REJOIN_PROGRAM\` is no program that can be run"
+    fail "REJOIN_PROGRAM: \`$REJOIN_PROGRAM\` is not an executable program"
   fi
 else
   build
