@@ -155,9 +155,9 @@ const std::vector<CommandHelp>& command_help() {
        .details = "It reruns the scenario with one thing changed at a time. It reports which "
                   "faults are necessary, the last moment at which other luck would have saved the "
                   "run, the messages and writes that led to the violation, and a twin run without "
-                  "the fault. That takes up to 40 runs for each of --weathers.",
+                  "the fault. That takes up to 40 runs for each of --reseeds.",
        .examples = {{"explain t0-t5", "why node-3 answers NOT FOUND"},
-                    {"explain t0-t5 --failure replicas-converge --weathers 10",
+                    {"explain t0-t5 --failure replicas-converge --reseeds 10",
                      "another failure, with fewer runs"},
                     {"explain no-stale-read", "what this invariant means"}},
        .exits = {{ExitStatus::as_expected, "it was explained, or the run does not fail"},

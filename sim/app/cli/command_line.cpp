@@ -553,7 +553,7 @@ tl::expected<Command, std::string> parse_command_line(const std::vector<std::str
   }
   auto command = command_of(parser);
   const auto set_verbose = [&parser](auto& chosen) {
-    if constexpr (requires { chosen.verbose; }) chosen.verbose = parser.words.verbose;
+    if constexpr (requires { chosen.verbose; }) chosen.verbose |= parser.words.verbose;
   };
   if (command) std::visit(set_verbose, *command);
   return command;

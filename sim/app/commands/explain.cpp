@@ -1,6 +1,6 @@
 // `rejoin explain FILE`: why a run fails.
-#include "model/text/printable.hpp"
 #include "sim/explore/explain/explain.hpp"
+#include "model/text/printable.hpp"
 
 #include "reports/explanation/explanation.hpp"
 #include "reports/html.hpp"
@@ -88,7 +88,7 @@ tl::expected<Destinations, std::string> destinations_of(const ExplainCommand& co
 
 // False: something could not be written, and that was said.
 bool report(const Explanation& explanation, const Destinations& to, const std::string& arguments,
-            bool open) {
+            const ExplainCommand& command) {
   std::string errors;
   for (const auto& [kind, path] : to.files) {
     reports::ExplanationOptions options{.version = std::string(kVersion), .arguments = arguments};
@@ -96,7 +96,9 @@ bool report(const Explanation& explanation, const Destinations& to, const std::s
       options.width = report_width();
       options.colour = wants_colour();
     }
-    std::string text = kind == OutKind::text ? reports::explanation_text(explanation, options)
+    const auto as_text =
+        path == "-" && !command.verbose ? reports::explanation_summary : reports::explanation_text;
+    std::string text = kind == OutKind::text ? as_text(explanation, options)
                                              : reports::explanation_json(explanation, options);
     if (kind == OutKind::html)
       text = reports::html_page(explanation.scenario + ", explained", text);
@@ -106,7 +108,7 @@ bool report(const Explanation& explanation, const Destinations& to, const std::s
       errors += error_text("--out: " + *problem);
     } else {
       print_error("wrote " + path + "\n");
-      if (open && kind == OutKind::html) print_error(open_page(path));
+      if (command.open && kind == OutKind::html) print_error(open_page(path));
     }
   }
   if (!to.folder.empty()) errors += point_latest_at(to.folder).value_or("");
@@ -148,7 +150,7 @@ ExitStatus execute(const ExplainCommand& command) {
     explanation->notes.push_back("The file has " + std::to_string(job.trials) +
                                  " trials, and this is only the first. --seed chooses another.");
   }
-  if (!explaining::report(*explanation, *destinations, arguments, command.open))
+  if (!explaining::report(*explanation, *destinations, arguments, command))
     return ExitStatus::own_failure;
   return explanation->interrupted ? ExitStatus::interrupted : ExitStatus::as_expected;
 }

@@ -155,9 +155,10 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const st
 }
 
 ExitStatus status_of(const sim::FuzzResult& result) {
-  for (const std::string& name : never_judged(result.record)) {
-    print_error(error_text(result.record.file + ": " + name + " judged nothing in any seed",
-                           "more seeds, or a `check` without it"));
+  if (const auto names = never_judged(result.record); !names.empty()) {
+    print_error(error_text(
+        result.record.file + ": " + name_ranges(names) + " had nothing to check in any seed",
+        "run more seeds, or remove such invariants from `check`"));
   }
   if (result.failure) {
     print_error(error_text(*result.failure));
@@ -278,9 +279,12 @@ ExitStatus execute(const FuzzCommand& command) {
     if (outputs.takes_standard_output()) {
       // A report for machines may be empty when nothing failed: a person wants to hear that, too.
       print_error(reports::campaign_verdict(result.record, {}));
-    } else {
+    } else if (command.verbose) {
       if (!records.empty()) print("\n");
       print(reports::campaign_text(result.record, {.colour = wants_colour()}));
+    } else {
+      print(reports::campaign_summary(result.record,
+                                      {.colour = wants_colour(), .files = searches->size()}));
     }
     status = std::max(status, status_of(result));
     if (searched->of_master) status = std::max(status, status_of(*searched->of_master));

@@ -82,13 +82,12 @@ void declare_explain(CLI::App& command, ExplainWords& words) {
                   "which failure to explain; by default the first that the file does not expect")
       ->type_name("INVARIANT");
   command
-      .add_option(
-          "--weathers", words.weathers,
-          "how many fresh weathers to try from each point: 100 by default, 0 skips that part")
+      .add_option("--reseeds,--weathers", words.weathers,
+                  "the number of reseeded runs from each point (default: 100); 0 skips them")
       ->type_name("N");
   command
       .add_option("--without", words.without,
-                  "the label of a fault to remove from the twin run; may be repeated")
+                  "the label of a fault to remove from the counterfactual run; may be repeated")
       ->type_name("LABEL")
       ->allow_extra_args(false);
   declare_jobs(command, words.jobs);
@@ -111,7 +110,7 @@ tl::expected<Command, std::string> explain_of(ExplainWords& words, const CLI::Ap
   if (selection->files.size() != 1) return tl::unexpected(usage);
   if (auto name = explaining::as_name(selection->files.front(), command)) return *std::move(name);
   for (const auto& [flag, value] :
-       {std::pair("--failure", words.failure), {"--weathers", words.weathers}}) {
+       {std::pair("--failure", words.failure), {"--reseeds", words.weathers}}) {
     if (command.count(flag) != 0 && value.empty())
       return tl::unexpected(
           error_text(std::string(flag) + " needs a value", "rejoin explain --help"));
@@ -119,7 +118,7 @@ tl::expected<Command, std::string> explain_of(ExplainWords& words, const CLI::Ap
   ExplainCommand out{
       .selection = *std::move(selection), .failure = words.failure, .without = words.without};
   const auto weathers =
-      count_of("--weathers", words.weathers, out.weathers, explaining::kWeathersMax);
+      count_of("--reseeds", words.weathers, out.weathers, explaining::kWeathersMax);
   if (!weathers && words.weathers != "0") return tl::unexpected(weathers.error());
   out.weathers = static_cast<std::uint32_t>(weathers.value_or(0U));
   const auto jobs = jobs_of(words.jobs);
@@ -128,6 +127,7 @@ tl::expected<Command, std::string> explain_of(ExplainWords& words, const CLI::Ap
   auto outputs = explaining::outputs_of(words, command);
   if (!outputs) return tl::unexpected(outputs.error());
   out.outputs = *std::move(outputs);
+  out.verbose = out.outputs.size() == words.outs.size();  // `--out text=-` is the full report
   return out;
 }
 
