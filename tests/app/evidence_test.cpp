@@ -74,7 +74,7 @@ TEST_CASE("a system that acknowledges no write is vacuous in a run and in a sear
   CHECK(search["verdict"] == "vacuous");
   CHECK(search["served"] == Json{{"reads", 3}, {"writes", 0}});
   const Finished text = folder.command({"fuzz", "--runs", "3", "--max-time", "1h"});
-  CHECK(text.out.find("\nVACUOUS s,") != std::string::npos);
+  CHECK(text.out.starts_with("VACUOUS s,"));
   const Finished space = folder.command({"enumerate"});
   CHECK(space.status == 1);
   CHECK(space.out.find("VACUOUS") != std::string::npos);
@@ -149,7 +149,8 @@ TEST_CASE("a search counts the faults that hit nobody, and a run names the missi
                       "{ every: 2s, for: 1s, target: leader } } }\n");
   const Json search = folder.fuzz();
   CHECK(search["missed"] == Json{{"crash", 3}});
-  CHECK(folder.command({"fuzz", "--runs", "3"}).out.find("hit nobody") != std::string::npos);
+  CHECK(folder.command({"fuzz", "--runs", "3"}).out.find("had no target: crash (3 times)") !=
+        std::string::npos);
   CHECK(warns(search, "seed 1: step nemesis-crash-1 targets `leader`"));
   CHECK(warns(folder.run(), "targets `leader`, but no node ever reported"));
 }

@@ -10,7 +10,7 @@
 
 #include "model/wire.hpp"
 #include "reports/campaign/campaign.hpp"
-#include "reports/campaign/strike_table.hpp"
+#include "reports/campaign/wording.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/vocabulary.hpp"
@@ -304,7 +304,7 @@ TEST_CASE("a strike counts for the phases of its victim, and the report says wha
   CHECK(record.struck_in.at("crash") ==
         std::map<std::string, std::uint64_t>{{"consensus: leading", 1}});
   std::map<std::string, std::vector<std::string>> never;
-  for (const reports::StrikeRow& row : reports::strike_rows(record)) never[row.phase] = row.never;
+  for (const auto& row : reports::campaign_report::phase_rows(record)) never[row.phase] = row.never;
   CHECK(never.at("consensus: leading") == std::vector<std::string>{"isolate", "pause"});
   CHECK(never.at("consensus: no leader") == std::vector<std::string>{"crash", "pause"});
   CHECK_FALSE(never.contains("hints: just stored"));

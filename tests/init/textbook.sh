@@ -11,7 +11,7 @@ cd "$work/store"
 
 search() { # MISTAKE SEEDS EXPECTED
   "$rejoin" fuzz scenario.yaml --set "cluster.system.settings.mistake=$1" --runs "$2" -x --no-shrink \
-    --save-dir "$1" > report.txt 2>&1 || true
+    -v --save-dir "$1" > report.txt 2>&1 || true
   grep -E "$3" report.txt || { echo "$1: the report lacks $3"; cat report.txt; exit 1; }
 }
 

@@ -154,7 +154,7 @@ TEST_CASE("sarif: an invariant that judged nothing in any seed is a failure, and
   const Json result = only_result(campaign_sarif({record}, tool()));
   CHECK(result["ruleId"] == "never-judged");
   CHECK(result["message"]["text"] ==
-        "no-resurrection judged nothing in any seed (for one, nothing was deleted)");
+        "no-resurrection had nothing to check in any seed (for example, nothing was deleted)");
   CHECK_FALSE(result["properties"].contains("seed"));
 }
 
