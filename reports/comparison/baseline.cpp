@@ -12,39 +12,25 @@ namespace rejoin::reports {
 
 namespace {
 
-// Where a strategy of both is in the baseline, by cell of the record; npos where it is not.
-struct InBaseline {
-  const ComparisonBaseline& baseline;
-  std::size_t strategy = 0;
-  std::vector<std::size_t> cells;
-
-  [[nodiscard]] const ComparedRun* run(std::size_t cell, std::uint64_t seed) const {
-    const std::size_t at = cells[cell];
-    if (at == std::string::npos || seed < baseline.first_seed) return nullptr;
-    const std::uint64_t index = seed - baseline.first_seed;
-    if (index >= baseline.seeds) return nullptr;
-    return &baseline.runs[(strategy * baseline.cells.size() + at) * baseline.seeds + index];
-  }
-};
-
-// Of the seeds that have the metric in both.
+// Pairs the runs of the same seed that both have the metric. `before` starts at the baseline's
+// first seed.
 BaselineSummary against(const ComparisonRecord& record, std::size_t strategy,
-                        const InBaseline& before, const std::string& metric, std::size_t cell) {
+                        const ComparedRun* before, const std::string& metric, std::size_t cell) {
+  const ComparisonBaseline& baseline = *record.baseline;
   MetricValues now;
   MetricValues then;
   for (std::uint64_t i = 0; i < record.seeds; ++i) {
+    const std::uint64_t seed = record.first_seed + i;
+    if (seed < baseline.first_seed || seed - baseline.first_seed >= baseline.seeds) continue;
     const ComparedRun& run = record.run(strategy, cell, i);
-    const ComparedRun* const other = before.run(cell, record.first_seed + i);
-    if (other == nullptr || !metric_of(run, metric) || !metric_of(*other, metric)) continue;
+    const ComparedRun& other = before[seed - baseline.first_seed];
+    if (!metric_of(run, metric) || !metric_of(other, metric)) continue;
     // Equal digests mean the same run: only the way of measuring it can have changed.
-    const bool remeasured = before.baseline.older_metrics && other->digest == run.digest;
+    const bool remeasured = baseline.older_metrics && other.digest == run.digest;
     now.push_back(metric_of(run, metric));
-    then.push_back(metric_of(remeasured ? run : *other, metric));
+    then.push_back(metric_of(remeasured ? run : other, metric));
   }
-  BaselineSummary out;
-  out.strategy = record.strategies[strategy];
-  out.metric = metric;
-  out.cell = cell;
+  BaselineSummary out{.strategy = record.strategies[strategy], .metric = metric, .cell = cell};
   if (now.empty()) return out;
   const std::size_t seeds = now.size();
   const MetricSummary found = summarise(now, then, seeds);
@@ -89,12 +75,11 @@ Change change_of(const BaselineSummary& each) {
 // Holm 1979: the least likely first, each against 5% shared among those that are left; from the
 // first that chance may have made, nothing more is told. What is the same to the last bit is no
 // question.
-void judge(const std::vector<std::string>& shown, std::vector<BaselineSummary>& all) {
+void judge(Analysis& analysis) {
   constexpr double kDoubt = 0.05;
   std::vector<BaselineSummary*> judged;
-  for (BaselineSummary& each : all) {
-    const bool is_shown = std::find(shown.begin(), shown.end(), each.metric) != shown.end();
-    if (is_shown && each.change != Change::same) judged.push_back(&each);
+  for (BaselineSummary& each : analysis.baseline) {
+    if (analysis.shows(each.metric) && each.change != Change::same) judged.push_back(&each);
   }
   std::stable_sort(judged.begin(), judged.end(),
                    [](const BaselineSummary* a, const BaselineSummary* b) {
@@ -143,23 +128,21 @@ void compare_with_baseline(const ComparisonRecord& record, const std::set<std::s
       analysis.baseline_lacks.push_back(record.strategies[s]);
       continue;
     }
-    InBaseline before{baseline, static_cast<std::size_t>(at - baseline.strategies.begin()), {}};
-    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-      const auto same =
-          std::find(baseline.cells.begin(), baseline.cells.end(), record.name_of(cell));
-      before.cells.push_back(same == baseline.cells.end()
-                                 ? std::string::npos
-                                 : static_cast<std::size_t>(same - baseline.cells.begin()));
-    }
     for (const std::string& metric : metrics) {
       for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+        const auto same = std::ranges::find(baseline.cells, record.name_of(cell));
+        if (same == baseline.cells.end()) continue;
+        const auto row = (at - baseline.strategies.begin()) * std::ssize(baseline.cells) +
+                         (same - baseline.cells.begin());
+        const ComparedRun* before =
+            baseline.runs.data() + row * static_cast<std::int64_t>(baseline.seeds);
         const BaselineSummary figure = against(record, s, before, metric, cell);
         if (figure.pairs != 0) analysis.baseline.push_back(figure);
       }
     }
   }
   note_gaps(record, metrics, analysis);
-  judge(analysis.metrics, analysis.baseline);
+  judge(analysis);
 }
 
 }  // namespace rejoin::reports

@@ -1,7 +1,8 @@
 #include "reports/comparison/comparison.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
-#include <array>
 #include <set>
 #include <span>
 #include <string_view>
@@ -45,32 +46,18 @@ bool holds(const List& list, std::string_view name) {
   return std::find(std::begin(list), std::end(list), name) != std::end(list);
 }
 
-std::set<std::string> metric_names(const ComparisonRecord& record) {
-  std::set<std::string> out;
-  for (const ComparedRun& run : record.runs) {
-    for (const auto& [name, value] : run.metrics) out.insert(name);
-  }
-  return out;
-}
-
 std::vector<std::string> worth_showing(const ComparisonRecord& record) {
   if (!record.metrics.empty()) return record.metrics;
   const std::set<std::string> known = metric_names(record);
-  std::vector<std::string> out;
-  using Names = std::span<const char* const>;
-  const Names first = record.subject == "system" ? Names(kServiceMetrics) : Names(kFrontMetrics);
-  for (const char* const name : first) {
-    if (known.contains(name)) out.emplace_back(name);
-  }
+  std::vector<std::string> out = main_metrics(record);
+  std::erase_if(out, [&known](const std::string& name) { return !known.contains(name); });
   constexpr std::size_t kAlways =
       8;  // of kTold: what is wrong with answers; the rest is on request
   for (std::size_t i = 0; i < kAlways; ++i) {
     const std::string name(kTold[i]);
-    const bool any =
-        std::any_of(record.runs.begin(), record.runs.end(), [&name](const ComparedRun& run) {
-          const auto value = metric_of(run, name);
-          return value && *value != 0;
-        });
+    const bool any = std::ranges::any_of(record.runs, [&name](const ComparedRun& run) {
+      return metric_of(run, name).value_or(0) != 0;
+    });
     if (any && !holds(out, name)) out.push_back(name);
   }
   return out;
@@ -98,17 +85,13 @@ void take_lags(const ComparisonRecord& record, std::size_t strategy,
   std::vector<std::string> order;
   std::map<std::string, std::vector<std::int64_t>> copies;
   std::size_t runs = 0;
-  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-    if (only && cell != *only) continue;
-    for (std::uint64_t i = 0; i < record.seeds; ++i) {
-      const ComparedRun& run = record.run(strategy, cell, i);
-      if (run.end != RunEnd::whole) continue;
-      ++runs;
-      for (const StepLag& lag : run.lags) {
-        std::vector<std::int64_t>& of = copies[lag.label];
-        if (of.empty()) order.push_back(lag.label);
-        of.push_back(static_cast<std::int64_t>(lag.copies));
-      }
+  for (const ComparedRun& run : runs_of(record, strategy, only)) {
+    if (run.end != RunEnd::whole) continue;
+    ++runs;
+    for (const StepLag& lag : run.lags) {
+      std::vector<std::int64_t>& of = copies[lag.label];
+      if (of.empty()) order.push_back(lag.label);
+      of.push_back(static_cast<std::int64_t>(lag.copies));
     }
   }
   for (const std::string& label : order) {
@@ -199,9 +182,8 @@ void judge_thresholds(const ComparisonRecord& record, Analysis& analysis) {
       judge_threshold(record, threshold, s, analysis);
     }
     if (any) continue;
-    std::string names;
-    for (const std::string& name : only) names += (names.empty() ? "" : ", ") + name;
-    analysis.idle_thresholds.push_back(threshold.metric + " of " + names);
+    analysis.idle_thresholds.push_back(
+        fmt::format("{} of {}", threshold.metric, fmt::join(only, ", ")));
   }
 }
 
@@ -213,15 +195,36 @@ std::optional<std::int64_t> metric_of(const ComparedRun& run, const std::string&
   return found->second.value_or(kNever);
 }
 
+std::set<std::string> metric_names(const ComparisonRecord& record) {
+  std::set<std::string> out;
+  for (const ComparedRun& run : record.runs) {
+    for (const auto& [name, value] : run.metrics) out.insert(name);
+  }
+  return out;
+}
+
+std::vector<std::string> main_metrics(const ComparisonRecord& record) {
+  if (compares_systems(record)) return {std::begin(kServiceMetrics), std::end(kServiceMetrics)};
+  return {std::begin(kFrontMetrics), std::end(kFrontMetrics)};
+}
+
+std::span<const ComparedRun> runs_of(const ComparisonRecord& record, std::size_t strategy,
+                                     std::optional<std::size_t> only) {
+  return {&record.run(strategy, only.value_or(0), 0), record.seeds * (only ? 1 : record.cells())};
+}
+
+std::vector<RunPosition> positions_of(const ComparisonRecord& record, std::size_t strategy) {
+  std::vector<RunPosition> out;
+  for (const ComparedRun& run : runs_of(record, strategy, {})) {
+    out.push_back({out.size() / record.seeds, record.first_seed + out.size() % record.seeds, run});
+  }
+  return out;
+}
+
 MetricValues values_of(const ComparisonRecord& record, std::size_t strategy,
                        const std::string& metric, std::optional<std::size_t> only) {
   MetricValues out;
-  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-    if (only && cell != *only) continue;
-    for (std::uint64_t i = 0; i < record.seeds; ++i) {
-      out.push_back(metric_of(record.run(strategy, cell, i), metric));
-    }
-  }
+  for (const auto& run : runs_of(record, strategy, only)) out.push_back(metric_of(run, metric));
   return out;
 }
 
@@ -256,6 +259,16 @@ Promises Outcome::promises() const {
   if (!failed.empty()) return Promises::unknown;
   if (promising == 0) return Promises::none;
   return checked == 0 ? Promises::unchecked : Promises::kept;
+}
+
+const MetricSummary& Outcome::of(const std::string& metric) const {
+  static const MetricSummary kNone;
+  const auto found = metrics.find(metric);
+  return found == metrics.end() ? kNone : found->second;
+}
+
+bool Analysis::shows(const std::string& metric) const {
+  return holds(metrics, metric);
 }
 
 Better better_of(std::string_view metric) {
@@ -297,9 +310,7 @@ Analysis analyse(const ComparisonRecord& record) {
   out.metrics = worth_showing(record);
   std::set<std::string> shown(out.metrics.begin(), out.metrics.end());
   shown.insert(std::begin(kFrontMetrics), std::end(kFrontMetrics));
-  if (record.subject == "system") {
-    shown.insert(std::begin(kServiceMetrics), std::end(kServiceMetrics));
-  }
+  for (const std::string& metric : main_metrics(record)) shown.insert(metric);
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     StrategySummary& strategy = out.strategies.emplace_back();
     strategy.name = record.strategies[s];

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -85,6 +86,8 @@ struct Outcome {
   // Every run was whole, and kept what its mechanisms promise.
   [[nodiscard]] bool kept_its_word() const;
   [[nodiscard]] Promises promises() const;
+  // An empty summary if no run has the metric.
+  [[nodiscard]] const MetricSummary& of(const std::string& metric) const;
 };
 
 struct StrategySummary {
@@ -144,6 +147,8 @@ struct Analysis {
   std::vector<std::string> baseline_notes;   // sentences on what else could not be compared
   // A promise broke, a run was not whole, a threshold was missed, or it is worse.
   bool failed = false;
+
+  [[nodiscard]] bool shows(const std::string& metric) const;
 };
 
 // The record outlives what is made.
@@ -160,12 +165,32 @@ inline constexpr const char* kFrontMetrics[] = {"repair_bytes", "stale_key_ns",
 inline constexpr const char* kServiceMetrics[] = {"lost_writes", "stale_reads", "unavailable_ns",
                                                   "read_latency_p50_ns", "write_latency_p50_ns"};
 
+[[nodiscard]] inline bool compares_systems(const ComparisonRecord& record) {
+  return record.subject == "system";
+}
+// kServiceMetrics for systems, otherwise kFrontMetrics.
+[[nodiscard]] std::vector<std::string> main_metrics(const ComparisonRecord& record);
+[[nodiscard]] std::set<std::string> metric_names(const ComparisonRecord& record);
+
+struct RunPosition {
+  std::size_t cell;
+  std::uint64_t seed;
+  const ComparedRun& run;
+};
+// All runs of a strategy, ordered by cell and then by seed.
+[[nodiscard]] std::vector<RunPosition> positions_of(const ComparisonRecord& record,
+                                                    std::size_t strategy);
+
 struct ComparisonTextOptions {
   bool colour = false;
   std::size_t width = 100;
+  // If set, the short report, cut to this height. It needs up to 28 lines at a width of 100.
+  std::optional<std::size_t> max_lines{};
 };
 [[nodiscard]] std::string comparison_text(const ComparisonRecord& record, const Analysis& analysis,
                                           const ComparisonTextOptions& options);
+// A line that is wider than the terminal counts several times.
+[[nodiscard]] std::size_t lines_on_screen(std::string_view text, std::size_t width);
 [[nodiscard]] std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis);
 // A row a run: strategy, what was varied, seed, verdict, what broke, every metric (RFC 4180).
 [[nodiscard]] std::string comparison_csv(const ComparisonRecord& record);

@@ -20,10 +20,7 @@ std::string names_of(const std::vector<BrokenInvariant>& broken, bool promised) 
 }  // namespace
 
 std::string comparison_csv(const ComparisonRecord& record) {
-  std::set<std::string> metrics;
-  for (const ComparedRun& run : record.runs) {
-    for (const auto& [name, value] : run.metrics) metrics.insert(name);
-  }
+  const std::set<std::string> metrics = metric_names(record);
   CsvRows csv;
   csv.field("scenario").field("strategy");
   for (const VariedPath& each : record.vary) csv.field(each.path);
@@ -31,21 +28,18 @@ std::string comparison_csv(const ComparisonRecord& record) {
   for (const std::string& metric : metrics) csv.field(metric);
   csv.end_row();
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-      for (std::uint64_t i = 0; i < record.seeds; ++i) {
-        const ComparedRun& run = record.run(s, cell, i);
-        csv.field(record.scenario).field(record.strategies[s]);
-        for (const std::string& value : record.values_of(cell)) csv.field(value);
-        csv.field(record.first_seed + i);
-        csv.field(run.end == RunEnd::whole ? to_name(run.verdict) : to_name(run.end));
-        csv.field(names_of(run.broken, false)).field(names_of(run.broken, true));
-        for (const std::string& metric : metrics) {
-          const auto found = run.metrics.find(metric);
-          const bool known = found != run.metrics.end() && found->second;
-          csv.field(known ? std::to_string(*found->second) : "");
-        }
-        csv.end_row();
+    for (const auto& [cell, seed, run] : positions_of(record, s)) {
+      csv.field(record.scenario).field(record.strategies[s]);
+      for (const std::string& value : record.values_of(cell)) csv.field(value);
+      csv.field(seed);
+      csv.field(run.end == RunEnd::whole ? to_name(run.verdict) : to_name(run.end));
+      csv.field(names_of(run.broken, false)).field(names_of(run.broken, true));
+      for (const std::string& metric : metrics) {
+        const auto found = run.metrics.find(metric);
+        const bool known = found != run.metrics.end() && found->second;
+        csv.field(known ? std::to_string(*found->second) : "");
       }
+      csv.end_row();
     }
   }
   return csv.take();

@@ -1,6 +1,8 @@
 // How costs grow with what is varied, and how staleness comes and goes over time.
 #include <algorithm>
-#include <map>
+#include <range/v3/view/cartesian_product.hpp>
+#include <range/v3/view/chunk.hpp>
+#include <range/v3/view/indices.hpp>
 
 #include "reports/comparison/parts.hpp"
 
@@ -28,14 +30,12 @@ Place place_of(const ComparisonRecord& record, std::size_t path, std::size_t cel
 std::vector<std::vector<Sample>> samples_of(const ComparisonRecord& record, std::size_t strategy,
                                             const std::string& metric, std::size_t path) {
   std::vector<std::vector<Sample>> out(record.seeds);
-  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+  for (const auto& [cell, seed, run] : positions_of(record, strategy)) {
+    const auto value = metric_of(run, metric);
+    if (!value || *value == kNever) continue;
     const Place place = place_of(record, path, cell);
-    const double size = *record.vary[path].sizes[place.value];
-    for (std::uint64_t i = 0; i < record.seeds; ++i) {
-      const auto value = metric_of(record.run(strategy, cell, i), metric);
-      if (!value || *value == kNever) continue;
-      out[i].push_back({.size = size, .value = *value, .group = place.group});
-    }
+    out[seed - record.first_seed].push_back(
+        {.size = *record.vary[path].sizes[place.value], .value = *value, .group = place.group});
   }
   return out;
 }
@@ -49,12 +49,12 @@ bool is_sized(const VariedPath& varied) {
 // Copies behind, on average over each of `slots` slots, in thousandths. Slots of runs are powers of
 // two, so they fit each other. A run that has ended keeps its last count.
 std::vector<std::int64_t> curve_of(const ComparedRun& run, Duration slot, std::size_t slots) {
-  const StaleCurve& staleness = run.staleness;
-  const auto joined = static_cast<std::size_t>(slot / staleness.slot);
-  std::vector<std::uint64_t> sums(slots);
-  for (std::size_t i = 0; i < staleness.copies_ns.size() && i / joined < slots; ++i) {
-    sums[i / joined] += staleness.copies_ns[i];
+  std::vector<std::uint64_t> sums;
+  for (auto part : ranges::views::chunk(run.staleness.copies_ns, slot / run.staleness.slot)) {
+    std::uint64_t& sum = sums.emplace_back();
+    for (const std::uint64_t copies_ns : part) sum += copies_ns;
   }
+  sums.resize(slots);
   const std::int64_t left =
       metric_of(run, "stale_keys").value_or(0) + metric_of(run, "missing_keys").value_or(0);
   const auto thousandth = static_cast<std::uint64_t>(slot.count() / 1'000);
@@ -91,21 +91,17 @@ std::vector<std::uint64_t> median_curve(const std::vector<const ComparedRun*>& r
 }  // namespace
 
 void add_fits(const ComparisonRecord& record, Analysis& analysis) {
-  for (std::size_t path = 0; path < record.vary.size(); ++path) {
-    if (!is_sized(record.vary[path])) continue;
-    for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-      if (!record.vary[path].is_had_by(s)) continue;
-      for (const std::string& metric : analysis.metrics) {
-        const std::vector<std::vector<Sample>> samples = samples_of(record, s, metric, path);
-        const bool any = std::any_of(samples.begin(), samples.end(), [](const auto& of_seed) {
-          return std::any_of(of_seed.begin(), of_seed.end(),
-                             [](const Sample& each) { return each.value != 0; });
-        });
-        if (!any) continue;
-        analysis.fits.push_back(
-            {record.strategies[s], metric, record.vary[path].path, fit_growth(samples)});
-      }
-    }
+  using ranges::views::indices;
+  for (const auto& [path, s, metric] : ranges::views::cartesian_product(
+           indices(record.vary.size()), indices(record.strategies.size()), analysis.metrics)) {
+    const VariedPath& varied = record.vary[path];
+    if (!is_sized(varied) || !varied.is_had_by(s)) continue;
+    const auto has_size = [](const auto& value) {
+      return value && *value != 0 && *value != kNever;
+    };
+    if (std::ranges::none_of(values_of(record, s, metric), has_size)) continue;
+    analysis.fits.push_back({record.strategies[s], metric, varied.path,
+                             fit_growth(samples_of(record, s, metric, path))});
   }
 }
 
@@ -118,8 +114,7 @@ void add_curves(const ComparisonRecord& record, Analysis& analysis) {
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
       std::vector<const ComparedRun*> runs;
-      for (std::uint64_t i = 0; i < record.seeds; ++i) {
-        const ComparedRun& run = record.run(s, cell, i);
+      for (const ComparedRun& run : runs_of(record, s, cell)) {
         if (!run.staleness.copies_ns.empty()) runs.push_back(&run);
       }
       analysis.strategies[s].in(cell).curve = median_curve(runs, analysis.slot);

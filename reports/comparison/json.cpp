@@ -1,24 +1,92 @@
-// The JSON of a comparison (README.md documents it), and baselines.
-#include <algorithm>
+// A comparison as JSON: for scripts, for its page (page/src/data.ts), and as a saved baseline.
+//
+// A value that was never reached is null. A difference in which only one side has a value is "inf"
+// or "-inf", because JSON has no infinite numbers.
 #include <nlohmann/json.hpp>
 
 #include "model/json_depth.hpp"
-#include "reports/comparison/comparison.hpp"
-#include "reports/comparison/json_parts.hpp"
+#include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
 namespace rejoin::reports {
 
+namespace comparison_documents {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using comparison_json_parts::cells_json;
-using comparison_json_parts::differs;
-using comparison_json_parts::dump;
-using comparison_json_parts::fits_json;
-using comparison_json_parts::number;
-using comparison_json_parts::summaries_json;
-using comparison_json_parts::vary_json;
+
+// The page gets only the metrics that it shows.
+enum class Reader : std::uint8_t { script, page };
+
+// An array with the result of `make` for each item.
+template <class Items, class Make>
+Json each_of(const Items& items, const Make& make) {
+  Json out = Json::array();
+  for (const auto& item : items) out.push_back(make(item));
+  return out;
+}
+
+std::string dump(const Json& json, int indent) {
+  return json.dump(indent, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+Json number(const std::optional<std::int64_t>& value) {
+  return value && *value != kNever ? Json(*value) : Json();
+}
+
+Json differs(const std::optional<std::int64_t>& difference) {
+  if (difference == kNever) return "inf";
+  if (difference == -kNever) return "-inf";
+  return number(difference);
+}
+
+Json summary_json(const MetricSummary& summary) {
+  const auto& interval = summary.interval;
+  return {{"n", summary.n - summary.never},
+          {"absent", summary.never},
+          {"median", number(summary.median)},
+          {"p10", number(summary.p10)},
+          {"p90", number(summary.p90)},
+          {"p99", number(summary.p99)},
+          {"pairs", summary.pairs},
+          {"difference", differs(summary.difference)},
+          {"low", interval ? differs(interval->low) : Json()},
+          {"high", interval ? differs(interval->high) : Json()},
+          {"same", summary.difference && summary.same()},
+          {"inconclusive", summary.inconclusive()}};
+}
+
+Json summaries_json(const std::map<std::string, MetricSummary>& summaries) {
+  Json out = Json::object();
+  for (const auto& [name, summary] : summaries) out[name] = summary_json(summary);
+  return out;
+}
+
+Json path_json(const VariedPath& each) {
+  const Json sizes =
+      each_of(each.sizes, [](const auto& size) { return size ? Json(*size) : Json(); });
+  return {{"path", each.path}, {"values", each.values}, {"sizes", sizes}};
+}
+
+Json fit_json(const FitSummary& each) {
+  Json out = {{"strategy", each.strategy}, {"metric", each.metric}, {"path", each.path}};
+  if (!each.fit) {
+    out["refused"] = each.fit.error();
+    return out;
+  }
+  out.update({{"exponent", each.fit->exponent},
+              {"low", each.fit->low},
+              {"high", each.fit->high},
+              {"off", each.fit->off},
+              {"left_out", each.fit->left_out}});
+  return out;
+}
+
+Json cells_json(const ComparisonRecord& record) {
+  Json out = Json::array();
+  for (std::size_t cell = 0; cell < record.cells(); ++cell) out.push_back(record.name_of(cell));
+  return out;
+}
 
 Json metrics_json(const ComparedRun& run) {
   Json out = Json::object();
@@ -26,81 +94,115 @@ Json metrics_json(const ComparedRun& run) {
   return out;
 }
 
-Json broken_json(const StrategySummary& strategy) {
-  Json out = Json::array();
-  for (const BrokenSummary& each : strategy.all.broken) {
-    out.push_back({{"invariant", each.invariant},
-                   {"runs", each.runs},
-                   {"promised", each.promised},
-                   {"first_seed", each.first_seed}});
-  }
-  return out;
+Json broken_json(const BrokenSummary& each) {
+  return {{"invariant", each.invariant},
+          {"runs", each.runs},
+          {"promised", each.promised},
+          {"first_seed", each.first_seed}};
 }
 
-Json runs_json(const ComparisonRecord& record, std::size_t strategy) {
-  Json out = Json::array();
+Json run_json(const ComparisonRecord& record, std::size_t strategy, const RunPosition& at) {
+  const auto broken = [](const BrokenInvariant& each) {
+    return Json{{"invariant", each.invariant}, {"promised", each.promised}};
+  };
+  const auto lag = [](const StepLag& each) {
+    return Json{{"label", each.label}, {"copies", each.copies}};
+  };
+  return {{"seed", at.seed},
+          {"cell", at.cell},
+          {"ended", at.run.end != RunEnd::died},
+          {"end", to_name(at.run.end)},
+          {"verdict", to_name(at.run.verdict)},
+          {"says", at.run.says},
+          {"digest", at.run.digest},
+          {"broken", each_of(at.run.broken, broken)},
+          {"stale_copies", each_of(at.run.lags, lag)},
+          {"metrics", metrics_json(at.run)},
+          {"command", command_of(record, strategy, at.cell, at.seed)}};
+}
+
+Json strategy_json(const ComparisonRecord& record, const Analysis& analysis, std::size_t s) {
+  const StrategySummary& strategy = analysis.strategies[s];
+  const auto failed = [&all = strategy.all.failed](RunEnd end) {
+    return all.contains(end) ? all.at(end) : 0;
+  };
+  const auto promises = [](const Outcome& cell) { return to_name(cell.promises()); };
+  const auto summaries = [](const Outcome& cell) { return summaries_json(cell.metrics); };
+  const auto run = [&](const RunPosition& at) { return run_json(record, s, at); };
+  return {
+      {"name", strategy.name},
+      {"front", strategy.all.front},
+      {"front_by_cell", each_of(strategy.cells, [](const Outcome& cell) { return cell.front; })},
+      {"promises", promises(strategy.all)},
+      {"promises_by_cell", each_of(strategy.cells, promises)},
+      {"died", failed(RunEnd::died)},
+      {"unbounded", failed(RunEnd::unbounded)},
+      {"cut_short", failed(RunEnd::cut_short)},
+      {"vacuous", failed(RunEnd::vacuous)},
+      {"broken", each_of(strategy.all.broken, broken_json)},
+      {"summary", summaries(strategy.all)},
+      {"cells", each_of(strategy.cells, summaries)},
+      {"runs", each_of(positions_of(record, s), run)}};
+}
+
+std::string unit_of(const std::string& metric) {
+  if (metric.ends_with("_ns")) return "ns";
+  if (metric.ends_with("bytes")) return "bytes";
+  for (const char* const unit : {"reads", "messages", "writes", "keys", "operations"}) {
+    if (metric.ends_with(unit)) return unit;
+  }
+  return "";
+}
+
+Json page_metric(const ComparisonRecord& record, const std::string& name) {
+  const auto help = record.help.find(name);
+  const Better better = better_of(name);
+  return {{"name", name},
+          {"words", metric_words(name)},
+          {"better", better == Better::less   ? Json("less")
+                     : better == Better::more ? Json("more")
+                                              : Json()},
+          {"help", help == record.help.end() ? "" : help->second},
+          {"unit", unit_of(name)}};
+}
+
+Json page_outcome(const Outcome& outcome, const Analysis& analysis) {
+  std::uint64_t invalid = 0;
+  for (const auto& [end, runs] : outcome.failed) invalid += runs;
+  std::map<std::string, MetricSummary> metrics = outcome.metrics;
+  std::erase_if(metrics, [&](const auto& each) { return !analysis.shows(each.first); });
+  const Json copies =
+      each_of(outcome.curve, [](auto value) { return static_cast<double>(value) / 1'000; });
+  return {{"invalid", invalid},
+          {"broken", each_of(outcome.broken, broken_json)},
+          {"front", outcome.front},
+          {"promises", to_name(outcome.promises())},
+          {"peak", outcome.peak},
+          {"summary", summaries_json(metrics)},
+          {"curve", {{"slot_ns", analysis.slot.count()}, {"copies", copies}}}};
+}
+
+Json page_strategy(const ComparisonRecord& record, const Analysis& analysis, std::size_t s) {
+  Json cells = Json::array();
   for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-    for (std::uint64_t i = 0; i < record.seeds; ++i) {
-      const ComparedRun& run = record.run(strategy, cell, i);
-      const std::uint64_t seed = record.first_seed + i;
-      Json broken = Json::array();
-      for (const BrokenInvariant& each : run.broken) {
-        broken.push_back({{"invariant", each.invariant}, {"promised", each.promised}});
-      }
-      Json lags = Json::array();
-      for (const StepLag& lag : run.lags) {
-        lags.push_back({{"label", lag.label}, {"copies", lag.copies}});
-      }
-      out.push_back({{"seed", seed},
-                     {"cell", cell},
-                     {"ended", run.end != RunEnd::died},
-                     {"end", to_name(run.end)},
-                     {"verdict", to_name(run.verdict)},
-                     {"says", run.says},
-                     {"digest", run.digest},
-                     {"broken", std::move(broken)},
-                     {"stale_copies", std::move(lags)},
-                     {"metrics", metrics_json(run)},
-                     {"command", command_of(record, strategy, cell, seed)}});
-    }
+    cells.push_back(page_outcome(analysis.strategies[s].in(cell), analysis));
   }
-  return out;
+  const auto broken = [](const auto& each) { return each.invariant + (each.promised ? "!" : ""); };
+  const Json points = each_of(positions_of(record, s), [&](const RunPosition& at) {
+    Json metrics = Json::object();
+    for (const auto& name : analysis.metrics) metrics[name] = number(metric_of(at.run, name));
+    return Json{{"seed", at.seed},
+                {"cell", at.cell},
+                {"verdict", to_name(at.run.verdict)},
+                {"invalid", at.run.end == RunEnd::whole ? "" : at.run.says},
+                {"broken", each_of(at.run.broken, broken)},
+                {"metrics", std::move(metrics)},
+                {"command", command_of(record, s, at.cell, at.seed) + " --open"}};
+  });
+  return {{"name", record.strategies[s]}, {"cells", cells}, {"points", points}};
 }
 
-Json strategies_json(const ComparisonRecord& record, const Analysis& analysis) {
-  Json out = Json::array();
-  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-    const StrategySummary& strategy = analysis.strategies[s];
-    Json cells = Json::array();
-    Json fronts = Json::array();
-    Json promises = Json::array();
-    for (const Outcome& cell : strategy.cells) {
-      cells.push_back(summaries_json(cell.metrics));
-      fronts.push_back(cell.front);
-      promises.push_back(to_name(cell.promises()));
-    }
-    const auto failed = [&strategy](RunEnd end) {
-      const auto found = strategy.all.failed.find(end);
-      return found == strategy.all.failed.end() ? 0 : found->second;
-    };
-    out.push_back({{"name", strategy.name},
-                   {"front", strategy.all.front},
-                   {"front_by_cell", std::move(fronts)},
-                   {"promises", to_name(strategy.all.promises())},
-                   {"promises_by_cell", std::move(promises)},
-                   {"died", failed(RunEnd::died)},
-                   {"unbounded", failed(RunEnd::unbounded)},
-                   {"cut_short", failed(RunEnd::cut_short)},
-                   {"vacuous", failed(RunEnd::vacuous)},
-                   {"broken", broken_json(strategy)},
-                   {"summary", summaries_json(strategy.all.metrics)},
-                   {"cells", std::move(cells)},
-                   {"runs", runs_json(record, s)}});
-  }
-  return out;
-}
-
-Json thresholds_json(const ComparisonRecord& record, const Analysis& analysis) {
+Json thresholds_json(const ComparisonRecord& record, const Analysis& analysis, Reader reader) {
   Json out = Json::array();
   for (const ThresholdSummary& each : analysis.thresholds) {
     out.push_back({{"metric", each.threshold->metric},
@@ -112,14 +214,16 @@ Json thresholds_json(const ComparisonRecord& record, const Analysis& analysis) {
                    {"cell_name", record.name_of(each.cell)},
                    {"actual", number(each.actual)},
                    {"held", each.held}});
+    if (reader == Reader::page) out.back()["says"] = threshold_text(*each.threshold);
   }
   return out;
 }
 
-Json baseline_comparison_json(const ComparisonRecord& record, const Analysis& analysis) {
+Json changes_json(const ComparisonRecord& record, const Analysis& analysis, Reader reader) {
   if (!record.baseline) return {};
   Json figures = Json::array();
   for (const BaselineSummary& each : analysis.baseline) {
+    if (reader == Reader::page && !analysis.shows(each.metric)) continue;
     figures.push_back({{"strategy", each.strategy},
                        {"metric", each.metric},
                        {"cell", each.cell},
@@ -138,74 +242,88 @@ Json baseline_comparison_json(const ComparisonRecord& record, const Analysis& an
           {"figures", std::move(figures)}};
 }
 
-}  // namespace
-
-std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis) {
-  return dump({{"scenario", record.scenario},
-               {"file", record.file},
-               {"rejoin", record.rejoin},
-               {"commit", record.commit},
-               {"fingerprint", record.fingerprint},
-               {"verdict", analysis.failed ? "fail" : "pass"},
-               {"reasons", reasons_of(record, analysis)},
-               {"reference", record.strategies[record.reference]},
-               {"first_seed", record.first_seed},
-               {"seeds", record.seeds},
-               {"seeds_asked", record.seeds_asked},
-               {"stopped", record.stopped},
-               {"vary", vary_json(record)},
-               {"cells", cells_json(record)},
-               {"strategies", strategies_json(record, analysis)},
-               {"fits", fits_json(analysis)},
-               {"thresholds", thresholds_json(record, analysis)},
-               {"baseline", baseline_comparison_json(record, analysis)}},
-              1);
+Json document(const ComparisonRecord& record, const Analysis& analysis, Reader reader) {
+  const bool page = reader == Reader::page;
+  Json strategies = Json::array();
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    strategies.push_back((page ? page_strategy : strategy_json)(record, analysis, s));
+  }
+  const auto reason = [page](const FailureReason& each) { return page ? each.text : each.in_json; };
+  return {{"scenario", record.scenario},
+          {"file", record.file},
+          {"rejoin", record.rejoin},
+          {"commit", record.commit},
+          {"fingerprint", record.fingerprint},
+          {"verdict", analysis.failed ? "fail" : "pass"},
+          {"reasons", each_of(reasons_of(record, analysis), reason)},
+          {"reference", record.strategies[record.reference]},
+          {"first_seed", record.first_seed},
+          {"seeds", record.seeds},
+          {"seeds_asked", record.seeds_asked},
+          {"stopped", record.stopped},
+          {"vary", each_of(record.vary, path_json)},
+          {"cells", cells_json(record)},
+          {"strategies", std::move(strategies)},
+          {"fits", each_of(analysis.fits, fit_json)},
+          {"thresholds", thresholds_json(record, analysis, reader)},
+          {"baseline", changes_json(record, analysis, reader)}};
 }
-
-// ---- Baselines ---------------------------------------------------------------------------------
-
-namespace {
 
 constexpr int kBaselineFormat = 1;
 // Raise it when a metric is measured differently. Files without the key have version 1.
 constexpr int kMetricsVersion = 2;
 
 }  // namespace
+}  // namespace comparison_documents
+namespace docs = comparison_documents;
+
+std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis) {
+  return docs::dump(docs::document(record, analysis, docs::Reader::script), 1);
+}
+
+std::string comparison_page(const ComparisonRecord& record, const Analysis& analysis) {
+  const auto metric = [&](const std::string& name) { return docs::page_metric(record, name); };
+  docs::Json out = docs::document(record, analysis, docs::Reader::page);
+  out.update({{"kind", "comparison"},
+              {"about", record.about},
+              {"subject", record.subject},
+              {"metrics", docs::each_of(analysis.metrics, metric)}});
+  return docs::dump(out, -1);
+}
 
 std::string baseline_json(const ComparisonRecord& record) {
-  Json runs = Json::array();
-  for (const ComparedRun& run : record.runs) {
-    runs.push_back({{"ended", run.end == RunEnd::whole},
-                    {"digest", run.digest},
-                    {"metrics", metrics_json(run)}});
-  }
-  return dump({{"kind", "rejoin-baseline"},
-               {"format", kBaselineFormat},
-               {"metrics_version", kMetricsVersion},
-               {"scenario", record.scenario},
-               {"fingerprint", record.fingerprint},
-               {"commit", record.commit},
-               {"first_seed", record.first_seed},
-               {"seeds", record.seeds},
-               {"strategies", record.strategies},
-               {"cells", cells_json(record)},
-               {"runs", std::move(runs)}},
-              1);
+  docs::Json runs = docs::each_of(record.runs, [](const ComparedRun& run) {
+    return docs::Json{{"ended", run.end == RunEnd::whole},
+                      {"digest", run.digest},
+                      {"metrics", docs::metrics_json(run)}};
+  });
+  return docs::dump({{"kind", "rejoin-baseline"},
+                     {"format", docs::kBaselineFormat},
+                     {"metrics_version", docs::kMetricsVersion},
+                     {"scenario", record.scenario},
+                     {"fingerprint", record.fingerprint},
+                     {"commit", record.commit},
+                     {"first_seed", record.first_seed},
+                     {"seeds", record.seeds},
+                     {"strategies", record.strategies},
+                     {"cells", docs::cells_json(record)},
+                     {"runs", std::move(runs)}},
+                    1);
 }
 
 tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) {
   if (find_deep_json(text)) return tl::unexpected("is " + std::string(kJsonTooDeep));
   SavedBaseline out;
   try {
-    const Json file = Json::parse(text);
+    const docs::Json file = docs::Json::parse(text);
     if (file.at("kind") != "rejoin-baseline") {
-      return tl::unexpected(std::string("is no baseline of rejoin"));
+      return tl::unexpected(std::string("is not a rejoin baseline"));
     }
-    if (file.at("format") != kBaselineFormat) {
-      return tl::unexpected(std::string("is of another format; save it anew"));
+    if (file.at("format") != docs::kBaselineFormat) {
+      return tl::unexpected(std::string("has an unsupported format; save it again"));
     }
     ComparisonBaseline& baseline = out.baseline;
-    baseline.older_metrics = file.value("metrics_version", 1) < kMetricsVersion;
+    baseline.older_metrics = file.value("metrics_version", 1) < docs::kMetricsVersion;
     file.at("scenario").get_to(out.scenario);
     file.at("fingerprint").get_to(out.fingerprint);
     file.at("commit").get_to(baseline.commit);
@@ -213,7 +331,7 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
     file.at("seeds").get_to(baseline.seeds);
     file.at("strategies").get_to(baseline.strategies);
     file.at("cells").get_to(baseline.cells);
-    for (const Json& each : file.at("runs")) {
+    for (const docs::Json& each : file.at("runs")) {
       ComparedRun& run = baseline.runs.emplace_back();
       run.end = each.at("ended").get<bool>() ? RunEnd::whole : RunEnd::died;
       each.at("digest").get_to(run.digest);
@@ -226,9 +344,9 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
     const std::size_t rows = baseline.strategies.size() * baseline.cells.size();
     if (rows == 0 || baseline.runs.size() % rows != 0 ||
         baseline.runs.size() / rows != baseline.seeds) {
-      return tl::unexpected(std::string("is damaged: it does not have as many runs as it says"));
+      return tl::unexpected(std::string("is damaged: it has the wrong number of runs"));
     }
-  } catch (const Json::exception& error) {
+  } catch (const docs::Json::exception& error) {
     return tl::unexpected("is damaged: " + std::string(error.what()));
   }
   return out;

@@ -1,13 +1,16 @@
 // The parts of analyse() (comparison.hpp): each reads the record and adds its own to the analysis.
 #pragma once
 
-#include <set>
+#include <span>
 
 #include "reports/comparison/comparison.hpp"
 
 namespace rejoin::reports {
 
-// Of a cell, or of all of them in order.
+// Of one cell, or of all cells in order.
+[[nodiscard]] std::span<const ComparedRun> runs_of(const ComparisonRecord& record,
+                                                   std::size_t strategy,
+                                                   std::optional<std::size_t> only);
 [[nodiscard]] MetricValues values_of(const ComparisonRecord& record, std::size_t strategy,
                                      const std::string& metric,
                                      std::optional<std::size_t> only = {});

@@ -20,6 +20,8 @@ constexpr double kLetter = 6.8;  // the widest of most texts, at this size
 constexpr double kChart = 300;
 constexpr double kRow = 22;
 constexpr double kTitle = 34;
+constexpr double kLeftOfChart = 80;
+constexpr const char* kCentred = "text-anchor=\"middle\"";
 
 std::string text_at(double x, double y, const std::string& text, std::string_view more = "") {
   return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\"{}{}>{}</text>\n", x, y,
@@ -111,10 +113,8 @@ std::vector<std::int64_t> labels_of(const Axis& axis) {
 
 // None where the median is that it never came about: a chart has no place for that.
 const MetricSummary* summary_of(const Outcome& outcome, const std::string& metric) {
-  const auto found = outcome.metrics.find(metric);
-  const bool has =
-      found != outcome.metrics.end() && found->second.median && *found->second.median != kNever;
-  return has ? &found->second : nullptr;
+  const MetricSummary& summary = outcome.of(metric);
+  return summary.median.value_or(kNever) == kNever ? nullptr : &summary;
 }
 
 // An end of a line: of what never came about, the median.
@@ -122,64 +122,69 @@ std::int64_t end_of(const MetricSummary& summary, const std::optional<std::int64
   return end && *end != kNever ? *end : *summary.median;
 }
 
-// What each strategy costs by what it leaves stale, with p10 to p90 in both.
+// The title, both axes and the labels of the vertical axis.
+std::string chart_frame(const std::string& title, const Axis& up, const std::string& metric) {
+  std::string out = text_at(kLeftOfChart, up.high - kTitle + 16, title, "font-weight=\"bold\"");
+  out += line_between(kLeftOfChart, up.low, kPlot, up.low, "#000");
+  out += line_between(kLeftOfChart, up.low, kLeftOfChart, up.high, "#000");
+  for (const std::int64_t tick : labels_of(up)) {
+    const double y = up.at(tick);
+    out += line_between(kLeftOfChart - 4, y, kLeftOfChart, y, "#000");
+    out += text_at(kLeftOfChart - 6, y + 4, value_text(metric, tick), "text-anchor=\"end\"");
+  }
+  return out;
+}
+
+std::string legend_row(std::size_t strategy, double top, bool filled, const std::string& name) {
+  const double y = top + kTitle + 8 + kRow * static_cast<double>(strategy);
+  return mark_at(strategy, kPlot + 30, y - 4, filled) + text_at(kPlot + 44, y, name);
+}
+
+// Staleness against repair cost, with lines from p10 to p90 in both directions.
 std::string scatter(const Analysis& analysis, std::size_t cell, double top) {
   const std::string cost = kFrontMetrics[0];
   const std::string stale = kFrontMetrics[1];
-  std::vector<std::int64_t> costs;
+  std::vector<std::size_t> drawn;
+  std::vector<std::int64_t> costs;  // p10, median and p90 of each drawn strategy
   std::vector<std::int64_t> stales;
-  for (const StrategySummary& strategy : analysis.strategies) {
-    const MetricSummary* const x = summary_of(strategy.in(cell), cost);
-    const MetricSummary* const y = summary_of(strategy.in(cell), stale);
+  std::string out;
+  for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
+    const Outcome& outcome = analysis.strategies[s].in(cell);
+    out += legend_row(s, top, outcome.kept_its_word(),
+                      analysis.strategies[s].name + (outcome.front ? " *" : ""));
+    const MetricSummary* const x = summary_of(outcome, cost);
+    const MetricSummary* const y = summary_of(outcome, stale);
     if (x == nullptr || y == nullptr) continue;
+    drawn.push_back(s);
     for (const auto& value : {x->p10, x->median, x->p90}) costs.push_back(end_of(*x, value));
     for (const auto& value : {y->p10, y->median, y->p90}) stales.push_back(end_of(*y, value));
   }
-  constexpr double kLeftOfChart = 80;
   const double bottom = top + kTitle + kChart;
   const Axis across = axis_of(kLeftOfChart, kPlot, costs, cost);
   const Axis up = axis_of(bottom, top + kTitle, stales, stale);
-  std::string out =
-      text_at(kLeftOfChart, top + 16,
-              metric_words(stale) + " by " + metric_words(cost) + ": medians, p10 to p90",
-              "font-weight=\"bold\"");
-  out += line_between(across.low, bottom, across.high, bottom, "#000");
-  out += line_between(across.low, bottom, across.low, up.high, "#000");
+  out += chart_frame(metric_words(stale) + " by " + metric_words(cost) + ": medians, p10 to p90",
+                     up, stale);
   for (const std::int64_t tick : labels_of(across)) {
     out += line_between(across.at(tick), bottom, across.at(tick), bottom + 4, "#000");
-    out += text_at(across.at(tick), bottom + 16, value_text(cost, tick), "text-anchor=\"middle\"");
+    out += text_at(across.at(tick), bottom + 16, value_text(cost, tick), kCentred);
   }
-  for (const std::int64_t tick : labels_of(up)) {
-    out += line_between(across.low - 4, up.at(tick), across.low, up.at(tick), "#000");
-    out += text_at(across.low - 6, up.at(tick) + 4, value_text(stale, tick), "text-anchor=\"end\"");
+  out += text_at((kLeftOfChart + kPlot) / 2, bottom + 32, metric_words(cost) + " (log)", kCentred);
+  for (std::size_t i = 0; i < drawn.size(); ++i) {
+    const double x = across.at(costs[3 * i + 1]);
+    const double y = up.at(stales[3 * i + 1]);
+    out += line_between(across.at(costs[3 * i]), y, across.at(costs[3 * i + 2]), y, "#777");
+    out += line_between(x, up.at(stales[3 * i]), x, up.at(stales[3 * i + 2]), "#777");
+    out += mark_at(drawn[i], x, y, analysis.strategies[drawn[i]].in(cell).kept_its_word());
   }
-  out += text_at((across.low + across.high) / 2, bottom + 32, metric_words(cost) + " (log)",
-                 "text-anchor=\"middle\"");
-  double legend = top + kTitle + 8;
-  for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
-    const StrategySummary& strategy = analysis.strategies[s];
-    out += mark_at(s, kPlot + 30, legend - 4, strategy.in(cell).kept_its_word());
-    out += text_at(kPlot + 44, legend, strategy.name + (strategy.in(cell).front ? " *" : ""));
-    legend += kRow;
-    const MetricSummary* const x = summary_of(strategy.in(cell), cost);
-    const MetricSummary* const y = summary_of(strategy.in(cell), stale);
-    if (x == nullptr || y == nullptr) continue;
-    const double cx = across.at(*x->median);
-    const double cy = up.at(*y->median);
-    out +=
-        line_between(across.at(end_of(*x, x->p10)), cy, across.at(end_of(*x, x->p90)), cy, "#777");
-    out += line_between(cx, up.at(end_of(*y, y->p10)), cx, up.at(end_of(*y, y->p90)), "#777");
-    out += mark_at(s, cx, cy, strategy.in(cell).kept_its_word());
-  }
-  out += text_at(kPlot + 24, legend + 4, "* on the Pareto front");
-  return out + text_at(kPlot + 24, legend + 4 + kRow, "hollow: broke a promise");
+  const double below = top + kTitle + 12 + kRow * static_cast<double>(analysis.strategies.size());
+  out += text_at(kPlot + 24, below, "* on the Pareto front");
+  return out + text_at(kPlot + 24, below + kRow, "hollow: guarantee violated");
 }
 
 // Paired differences with their intervals, a row a strategy. One that is endless, since only one of
 // the two ever converged, has no place on the line: its name says so.
 std::string forest(const ComparisonRecord& record, const Analysis& analysis, std::size_t cell,
-                   const std::string& metric, double top, double* height) {
-  *height = 0;
+                   const std::string& metric, double& top) {
   std::int64_t reach = 0;
   std::vector<std::size_t> rows;
   for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
@@ -191,7 +196,6 @@ std::string forest(const ComparisonRecord& record, const Analysis& analysis, std
     reach = std::max({reach, std::abs(interval.low), std::abs(interval.high)});
   }
   if (rows.empty() || reach == 0) return {};
-  *height = kTitle + kRow * static_cast<double>(rows.size()) + 30;
   const double left = names_width(analysis, 40);
   const double right = kPlot + 20;
   const auto at = [&](std::int64_t value) {
@@ -199,7 +203,7 @@ std::string forest(const ComparisonRecord& record, const Analysis& analysis, std
            (right - left) / 2 * static_cast<double>(value) / static_cast<double>(reach);
   };
   std::string out = text_at(10, top + 16,
-                            metric_words(metric) + ": difference to " +
+                            metric_words(metric) + ": difference from " +
                                 record.strategies[record.reference] + ", 95% interval",
                             "font-weight=\"bold\"");
   double y = top + kTitle;
@@ -215,8 +219,9 @@ std::string forest(const ComparisonRecord& record, const Analysis& analysis, std
     y += kRow;
   }
   for (const std::int64_t tick : {-reach, std::int64_t{0}, reach}) {
-    out += text_at(at(tick), bottom + 14, signed_text(metric, tick), "text-anchor=\"middle\"");
+    out += text_at(at(tick), bottom + 14, signed_text(metric, tick), kCentred);
   }
+  top = bottom + 30;
   return out;
 }
 
@@ -239,10 +244,8 @@ std::vector<double> places_of(const VariedPath& varied, double left, double righ
 
 // The metric by what was varied, both logarithmic, with the exponents.
 std::string growth(const ComparisonRecord& record, const Analysis& analysis,
-                   const std::string& metric, double top, double* height) {
-  *height = 0;
+                   const std::string& metric, double& top) {
   if (record.vary.size() != 1 || record.cells() < 2) return {};
-  constexpr double kLeftOfChart = 80;
   const VariedPath& varied = record.vary.front();
   const std::vector<double> across = places_of(varied, kLeftOfChart + 15, kPlot - 15);
   std::vector<std::int64_t> values;
@@ -252,21 +255,12 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
     }
   }
   if (across.empty() || values.empty()) return {};
-  *height = kTitle + kChart + 50;
   const double bottom = top + kTitle + kChart;
   const Axis up = axis_of(bottom, top + kTitle, values, metric);
-  std::string out = text_at(kLeftOfChart, top + 16, metric_words(metric) + " by " + varied.path,
-                            "font-weight=\"bold\"");
-  out += line_between(kLeftOfChart, bottom, kPlot, bottom, "#000");
-  out += line_between(kLeftOfChart, bottom, kLeftOfChart, up.high, "#000");
+  std::string out = chart_frame(metric_words(metric) + " by " + varied.path, up, metric);
   for (std::size_t i = 0; i < across.size(); ++i) {
-    out += text_at(across[i], bottom + 16, varied.values[i], "text-anchor=\"middle\"");
+    out += text_at(across[i], bottom + 16, varied.values[i], kCentred);
   }
-  for (const std::int64_t tick : labels_of(up)) {
-    out +=
-        text_at(kLeftOfChart - 6, up.at(tick) + 4, value_text(metric, tick), "text-anchor=\"end\"");
-  }
-  double legend = top + kTitle + 8;
   for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
     const StrategySummary& strategy = analysis.strategies[s];
     std::string path;
@@ -285,10 +279,9 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
       if (fit.strategy != strategy.name || fit.metric != metric || !fit.fit) continue;
       name += fmt::format(": n^{:.2f}", fit.fit->exponent);
     }
-    out += mark_at(s, kPlot + 30, legend - 4, strategy.all.kept_its_word());
-    out += text_at(kPlot + 44, legend, name);
-    legend += kRow;
+    out += legend_row(s, top, strategy.all.kept_its_word(), name);
   }
+  top = bottom + 50;
   return out;
 }
 
@@ -298,8 +291,8 @@ std::string comparison_svg(const ComparisonRecord& record, const Analysis& analy
   std::string body;
   double top = 10;
   body += text_at(10, top + 14,
-                  fmt::format("{}: {} from {} on", record.scenario, counted(record.seeds, "seed"),
-                              record.first_seed),
+                  fmt::format("{}: {}, starting at {}", record.scenario,
+                              counted(record.seeds, "seed"), record.first_seed),
                   "font-size=\"15\" font-weight=\"bold\"");
   top += 30;
   const double legend = kTitle + 16 + kRow * static_cast<double>(analysis.strategies.size() + 2);
@@ -310,17 +303,11 @@ std::string comparison_svg(const ComparisonRecord& record, const Analysis& analy
     }
     body += scatter(analysis, cell, top);
     top += std::max(kTitle + kChart + 50, legend);
-    for (const char* const metric : {kFrontMetrics[0], kFrontMetrics[1]}) {
-      double height = 0;
-      body += forest(record, analysis, cell, metric, top, &height);
-      top += height;
-    }
+    body += forest(record, analysis, cell, kFrontMetrics[0], top);
+    body += forest(record, analysis, cell, kFrontMetrics[1], top);
   }
-  for (const std::string& metric : {std::string(kFrontMetrics[0]), std::string(kFrontMetrics[2])}) {
-    double height = 0;
-    body += growth(record, analysis, metric, top, &height);
-    top += height;
-  }
+  body += growth(record, analysis, kFrontMetrics[0], top);
+  body += growth(record, analysis, kFrontMetrics[2], top);
   top += 10;
   const double width = std::max(kPlot + 44 + names_width(analysis, 70), kPlot + 190);
   return fmt::format(

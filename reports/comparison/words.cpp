@@ -1,11 +1,12 @@
 #include "reports/comparison/words.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 
-#include "reports/metric.hpp"
 #include "reports/shell_word.hpp"
 
 namespace rejoin::reports {
@@ -20,6 +21,10 @@ std::string digits_of(double value) {
   if (size >= 100) return grouped(static_cast<std::int64_t>(value + (value < 0 ? -0.5 : 0.5)));
   if (size < 0.0005) return value < 0 ? ">-0.001" : "<0.001";
   return fmt::format("{:.{}f}", value, size >= 10 ? 1 : size >= 1 ? 2 : 3);
+}
+
+std::string in_runs(const std::string& what, std::uint64_t runs, std::uint64_t all) {
+  return fmt::format("{} ({})", what, runs == all && all > 1 ? "all runs" : counted(runs, "run"));
 }
 
 }  // namespace
@@ -82,48 +87,17 @@ std::string signed_figure(const Unit& unit, std::int64_t value) {
   return (value > 0 ? "+" : "") + figure_text(unit, value);
 }
 
-namespace {
-
-std::string in_runs(const std::string& what, std::uint64_t runs, std::uint64_t all) {
-  return what + (runs == all && all > 1 ? " always" : " x" + grouped(runs));
-}
-
-std::string with_commas(const std::vector<std::string>& parts) {
-  std::string out;
-  for (const std::string& each : parts) out += (out.empty() ? "" : ", ") + each;
-  return out;
-}
-
-}  // namespace
-
 std::string broken_promises(const Outcome& outcome) {
   std::vector<std::string> out;
   for (const auto& [end, runs] : outcome.failed) {
     std::string name(to_name(end));
-    std::transform(name.begin(), name.end(), name.begin(),
-                   [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
+    for (char& c : name) c = static_cast<char>(std::toupper(c));
     out.push_back(in_runs(name, runs, outcome.runs));
   }
   for (const BrokenSummary& each : outcome.broken) {
     if (each.promised != 0) out.push_back(in_runs(each.invariant, each.promised, outcome.runs));
   }
-  return with_commas(out);
-}
-
-Cell promises_cell(const ComparisonRecord& record, const Outcome& outcome) {
-  const bool systems = record.subject == "system";
-  switch (outcome.promises()) {
-    case Promises::none:
-      return {systems ? "none" : "none made", Paint::dim};
-    case Promises::unchecked:
-      return {"not checked", Paint::warn};
-    case Promises::kept:
-      return {systems ? "held" : "kept", Paint::good};
-    case Promises::broken:
-    case Promises::unknown:
-      break;
-  }
-  return {broken_promises(outcome), Paint::bad};
+  return fmt::to_string(fmt::join(out, ", "));
 }
 
 std::string_view to_name(Promises promises) {
@@ -148,17 +122,7 @@ std::string broken_besides(const Outcome& outcome) {
     const std::uint64_t runs = each.runs - each.promised;
     if (runs != 0) out.push_back(in_runs(each.invariant, runs, outcome.runs));
   }
-  return with_commas(out);
-}
-
-Cell judgement(const MetricSummary& summary, std::uint64_t seeds) {
-  if (!summary.difference) return {"", Paint::plain};
-  if (summary.same()) return {"same", Paint::dim};
-  if (!summary.interval) return {"too few seeds", Paint::dim};
-  if (summary.inconclusive()) {
-    return {fmt::format("inconclusive at {}", counted(seeds, "seed")), Paint::warn};
-  }
-  return {summary.interval->low > 0 ? "more" : "less", Paint::strong};
+  return fmt::to_string(fmt::join(out, ", "));
 }
 
 std::string cell_words(const ComparisonRecord& record, std::size_t cell) {
@@ -175,38 +139,67 @@ std::vector<OutcomeRow> rows_of(const ComparisonRecord& record, const Analysis& 
   std::vector<OutcomeRow> out;
   for (const StrategySummary& strategy : analysis.strategies) {
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-      out.push_back(
-          {&strategy, &strategy.in(cell), record.cells() == 1 ? "" : cell_words(record, cell)});
+      out.push_back({&strategy, &strategy.in(cell), cell, cell_words(record, cell)});
     }
   }
   return out;
 }
 
-std::string cell_title(const ComparisonRecord& record) {
-  if (record.cells() == 1) return "";
-  return record.vary.size() == 1 ? record.vary.front().path : "cell";
-}
-
-std::string endless_words(const StrategySummary& strategy) {
-  const auto& metrics = strategy.all.metrics;
-  const auto median = [&metrics](const char* metric) {
-    const auto found = metrics.find(metric);
-    return found == metrics.end() ? 0 : found->second.median.value_or(0);
-  };
-  const auto converged = metrics.find("converged_after_ns");
-  if (converged == metrics.end() || converged->second.never == 0) return {};
-  std::string out = fmt::format(
-      "{} never converged in {} of {}: copies stayed stale to the end of the run, and would have "
-      "in a longer one.",
-      strategy.name, grouped(std::uint64_t{converged->second.never}),
-      counted(converged->second.n, "run"));
-  // By what hinted-handoff says of itself.
-  if (median("hints_stored") != 0 && median("members_removed") != 0) {
-    out +=
-        " No hints are kept for a removed node: what it misses from then on takes another kind of "
-        "repair.";
+std::vector<std::string> convergence_warnings(const Analysis& analysis) {
+  std::vector<std::string> out;
+  for (const StrategySummary& strategy : analysis.strategies) {
+    const MetricSummary& converged = strategy.all.of("converged_after_ns");
+    if (converged.never == 0) continue;
+    out.push_back(fmt::format(
+        "{} never converged in {} of {}: copies were still stale at the end, so its staleness "
+        "depends on the length of the run.",
+        strategy.name, grouped(std::uint64_t{converged.never}), counted(converged.n, "run")));
+    if (strategy.all.of("hints_stored").median > 0 &&
+        strategy.all.of("members_removed").median > 0) {
+      out.back() += " No hints are kept for a removed node, so it needs another kind of repair.";
+    }
   }
   return out;
+}
+
+std::vector<std::string> skipped_thresholds(const Analysis& analysis) {
+  std::vector<std::string> out;
+  for (const std::string& idle : analysis.idle_thresholds) {
+    out.push_back("Threshold not checked: " + idle + " was not compared.");
+  }
+  return out;
+}
+
+std::vector<std::string> baseline_gaps(const Analysis& analysis) {
+  std::vector<std::string> out;
+  for (const std::string& name : analysis.baseline_lacks) {
+    out.push_back("The baseline has no runs of " + name + ".");
+  }
+  out.insert(out.end(), analysis.baseline_notes.begin(), analysis.baseline_notes.end());
+  return out;
+}
+
+std::string baseline_tally(const Analysis& analysis) {
+  std::map<Change, std::uint64_t> counts;
+  std::uint64_t hidden = 0;
+  for (const BaselineSummary& each : analysis.baseline) {
+    ++(each.change == Change::same || analysis.shows(each.metric) ? counts[each.change] : hidden);
+  }
+  std::string out = fmt::format("{} of {} unchanged", grouped(counts[Change::same]),
+                                counted(analysis.baseline.size(), "measurement"));
+  for (const auto& [change, count] : counts) {
+    if (change != Change::same) out += fmt::format(", {} {}", count, change_cell(change).text);
+  }
+  if (hidden == 0) return out + ".";
+  return out + fmt::format(", {} changed but not checked (select them with --metrics).", hidden);
+}
+
+std::string fit_caveats(const Fit& fit) {
+  constexpr double kPoorFit = 1.3;
+  const std::string zeros = fit.left_out == 0 ? "" : counted(fit.left_out, "zero") + " ignored";
+  if (fit.off < kPoorFit) return zeros;
+  return fmt::format("{}{}not a power law: off by {:.1f}x", zeros, zeros.empty() ? "" : "; ",
+                     fit.off);
 }
 
 std::string threshold_text(const Threshold& threshold) {
@@ -236,37 +229,13 @@ std::string_view to_name(Change change) {
 }
 
 Cell change_cell(Change change) {
-  switch (change) {
-    case Change::same:
-      return {"same", Paint::dim};
-    case Change::better:
-      return {"better", Paint::good};
-    case Change::worse:
-      return {"WORSE", Paint::bad};
-    case Change::inconclusive:
-      return {"inconclusive", Paint::warn};
-    case Change::slight:
-      return {"by less than 1%", Paint::dim};
-    case Change::different:
-      return {"different", Paint::strong};
-  }
-  return {};
+  if (change == Change::worse) return {"WORSE", Paint::bad};
+  if (change == Change::slight) return {"within 1%", Paint::dim};
+  if (change == Change::inconclusive) return {"inconclusive", Paint::warn};
+  return {std::string(to_name(change)), change == Change::better ? Paint::good : Paint::strong};
 }
 
 namespace {
-
-// What the first run that ended so said.
-std::string first_to(const ComparisonRecord& record, std::size_t strategy, RunEnd end) {
-  for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-    for (std::uint64_t i = 0; i < record.seeds; ++i) {
-      const ComparedRun& run = record.run(strategy, cell, i);
-      if (run.end != end) continue;
-      const std::string where = record.cells() > 1 ? " with " + record.name_of(cell) : "";
-      return fmt::format("seed {}{}: {}", record.first_seed + i, where, run.says);
-    }
-  }
-  return {};
-}
 
 std::string_view what_ended(RunEnd end) {
   switch (end) {
@@ -286,31 +255,40 @@ std::string_view what_ended(RunEnd end) {
 
 }  // namespace
 
-std::vector<std::string> reasons_of(const ComparisonRecord& record, const Analysis& analysis) {
-  std::vector<std::string> out;
+std::vector<FailureReason> reasons_of(const ComparisonRecord& record, const Analysis& analysis) {
+  using enum FailureReason::Kind;
+  std::vector<FailureReason> out;
   for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
-    const StrategySummary& strategy = analysis.strategies[s];
-    for (const auto& [end, runs] : strategy.all.failed) {
-      out.push_back(fmt::format("{} of {} under {} {}: {}", grouped(runs),
-                                counted(strategy.all.runs, "run"), strategy.name, what_ended(end),
-                                first_to(record, s, end)));
+    const std::string& name = record.strategies[s];
+    const Outcome& all = analysis.strategies[s].all;
+    for (const auto& [end, runs] : all.failed) {
+      const RunPosition first = first_ending(record, s, end);
+      const std::string with = record.cells() > 1 ? " with " + record.name_of(first.cell) : "";
+      out.push_back({invalid_runs, fmt::format("{} of {} under {} {}: seed {}{}: {}", grouped(runs),
+                                               counted(all.runs, "run"), name, what_ended(end),
+                                               first.seed, with, first.run.says)});
     }
-    for (const BrokenSummary& each : strategy.all.broken) {
+    for (const BrokenSummary& each : all.broken) {
       if (each.promised == 0) continue;
       const std::string runs = counted(each.promised, "run");
-      const bool is_system = record.subject == "system";
-      out.push_back(is_system
-                        ? fmt::format("{} broke {} in {}", strategy.name, each.invariant, runs)
-                        : fmt::format("{} promises {} and broke it in {}", strategy.name,
-                                      each.invariant, runs));
+      const std::string& what = each.invariant;
+      out.push_back({violation, fmt::format("{} violated {} in {}", name, what, runs),
+                     fmt::format("{} broke {} in {}", name, what, runs)});
+      if (compares_systems(record)) continue;
+      out.back().text += ", although it guarantees it";
+      out.back().in_json = fmt::format("{} promises {} and broke it in {}", name, what, runs);
     }
   }
   for (const ThresholdSummary& each : analysis.thresholds) {
     if (each.held) continue;
-    const std::string where = record.cells() > 1 ? ", " + cell_words(record, each.cell) : "";
-    out.push_back(fmt::format("{}{}: {} is {}", each.strategy, where,
-                              threshold_text(*each.threshold),
-                              value_text(each.threshold->metric, each.actual)));
+    const std::string who =
+        each.strategy + (record.cells() > 1 ? ", " + cell_words(record, each.cell) : "");
+    const std::string limit = threshold_text(*each.threshold);
+    const std::string actual = value_text(each.threshold->metric, each.actual);
+    out.push_back({threshold,
+                   fmt::format("{} missed a threshold: {} (actual: {})",
+                               name_in_cell(record, each.strategy, each.cell), limit, actual),
+                   fmt::format("{}: {} is {}", who, limit, actual)});
   }
   for (const BaselineSummary& each : analysis.baseline) {
     if (each.change != Change::worse) continue;
@@ -319,22 +297,36 @@ std::vector<std::string> reasons_of(const ComparisonRecord& record, const Analys
         in_most ? "by median"
                 : "in the " + counted(each.signs.less + each.signs.more, "seed") + " that changed";
     out.push_back(
-        fmt::format("{} is worse than the baseline in {}: {} {}",
-                    name_in_cell(record, each.strategy, each.cell), metric_words(each.metric),
-                    signed_text(each.metric, in_most ? *each.difference : each.by), where));
+        {regression,
+         fmt::format("{} is worse than the baseline in {}: {} {}",
+                     name_in_cell(record, each.strategy, each.cell), metric_words(each.metric),
+                     signed_text(each.metric, in_most ? *each.difference : each.by), where)});
   }
   return out;
 }
 
+RunPosition first_ending(const ComparisonRecord& record, std::size_t strategy, RunEnd end) {
+  const std::vector<RunPosition> runs = positions_of(record, strategy);
+  return *std::ranges::find(runs, end, [](const RunPosition& each) { return each.run.end; });
+}
+
+std::string headline_of(const ComparisonRecord& record, const Analysis& analysis) {
+  const std::size_t count = record.strategies.size();
+  std::string out = fmt::format("{} {}: ", analysis.failed ? "FAIL" : "PASS", record.scenario);
+  out += count == 1 || compares_systems(record) ? counted(count, record.subject)
+                                                : fmt::format("{} strategies", count);
+  if (record.cells() > 1) out += " in " + counted(record.cells(), "configuration");
+  if (record.seeds == 1) return out + fmt::format(", seed {}", record.first_seed);
+  return out + fmt::format(", {} seeds ({}..{})", grouped(record.seeds), record.first_seed,
+                           record.first_seed + record.seeds - 1);
+}
+
 std::string compare_command(const ComparisonRecord& record) {
-  std::string names;
-  for (const std::string& name : record.strategies) names += (names.empty() ? "" : ",") + name;
+  const std::string names = fmt::to_string(fmt::join(record.strategies, ","));
   std::string out = program_words() + " compare " + shell_word(record.file);
   if (!record.flag.empty()) out += " " + record.flag + " " + shell_word(names);
   for (const VariedPath& each : record.vary) {
-    std::string values;
-    for (const std::string& value : each.values) values += (values.empty() ? "" : ",") + value;
-    out += " --vary " + shell_word(each.path + "=" + values);
+    out += " --vary " + shell_word(fmt::format("{}={}", each.path, fmt::join(each.values, ",")));
   }
   out += record.all_flags;
   if (record.reference != 0) {

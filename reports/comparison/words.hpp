@@ -1,4 +1,4 @@
-// How the reports of a comparison say its parts, in text and in Markdown alike.
+// Values and sentences that all reports of a comparison share.
 #pragma once
 
 #include <cstdint>
@@ -31,15 +31,12 @@ struct Unit {
 // The same with its sign.
 [[nodiscard]] std::string signed_figure(const Unit& unit, std::int64_t value);
 
-// `no-stale-read x30, replicas-converge always`: what its mechanisms promise, under conditions that
-// were met, and in how many runs it did not hold; empty when all did.
+// `no-stale-read (30 runs)`: violated guarantees and invalid runs. Empty if there are none.
 [[nodiscard]] std::string broken_promises(const Outcome& outcome);
-// The same, or else `kept` (of systems: `held`), `none made` or `not checked`.
-[[nodiscard]] Cell promises_cell(const ComparisonRecord& record, const Outcome& outcome);
-[[nodiscard]] std::string_view to_name(Promises promises);
-// What did not hold, and nobody had promised.
+// Violations of invariants that were not guaranteed.
 [[nodiscard]] std::string broken_besides(const Outcome& outcome);
-// Only the values, where one path was varied.
+[[nodiscard]] std::string_view to_name(Promises promises);
+// The value alone if one path was varied, otherwise `path=value, path=value`.
 [[nodiscard]] std::string cell_words(const ComparisonRecord& record, std::size_t cell);
 // `merkle (10s)`; the name alone where nothing was varied.
 [[nodiscard]] std::string name_in_cell(const ComparisonRecord& record, const std::string& strategy,
@@ -48,26 +45,39 @@ struct Unit {
 struct OutcomeRow {
   const StrategySummary* strategy = nullptr;
   const Outcome* outcome = nullptr;
-  std::string cell;  // `10s`; empty: nothing was varied
+  std::size_t index = 0;  // of the cell
+  std::string cell;       // `10s`
 };
 [[nodiscard]] std::vector<OutcomeRow> rows_of(const ComparisonRecord& record,
                                               const Analysis& analysis);
-// What the cells of these rows are: the path, or `cell` where there are several; empty: nothing was
-// varied.
-[[nodiscard]] std::string cell_title(const ComparisonRecord& record);
-// That a strategy never brought all replicas to agree, and what that makes of its figures; empty
-// when it always did.
-[[nodiscard]] std::string endless_words(const StrategySummary& strategy);
+// Warnings, one or two sentences each.
+[[nodiscard]] std::vector<std::string> convergence_warnings(const Analysis& analysis);
+[[nodiscard]] std::vector<std::string> skipped_thresholds(const Analysis& analysis);
+[[nodiscard]] std::vector<std::string> baseline_gaps(const Analysis& analysis);
+// `10 of 12 measurements unchanged, 2 better.`
+[[nodiscard]] std::string baseline_tally(const Analysis& analysis);
+// Reasons to distrust the exponent; empty if there are none.
+[[nodiscard]] std::string fit_caveats(const Fit& fit);
 // `median of repair bytes at most 64.0 KiB`.
 [[nodiscard]] std::string threshold_text(const Threshold& threshold);
 [[nodiscard]] std::string_view to_name(Change change);
 [[nodiscard]] Cell change_cell(Change change);
-// Why the comparison failed, a sentence each; empty when it did not.
-[[nodiscard]] std::vector<std::string> reasons_of(const ComparisonRecord& record,
-                                                  const Analysis& analysis);
-// `inconclusive at 30 seeds`, `less`, `more`, `same`, `too few seeds`; empty for the reference.
-[[nodiscard]] Cell judgement(const MetricSummary& summary, std::uint64_t seeds);
-// `rejoin compare FILE --sync A,B ...`: asks for all of it again.
+
+struct FailureReason {
+  enum class Kind : std::uint8_t { invalid_runs, violation, threshold, regression };
+  Kind kind = Kind::invalid_runs;
+  std::string text;
+  std::string in_json = text;  // Scripts may match on it, so its wording is fixed.
+};
+// Empty if the comparison passed.
+[[nodiscard]] std::vector<FailureReason> reasons_of(const ComparisonRecord& record,
+                                                    const Analysis& analysis);
+// The strategy must have a run that ended this way.
+[[nodiscard]] RunPosition first_ending(const ComparisonRecord& record, std::size_t strategy,
+                                       RunEnd end);
+// `PASS rejoin: 5 strategies, 30 seeds (1..30)`.
+[[nodiscard]] std::string headline_of(const ComparisonRecord& record, const Analysis& analysis);
+// `rejoin compare FILE --sync A,B ...`: repeats the comparison.
 [[nodiscard]] std::string compare_command(const ComparisonRecord& record);
 
 }  // namespace rejoin::reports

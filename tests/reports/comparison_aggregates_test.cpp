@@ -386,15 +386,15 @@ TEST_CASE("aggregates: text, Markdown and SVG show the front, promises and peak 
       const Runs runs = grid.runs(s, cell);
       const bool front = on_front(grid, s, cell);
       const bool kept = promises(runs) == "kept";
-      CHECK((row("What it costs", s, cell).at(0) == "*") == front);
-      CHECK((row("What broke", s, cell).at(0) == "kept") == kept);
-      CHECK((row("What broke", s, cell).at(0) == "none") == (name == "lazy"));
-      CHECK(std::stod(row("Copies that are stale", s, cell).back()) ==
+      CHECK((row("Cost (medians)", s, cell).at(0) == "*") == front);
+      CHECK((row("Invariants", s, cell).at(0) == "held") == kept);
+      CHECK((row("Invariants", s, cell).at(0) == "none") == (name == "lazy"));
+      CHECK(std::stod(row("copies over time", s, cell).back()) ==
             std::ranges::max(values(runs, "stale_copies_max")));
       const std::string begins =
           "| " + name + " | " + record.name_of(cell) + (front ? " | yes | " : " |  | ");
       CHECK(markdown.find(begins) != std::string::npos);
-      CHECK((markdown.find(begins + "kept |") != std::string::npos) == kept);
+      CHECK((markdown.find(begins + "held |") != std::string::npos) == kept);
       const std::size_t label = svg.find(">" + name, svg.find("with " + record.name_of(cell)));
       CHECK((svg.substr(label + 1 + name.size(), 2) == " *") == front);
     }

@@ -170,7 +170,7 @@ TEST_CASE("a run in which a step never fired says nothing, and fails the compari
   CHECK(analysis.strategies[0].all.metrics.at("repair_bytes").n == 7);
   CHECK(analysis.strategies[1].all.metrics.at("repair_bytes").pairs == 7);
   CHECK_FALSE(analysis.strategies[0].all.front);
-  CHECK(has(comparison_text(record, analysis, {}), "CUT SHORT x1"));
+  CHECK(has(comparison_text(record, analysis, {}), "CUT SHORT (1 run)"));
   CHECK(has(comparison_text(record, analysis, {}), "seed 5: step back never fired"));
 }
 
@@ -192,6 +192,8 @@ TEST_CASE("a broken promise fails, and so do a death and a missed threshold") {
   record.runs[9].broken[0].promised = true;
   CHECK(analyse(record).failed);
   CHECK(has(comparison_text(record, analyse(record), {}),
+            "none violated replicas-converge in 1 run, although it guarantees it"));
+  CHECK(has(comparison_json(record, analyse(record)),
             "none promises replicas-converge and broke it in 1 run"));
 
   record = hand_comparison();
@@ -240,13 +242,13 @@ TEST_CASE("what was promised and broke is told apart from what nobody promised")
   ComparisonRecord record = hand_comparison();
   for (std::size_t i = 8; i < 11; ++i) record.runs[i].broken[0].promised = true;
   const Outcome none = analyse(record).strategies[1].all;
-  CHECK(broken_promises(none) == "replicas-converge x3");
-  CHECK(broken_besides(none) == "replicas-converge x5");
+  CHECK(broken_promises(none) == "replicas-converge (3 runs)");
+  CHECK(broken_besides(none) == "replicas-converge (5 runs)");
   const Outcome copy = analyse(record).strategies[0].all;
   CHECK(broken_promises(copy).empty());
   CHECK(broken_besides(copy).empty());
   record = hand_comparison();
-  CHECK(broken_besides(analyse(record).strategies[1].all) == "replicas-converge always");
+  CHECK(broken_besides(analyse(record).strategies[1].all) == "replicas-converge (all runs)");
 }
 
 TEST_CASE("of most metrics it is known whether less is better, or more") {
@@ -344,7 +346,7 @@ TEST_CASE("a baseline of an older version opens, and a corrected metric is no re
   const Analysis same = analyse(record);
   CHECK_FALSE(same.failed);
   const std::string text = comparison_text(record, same, {.width = 400});
-  CHECK(has(text, "12 figures of 12 are the same"));
+  CHECK(has(text, "12 of 12 measurements unchanged"));
   CHECK(has(text, "does not have the metric stale_copies_max"));
   CHECK(has(text, "Save the baseline again"));
   for (std::size_t i = 0; i < 8; ++i) record.runs[i].digest = "5678";
@@ -383,11 +385,12 @@ TEST_CASE("of systems nothing is said that only sync strategies have") {
   record.runs.front().broken = {{"linearizable", true}};
   const Analysis analysis = analyse(record);
   for (const std::string& text :
-       {comparison_text(record, analysis, {}), comparison_markdown(record, analysis)}) {
+       {comparison_text(record, analysis, {}), comparison_text(record, analysis, {.max_lines = 31}),
+        comparison_markdown(record, analysis)}) {
     CAPTURE(text);
     CHECK(has(text, "3 systems"));
-    CHECK(has(text, "copy broke linearizable in 1 run"));
-    for (const char* const of_strategies : {"strateg", "promise", "Pareto"}) {
+    CHECK(has(text, "copy violated linearizable in 1 run"));
+    for (const char* const of_strategies : {"strateg", "promise", "guarantee", "Pareto"}) {
       CHECK_FALSE(has(text, of_strategies));
     }
   }
@@ -414,6 +417,55 @@ TEST_CASE("lines of the text fit a terminal of 80 columns, and one of 120") {
     }
   }
   CHECK(has(comparison_text(record, analysis, {}), "inconclusive at 8 seeds"));
+}
+
+TEST_CASE("the short comparison gives the verdict, the answer, one table and a command") {
+  const ComparisonRecord record = hand_comparison();
+  const std::string text = comparison_text(record, analyse(record), {.max_lines = 31});
+  INFO(text);
+  CHECK(text.starts_with("PASS hand: 3 strategies, 8 seeds (3..10)\nBest trade-offs"));
+  CHECK(has(text, "copy, none (did not always converge)."));
+  CHECK(has(text, "none never converged in 8 of 8 runs"));
+  CHECK(has(text, "Violated, but not guaranteed: replicas-converge (none)."));
+  CHECK_FALSE(has(text, "Not shown"));
+  CHECK(text.ends_with("--sync copy,none,tree --seeds 3..10 -v\n"));
+}
+
+TEST_CASE("the short comparison fits its height and keeps every kind of failure and warning") {
+  ComparisonRecord record = hand_comparison();
+  const std::vector<ComparedRun> eight(record.runs.begin() + 8, record.runs.begin() + 16);
+  record.vary = {{"timeline.back.after", {"1s", "2s", "4s"}, {1, 2, 4}}};
+  record.strategies.clear();
+  record.runs.clear();
+  for (int s = 0; s < 30; ++s) {
+    record.strategies.push_back("strategy-" + std::to_string(s));
+    for (int cell = 0; cell < 3; ++cell)
+      record.runs.insert(record.runs.end(), eight.begin(), eight.end());
+  }
+  record.baseline = baseline_of(record);
+  record.baseline->strategies.back() = "another";
+  record.stopped = "interrupted";
+  record.thresholds = {{.metric = "stale_key_ns", .at_most = 1},
+                       {.metric = "repair_bytes", .at_most = 0, .strategies = {"riak"}}};
+  for (std::size_t i = 0; i < 8; ++i) record.runs[i].metrics["repair_bytes"] = 1'000;
+  for (std::size_t i = 24; i < record.runs.size(); i += 24) {
+    record.runs[i].broken.push_back({"no-resurrection", true});
+    record.runs[i + 1] = {};
+    for (int word = 0; word < 200; ++word) record.runs[i + 1].says += "word ";
+  }
+  const Analysis analysis = analyse(record);
+  for (const std::size_t height : {24U, 31U}) {
+    const std::string text = comparison_text(record, analysis, {.max_lines = height});
+    INFO(text);
+    CHECK(lines_on_screen(text, 100) <= height);
+    for (const char* const part :
+         {"FAIL hand", "did not end", "violated no-resurrection", "missed a threshold",
+          "[89 more with -v]", "worse than the baseline", "Stopped after", "never converged",
+          "not guaranteed", "Threshold not checked", "no runs of strategy-29", "more rows",
+          "rejoin run scenarios/hand.yaml --sync strategy-1 "}) {
+      CHECK_MESSAGE(has(text, part), std::string(part));
+    }
+  }
 }
 
 TEST_CASE("fits are by path, and refused where there are too few sizes") {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <range/v3/view/cartesian_product.hpp>
+#include <range/v3/view/indices.hpp>
 #include <set>
 #include <utility>
 
@@ -67,14 +69,12 @@ struct Grid {
 std::vector<ComparedRun> in_order(std::vector<std::optional<ComparedRun>>& found, const Grid& grid,
                                   std::uint64_t seeds) {
   std::vector<ComparedRun> out;
-  for (std::uint64_t strategy = 0; strategy < grid.strategies; ++strategy) {
-    for (std::uint64_t cell = 0; cell < grid.cells; ++cell) {
-      for (std::uint64_t i = 0; i < seeds; ++i) {
-        auto& run = found[i * grid.of_seed() + cell * grid.strategies + strategy];
-        CHECK_THAT(run.has_value());
-        out.push_back(*std::move(run));
-      }
-    }
+  using ranges::views::indices;
+  for (const auto& [strategy, cell, i] : ranges::views::cartesian_product(
+           indices(grid.strategies), indices(grid.cells), indices(seeds))) {
+    auto& run = found[i * grid.of_seed() + cell * grid.strategies + strategy];
+    CHECK_THAT(run.has_value());
+    out.push_back(*std::move(run));
   }
   return out;
 }
