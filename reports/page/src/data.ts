@@ -432,6 +432,6 @@ export interface CampaignData {
 /** Reads the document. Throws when it is absent or is no JSON. */
 export function load(): PageData {
   const element = document.getElementById('rejoin-data');
-  if (!element?.textContent) throw new Error('this page was written without its data');
+  if (!element?.textContent) throw new Error('the page contains no data');
   return JSON.parse(element.textContent) as PageData;
 }

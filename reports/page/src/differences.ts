@@ -12,7 +12,7 @@ export const PAIRS = 6;
 export function signed(name: string, value: Difference): string {
   if (value === null) return '';
   if (value === 'inf') return 'never';
-  if (value === '-inf') return 'only this one';
+  if (value === '-inf') return 'reference: never';
   const sign = value > 0 ? '+' : value < 0 ? '−' : '';
   return `${sign}${metric(name, Math.abs(value))}`.replace(' ', '\u00a0');
 }
@@ -30,8 +30,8 @@ export function tone(sum: Summary, better: Metric['better']): Tone {
 export function interval_words(name: string, sum: Summary): string {
   if (sum.same) return 'in every run';
   if (sum.low === null || sum.high === null) return `${sum.pairs} pairs, too few for an interval`;
-  if (sum.low === 'inf') return 'the reference did';
-  if (sum.high === '-inf') return 'the reference never did';
+  if (sum.low === 'inf') return 'reached only by the reference';
+  if (sum.high === '-inf') return 'reached only by this one';
   const ends = `${signed(name, sum.low)} to ${signed(name, sum.high)}`;
   return sum.inconclusive ? `${ends}: inconclusive` : ends;
 }

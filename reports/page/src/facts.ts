@@ -23,7 +23,7 @@ export function short_name(kind: string, text: string): string | null {
     case 'FaultInjected':
       return field('target') ?? 'fault';
     case 'LeadingShown':
-      return field('leads') === 'false' ? 'leads no more' : 'leads';
+      return field('leads') === 'false' ? 'no longer leader' : 'leader';
     case 'Logged':
       return said() || 'says';
     case 'ReplayMayDiffer':
@@ -42,7 +42,7 @@ const PLAIN: Record<string, string> = {
   DiskWiped: 'disk wiped',
   StorageCorrupt: 'disk corrupt',
   LostLeadership: 'lost leadership',
-  GateClosed: 'refuses reads',
+  GateClosed: 'rejects reads',
   RepairStarted: 'repair starts',
   RepairCompleted: 'repair done',
   RepairFailed: 'repair failed',

@@ -16,13 +16,13 @@ import { hue } from './theme';
 const SHAPES = [symbolCircle, symbolSquare, symbolTriangle, symbolDiamond, symbolStar];
 
 const STANDING: Record<Standing, string> = {
-  kept: 'kept its promises and passed every other check',
-  unproven: 'failed no check, but made no promise or was not seen to keep one',
-  beside: 'broke no promise, but failed a check that it does not promise to pass',
-  broken: 'broke a promise',
+  kept: 'met its guarantees and passed every other check',
+  unproven: 'failed no check, but has no guarantee that these runs tested',
+  beside: 'violated no guarantee, but failed another check',
+  broken: 'violated a guarantee',
 };
 export const FRONT_WORDS =
-  'Pareto front: among the strategies that broke no promise, no other is significantly better in repair bytes, stale copies x time, time to converge or time unavailable, and worse in none of the four';
+  'Pareto front: among the strategies that violated no guarantee, no other is significantly better in repair bytes, stale copies x time, time to converge or time unavailable without being worse in another of the four';
 
 export const standing_words = (standing: Standing): string => STANDING[standing];
 

@@ -56,11 +56,7 @@ export function help_sheet(kind: PageData['kind']): HTMLDialogElement {
       {},
       ...keys.flatMap(([key, what]) => [h('dt', {}, h('kbd', {}, key)), h('dd', {}, what)]),
     ),
-    h(
-      'p',
-      { class: 'note' },
-      `${note} The address of the page keeps what is shown, so you can share it.`,
-    ),
+    h('p', { class: 'note' }, `${note} The URL stores the current view, so you can share it.`),
     close,
   );
   close.addEventListener('click', () => sheet.close());

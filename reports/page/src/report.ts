@@ -59,7 +59,7 @@ export const run_tabs = (run: RunData): Tab[] => [
   { id: 'strip', title: 'Staleness', make: (store) => staleness(run, store) },
   { id: 'key', title: 'One key', make: (store) => one_key(run, store) },
   { id: 'spacetime', title: 'Messages', make: (store) => spacetime(run, store) },
-  { id: 'numbers', title: 'Numbers', make: (store) => numbers(run, store) },
+  { id: 'numbers', title: 'Metrics', make: (store) => numbers(run, store) },
 ];
 
 function headline(data: PageData): HTMLElement {

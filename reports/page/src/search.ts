@@ -22,12 +22,12 @@ function entries(data: PageData): Entry[] {
     ...data.labels.map((l) => ({ text: l.label, what: l.what, go: { cursor: l.at } })),
     ...data.hosts.map((name) => ({
       text: name,
-      what: 'its messages',
+      what: 'messages',
       go: { view: 'spacetime', node: name },
     })),
     ...[...new Set([...data.keys, ...data.stores.map((store) => store.key)])].map((key) => ({
       text: key,
-      what: 'its history',
+      what: 'key history',
       go: { view: 'key', key, from: null, to: null },
     })),
     ...data.operations.map((op) => ({

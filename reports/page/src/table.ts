@@ -2,7 +2,42 @@
 
 import { ascending, descending } from 'd3-array';
 import { h } from './dom';
-import { plural } from './format';
+import { count, plural } from './format';
+
+/** A column title, alone or with the CSS class of the column. */
+type Head = string | [title: string, style: string];
+
+export function plain_table(name: string | null, heads: Head[], body: HTMLElement | HTMLElement[]) {
+  const head = heads
+    .map((each) => (typeof each === 'string' ? [each] : each))
+    .map(([title, style]) => h('th', { scope: 'col', class: style }, title));
+  const rows = Array.isArray(body) ? h('tbody', {}, ...body) : body;
+  return h('table', { class: name }, h('thead', {}, h('tr', {}, ...head)), rows);
+}
+
+export const titled_row = (title: string, cells: HTMLElement[]): HTMLElement =>
+  h('tr', {}, h('th', { scope: 'row' }, title), ...cells);
+
+export const numeric = (titles: string[]): Head[] => titles.map((title) => [title, 'number']);
+
+/** Counts, shaded on a logarithmic scale. `heads` starts with the title of the row names. */
+export function heatmap(
+  name: string,
+  caption: string,
+  heads: string[],
+  rows: [string, number[]][],
+) {
+  const all = rows.flatMap(([, counts]) => counts);
+  const most = Math.max(1, ...all);
+  const never = all.filter((n) => n === 0).length;
+  const cell = (n: number): HTMLElement => {
+    const step = n ? String(Math.floor((Math.log1p(n) / Math.log1p(most)) * 4.999)) : 'none';
+    return h('td', { class: 'number', 'data-step': step }, n ? count(n) : 'never');
+  };
+  const body = rows.map(([title, counts]) => titled_row(title, counts.map(cell)));
+  const table = plain_table(name, [heads[0], ...numeric(heads.slice(1))], body);
+  return framed(table, caption + (never ? `; ${plural(never, 'combination')} never occurred` : ''));
+}
 
 export interface Frame {
   element: HTMLElement;

@@ -67,7 +67,10 @@ test('its head says pass or fail, why, and that it was stopped; thresholds and b
   assert.match(await text(page, 'section[aria-labelledby=baseline]'), /It lacks a metric/);
   assert.match(changes[1].join('|'), /less than 1%/);
   assert.match(changes[0].join('|'), /worse\|.*\|1 KiB\|2 KiB\|\+1.KiB \(\+1,?000.B to /);
-  assert.match(await text(page, 'section[aria-labelledby=baseline]'), /1 figure did not change/);
+  assert.match(
+    await text(page, 'section[aria-labelledby=baseline]'),
+    /1 measurement did not change/,
+  );
   assert.deepEqual(seen.errors, []);
   await close();
 });
@@ -107,13 +110,13 @@ test('the table has one row for each strategy and cell, and calls no missing pro
   for (const { name, cells } of data.strategies)
     cells.forEach(({ promises, front, summary }, cell) => {
       const row = rows.find((r) => r[0] === name + data.cells[cell]);
-      assert.equal(row[1] === 'kept', promises === 'kept', name);
-      assert.equal(row[1] === 'none made', promises === 'none', name);
+      assert.equal(row[1] === 'held', promises === 'kept', name);
+      assert.equal(row[1] === 'none', promises === 'none', name);
       assert.equal(row[3], front ? 'yes' : '', name);
       const medians = data.metrics.map((m) => format.metric(m.name, summary[m.name].median));
       assert.deepEqual(row.slice(4), medians, name);
     });
-  assert.match(await text(page, '.details'), /Promises nothing/);
+  assert.match(await text(page, '.details'), /No guarantees/);
   assert.deepEqual(seen.errors, []);
   await close();
 });
@@ -169,7 +172,7 @@ test('who never got there stands in a band, with how many of its runs did', asyn
       strategy.name,
     );
   }
-  assert.match(await text(page, `[data-strategy="${names[0]}"] text`), /3 of 10 runs did/);
+  assert.match(await text(page, `[data-strategy="${names[0]}"] text`), /reached in 3 of 10 runs/);
   assert.deepEqual(seen.errors, []);
   await close();
 });

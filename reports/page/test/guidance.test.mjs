@@ -32,7 +32,7 @@ test('a campaign shows what was never hit, its mutants, and both searches of a h
     '30',
     '0.30 s',
   ]);
-  assert.equal(await page.locator('.failure', { hasText: 'a mutant' }).count(), 1);
+  assert.equal(await page.locator('.failure', { hasText: 'a mutated input' }).count(), 1);
   assert.deepEqual(seen.errors, []);
   await close();
 });

@@ -92,7 +92,7 @@ for (const [name, program] of Object.entries(BROWSERS))
             await tab_to(page, 'T1 at');
             for (let i = 0; i < 3; ++i) await page.keyboard.press('ArrowRight');
             assert.equal(await digest(), changed);
-            await tab_to(page, 'take back sync=merkle');
+            await tab_to(page, 'revert sync=merkle');
             await page.keyboard.press('3');
             await says('main', /skip idle/);
             assert.ok(
@@ -128,7 +128,7 @@ for (const [name, program] of Object.entries(BROWSERS))
             await digest(),
             digest_of('rejoin run t0-t5 --set name=typed --sync merkle --seed 4'),
           );
-          await tab_to(page, 'take back seed=4');
+          await tab_to(page, 'revert seed=4');
           await press('Copy the command');
           await says('.said', /rejoin run typed.yaml --seed 4 --no-expect/);
           if (name !== 'chrome') return; // only that one is told where to save
@@ -220,7 +220,7 @@ for (const [name, program] of Object.entries(BROWSERS))
         await press('Stop');
         await says(
           '.trouble',
-          /Stopped at [\d.]+s of virtual time, after [\d,]+ events: you asked/,
+          /Stopped at [\d.]+s of virtual time, after [\d,]+ events: cancelled/,
         );
         await press('Run again');
         await says('.running:not([hidden])', /events/);

@@ -66,7 +66,7 @@ test('the causal past of the violation comes first, and filters narrow and widen
   const { page, close } = await open(browser, `${url}#view=spacetime`);
   const note = page.locator('.wide > .note');
   assert.match(await note.textContent(), /^6 messages in view/);
-  assert.match(await note.textContent(), /Left out [\w ]+: 4,049 messages and [\d,]+ events/);
+  assert.match(await note.textContent(), /Omitted [\w ]+: 4,049 messages and [\d,]+ events/);
   await page.locator('[aria-label=show] [data-value=all]').click();
   await page.fill('.bar input[aria-label=key]', '');
   await page.locator('.bar input[aria-label=key]').blur();

@@ -24,5 +24,5 @@ async function boot(): Promise<void> {
 
 boot().catch((error: unknown) => {
   document.getElementById('play')!.textContent =
-    `The simulator does not start (${error}). It needs the whole file, and a recent browser with WebAssembly.`;
+    `The simulator failed to start (${error}). It needs the complete file and a recent browser with WebAssembly.`;
 });

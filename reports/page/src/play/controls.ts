@@ -31,7 +31,7 @@ function section(title: string, open: boolean, chosen: Chosen, note = '') {
       });
       if (note) element.append(h('p', { class: 'note' }, note));
       if (all.length > GROUPS_MAX)
-        element.append(h('p', { class: 'note' }, 'The other steps are in the text.'));
+        element.append(h('p', { class: 'note' }, 'Edit the other steps in the Text tab.'));
     }
     groups.forEach((group, i) => {
       rows[i].says.textContent = group.says;
@@ -127,14 +127,14 @@ function strategy(chosen: Chosen, { mechanisms, presets }: Catalogue) {
       const used = groups.filter((group) => group.section === 'sync');
       says.textContent = used.length
         ? `${used.map((group) => `${group.title}: ${group.says}`).join('. ')}.`
-        : 'Nobody copies what a node has missed. Choose rejoin-sync or merkle to see it repaired.';
+        : 'Missed writes are never repaired. Choose rejoin-sync or merkle to repair them.';
     },
   };
 }
 
 const seed_control = (value: string): Control => ({
   name: 'seed',
-  help: 'decides every delay and every drawn fault',
+  help: 'determines every delay and every random fault',
   type: 'text',
   value,
   choices: [],
@@ -145,14 +145,14 @@ const seed_control = (value: string): Control => ({
 export function controls(chosen: Chosen, catalogue: Catalogue) {
   const strategy_part = strategy(chosen, catalogue);
   const sections = {
-    sync: section('Parameters of the strategy', false, chosen),
+    sync: section('Strategy parameters', false, chosen),
     timeline: section(
       'Steps',
       true,
       chosen,
-      '“at” counts from the start, “after” from the step before. “when quiet” waits until nothing has changed for so long.',
+      '“at” is measured from the start, and “after” from the previous step. “when quiet” waits until nothing has changed for the given time.',
     ),
-    nemesis: section('Faults that the seed draws', false, chosen),
+    nemesis: section('Random faults', false, chosen),
     cluster: section('Cluster', true, chosen),
     network: section('Network', true, chosen),
   };
@@ -172,7 +172,7 @@ export function controls(chosen: Chosen, catalogue: Catalogue) {
         { open: true },
         h('summary', {}, 'Run'),
         seed.element,
-        h('label', { class: 'check' }, expect, 'pass or fail by what the scenario expects'),
+        h('label', { class: 'check' }, expect, 'use the scenario’s expectations for the verdict'),
       ),
     ),
     refused(): void {

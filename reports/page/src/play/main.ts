@@ -27,7 +27,7 @@ function trouble_with(outcome: Outcome, stage: Stage, original: RunData | null):
     h(
       'p',
       {},
-      'The simulator in this page was built from other code than the program that made this run, and replays it differently. What you change may differ for that reason alone.',
+      'The simulator in this page is a different version from the one that recorded this run, and replays it differently. Results may differ even without your changes.',
     ),
   ];
 }

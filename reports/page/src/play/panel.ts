@@ -16,7 +16,7 @@ function changes(chosen: Chosen): HTMLElement {
         'button',
         {
           type: 'button',
-          'aria-label': `take back ${path}=${value}`,
+          'aria-label': `revert ${path}=${value}`,
           'data-focus': 'change',
           onclick: () => chosen.change(path, null),
         },
@@ -41,7 +41,7 @@ export function panel(module: WebAssembly.Module, chosen: Chosen, catalogue: Cat
     { class: 'note', hidden: true },
     'The changes listed below override this text. ',
     button(
-      'Write them into it',
+      'Apply them to the text',
       () => outline && chosen.set({ ...chosen.now, text: outline.file_text, changes: [] }, true),
     ),
   );
@@ -50,7 +50,7 @@ export function panel(module: WebAssembly.Module, chosen: Chosen, catalogue: Cat
     Text: h(
       'div',
       { class: 'source' },
-      h('p', { class: 'note' }, 'Ctrl + space lists what can stand at the cursor.'),
+      h('p', { class: 'note' }, 'Ctrl + space shows completions.'),
       fold_in,
     ),
     Seeds: new Seeds(module, chosen).element,

@@ -31,7 +31,7 @@ export class Seeds {
     h(
       'p',
       { class: 'note' },
-      'Each seed has other delays, and other faults where the scenario draws them, as those under “fuzz” do.',
+      'Each seed gives different delays. In scenarios with random faults, such as those under “fuzz”, it also gives different faults.',
     ),
     this.go,
     this.tally,
@@ -93,12 +93,12 @@ export class Seeds {
       square.onchange = show;
       failed += Number(trial.failed);
       vacuous += Number(trial.verdict === 'vacuous');
-      this.tally.textContent = `${failed} of ${trial.seed} seeds failed${vacuous ? `; in ${vacuous} a check had nothing to judge` : ''}.`;
+      this.tally.textContent = `${failed} of ${trial.seed} seeds failed${vacuous ? `; in ${vacuous} a check had nothing to verify` : ''}.`;
       if (!trial.failed || shrinking) continue;
       show();
       this.finding.append(
         h('h3', {}, `First failure: seed ${trial.seed}`),
-        h('p', {}, sentence(`What broke: ${trial.says}`)),
+        h('p', {}, sentence(`Failure: ${trial.says}`)),
       );
       shrinking = this.shrink(setup);
     }
@@ -108,10 +108,10 @@ export class Seeds {
   }
 
   private async shrink(setup: Choice): Promise<void> {
-    const line = h('p', { class: 'note' }, 'Shrinking it…');
+    const line = h('p', { class: 'note' }, 'Shrinking…');
     this.finding.append(line);
     const shrunk = await this.shrinker.ask({ ask: 'shrink', setup }, (news) => {
-      if ('size' in news) line.textContent = `Shrinking it: ${news.size}…`;
+      if ('size' in news) line.textContent = `Shrinking: ${news.size}…`;
     });
     if (!('text' in shrunk)) return line.append(` Stopped: ${why(shrunk)}.`);
     if (shrunk.text === null) return line.remove();

@@ -33,7 +33,7 @@ export class Simulator {
       const wait = (): void => {
         clearTimeout(timer);
         timer = setTimeout(
-          () => this.stop(`it takes more than the ${PATIENCE_S} s that the page allows`),
+          () => this.stop(`the run exceeded the page’s time limit of ${PATIENCE_S} s`),
           PATIENCE_S * 1000,
         );
       };
@@ -54,7 +54,7 @@ export class Simulator {
     });
   }
 
-  stop(why = 'you asked for it'): void {
+  stop(why = 'cancelled'): void {
     if (!this.give_up) return;
     this.worker?.terminate();
     this.worker = null;
@@ -63,7 +63,7 @@ export class Simulator {
 
   private start(): Worker {
     const worker = new Worker(script);
-    worker.onerror = (error) => this.stop(error.message || 'the browser does not start a worker');
+    worker.onerror = (error) => this.stop(error.message || 'the browser could not start a worker');
     worker.postMessage(this.module);
     return worker;
   }

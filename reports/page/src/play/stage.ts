@@ -69,7 +69,7 @@ export class Stage {
   progress(events: number, virtual_ns: number): void {
     this.reached = events
       ? `at ${moment(virtual_ns)} of virtual time, after ${plural(events, 'event')}`
-      : 'at the start of the cluster';
+      : 'during cluster startup';
     this.far.textContent = `Running, ${this.reached}…`;
   }
 
@@ -95,11 +95,7 @@ export class Stage {
 
   stop_notice(why: string): Node[] {
     return [
-      h(
-        'p',
-        {},
-        `Stopped ${this.reached}: ${why}. The command runs it without the limits of a page.`,
-      ),
+      h('p', {}, `Stopped ${this.reached}: ${why}. The command line has no such limits.`),
       button('Run again', () => this.chosen.set(this.chosen.now)),
     ];
   }

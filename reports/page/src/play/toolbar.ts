@@ -5,7 +5,7 @@ import { of_file, type Chosen } from './choice';
 import type { Catalogue, Outline } from './protocol';
 
 const BY_HAND = 'Copy it from here: ';
-const REFUSED = 'The scenario has errors, or is still being read.';
+const REFUSED = 'The scenario has errors, or is still loading.';
 
 function scenario_list(chosen: Chosen, { scenarios }: Catalogue): HTMLElement {
   const own = h('option', { value: '', disabled: true });
@@ -65,7 +65,9 @@ export function toolbar(chosen: Chosen, catalogue: Catalogue) {
     action('Copy the link', () => {
       if (!chosen.write()) return 'The scenario is too long for a link: save the file.';
       const local =
-        location.protocol === 'file:' ? ' Others need this file, and the part after #.' : '';
+        location.protocol === 'file:'
+          ? ' To open it, others need this file and the part of the link after #.'
+          : '';
       return copied(location.href, `Copied.${local}`);
     }),
     action('Copy the command', () => {
@@ -90,7 +92,7 @@ export function toolbar(chosen: Chosen, catalogue: Catalogue) {
         'p',
         {},
         h('b', {}, 'rejoin'),
-        ' simulates a cluster that stores keys. Change anything, and it is replayed here.',
+        ' simulates a replicated key-value store. Change any setting to run it again.',
       ),
       scenario_list(chosen, catalogue),
       h('div', { class: 'actions' }, ...actions),

@@ -5,7 +5,7 @@ import type { Store } from '../state';
 import type { View } from '../view';
 import { h } from '../dom';
 import { metric } from '../format';
-import { framed } from '../table';
+import { framed, plain_table, titled_row } from '../table';
 import { strip, worst_of } from '../views/strip';
 
 const METRICS = [
@@ -21,21 +21,12 @@ const METRICS = [
 ];
 
 function figures(runs: RunData[]): HTMLElement {
-  const head = ['metric', ...runs.map((run) => run.sync)].map((name) =>
-    h('th', { scope: 'col' }, name),
-  );
+  const cells = (name: string) => runs.map((run) => h('td', {}, metric(name, run.metrics[name])));
   const rows = METRICS.filter((name) => name in runs[0].metrics).map((name) =>
-    h(
-      'tr',
-      {},
-      h('th', { scope: 'row' }, runs[0].metric_words[name]),
-      ...runs.map((run) => h('td', {}, metric(name, run.metrics[name]))),
-    ),
+    titled_row(runs[0].metric_words[name], cells(name)),
   );
-  return framed(
-    h('table', {}, h('thead', {}, h('tr', {}, ...head)), h('tbody', {}, ...rows)),
-    'What each leaves behind and costs, with this seed',
-  ).element;
+  const table = plain_table(null, ['metric', ...runs.map((run) => run.sync)], rows);
+  return framed(table, 'Staleness and cost of each strategy with this seed').element;
 }
 
 /** `look_at` is told which of them the other views are to be of. */
@@ -55,7 +46,7 @@ export function versus(runs: RunData[], store: Store, look_at: (index: number) =
         h('span', { class: `verdict ${run.verdict}` }, run.verdict),
         h('h3', {}, `sync: ${run.sync}`),
         h('p', {}, run.says),
-        h('button', { type: 'button', class: 'quiet', onclick }, 'look closer →'),
+        h('button', { type: 'button', class: 'quiet', onclick }, 'details →'),
       ),
       strips[i].timeline!.element,
     ];

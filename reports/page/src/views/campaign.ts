@@ -5,8 +5,8 @@ import { scaleLinear, scaleLog } from 'd3-scale';
 import type { CampaignData } from '../data';
 import type { Make } from '../view';
 import { command, h, s } from '../dom';
-import { count, plural } from '../format';
-import { framed } from '../table';
+import { count } from '../format';
+import { heatmap } from '../table';
 import { regressions } from './history';
 import { searches, strikes } from './guidance';
 
@@ -88,7 +88,7 @@ export const campaign: Make<CampaignData> = (data) => {
           s(
             'title',
             {},
-            `${bug.bug}, seen by ${bug.invariant}: median ${count(bug.median)} seeds, 90th percentile ${count(bug.p90)}, found in ${bug.found} of ${bug.of} searches`,
+            `${bug.bug}, detected by ${bug.invariant}: median ${count(bug.median)} seeds, 90th percentile ${count(bug.p90)}, found in ${bug.found} of ${bug.of} searches`,
           ),
           s('text', { x: left, y: y + 4, 'text-anchor': 'end' }, bug.bug),
           s('line', { x1: x(Math.max(1, bug.median)), x2: x(Math.max(1, bug.p90)), y1: y, y2: y }),
@@ -107,45 +107,13 @@ export const campaign: Make<CampaignData> = (data) => {
 
   const faults = [...new Set(data.coverage.map((c) => c.fault))];
   const phases = [...new Set(data.coverage.map((c) => c.phase))];
-  const most = Math.max(1, ...data.coverage.map((c) => c.n));
   const times = (fault: string, phase: string): number =>
     data.coverage.find((c) => c.fault === fault && c.phase === phase)?.n ?? 0;
-  const never = faults.length * phases.length - data.coverage.filter((c) => c.n > 0).length;
-  const coverage = framed(
-    h(
-      'table',
-      { class: 'coverage' },
-      h(
-        'thead',
-        {},
-        h(
-          'tr',
-          {},
-          h('th', { scope: 'col' }, 'fault'),
-          ...phases.map((phase) => h('th', { scope: 'col', class: 'number' }, phase)),
-        ),
-      ),
-      h(
-        'tbody',
-        {},
-        ...faults.map((fault) =>
-          h(
-            'tr',
-            {},
-            h('th', { scope: 'row' }, fault),
-            ...phases.map((phase) => {
-              const n = times(fault, phase);
-              const step =
-                n === 0
-                  ? 'none'
-                  : String(Math.min(4, Math.floor((Math.log1p(n) / Math.log1p(most)) * 4.999)));
-              return h('td', { class: 'number', 'data-step': step }, n === 0 ? 'never' : count(n));
-            }),
-          ),
-        ),
-      ),
-    ),
-    `How often each fault was injected in each phase${never ? `; ${plural(never, 'combination')} never came up` : ''}`,
+  const coverage = heatmap(
+    'coverage',
+    'How often each fault was injected in each phase',
+    ['fault', ...phases],
+    faults.map((fault) => [fault, phases.map((phase) => times(fault, phase))]),
   );
 
   const failures = [...data.failures]
@@ -163,7 +131,7 @@ export const campaign: Make<CampaignData> = (data) => {
           h(
             'p',
             { class: 'sub' },
-            `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutant)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
+            `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutated input)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
           ),
           command(f.command),
         ),
@@ -190,7 +158,7 @@ export const campaign: Make<CampaignData> = (data) => {
           data.failures.length === 1 ? 'distinct failure' : 'distinct failures',
         ),
         fact(count(data.vacuous), 'checked nothing'),
-        fact(count(data.per_second), 'runs a second'),
+        fact(count(data.per_second), 'runs per second'),
       ),
       ...regressions(data.regressions),
       data.stopped ? h('p', { class: 'stopped' }, `Stopped early: ${data.stopped}.`) : null,
@@ -221,7 +189,7 @@ export const campaign: Make<CampaignData> = (data) => {
         ? h(
             'p',
             { class: 'note' },
-            'Random search. Large dots are medians, small dots 90th percentiles. On the right: how many of the searches found the bug.',
+            'Random search. Large dots are medians, small dots 90th percentiles. The figure on the right is the number of searches that found the bug.',
           )
         : null,
     ),

@@ -115,11 +115,11 @@ export function curves(scope: Scope): Curves | null {
     }
     const text = [
       at === null ? '' : `At ${moment(at, slot)}.`,
-      `Medians over the runs${scope.where()} of averages over ${duration(slot)}, on a square-root scale.`,
+      `Each point is an average over ${duration(slot)}, and the median of the runs${scope.where()}. The scale is a square root.`,
       at === null
-        ? 'Averages flatten a short peak: “up to” is the most at any moment of any run.'
+        ? 'Averaging flattens short spikes; “up to” is the maximum at any moment of any run.'
         : '',
-      at === null ? 'Hover, or click and press ← or →, to read a moment.' : '',
+      at === null ? 'Hover, or click and press ← or →, to see the values at one time.' : '',
     ].join(' ');
     if (note.textContent !== text.trim()) note.textContent = text.trim();
   }

@@ -5,6 +5,7 @@ import { scaleLinear } from 'd3-scale';
 import type { Make } from '../view';
 import { command, h, s } from '../dom';
 import { count } from '../format';
+import { plain_table } from '../table';
 
 interface Pair {
   title: string;
@@ -50,16 +51,13 @@ function section(title: string, texts: string[], ...parts: (Element | null)[]): 
 const row = (name: string, ...cells: string[]): HTMLElement =>
   h('tr', { 'data-is': name }, ...cells.map((cell) => h('td', {}, cell)));
 
-function grid(name: string, heads: string[], rows: HTMLElement[]): HTMLElement | null {
-  if (rows.length === 0) return null;
-  const head = h('tr', {}, ...heads.map((text) => h('th', { scope: 'col' }, text)));
-  return h('table', { class: name }, h('thead', {}, head), h('tbody', {}, ...rows));
-}
+const grid = (name: string, heads: string[], rows: HTMLElement[]): HTMLElement | null =>
+  rows.length ? plain_table(name, heads, rows) : null;
 
 const pairs = (title: string, all: Pair[] = []): HTMLElement | null =>
   grid(
     'why-twin',
-    [title, 'this run', 'the twin'],
+    [title, 'this run', 'counterfactual run'],
     all.map((p) =>
       row(p.differs ? 'apart' : 'same', p.title, p.original.join('\n'), p.twin.join('\n')),
     ),
@@ -70,7 +68,7 @@ function curve(data: ExplanationData, width: number): SVGElement {
   const [height, left] = [210, 44];
   const step = (width - left - 12) / data.curve.length;
   const y = scaleLinear([0, data.weathers], [height - 40, 24]);
-  const label = `runs of ${data.weathers} that pass`;
+  const label = `passing runs, out of ${data.weathers} reseeded runs`;
   const svg = s('svg', {
     viewBox: `0 0 ${width} ${height}`,
     height,
@@ -125,7 +123,7 @@ export const explanation: Make<ExplanationData> = (data) => {
   );
   const links = data.chain.map((link) => row(link.kind, seconds(link.at_ns), link.kind, link.says));
   const legend =
-    'One bar for each point, with its time and event number. Green runs pass, grey ones are undecided, and the rest fail.';
+    'Each bar shows the runs that were reseeded at that time and event number. Green runs passed, grey runs were undecided, and the rest failed.';
   const element = h(
     'div',
     { class: 'view explanation' },
@@ -133,10 +131,10 @@ export const explanation: Make<ExplanationData> = (data) => {
     section(
       'Which faults are necessary?',
       says.faults,
-      grid('why-faults', ['step', 'time', 'fault', 'role', 'with only this one removed'], faults),
+      grid('why-faults', ['step', 'time', 'fault', 'role', 'result without this fault'], faults),
     ),
     section(
-      'When could it still have gone well?',
+      'When did the failure become inevitable?',
       says.weather,
       plot,
       plot && h('small', {}, legend),
@@ -155,7 +153,7 @@ export const explanation: Make<ExplanationData> = (data) => {
     ),
     section('Notes', says.notes),
     section(
-      'Try next',
+      'Next steps',
       [],
       ...says.next.map((next) => h('p', {}, `To ${next.why}: `, command(next.command))),
     ),

@@ -16,7 +16,7 @@ const TITLES: Record<Figure, string> = {
   p10: '10th percentiles',
   p90: '90th percentiles',
   p99: '99th percentiles',
-  difference: 'Median differences of runs with the same seed, with 95% intervals,',
+  difference: 'Median differences, paired by seed, with 95% intervals,',
 };
 
 interface Row {
@@ -25,9 +25,9 @@ interface Row {
 }
 
 const PROMISES: Record<Exclude<Outcome['promises'], 'broken'>, string> = {
-  none: 'none made',
-  unchecked: 'not checked',
-  kept: 'kept',
+  none: 'none',
+  unchecked: 'unchecked',
+  kept: 'held',
   unknown: 'unknown',
 };
 
@@ -80,8 +80,8 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
         ),
     },
     {
-      name: data.subject === 'system' ? 'checks' : 'promises',
-      help: 'in how many runs a check failed that the strategy promises to pass',
+      name: data.subject === 'system' ? 'checks' : 'guarantees',
+      help: 'runs that violated a guaranteed invariant',
       value: (row) => broken(row).promised,
       show(row) {
         const { promises } = scope.outcome(row.strategy, row.cell);
@@ -90,7 +90,7 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
     },
     {
       name: 'other checks',
-      help: 'in how many runs a check failed that it does not promise to pass',
+      help: 'runs that violated an invariant that is not guaranteed',
       value: (row) => broken(row).beside,
       show: (row) =>
         held(

@@ -169,7 +169,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
     },
     {
       name: 'effect of 10×',
-      help: 'what the metric is multiplied by when the setting is 10 times as large',
+      help: 'the factor by which the metric grows when the setting is 10 times as large',
       value: (fit) => fit.exponent ?? null,
       show: (fit) =>
         fit.exponent === undefined
@@ -180,7 +180,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
     },
     {
       name: 'exponent',
-      help: 'the metric grows with the setting to this power; with its 95% interval',
+      help: 'the exponent of the fitted power law, with its 95% interval',
       value: (fit) => fit.exponent ?? null,
       show: (fit) =>
         fit.exponent === undefined

@@ -3,35 +3,24 @@
 
 import type { CampaignData } from '../data';
 import { h } from '../dom';
-import { count, plural } from '../format';
-import { framed } from '../table';
-
-function table(name: string, titles: string[], rows: [string, HTMLElement[]][]): HTMLTableElement {
-  const head = titles.map((t, i) => h('th', { scope: 'col', class: i ? 'number' : '' }, t));
-  const body = rows.map(([t, cells]) => h('tr', {}, h('th', { scope: 'row' }, t), ...cells));
-  return h('table', { class: name }, h('thead', {}, h('tr', {}, ...head)), h('tbody', {}, ...body));
-}
+import { count } from '../format';
+import { framed, heatmap, numeric, plain_table, titled_row } from '../table';
 
 /** A row for each phase that a node entered, a column for each fault. */
 export function strikes(data: CampaignData): HTMLElement[] {
   const note = data.guidance ? [h('p', { class: 'note' }, data.guidance)] : [];
   if (!data.strikes?.faults.length) return note;
   const { faults, entered, struck } = data.strikes;
-  const phases = Object.keys(entered);
-  const counts = phases.map((phase) => faults.map((fault) => struck[fault]?.[phase] ?? 0));
-  const most = Math.max(1, ...counts.flat());
-  const never = counts.flat().filter((n) => n === 0).length;
-  const cell = (n: number): HTMLElement => {
-    const step = n ? String(Math.floor((Math.log1p(n) / Math.log1p(most)) * 4.999)) : 'none';
-    return h('td', { class: 'number', 'data-step': step }, n ? count(n) : 'never');
-  };
-  const grid = table(
+  const grid = heatmap(
     'coverage strikes',
+    'How often each fault was injected into a node in each phase',
     ['phase', ...faults],
-    phases.map((phase, i) => [phase, counts[i].map(cell)]),
+    Object.keys(entered).map((phase) => [
+      phase,
+      faults.map((fault) => struck[fault]?.[phase] ?? 0),
+    ]),
   );
-  const caption = `How often each fault struck a node in each phase${never ? `; ${plural(never, 'combination')} never came up` : ''}`;
-  return [h('h2', {}, 'Faults by phase of their victim'), framed(grid, caption).element, ...note];
+  return [h('h2', {}, 'Faults by phase of the target node'), grid.element, ...note];
 }
 
 /** A table for each setting of swarms that was hunted with. */
@@ -54,14 +43,14 @@ export function searches(data: CampaignData): HTMLElement[] {
     const titles = ['random', 'guided'].flatMap((how) =>
       ['found', 'seeds', 'time'].map((what) => `${how}: ${what}`),
     );
-    const grid = table(
+    const grid = plain_table(
       'searches',
-      ['bug', ...titles],
-      all.filter((each) => !each.guided).map(({ bug }) => [bug, cells(bug)]),
+      ['bug', ...numeric(titles)],
+      all.filter((each) => !each.guided).map(({ bug }) => titled_row(bug, cells(bug))),
     );
     return [
-      h('h2', {}, `Random and guided search, ${swarms ? 'with' : 'without'} swarms`),
-      framed(grid, 'Median seeds and processor time until the bug was found').element,
+      h('h2', {}, `Random and guided search, ${swarms ? 'with' : 'without'} swarm testing`),
+      framed(grid, 'Median seeds and CPU time until the bug was found').element,
     ];
   });
 }

@@ -4,7 +4,7 @@
 import type { Make } from '../view';
 import { command, h } from '../dom';
 import { count, plural } from '../format';
-import { framed } from '../table';
+import { framed, plain_table, titled_row } from '../table';
 
 interface Campaign {
   id: number;
@@ -86,27 +86,24 @@ const COLUMNS: [title: string, style: string, text: (of: Campaign) => string][] 
   ],
   ['seeds run', 'number', (of) => count(of.ran)],
   ['failed', 'number', (of) => count(of.failed)],
-  ['share', 'number', (of) => `${Number(((100 * of.failed) / (of.ran || 1)).toPrecision(3))}%`],
   [
-    'a second',
+    'failure rate',
+    'number',
+    (of) => `${Number(((100 * of.failed) / (of.ran || 1)).toPrecision(3))}%`,
+  ],
+  [
+    'runs/s',
     'number',
     (of) => (of.per_second < 10 ? of.per_second.toFixed(1) : count(of.per_second)),
   ],
 ];
 
 function table_of(campaigns: Campaign[]): HTMLElement {
-  const heads = COLUMNS.map(([title, style]) => h('th', { scope: 'col', class: style }, title));
-  const rows = campaigns.map((each) =>
-    h(
-      'tr',
-      {},
-      h('th', { scope: 'row' }, String(each.id)),
-      ...COLUMNS.map(([, style, text]) => h('td', { class: style }, text(each))),
-    ),
-  );
-  const head = h('thead', {}, h('tr', {}, h('th', { scope: 'col' }, '#'), ...heads));
-  return framed(h('table', {}, head, h('tbody', {}, ...rows.reverse())), 'Campaigns, newest first')
-    .element;
+  const heads = COLUMNS.map(([title, style]): [string, string] => [title, style]);
+  const cells = (of: Campaign) =>
+    COLUMNS.map(([, style, text]) => h('td', { class: style }, text(of)));
+  const rows = campaigns.map((each) => titled_row(String(each.id), cells(each))).reverse();
+  return framed(plain_table(null, ['#', ...heads], rows), 'Campaigns, newest first').element;
 }
 
 export function history_headline(data: HistoryData): HTMLElement {
@@ -131,7 +128,7 @@ export const project_history: Make<HistoryData> = (data) => ({
     h(
       'p',
       { class: 'note' },
-      'A failure has a mark for each campaign, oldest first: ✕ fails, ✓ fixed, · not seen.',
+      'Each failure has one mark per campaign, oldest first: ✕ fails, ✓ fixed, · not seen.',
     ),
     ...data.folders.flatMap(({ folder, campaigns, failures }) => [
       h('h2', {}, folder),

@@ -10,7 +10,7 @@ import { is_up } from '../condition';
 import { h, s } from '../dom';
 import { count, duration, moment, outcome, plural, sentence } from '../format';
 import { fit_text, hatch, row_name } from '../paint';
-import { framed } from '../table';
+import { framed, plain_table } from '../table';
 import { colour, hue } from '../theme';
 import { Timeline, TOP, font, type Scale } from '../timeline';
 
@@ -291,7 +291,7 @@ export const key_life: Make<RunData> = (run, store) => {
     store,
     labels: run.labels,
     end: run.virtual_ns,
-    name: 'operations of clients on the key, and the version that each replica held',
+    name: 'client operations on the key, and the version that each replica held',
     axis: () => axis,
     height: () => replicas_y + REPLICA * replicas.length + 6,
     gutter: (width) => (width < 600 ? 62 : 92),
@@ -366,12 +366,12 @@ export const key_life: Make<RunData> = (run, store) => {
     { id: 'all-keys' },
     ...keys
       .slice(0, 2000)
-      .map((key) => h('option', { value: key }, stale_keys.has(key) ? 'was read stale' : '')),
+      .map((key) => h('option', { value: key }, stale_keys.has(key) ? 'has a stale read' : '')),
   );
   pick.addEventListener('change', () => {
     if (keys.includes(pick.value)) store.set({ key: pick.value, from: null, to: null }, true);
   });
-  const messages = h('button', { type: 'button', class: 'quiet' }, 'its messages →');
+  const messages = h('button', { type: 'button', class: 'quiet' }, 'messages for this key →');
   messages.addEventListener('click', () =>
     store.set(
       { view: 'spacetime', key: shown, scope: 'all', axis: 'fold', from: null, to: null },
@@ -383,18 +383,7 @@ export const key_life: Make<RunData> = (run, store) => {
   const hidden = h('p', { class: 'note', role: 'status' });
   const heads = ['operation', 'type', 'started', 'took', 'served by', 'level', 'result'];
   const body = h('tbody');
-  const rows = framed(
-    h(
-      'table',
-      {},
-      h(
-        'thead',
-        {},
-        h('tr', {}, ...[...heads, 'missed write'].map((t) => h('th', { scope: 'col' }, t))),
-      ),
-      body,
-    ),
-  );
+  const rows = framed(plain_table(null, [...heads, 'missed write'], body));
   const unlisted = h('p', { class: 'note' });
 
   const element = h(
@@ -411,7 +400,7 @@ export const key_life: Make<RunData> = (run, store) => {
       ? h(
           'p',
           { class: 'note' },
-          `Left out to keep this page small: ${count(run.hidden.operations)} operations, mostly on other keys.`,
+          `Omitted to keep this page small: ${count(run.hidden.operations)} operations, mostly on other keys.`,
         )
       : null,
   );

@@ -248,7 +248,7 @@ export function decision_map(scope: Scope): DecisionMap {
   function name_beside(mark: Mark, boxes: Boxes, width: number): SVGElement[] {
     const { strategy, at } = mark;
     const did = [mark.x, mark.y].find((sum) => sum.median === null);
-    const besides = did ? ` ${did.n} of ${did.n + did.absent} runs did` : '';
+    const besides = did ? ` reached in ${did.n} of ${did.n + did.absent} runs` : '';
     const room = strategy.name.length * 7.3 + besides.length * 6;
     const [x, y, right] = free_place(at, room, boxes, width) ?? [at[0] + 14, at[1] + 4, true];
     const text = s(
@@ -314,12 +314,12 @@ export function decision_map(scope: Scope): DecisionMap {
       zoom.whole && rulers.some((r) => r.panels.filter((p) => p.kind === 'values').length > 1);
     caption.textContent = [
       'Marks are medians, lines span the 10th to the 90th percentile, and each dot is a run.',
-      folded ? 'Gaps in the background stand for empty ranges that were cut out.' : '',
+      folded ? 'Gaps in the background mark empty ranges that were removed.' : '',
       away
         ? `${data.subject === 'system' ? plural(away, 'system') : plural(away, 'strategy', 'strategies')} outside this part of the map.`
         : '',
-      silent === 1 ? 'One run without a valid result is left out.' : '',
-      silent > 1 ? `${count(silent)} runs without a valid result are left out.` : '',
+      silent === 1 ? 'One run without a valid result is omitted.' : '',
+      silent > 1 ? `${count(silent)} runs without a valid result are omitted.` : '',
       every > 1 ? `Of ${count(shown.length - silent)} runs, one in ${every} is drawn.` : '',
     ]
       .filter(Boolean)

@@ -117,12 +117,12 @@ export function message_details(
         `sent ${moment(m.sent[i], 1e3)}${arrived === null ? `: ${run.fates[m.fate[i]]}` : `, arrived ${moment(arrived, 1e3)}`}`,
       ),
       decoded(run.strings[m.text[i]]),
-      h('h4', {}, 'What led to it'),
+      h('h4', {}, 'Causes'),
       causes(m.from[i], m.send_event[i]),
       h(
         'p',
         {},
-        link('show only what led to it', () => store.set({ scope: 'past', event }, true)),
+        link('show only its causes', () => store.set({ scope: 'past', event }, true)),
         m.key[i] >= 0
           ? link(`history of ${run.keys[m.key[i]]}`, () =>
               store.set(
@@ -144,13 +144,11 @@ export function message_details(
         `${f.host[i] < 0 ? 'the simulator' : run.hosts[f.host[i]]}, ${moment(f.at[i], 1e3)}, event ${count(f.event[i])}`,
       ),
       decoded(run.strings[f.text[i]]),
-      ...(f.host[i] < 0 ? [] : [h('h4', {}, 'What led to it'), causes(f.host[i], f.event[i])]),
+      ...(f.host[i] < 0 ? [] : [h('h4', {}, 'Causes'), causes(f.host[i], f.event[i])]),
       h(
         'p',
         {},
-        link('show only what led to it', () =>
-          store.set({ scope: 'past', event: f.event[i] }, true),
-        ),
+        link('show only its causes', () => store.set({ scope: 'past', event: f.event[i] }, true)),
       ),
     ];
   }

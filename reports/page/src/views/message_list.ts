@@ -86,7 +86,7 @@ export function message_list(
       list.replaceChildren(...rows.sort((a, b) => a.at - b.at).map(item));
       const more = high - low - LISTED;
       note.textContent = [
-        'Click a message or a dot to see what it says and what caused it.',
+        'Click a message or a dot to see its contents and causes.',
         more > 0
           ? `The first ${LISTED} in view are listed; zoom in for the other ${count(more)}.`
           : '',

@@ -36,7 +36,7 @@ export const numbers: Make<RunData> = (run, store) => {
   if (left.size) groups.push(group('Other', [...left]));
 
   const violations = run.violations.map((v) => {
-    const go = h('button', { type: 'button', class: 'quiet' }, 'what led to it →');
+    const go = h('button', { type: 'button', class: 'quiet' }, 'show causes →');
     go.addEventListener('click', () =>
       store.set(
         {
@@ -99,7 +99,7 @@ export const numbers: Make<RunData> = (run, store) => {
         ? h(
             'p',
             { class: 'note' },
-            `Left out to keep this page small: ${count(run.hidden.violations)} more.`,
+            `Omitted to keep this page small: ${count(run.hidden.violations)} more.`,
           )
         : null,
       h('h2', {}, 'Metrics'),

@@ -353,13 +353,13 @@ export const spacetime: Make<RunData> = (run, store) => {
       run.hidden.messages ? plural(run.hidden.messages, 'message') : '',
       run.hidden.facts ? plural(run.hidden.facts, 'event') : '',
     ].filter(Boolean);
-    if (away.length) parts.push(`Left out to keep this page small: ${away.join(' and ')}.`);
+    if (away.length) parts.push(`Omitted to keep this page small: ${away.join(' and ')}.`);
     if (shown.ghosts.length === 0 && run.ghosts.length)
       parts.push(
         `${plural(run.ghosts.length, 'message')} that a replica needed ${run.ghosts.length === 1 ? 'was' : 'were'} never sent: choose a key to see which.`,
       );
     if (run.hidden.ghosts)
-      parts.push(`${count(run.hidden.ghosts)} more that were never sent are left out.`);
+      parts.push(`${count(run.hidden.ghosts)} more unsent messages are omitted.`);
     const text = parts.join(' ');
     if (hidden_note.textContent !== text) hidden_note.textContent = text;
   }
@@ -371,7 +371,7 @@ export const spacetime: Make<RunData> = (run, store) => {
       [
         'past',
         'causal past',
-        'only messages that can have led to the violation, or to the chosen event',
+        'only messages that could have caused the violation or the selected event',
       ],
       ['all', 'everything', 'every message on this page'],
     ],

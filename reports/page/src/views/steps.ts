@@ -6,7 +6,7 @@ import type { Store } from '../state';
 import { behind, describe, is_up, span_at, type Condition } from '../condition';
 import { h } from '../dom';
 import { moment } from '../format';
-import { framed } from '../table';
+import { framed, plain_table } from '../table';
 
 const COLUMNS = 8; // nodes that have a column each
 
@@ -42,15 +42,7 @@ export function step_table(run: RunData, store: Store): HTMLElement {
     );
   });
   const heads = ['step', 'what happened', ...(few ? run.nodes.map((n) => n.name) : ['nodes'])];
-  return framed(
-    h(
-      'table',
-      { class: 'steps' },
-      h('thead', {}, h('tr', {}, ...heads.map((text) => h('th', { scope: 'col' }, text)))),
-      h('tbody', {}, ...rows),
-    ),
-    'What each node held when the step was complete',
-  ).element;
+  return framed(plain_table('steps', heads, rows), 'State of each node after each step').element;
 }
 
 const NAMED = 5; // stale reads of a step; the others are only said to exist

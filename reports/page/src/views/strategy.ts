@@ -11,9 +11,9 @@ import { inline_glyph } from '../glyph';
 const LISTED = 500; // runs to choose from; the map has them all
 
 const PROMISES: Record<Outcome['promises'], string> = {
-  none: 'Promises nothing in this scenario',
-  unchecked: 'No run gave its promises anything to check',
-  kept: 'Kept its promises',
+  none: 'No guarantees in this scenario',
+  unchecked: 'No run tested its guarantees',
+  kept: 'Its guarantees held',
   broken: '',
   unknown: '',
 };
@@ -30,10 +30,10 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
         b.runs === runs ? `all ${count(runs)} runs` : `${count(b.runs)} of ${count(runs)} runs`;
       const promised =
         b.promised === 0
-          ? 'not promised'
+          ? 'not guaranteed'
           : b.promised === b.runs
-            ? 'promised'
-            : `promised in ${count(b.promised)} of them`;
+            ? 'guaranteed'
+            : `guaranteed in ${count(b.promised)} of them`;
       return h(
         'li',
         { class: b.promised ? 'bad' : null },
@@ -111,7 +111,7 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
     );
     select.value = run ? String(run.seed) : '';
     select.addEventListener('change', () => store.set({ seed: select.value || null }, true));
-    return h('div', {}, h('h4', {}, 'One of its runs'), select, run ? about(run) : '');
+    return h('div', {}, h('h4', {}, 'Individual runs'), select, run ? about(run) : '');
   }
 
   const about = (point: Point): HTMLElement =>
@@ -127,7 +127,7 @@ export function strategy_panel(scope: Scope): { element: HTMLElement; update(): 
             .join('; '),
       ),
       command(point.command),
-      h('p', { class: 'sub' }, 'Runs it again and opens its report.'),
+      h('p', { class: 'sub' }, 'This command repeats the run and opens its report.'),
     );
 
   function draw(): void {

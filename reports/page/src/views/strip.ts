@@ -253,7 +253,7 @@ export const strip = (run: RunData, store: Store, beside?: Beside): View => {
       ? h(
           'p',
           { class: 'note' },
-          `${count(run.hidden.spans)} changes were too short to draw: each is merged with those next to it, and the worst of them is shown.`,
+          `${count(run.hidden.spans)} changes were too short to draw. Adjacent changes are merged, and the worst state is shown.`,
         )
       : null,
     now,

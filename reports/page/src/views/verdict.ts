@@ -36,7 +36,7 @@ export function verdict_head(data: ComparisonData): HTMLElement {
           'p',
           { class: 'stopped' },
           h('b', {}, 'Stopped early: '),
-          `${data.stopped}. It ran ${count(data.seeds)} of the ${count(data.seeds_asked)} seeds asked for.`,
+          `${data.stopped}. It ran ${count(data.seeds)} of the ${count(data.seeds_asked)} requested seeds.`,
         )
       : null,
     data.thresholds.length && !missed
@@ -95,7 +95,7 @@ const CHANGES: Record<Figure['change'], string> = {
   different: '≠ different',
   slight: '≈ less than 1%',
   inconclusive: '? inconclusive',
-  same: '= the same',
+  same: '= unchanged',
 };
 
 export function baseline(scope: Scope): Part | null {
@@ -139,7 +139,7 @@ export function baseline(scope: Scope): Part | null {
     });
   const rows = sheet(columns, () => changed);
   rows.update(
-    `Medians over the seeds; ${same ? `${plural(same, 'figure')} did not change` : 'every figure changed'}`,
+    `Medians over the seeds; ${same ? `${plural(same, 'measurement')} did not change` : 'every measurement changed'}`,
   );
   return {
     element: h(
@@ -149,12 +149,12 @@ export function baseline(scope: Scope): Part | null {
       h(
         'p',
         { class: 'note' },
-        `Saved${before.commit ? ` at commit ${before.commit}` : ' earlier'}.${before.lacks.length ? ` Not in it: ${before.lacks.join(', ')}.` : ''}`,
+        `Saved${before.commit ? ` at commit ${before.commit}` : ' earlier'}.${before.lacks.length ? ` It has no runs of: ${before.lacks.join(', ')}.` : ''}`,
       ),
       ...before.notes.map((note) => h('p', { class: 'note' }, note)),
       changed.length
         ? rows.element
-        : h('p', { class: 'good' }, `✓ None of ${plural(same, 'figure')} changed.`),
+        : h('p', { class: 'good' }, `✓ None of ${plural(same, 'measurement')} changed.`),
     ),
     update() {},
   };
