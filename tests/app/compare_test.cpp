@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 #include <signal.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -133,13 +134,32 @@ timeline:
   - { label: missed, after: 10s, overwrite: { keys: key-1..key-50, clients: 4 } }
   - { label: settled, at: 90s, wait: true }
 )");
-  const Finished done = rejoin({"compare", file, "--sync", "merkle,hook-copy", "--seeds", "1"});
+  const Finished done =
+      rejoin({"compare", file, "--sync", "merkle,hook-copy", "--seeds", "1", "-v"});
   const std::string text = in_one_line(done.out);
   INFO(done.out);
-  CHECK(has(text, "merkle kept hook-copy none made"));
-  const std::size_t curves = text.find("at most merkle ");
+  CHECK(has(text, "merkle held hook-copy none"));
+  const std::size_t curves = text.find("peak merkle ");
   REQUIRE(curves != std::string::npos);
-  CHECK(text.find(" 50 hook-copy ", curves) < text.find("one character", curves));
+  CHECK(text.find(" 50 hook-copy ", curves) < text.find("Each character", curves));
+}
+
+TEST_CASE("compare: both streams together have at most 35 lines, unless -v is given") {
+  const Scratch scratch;
+  const std::string file = scratch.write("many.yaml", "timeline: [{ label: T0, write: key-1 }]\n");
+  std::vector<std::string> words = {"compare", file,
+                                    "--seeds", "1",
+                                    "--sync",  "none,hook-copy,rejoin-sync",
+                                    "--vary",  "client.timeout=5s,6s,7s,8s",
+                                    "--vary",  "cluster.nodes=3,4,5"};
+  const Finished brief = rejoin(words);
+  INFO(brief.err, brief.out);
+  CHECK(brief.out.starts_with("PASS"));
+  CHECK(has(brief.err, "note: "));
+  CHECK(has(brief.out, "more rows"));
+  CHECK(std::ranges::count(brief.out + brief.err, '\n') <= 35);
+  words.emplace_back("-v");
+  CHECK(has(rejoin(words).out, "95% interval"));
 }
 
 TEST_CASE("compare: wrong words are said, with what is allowed" * doctest::test_suite("extended")) {
@@ -198,7 +218,7 @@ TEST_CASE("compare: too few seeds give no interval, and it is said how many it t
   const Finished few = compare({"--sync", "none,rejoin-sync", "--seeds", "5"});
   CHECK(few.status == 0);
   CHECK(has(few.out, "too few seeds"));
-  CHECK(has(in_one_line(few.out), "An interval takes 6 seeds."));
+  CHECK(has(in_one_line(few.out), "An interval needs 6 seeds."));
   const Finished enough = compare({"--sync", "none,rejoin-sync", "--seeds", "6"});
   CHECK_FALSE(has(enough.out, "too few seeds"));
 }
@@ -227,7 +247,7 @@ TEST_CASE("compare: thresholds are printed with the actual value, and fail the c
   const auto with = [&](const std::string& limit) {
     own.scratch.write("own.yaml", text + "thresholds:\n  - { metric: repair-bytes, of: p90, " +
                                       limit + ", sync: rejoin-sync }\n");
-    return own.run({"--sync", "none,rejoin-sync", "--seeds", "6"});
+    return own.run({"--sync", "none,rejoin-sync", "--seeds", "6", "-v"});
   };
   const Finished missed = with("at-most: 1KiB");
   CHECK(missed.status == 1);
@@ -236,7 +256,7 @@ TEST_CASE("compare: thresholds are printed with the actual value, and fail the c
   CHECK(has(missed.out, "FAIL"));
   const Finished held = with("at-most: 1MiB");
   CHECK(held.status == 0);
-  CHECK(has(held.out, "held"));
+  CHECK(has(held.out, "  met\n"));
   const Finished wrong = with("at-most: 1lightyear");
   CHECK(wrong.status == 2);
   CHECK(has(wrong.err, "own.yaml:5:"));
@@ -250,9 +270,9 @@ TEST_CASE("compare: a baseline is kept, compared with, and refused to other comp
   CHECK(saved.status == 0);
   CHECK(has(saved.err, "results/baselines/" + own.name + "/before.json"));
   const Finished same =
-      own.run({"--sync", "none,rejoin-sync", "--seeds", "6", "--baseline", "before"});
+      own.run({"--sync", "none,rejoin-sync", "--seeds", "6", "--baseline", "before", "-v"});
   CHECK(same.status == 0);
-  CHECK(has(same.out, "Against the baseline before"));
+  CHECK(has(same.out, "Compared with baseline before"));
   CHECK_FALSE(has(same.out, "WORSE"));
 
   // Names are of files, so what was kept can be made to be of something else.
@@ -270,7 +290,7 @@ TEST_CASE("compare: a baseline is kept, compared with, and refused to other comp
   };
   keep(file);
   const Finished worse =
-      own.run({"--sync", "none,rejoin-sync", "--seeds", "6", "--baseline", "before"});
+      own.run({"--sync", "none,rejoin-sync", "--seeds", "6", "--baseline", "before", "-v"});
   CHECK(worse.status == 1);
   CHECK(has(worse.out, "WORSE"));
   CHECK(has(worse.out, "worse than the baseline in repair bytes"));

@@ -259,6 +259,8 @@ void set_planted();
                                   std::string_view kind);
 void print(std::string_view text);        // to standard output
 void print_error(std::string_view text);  // to standard error
+// Screen lines that print_error() has written.
+[[nodiscard]] std::size_t& error_lines();
 // Standard output is a terminal and NO_COLOR is not set.
 [[nodiscard]] bool wants_colour();
 

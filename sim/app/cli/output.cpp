@@ -6,8 +6,10 @@
 #include "model/params.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/printable.hpp"
+#include "reports/comparison/comparison.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/terminal.hpp"
 
 namespace rejoin::app {
 
@@ -43,10 +45,16 @@ void print(std::string_view text) {
   std::fwrite(safe.data(), 1, safe.size(), stdout);
 }
 
+std::size_t& error_lines() {
+  static std::size_t lines = 0;
+  return lines;
+}
+
 void print_error(std::string_view text) {
   std::fflush(stdout);  // in the order in which they were said
   const std::string safe = escape_controls(text);
   std::fwrite(safe.data(), 1, safe.size(), stderr);
+  error_lines() += reports::lines_on_screen(safe, report_width());
 }
 
 bool wants_colour() {

@@ -357,8 +357,11 @@ ExitStatus execute(const CompareCommand& command) {
   }
   const reports::Analysis analysis = reports::analyse(record);
   if (!outputs.takes_standard_output()) {
-    print(reports::comparison_text(record, analysis,
-                                   {.colour = wants_colour(), .width = report_width()}));
+    // 35 lines in all. Notes on results, the baseline and the browser may follow the report.
+    const std::size_t room = 35 - std::min<std::size_t>(error_lines() + 4, 35);
+    reports::ComparisonTextOptions text{.colour = wants_colour(), .width = report_width()};
+    if (!command.verbose) text.max_lines = room;
+    print(reports::comparison_text(record, analysis, text));
   }
   if (const auto wrong = outputs.write(record, analysis)) {
     return say(*wrong, ExitStatus::own_failure);
