@@ -111,8 +111,8 @@ tl::expected<std::optional<EdnForm>, EdnMistake> EdnReader::next() {
     if (!skip_discarded(0)) return tl::unexpected(mistake_);
     if (at_end()) {
       if (open_.empty()) return std::nullopt;
-      fail(open_.back().at, "the file ends before what begins here does",
-           "it was cut off, or is still being written");
+      fail(open_.back().at, "the file ends before this form is closed",
+           "it was truncated, or is still being written");
       return tl::unexpected(mistake_);
     }
     const char c = text_[at_];
@@ -131,12 +131,13 @@ tl::expected<std::optional<EdnForm>, EdnMistake> EdnReader::next() {
 }
 
 bool EdnReader::read(EdnForm& out, std::size_t depth) {
-  if (depth > kDepthMax) return fail(at_, "forms lie more than 100 deep here");
+  if (depth > kDepthMax) return fail(at_, "forms are nested more than 100 levels deep");
   if (!skip_discarded(depth)) return false;
   const std::size_t begin = at_;
   out.at = begin;
   if (at_end()) {
-    return fail(begin, "the file ends within a form", "it was cut off, or is still being written");
+    return fail(begin, "the file ends within a form",
+                "it was truncated, or is still being written");
   }
   const char c = text_[at_];
   if (c == '#') return read_tagged(out, depth);
@@ -159,7 +160,7 @@ bool EdnReader::read(EdnForm& out, std::size_t depth) {
   if (c == '(') return enter(EdnKind::list, ')');
   if (c == '{') return enter(EdnKind::map, '}');
   if (c == ']' || c == ')' || c == '}') {
-    return fail(begin, fmt::format("`{}` closes nothing that is open", c));
+    return fail(begin, fmt::format("unmatched `{}`", c));
   }
   return read_token(out);
 }
@@ -168,8 +169,8 @@ bool EdnReader::read_items(EdnForm& out, char close, std::size_t depth) {
   for (;;) {
     if (!skip_discarded(depth)) return false;
     if (at_end()) {
-      return fail(out.at, "the file ends before what begins here does",
-                  "it was cut off, or is still being written");
+      return fail(out.at, "the file ends before this form is closed",
+                  "it was truncated, or is still being written");
     }
     if (text_[at_] == close) {
       ++at_;
@@ -211,7 +212,7 @@ bool EdnReader::read_text(EdnForm& out) {
     }
   }
   if (at_end()) {
-    return fail(begin, "this text has no end", "a `\"` is missing, or the file was cut off");
+    return fail(begin, "unterminated string", "a `\"` is missing, or the file was truncated");
   }
   ++at_;
   return true;
@@ -226,7 +227,7 @@ bool EdnReader::read_tagged(EdnForm& out, std::size_t depth) {
     return read_items(out, '}', depth);
   }
   if (!at_end() && text_[at_] == '"') return read_text(out);
-  if (token().empty()) return fail(begin, "`#` stands before nothing that it could be a tag of");
+  if (token().empty()) return fail(begin, "`#` must be followed by a tag, a set or `_`");
   if (!read(out, depth + 1)) return false;
   out.at = begin;
   return true;

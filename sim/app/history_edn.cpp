@@ -103,16 +103,16 @@ class EdnHistory {
       if (!read_event(**form)) return false;
     }
     if (!events_.empty()) return true;
-    return fail(0, "there is no operation of a client in this file",
+    return fail(0, "this file contains no client operations",
                 "a history has maps like {:process 0, :type :invoke, :f :read, :value nil}");
   }
 
   bool read_event(EdnForm& form) {
     const EdnForm* const type = form.find(":type");
     if (type == nullptr) {
-      const std::string what =
-          form.kind == EdnKind::map ? "this map has no :type" : "`" + to_text(form) + "` is no map";
-      return fail(form.at, what + ", so it is no operation",
+      const std::string what = form.kind == EdnKind::map ? "this map has no :type"
+                                                         : "`" + to_text(form) + "` is not a map";
+      return fail(form.at, what + ", so it is not an operation",
                   "a history has maps like {:process 0, :type :invoke, :f :read, :value nil}");
     }
     EdnEvent event{.at = form.at};
@@ -120,19 +120,19 @@ class EdnHistory {
     const auto number = edn_number(process);
     if (process == nullptr || !number) {  // `:nemesis`
       if (process != nullptr && process->kind != EdnKind::number) return true;
-      return fail(process == nullptr ? form.at : process->at,
-                  "an operation needs the :process that did it", "a whole number from 0 on");
+      return fail(process == nullptr ? form.at : process->at, "an operation needs a :process",
+                  "an integer, 0 or greater");
     }
     if (*number < 0 || *number >= std::int64_t{1} << 31U) {
-      return fail(process->at, "`" + process->text + "` is no :process",
-                  "a whole number from 0 to 2147483647");
+      return fail(process->at, "`" + process->text + "` is not a valid :process",
+                  "an integer from 0 to 2147483647");
     }
     event.process = static_cast<std::uint32_t>(*number);
     constexpr std::string_view kNames[] = {":invoke", ":ok", ":fail", ":info"};
     const auto* const name = std::find_if(std::begin(kNames), std::end(kNames),
                                           [type](auto each) { return type->is_keyword(each); });
     if (name == std::end(kNames)) {
-      return fail(type->at, "there is no :type `" + to_text(*type) + "`",
+      return fail(type->at, "unknown :type `" + to_text(*type) + "`",
                   "types: " + std::string(kTypes));
     }
     event.type = static_cast<EdnEvent::Type>(name - std::begin(kNames));
@@ -158,13 +158,13 @@ class EdnHistory {
                         is_collection(event.value.items.front()) &&
                         event.value.items.front().items.size() == 3;
     if (!is_one) {
-      return fail(event.at, "transactions of several operations cannot be judged here",
-                  "Elle judges them: https://github.com/jepsen-io/elle");
+      return fail(event.at, "transactions with several operations are not supported",
+                  "check them with Elle: https://github.com/jepsen-io/elle");
     }
     EdnForm operation = std::move(event.value.items.front());
     const std::string name = to_text(operation.items.front());
     if (name != ":r" && name != ":w") {
-      return fail(operation.at, "there is no operation `" + name + "` on a register",
+      return fail(operation.at, "unknown operation `" + name + "` on a register",
                   "operations of a transaction: :r and :w");
     }
     event.f = name == ":r" ? ":read" : ":write";
@@ -177,8 +177,8 @@ class EdnHistory {
   bool is_in_order(const EdnEvent& event) {
     constexpr std::int64_t kLagMax = 10'000'000;
     constexpr std::string_view kHint =
-        "events have to be in the order in which they happened: sort them by :time; of files that "
-        "were joined, judge each by itself";
+        "events must be in chronological order: sort them by :time, and check concatenated files "
+        "separately";
     if (event.index && *event.index >= 0) {  // -1 is none
       if (last_index_ && *event.index <= *last_index_) {
         return fail(event.at,
@@ -221,7 +221,7 @@ class EdnHistory {
     });
     if (bare == events_.end()) return true;
     return fail(bare->at,
-                "this operation has no key, and others have one: `" + to_text(keyed->value) + "`",
+                "this operation has no key, but others have one: `" + to_text(keyed->value) + "`",
                 "either every :value is [key value], or none is");
   }
 
@@ -239,17 +239,16 @@ class EdnHistory {
         return fail(
             event.at,
             "process " + std::to_string(event.process) +
-                " begins an operation, and the one that it began on line " +
+                " begins an operation, but the one that it began on line " +
                 std::to_string(other.call_line) + " has not ended",
-            "a process does one thing at a time; when nobody knows how one ended, say :info");
+            "a process has one operation at a time; end it with :info if its outcome is unknown");
       }
       return begin(event, moment);
     }
     if (open == open_.end()) {
-      return fail(
-          event.at,
-          "process " + std::to_string(event.process) + " has begun nothing that could end here",
-          "each :ok, :fail and :info follows the :invoke of its process");
+      return fail(event.at,
+                  "process " + std::to_string(event.process) + " has no open operation to complete",
+                  "each :ok, :fail and :info follows the :invoke of its process");
     }
     const std::size_t place = open->second;
     open_.erase(open);
@@ -261,8 +260,9 @@ class EdnHistory {
         std::find_if(std::begin(kEdnFunctions), std::end(kEdnFunctions),
                      [&event](const EdnFunction& each) { return each.name == event.f; });
     if (function == std::end(kEdnFunctions)) {
-      const std::string what = event.f.empty() ? "this operation has no :f"
-                                               : "`" + event.f + "` is no operation on a key";
+      const std::string what = event.f.empty()
+                                   ? "this operation has no :f"
+                                   : "`" + event.f + "` is not a supported operation on a key";
       return fail(event.at, what, "operations: " + std::string(kFunctions));
     }
     PastOperation& operation = out_.operations.emplace_back();
@@ -284,7 +284,7 @@ class EdnHistory {
     if (operation.exchanges) {
       if (!is_pair(value)) {
         return fail(event.at,
-                    "the :value of a :cas has to be [old new], and is `" + to_text(value) + "`");
+                    "the :value of a :cas must be [old new], but is `" + to_text(value) + "`");
       }
       operation.expected = edn_content(value.items[0]);
       operation.content = edn_content(value.items[1]);
@@ -302,7 +302,7 @@ class EdnHistory {
     const std::string& began = functions_[event.process];
     if (event.f != began) {
       return fail(event.at, "process " + std::to_string(event.process) + " ends `" + event.f +
-                                "`, and had begun `" + began + "` on line " +
+                                "`, but began `" + began + "` on line " +
                                 std::to_string(operation.call_line));
     }
     operation.end = moment;
@@ -321,7 +321,7 @@ class EdnHistory {
     if (has_keys_ && value.kind != EdnKind::nil) {
       if (to_text(value.items[0]) != operation.key) {
         return fail(event.at, "this is an answer for key `" + to_text(value.items[0]) +
-                                  "`, and line " + std::to_string(operation.call_line) +
+                                  "`, but line " + std::to_string(operation.call_line) +
                                   " asked for `" + operation.key + "`");
       }
       value = EdnForm(std::move(value.items[1]));
@@ -366,7 +366,7 @@ class EdnHistory {
       return true;
     }
     return fail(event.at, "this ends with the :value `" + to_text(value) +
-                              "`, and began with another one on line " +
+                              "`, but began with a different one on line " +
                               std::to_string(operation.call_line));
   }
 

@@ -31,8 +31,8 @@ HistoryFormat format_of(const std::string& text) {
 tl::expected<std::string, std::string> bytes_of(const std::string& file) {
   std::error_code error;
   if (std::filesystem::is_directory(file, error)) {
-    return tl::unexpected(
-        error_text("`" + file + "` is a folder", "Jepsen's is store/NAME/TIME/history.edn"));
+    return tl::unexpected(error_text("`" + file + "` is a directory",
+                                     "Jepsen writes its history to store/NAME/TIME/history.edn"));
   }
   errno = 0;
   std::ifstream in(file, std::ios::binary);
@@ -67,12 +67,12 @@ tl::expected<PastHistory, std::string> read_history(const std::string& file,
   const auto bytes = bytes_of(file);
   if (!bytes) return tl::unexpected(bytes.error());
   if (const std::string_view kind = sim::other_kind_of(*bytes); !kind.empty()) {
-    return tl::unexpected(error_text("`" + file + "` is no history, but " + std::string(kind),
+    return tl::unexpected(error_text("`" + file + "` is not a history, but " + std::string(kind),
                                      "histories: Jepsen's history.edn, or JSON lines"));
   }
   const auto text = sim::decoded(*bytes);
   if (!text) {
-    return tl::unexpected(error_text("`" + file + "` is no text", "save it as UTF-8"));
+    return tl::unexpected(error_text("`" + file + "` is not a text file", "save it as UTF-8"));
   }
   auto history = format_of(*text) == HistoryFormat::edn ? read_edn_history(file, *text, options)
                                                         : read_jsonl_history(file, *text);

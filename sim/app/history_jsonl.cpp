@@ -57,8 +57,8 @@ class JsonHistory {
       at = end + 1;
     }
     if (out_.operations.empty()) {
-      fail(0, "there is no operation in this file",
-           "an operation a line: " + std::string(kExample));
+      fail(0, "this file contains no operations",
+           "write one operation per line: " + std::string(kExample));
       return tl::unexpected(problem_);
     }
     number_clients();
@@ -90,24 +90,24 @@ class JsonHistory {
     } catch (const JsonLine::parse_error& error) {
       const std::size_t at = std::min(begin_ + (error.byte == 0 ? 0 : error.byte - 1), end_);
       if (text_.find_first_not_of(" \t\n", end_) == std::string::npos && at >= end_) {
-        return fail(begin_, "the file ends within this line",
-                    "it was cut off, or is still being written");
+        return fail(begin_, "the file ends in the middle of this line",
+                    "it was truncated, or is still being written");
       }
-      return fail(at, "this is no JSON", "an operation a line: " + std::string(kExample));
+      return fail(at, "invalid JSON", "write one operation per line: " + std::string(kExample));
     } catch (const JsonLine::out_of_range&) {
       return fail(begin_, "a number in this line is too large", "write it as a string");
     }
     if (!object.is_object()) {
       const bool is_array = object.is_array();
-      return fail(begin_, "this line is no JSON object",
-                  is_array ? "jq -c '.[]' takes an array apart"
-                           : "an operation a line: " + std::string(kExample));
+      return fail(begin_, "this line is not a JSON object",
+                  is_array ? "jq -c '.[]' converts an array to JSON lines"
+                           : "write one operation per line: " + std::string(kExample));
     }
     for (const auto& [key, value] : object.items()) {
       if (std::find(kJsonKeys.begin(), kJsonKeys.end(), key) != kJsonKeys.end()) continue;
       // A call without its return would pass for one that nobody answered.
       if (nearest_name(key, kJsonKeys).empty()) continue;
-      return fail_at(key, "there is no key `" + key + "`", hint_of(key, kJsonKeys, "keys"));
+      return fail_at(key, "unknown key `" + key + "`", hint_of(key, kJsonKeys, "keys"));
     }
     PastOperation& operation = out_.operations.emplace_back();
     operation.call_line = line;
@@ -119,8 +119,7 @@ class JsonHistory {
   bool read_who(const JsonLine& object, PastOperation& operation) {
     const auto client = object.find("client");
     if (client == object.end() || (!client->is_string() && !client->is_number_integer())) {
-      return fail_at("client", "an operation needs the `client` that did it",
-                     "a whole number or a name");
+      return fail_at("client", "an operation needs a `client`", "an integer or a name");
     }
     clients_.push_back(client->is_string() ? client->get<std::string>() : client->dump());
     const auto key = object.find("key");
@@ -149,21 +148,20 @@ class JsonHistory {
     const auto called = call == object.end() ? std::nullopt : time_in(*call);
     if (!called) {
       return fail_at("call", "an operation needs `call`, the time at which it began",
-                     "a whole number of nanoseconds, or seconds with a fraction");
+                     "an integer number of nanoseconds, or seconds with a fraction");
     }
     operation.called = MonotonicTime(Duration(*called));
     const auto end = object.find("return");
     if (end == object.end() || end->is_null()) return true;
     const auto ended = time_in(*end);
     if (!ended) {
-      return fail_at(
-          "return",
-          "`return` is the time at which the answer came, and this is `" + end->dump() + "`",
-          "a time like that of `call`, or null when no answer came");
+      return fail_at("return",
+                     "`return` must be the time of the response, but is `" + end->dump() + "`",
+                     "a time like that of `call`, or null if there was no response");
     }
     if (*ended < *called) {
       return fail_at("return", "time runs backwards: the operation returned at " + end->dump() +
-                                   ", and was called at " + call->dump());
+                                   ", but was called at " + call->dump());
     }
     operation.ended = MonotonicTime(Duration(*ended));
     operation.outcome = PastOutcome::happened;
@@ -180,10 +178,10 @@ class JsonHistory {
     if (action == std::end(kJsonActions)) {
       std::vector<std::string> known;
       for (const JsonAction& each : kJsonActions) known.emplace_back(each.name);
-      return fail_at("op",
-                     name.empty() ? "an operation needs `op`, what it did"
-                                  : "there is no operation `" + name + "`",
-                     hint_of(name, known, "operations"));
+      return fail_at(
+          "op",
+          name.empty() ? "an operation needs `op`, its type" : "unknown operation `" + name + "`",
+          hint_of(name, known, "operations"));
     }
     operation.kind = action->kind;
     operation.exchanges = action->exchanges;
@@ -214,8 +212,7 @@ class JsonHistory {
     const std::vector<std::string> known = {"ok",   "value",       "not-found",
                                             "fail", "unavailable", "no-answer"};
     if (std::find(known.begin(), known.end(), text) == known.end()) {
-      return fail_at("result", "there is no result `" + text + "`",
-                     hint_of(text, known, "results"));
+      return fail_at("result", "unknown result `" + text + "`", hint_of(text, known, "results"));
     }
     if (text == "no-answer") operation.outcome = PastOutcome::unknown;
     if (text == "fail" || text == "unavailable") operation.outcome = PastOutcome::refused;
@@ -228,8 +225,8 @@ class JsonHistory {
     const JsonLine output = object.value("output", JsonLine());
     if (operation.kind == OperationKind::read) {
       if (operation.outcome == PastOutcome::happened && !object.contains("output")) {
-        return fail(begin_, "this read returned, and has no `output`",
-                    "what it found, or null when nothing was there");
+        return fail(begin_, "this read returned, but has no `output`",
+                    "the value that it read, or null if the key was not found");
       }
       operation.content = json_content(output);
       operation.several = output.is_array();
@@ -240,7 +237,7 @@ class JsonHistory {
     }
     if (operation.exchanges) {
       if (!input.is_array() || input.size() != 2) {
-        return fail_at("input", "the `input` of a cas has to be [old, new]");
+        return fail_at("input", "the `input` of a cas must be [old, new]");
       }
       operation.expected = json_content(input[0]);
       operation.content = json_content(input[1]);
@@ -250,7 +247,7 @@ class JsonHistory {
     operation.content = json_content(input);
     if (operation.kind == OperationKind::write && !operation.content) {
       if (!object.contains("input"))
-        return fail(begin_, "this write has no `input`, what it wrote");
+        return fail(begin_, "this write has no `input`, the value that it wrote");
       operation.kind = OperationKind::remove;
     }
     return true;

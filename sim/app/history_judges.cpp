@@ -263,8 +263,9 @@ void judge_by_facts(const PastHistory& history, const HistoryChecks& checks,
   out.judged.merge(judges.judged());
   out.unjudged.merge(judges.unjudged());
   if (retelling.unexplained() != 0) {
-    out.notes.push_back(reports::counted(retelling.unexplained(), "read") +
-                        " returned what nobody had written: only `linearizable` judges them");
+    out.notes.push_back(
+        reports::counted(retelling.unexplained(), "read") +
+        " returned a value that no client had written; only `linearizable` checks such reads");
   }
 }
 
@@ -310,7 +311,7 @@ HistoryVerdict judge_history(const PastHistory& history, const HistoryChecks& ch
   if (!invariants.empty()) judge_by_facts(history, checks, invariants, out);
   if (history.direct_reads != 0) {
     out.notes.push_back(reports::counted(history.direct_reads, "read") +
-                        " of one node left out: nobody promises that it is fresh");
+                        " of a single node not checked: direct reads do not guarantee fresh data");
   }
   return out;
 }

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "model/text/excerpt.hpp"
-#include "reports/terminal/page.hpp"
 #include "sim/app/history_judges.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/linearizability.hpp"
@@ -56,10 +55,7 @@ class PastRegister {
     if (found.verdict == sim::Linearizability::undecided) {
       violation.event = all_.front()->call_line;
       violation.at = all_.front()->called;
-      violation.says = "whether the history of " + violation.key +
-                       " is linearizable is undecided: its " +
-                       reports::counted(all_.size(), "operation") + " had more than " +
-                       reports::counted(found.configurations, "configuration") + " to try";
+      violation.says = sim::undecided_text(violation.key, all_.size(), found);
       violation.code = "undecided";
       violation.fields = sim::Details()
                              .add("operations", all_.size())
@@ -70,7 +66,8 @@ class PastRegister {
     if (out.violations.size() <= kWitnessesMax) {
       refute(calls, violation);
     } else {
-      violation.says = "the history of " + violation.key + " is not linearizable";
+      violation.says =
+          "Not linearizable: the operations on " + violation.key + " have no valid order";
     }
   }
 
@@ -135,20 +132,27 @@ class PastRegister {
       if (ended) out += " to " + to_seconds_text(operation.ended);
     }
     out += ", " + client_text(history_, operation.client) + ": " + deed_of(operation);
-    if (operation.outcome == PastOutcome::refused) return out + ", and is refused";
-    if (operation.outcome == PastOutcome::unknown) return out + ", and is not answered";
-    return ended ? out : out + ", and is answered later";
+    if (operation.outcome == PastOutcome::refused) return out + ", which is rejected";
+    if (operation.outcome == PastOutcome::unknown) return out + ", with no response";
+    return ended ? out : out + ", with a later response";
   }
 
-  [[nodiscard]] std::string outcome_of(const PastOperation& operation) const {
-    const std::string what = operation.kind == OperationKind::read
-                                 ? "has read " + content_text(operation.content)
-                             : operation.exchanges ? "has found " + content_text(operation.expected)
-                             : operation.kind == OperationKind::remove
-                                 ? "is told that it deleted it"
-                                 : "is told that it wrote " + content_text(operation.content);
-    return client_text(history_, operation.client) + " " + what + " (" +
-           place_of(operation.end_line) + ")";
+  [[nodiscard]] std::string when(MonotonicTime time, std::uint64_t line) const {
+    return history_.has_times ? "at " + to_seconds_text(time) + " (" + place_of(line) + ")"
+                              : "at " + place_of(line);
+  }
+
+  [[nodiscard]] sim::CallText call_text(const PastOperation& operation) const {
+    const Content& found = operation.exchanges ? operation.expected : operation.content;
+    const bool was_refused = std::ranges::count(refused_, found, &PastOperation::content) != 0;
+    return {.client = client_text(history_, operation.client),
+            .value = content_text(operation.content),
+            .expected = content_text(operation.expected),
+            .invoked = when(operation.called, operation.call_line),
+            .returned = when(operation.ended, operation.end_line),
+            .unwritten = was_refused ? "that write was rejected"
+                         : found     ? "no other operation wrote " + content_text(found)
+                                     : "no operation deleted the key"};
   }
 
   void refute(const std::vector<sim::Call>& calls, Violation& out) const {
@@ -156,14 +160,12 @@ class PastRegister {
     const PastOperation& breaker = *all_[witness.breaker];
     out.at = breaker.ended;
     out.event = breaker.end_line;
-    out.says = "the history of " + out.key + " is not linearizable: no order of its operations " +
-               "explains it once " + outcome_of(breaker) + "; " +
-               reports::counted(witness.prefix.size(), "operation") + " until then had one, and " +
-               std::to_string(witness.operations.size()) + " alone have none";
+    out.says = sim::conflict_text(calls, witness, out.key,
+                                  [this](std::size_t i) { return call_text(*all_[i]); });
     for (const std::size_t i : witness.operations) {
       std::string line = evidence_of(*all_[i], breaker.end);
       if (std::find(witness.blind.begin(), witness.blind.end(), i) != witness.blind.end()) {
-        line += " (here only what it wrote counts)";
+        line += " (only the value that it wrote matters here)";
       }
       out.evidence.push_back(std::move(line));
     }
@@ -178,7 +180,7 @@ class PastRegister {
     if (finds) add_origin(breaker, found, out);
     if (!witness.minimal) {
       out.evidence.emplace_back(
-          "fewer operations may contradict one another: the search for them was ended");
+          "a smaller set of conflicting operations may exist: the search reached its limit");
     }
   }
 
@@ -195,8 +197,8 @@ class PastRegister {
       out.evidence.push_back(evidence_of(**refused, (*refused)->end));
     } else if (found && !breaker.several) {
       out.code = "unwritten-value";
-      out.evidence.push_back("nobody wrote " + content_text(found) +
-                             "; if every key held it at first, say --initial " + *found);
+      out.evidence.push_back("no client wrote " + content_text(found) +
+                             "; if it is the initial value of every key, pass --initial " + *found);
     }
   }
 
@@ -220,7 +222,7 @@ void judge_registers(const PastHistory& history, const HistoryChecks& checks, Hi
     if (each.can_be_judged()) each.judge(out);
   }
   if (out.judged["linearizable"] == 0) {
-    out.unjudged["linearizable"] = "no key that is a register was read";
+    out.unjudged["linearizable"] = "no register key was read";
   }
 }
 

@@ -63,10 +63,10 @@ class AcknowledgedWritesSurvive final : public Invariant {
       const ShadowRecord* record = world.stored(node, lost.key);
       const bool owner = std::find(owners.begin(), owners.end(), node) != owners.end();
       if (record == nullptr && !owner) continue;
-      std::string what = "its store holds " + held_text(record, world) + " for " + lost.key;
+      std::string what = "stores " + held_text(record, world) + " for " + lost.key;
       if (record != nullptr && record->seq > shadow.durable_seq) what += ", not durably";
       if (!shadow.up) what += ", and it is down";
-      if (shadow.up && !owner) what += ", but it is no owner of the key";
+      if (shadow.up && !owner) what += ", but it does not own the key";
       evidence.add(at, to_name(node), what);
     }
     return {.key = lost.key,

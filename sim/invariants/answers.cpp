@@ -34,13 +34,13 @@ void add_writer(const Value& value, const Operation& read, const World& world, A
     const auto write = std::find_if(writes.begin(), writes.end(), wrote_it);
     if (write != writes.end()) {
       out.observed.push_back(write->id);
-      out.wrong = quoted(value) + " is what " + to_name(write->id) + " wrote";
+      out.wrong = quoted(value) + " was written by " + to_name(write->id);
       out.code = "wrong-write";
       return;
     }
   }
   out.code = "unwritten-value";
-  out.wrong = "nobody has written " + quoted(value) + " to " + read.key;
+  out.wrong = "no client wrote " + quoted(value) + " to " + read.key;
 }
 
 Answer of_values(const Operation& read, const World& world) {
@@ -48,7 +48,7 @@ Answer of_values(const Operation& read, const World& world) {
   for (const RequestId id : read.observed) {
     const Operation* const write = world.find_write(id);
     if (write == nullptr || write->key != read.key) {
-      out.wrong = to_name(id) + " is no write of " + read.key;
+      out.wrong = to_name(id) + " is not a write of " + read.key;
     } else if (write->kind == OperationKind::remove || shows(read, write->value)) {
       out.observed.push_back(id);
     } else {
@@ -105,7 +105,7 @@ Answer of_merged(const Operation& read, const KeyHistory& history, const World& 
   for (const RequestId id : read.observed) {
     const Operation* const change = world.find_write(id);
     if (change == nullptr || change->key != read.key) {
-      return {.observed = {}, .wrong = to_name(id) + " is no change of " + read.key};
+      return {.observed = {}, .wrong = to_name(id) + " is not an update of " + read.key};
     }
   }
   if (read.result != ResultKind::value) return {.observed = read.observed, .wrong = {}};
@@ -114,7 +114,7 @@ Answer of_merged(const Operation& read, const KeyHistory& history, const World& 
     return {.observed = read.observed, .wrong = {}};
   }
   return {.observed = {},
-          .wrong = "these changes do not come to " + quoted(read.value),
+          .wrong = "these updates do not add up to " + quoted(read.value),
           .code = "wrong-merge"};
 }
 

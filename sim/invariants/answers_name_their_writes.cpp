@@ -34,7 +34,7 @@ class AnswersNameTheirWrites final : public Invariant {
         read.result == ResultKind::value ? quoted(read.value) : std::string("NOT FOUND");
     report(event, {.node = server,
                    .key = read.key,
-                   .says = read_text(read) + " returned " + found + " as if it showed " +
+                   .says = read_text(read) + " returned " + found + " and attributed it to " +
                            seen_text(read.observed, world) + ", but " + answer->wrong,
                    .evidence = evidence.lines(),
                    .code = answer->code,

@@ -40,7 +40,7 @@ class AppliedExactlyOnce final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no request of a client took effect in the log";
+    return "no client request took effect in the log";
   }
 
  private:

@@ -35,7 +35,7 @@ class BoundedStaleness final : public Invariant {
     says += ", " + count_text(behind.versions, "version") + " and " +
             to_seconds_text(MonotonicTime(behind.time)) + " behind: the " +
             version_text(behind.oldest->id, world) +
-            ", the first that it misses, had been acknowledged at " +
+            ", the oldest that it missed, was acknowledged at " +
             to_seconds_text(*behind.oldest->returned) + " (at most " +
             count_text(versions_, "version") + " and " + to_text(time_) + " are allowed)";
     report(event, {.node = server,
@@ -52,7 +52,7 @@ class BoundedStaleness final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no read was of a key with an acknowledged write";
+    return "no key was read after a write to it was acknowledged";
   }
 
  private:
@@ -61,7 +61,7 @@ class BoundedStaleness final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<BoundedStaleness>(
-    "bounded-staleness", "reads lag behind by a limited number of versions and a limited time",
+    "bounded-staleness", "reads lag by at most a given number of versions and a given time",
     "Checked at every answer of a read, for keys with a write that was acknowledged before "
     "the read began. `versions` limits how many newer versions had been acknowledged by then, "
     "and `time` how long ago the first of them was. Both limits hold for every read. NOT "

@@ -25,8 +25,8 @@ class ClaimsAgree final : public Invariant {
         .add(first.at, to_name(first.node), "claims that " + claimed.what + " is " + first.value)
         .add(event.at, here, "claims that it is " + claimed.value);
     report(event, {.node = node,
-                   .says = claimed.what + " is " + first.value + " to " + to_name(first.node) +
-                           ", and " + claimed.value + " to " + here,
+                   .says = claimed.what + " is " + first.value + " according to " +
+                           to_name(first.node) + ", but " + claimed.value + " according to " + here,
                    .evidence = evidence.lines(),
                    .code = "claims-differ",
                    .fields = Details()
@@ -49,9 +49,9 @@ class ClaimsAgree final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ClaimsAgree>(
-    "claims-agree", "whoever claims something of a thing claims the same",
-    "Checked at each claim of a system of your own, against the first one of its subject, such as "
-    "the leader of a term or the entry at an index.");
+    "claims-agree", "all nodes report the same value for a subject, such as the leader of a term",
+    "Checked at each claim that an external system makes, against the first claim about the same "
+    "subject, such as the leader of a term or the entry at an index.");
 
 }  // namespace
 

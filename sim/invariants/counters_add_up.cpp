@@ -40,8 +40,7 @@ class CountersAddUp final : public Invariant {
                    .key = read.key,
                    .says = read_text(read) + " returned " +
                            (absent ? std::string("nothing") : "\"" + read.value + "\"") +
-                           ", and the increments that it must have seen, with those that it may "
-                           "have, come to between " +
+                           ", but the increments that it could have seen add up to between " +
                            std::to_string(bounds.first) + " and " + std::to_string(bounds.second),
                    .evidence = evidence.lines(),
                    .code = "wrong-sum",
@@ -78,8 +77,7 @@ class CountersAddUp final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<CountersAddUp>(
-    "counters-add-up",
-    "a counter reads as the sum of its increments: none is lost or counted twice",
+    "counters-add-up", "a counter equals the sum of its increments: none is lost or counted twice",
     "Checked at every read of a counter, except direct reads. The value must lie between the "
     "lowest and the highest possible sum. Changes that were acknowledged before the read "
     "began, at levels that overlap (W + R > N), always count. Changes that were under way, or "

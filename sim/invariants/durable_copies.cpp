@@ -46,16 +46,16 @@ class DurableCopies final : public Invariant {
       const ShadowRecord* held = world.stored(owner, key);
       const bool is_volatile = held != nullptr && held->seq > world.node(owner).durable_seq;
       evidence.add(at, to_name(owner),
-                   "its store holds " + held_text(held, world) + " for " + key +
+                   "stores " + held_text(held, world) + " for " + key +
                        (is_volatile ? ", not durably" : ""));
     }
     report(at, event,
            {.key = key,
             .says = "at the end the " + version_text(newest.back()->id, world) + " of " + key +
                     ", acknowledged at " + to_seconds_text(*newest.back()->returned) + ", has " +
-                    std::to_string(owners.size() - without.size()) + " durable live of " +
-                    std::to_string(owners.size()) + " copies: " + list_text(without) +
-                    (without.size() == 1 ? " has" : " have") + " none",
+                    std::to_string(owners.size() - without.size()) + " of " +
+                    std::to_string(owners.size()) + " durable copies on live owners: " +
+                    list_text(without) + (without.size() == 1 ? " has" : " have") + " none",
             .evidence = evidence.lines(),
             .code = "copies-missing",
             .fields = Details()
@@ -67,7 +67,7 @@ class DurableCopies final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<DurableCopies>(
-    "durable-copies", "in the end each acknowledged key has a durable copy on every live owner",
+    "durable-copies", "at the end, each acknowledged key has a durable copy on every live owner",
     "Checked at the end, for each key with an acknowledged write and a live owner. Every "
     "owner in the newest map that is up and a member must hold a durable copy, up to "
     "`cluster.replication` copies. A copy may lack no acknowledged version; one that is "

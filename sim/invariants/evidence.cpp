@@ -33,29 +33,16 @@ std::string request_text(const Operation& operation) {
 }
 
 std::string result_text(const Operation& operation) {
-  std::string out = "is answered ";
-  switch (operation.result) {
-    case ResultKind::ok:
-      out = "is told that ";
-      out += to_name(operation.kind);
-      out += " of " + operation.key + " succeeded";
-      break;
-    case ResultKind::value:
-      out += quoted(operation.value) + " for " + operation.key;
-      break;
-    case ResultKind::not_found:
-      out += "NOT FOUND for " + operation.key;
-      break;
-    case ResultKind::none:
-    case ResultKind::unavailable:
-      out += to_name(operation.result);
-      out += " for " + operation.key;
-      break;
+  std::string out(to_name(operation.result));
+  if (operation.result == ResultKind::ok) {
+    out = "the acknowledgement of its " + std::string(to_name(operation.kind));
   }
-  out += " (" + to_name(operation.id) + ")";
+  if (operation.result == ResultKind::value) out = quoted(operation.value);
+  if (operation.result == ResultKind::not_found) out = "NOT FOUND";
   const NodeId server = server_of(operation);
-  if (!server.is_none()) out += " by " + to_name(server);
-  return out;
+  return "receives " + out + (operation.result == ResultKind::ok ? " of " : " for ") +
+         operation.key + " (" + to_name(operation.id) + ")" +
+         (server.is_none() ? "" : " from " + to_name(server));
 }
 
 }  // namespace
@@ -82,7 +69,7 @@ Evidence& Evidence::add(const Operation& operation) {
 
 Evidence& Evidence::add_held(MonotonicTime at, NodeId node, const Key& key, const World& world) {
   return add(at, to_name(node),
-             "its store holds " + held_text(world.stored(node, key), world) + " for " + key);
+             "stores " + held_text(world.stored(node, key), world) + " for " + key);
 }
 
 std::vector<std::string> Evidence::lines() const {

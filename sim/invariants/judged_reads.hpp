@@ -21,7 +21,7 @@ class JudgedReads {
             .type = ParamType::text,
             .unit = {},
             .fallback = kAll,
-            .help = "the step whose reads must show it all, where it takes time to arrive",
+            .help = "the step whose reads must show all updates, if updates take time to propagate",
             .choices = {}};
   }
 

@@ -119,7 +119,7 @@ std::map<std::string, std::string> Judges::unjudged() const {
     }
     // All that these go by is the state of the cluster in the end.
     const bool is_blind = judge.invariant->interests() == 0 && !world_.shows_stores();
-    out[judge.name] = is_blind ? "the system shows nothing of what its nodes store"
+    out[judge.name] = is_blind ? "the system does not report what its nodes store"
                                : judge.invariant->why_vacuous();
   }
   return out;

@@ -47,7 +47,7 @@ class LastCopySurvives final : public Invariant {
     for (const auto& [id, shadow] : world.nodes()) {
       if (id == node) continue;
       const ShadowRecord* held = world.stored(id, key);
-      std::string line = "its store holds " + held_text(held, world) + " for " + key;
+      std::string line = "stores " + held_text(held, world) + " for " + key;
       if (held != nullptr && held->seq > shadow.durable_seq) line += ", not durably";
       if (!shadow.up) line += ", and it is down";
       evidence.add(event.at, to_name(id), line);

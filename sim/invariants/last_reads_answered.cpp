@@ -28,7 +28,7 @@ class LastReadsAnswered final : public Invariant {
       report(at, event,
              {.key = key,
               .says = "the last read of " + key + (is_refused ? " was refused" : " got no answer") +
-                      ", so nobody knows what is left of it",
+                      ", so its final value is unknown",
               .evidence = Evidence().add(read).lines(),
               .code = is_refused ? "refused" : "unanswered",
               .fields = Details().read(read).take()});

@@ -17,8 +17,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -89,5 +91,25 @@ inline constexpr std::uint64_t kMinimisingWorkMax = 20'000'000;
 
 // Of a history that linearize() found not linearizable.
 [[nodiscard]] Witness find_witness(std::span<const Call> calls, const SearchLimits& limits = {});
+
+// How a message refers to a call.
+struct CallText {
+  std::string client;
+  std::string value;     // that it wrote or read
+  std::string expected;  // of an exchange
+  std::string invoked;   // `at 9.900s`, `on line 7`
+  std::string returned;
+  // Of a call that found a value which no call writes: why it cannot have found it.
+  std::string unwritten;
+};
+
+// `Not linearizable: client-2 read "a" from k at 9.900s, after the write of "b" was acknowledged at
+// 5.000s`. If no two calls show the conflict, it lists the calls of the witness.
+[[nodiscard]] std::string conflict_text(std::span<const Call> calls, const Witness& witness,
+                                        const std::string& key,
+                                        const std::function<CallText(std::size_t)>& describe);
+// For a key on which the search ran out of memory.
+[[nodiscard]] std::string undecided_text(const std::string& key, std::size_t operations,
+                                         const Linearization& found);
 
 }  // namespace rejoin::sim

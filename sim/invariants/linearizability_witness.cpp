@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/invariants/linearizability.hpp"
 
 namespace rejoin::sim {
@@ -205,7 +206,117 @@ bool minimise(Part& part, std::vector<Piece>& kept) {
   }
 }
 
+// Finds the calls that conflict, and names them. Each claim is verified on the whole history.
+class Conflict {
+ public:
+  Conflict(std::span<const Call> calls, const Witness& witness, const std::string& key,
+           const std::function<CallText(std::size_t)>& describe)
+      : calls_(calls), witness_(witness), key_(key), describe_(describe) {}
+
+  [[nodiscard]] std::string text() const {
+    // Not always the breaker, because several calls can return at one position.
+    for (auto i = witness_.operations.rbegin(); i != witness_.operations.rend(); ++i) {
+      if (!found_by(calls_[*i]) || calls_[*i].returned != calls_[witness_.breaker].returned)
+        continue;
+      if (const std::string why = why_impossible(*i); !why.empty()) return action(*i) + ", " + why;
+    }
+    constexpr std::size_t kListed = 4;
+    std::vector<std::string> items;
+    const std::size_t count = witness_.operations.size();
+    for (std::size_t i = count - std::min(count, kListed); i < count; ++i) {
+      items.push_back(action(witness_.operations[i]));
+    }
+    if (count > kListed) items.push_back(count_text(count - kListed, "earlier operation"));
+    return "these operations have no valid order: " + list_text(items);
+  }
+
+ private:
+  [[nodiscard]] std::string action(std::size_t i) const {
+    const Call& call = calls_[i];
+    const CallText text = describe_(i);
+    const bool done = call.returned && call.returned <= calls_[witness_.breaker].returned;
+    std::string what = "read " + text.value + " from " + key_;
+    if (call.kind == CallKind::write) {
+      what = (done ? "wrote " : "began to write ") + text.value + " to " + key_;
+    } else if (call.kind == CallKind::remove) {
+      what = (done ? "deleted " : "began to delete ") + key_;
+    } else if (call.kind == CallKind::exchange) {
+      what = (done ? "changed " : "began to change ") + key_ + " from " + text.expected + " to " +
+             text.value;
+    }
+    return text.client + " " + what + " " + (done ? text.returned : text.invoked);
+  }
+
+  // Why call `i` cannot have found what it did. Empty if there is no simple reason.
+  [[nodiscard]] std::string why_impossible(std::size_t i) const {
+    const Call& call = calls_[i];
+    const std::uint64_t version = *found_by(call);
+    std::size_t sources = version == kAbsent ? 1 : 0;  // that it may have seen
+    std::uint64_t written = 0;                         // all of them had taken effect by then
+    std::uint64_t first_read = kNeverReturned;
+    std::optional<std::size_t> too_late;
+    for (std::size_t k = 0; k < calls_.size(); ++k) {
+      const std::uint64_t returned = calls_[k].returned.value_or(kNeverReturned);
+      if (found_by(calls_[k]) == version) first_read = std::min(first_read, returned);
+      if (k == i || left_by(calls_[k]) != version) continue;
+      if (calls_[k].invoked <= *call.returned) {
+        ++sources;
+        written = std::max(written, returned);
+      } else if (!too_late) {
+        too_late = k;
+      }
+    }
+    if (sources == 0 && !too_late) return "but " + describe_(i).unwritten;
+    if (sources == 0)
+      return "before the first write of " + describe_(*too_late).value + " began " +
+             describe_(*too_late).invoked;
+    if (sources == 1) written = std::min(written, first_read);
+    const auto replaces_it = [&](std::size_t k) {
+      const Call& other = calls_[k];
+      const bool precedes = other.returned && (*other.returned < call.invoked || call.after == k);
+      const bool is_initial = version == kAbsent && sources == 1;
+      return precedes && (is_initial || written < other.invoked) &&
+             left_by(other).value_or(other.version) != version;
+    };
+    const auto shown = std::ranges::find_if(witness_.operations, replaces_it);
+    if (shown != witness_.operations.end()) return replacement(*shown);
+    for (std::size_t k = calls_.size(); k-- > 0;) {
+      if (replaces_it(k)) return replacement(k);
+    }
+    return {};
+  }
+
+  [[nodiscard]] std::string replacement(std::size_t i) const {
+    const CallText text = describe_(i);
+    if (calls_[i].kind == CallKind::read) {
+      return "after " + text.client + " had already read the newer result " + text.value + " " +
+             text.returned;
+    }
+    const std::string what =
+        calls_[i].kind == CallKind::remove ? "a delete" : "the write of " + text.value;
+    return "after " + what + " was acknowledged " + text.returned;
+  }
+
+  std::span<const Call> calls_;
+  const Witness& witness_;
+  const std::string& key_;
+  const std::function<CallText(std::size_t)>& describe_;
+};
+
 }  // namespace
+
+std::string conflict_text(std::span<const Call> calls, const Witness& witness,
+                          const std::string& key,
+                          const std::function<CallText(std::size_t)>& describe) {
+  return "Not linearizable: " + Conflict(calls, witness, key, describe).text();
+}
+
+std::string undecided_text(const std::string& key, std::size_t operations,
+                           const Linearization& found) {
+  return "linearizability of " + key + " is undecided: the search over its " +
+         count_text(operations, "operation") + " ran out of memory after " +
+         count_text(found.configurations, "configuration");
+}
 
 Witness find_witness(std::span<const Call> calls, const SearchLimits& limits) {
   std::vector<std::size_t> returns;

@@ -57,7 +57,7 @@ class Linearizable final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no key that is a register was read through a coordinator";
+    return "no register key was read through a coordinator";
   }
 
  private:
@@ -140,15 +140,26 @@ class Linearizable final : public Invariant {
     return out;
   }
 
-  static std::string outcome_text(const Operation& operation, const World& world) {
-    if (operation.kind != OperationKind::read) {
-      return "the " + version_text(operation.id, world) + " was acknowledged";
+  [[nodiscard]] CallText call_text(const Operation& operation, const World& world) const {
+    CallText out;
+    out.client = to_name(operation.id.client);
+    out.invoked = "at " + to_seconds_text(operation.invoked);
+    out.returned = "at " + to_seconds_text(operation.returned.value_or(operation.invoked));
+    out.value = quoted(operation.value);
+    out.unwritten = "no client wrote that value";
+    if (operation.kind != OperationKind::read) return out;
+    if (operation.result != ResultKind::value) {
+      out.value = "NOT FOUND";
+    } else if (const auto write = only_value(operation, world)) {
+      const Operation* const known = world.find_write(*write);
+      if (known != nullptr) out.value = quoted(known->value);
+      out.unwritten = refused_.contains(*write) ? "that write was rejected"
+                                                : "the write that it named is not one of this key";
+    } else if (!operation.observed.empty()) {
+      out.value = seen_text(operation.observed, world);
+      out.unwritten = "a register holds exactly one written value";
     }
-    std::string out = read_text(operation) + " (" + to_name(operation.id) + ") returned ";
-    if (operation.result != ResultKind::value) return out + "NOT FOUND";
-    if (!operation.observed.empty()) return out + seen_text(operation.observed, world);
-    return out + (operation.value.empty() ? "nothing"
-                                          : quoted(operation.value) + ", which nobody wrote,");
+    return out;
   }
 
   [[nodiscard]] Finding refuted(const Key& key, const KeyOperations& history,
@@ -156,12 +167,12 @@ class Linearizable final : public Invariant {
     const Witness witness = find_witness(calls, limits_);
     const Observed& breaker = history.operations[witness.breaker];
     Evidence evidence;
-    std::string refused;
+    bool refused = false;
     for (const RequestId id : breaker.operation.observed) {
       const auto write = refused_.find(id);
       if (write == refused_.end()) continue;
       evidence.add(write->second);
-      refused = ", though that write was refused";
+      refused = true;
     }
     for (const std::size_t i : witness.operations) {
       Operation operation = history.operations[i].operation;
@@ -170,26 +181,25 @@ class Linearizable final : public Invariant {
       evidence.add(operation);
     }
     if (!witness.minimal) {
-      evidence.add(*breaker.operation.returned, "linearizable",
-                   "fewer operations may contradict one another: the search for them was ended");
+      evidence.add(
+          *breaker.operation.returned, "linearizable",
+          "a smaller set of conflicting operations may exist: the search reached its limit");
     }
     const Operation& last = breaker.operation;
     const bool is_read = last.kind == OperationKind::read;
     const char* const code = !is_read                           ? "unexplained-write"
-                             : !refused.empty()                 ? "refused-write-read"
+                             : refused                          ? "refused-write-read"
                              : last.result != ResultKind::value ? "not-found"
                              : last.observed.empty()            ? "unwritten-value"
                                                                 : "unexplained-read";
     Details details;
     details.add("operations", calls.size()).add("conflicting", witness.operations.size());
     (is_read ? details.read(last) : details.write("write", last)).add("returned", *last.returned);
+    const auto describe = [&](std::size_t i) {
+      return call_text(history.operations[i].operation, world);
+    };
     return {.key = key,
-            .says = "the history of " + key + " is not linearizable: no order of " +
-                    count_text(calls.size(), "operation") + " explains it once " +
-                    outcome_text(breaker.operation, world) + " at " +
-                    to_seconds_text(*breaker.operation.returned) + refused + "; " +
-                    count_text(witness.prefix.size(), "operation") + " until then had one, and " +
-                    std::to_string(witness.operations.size()) + " alone have none",
+            .says = conflict_text(calls, witness, key, describe),
             .evidence = evidence.lines(),
             .code = code,
             .fields = details.take()};
@@ -200,9 +210,7 @@ class Linearizable final : public Invariant {
     Evidence evidence;
     evidence.add(history.operations.front().operation);
     return {.key = key,
-            .says = "whether the history of " + key + " is linearizable is undecided: its " +
-                    count_text(history.operations.size(), "operation") + " had more than " +
-                    count_text(found.configurations, "configuration") + " to try",
+            .says = undecided_text(key, history.operations.size(), found),
             .evidence = evidence.lines(),
             .code = "undecided",
             .fields = Details()
@@ -218,8 +226,7 @@ class Linearizable final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<Linearizable>(
-    "linearizable",
-    "each key is a register: some order in real time explains every read (Herlihy and Wing 1990)",
+    "linearizable", "each key behaves as an atomic register (Herlihy and Wing 1990)",
     "Checked at the end, for each key with an answered read that was not direct; each "
     "operation counts as a check. Counters and sets have invariants of their own, "
     "counters-add-up and sets-keep-elements. Writes and deletes without an acknowledgement may "
@@ -232,7 +239,7 @@ class Linearizable final : public Invariant {
       .type = ParamType::size,
       .unit = {},
       .fallback = "128MiB",
-      .help = "memory of the search, for each key",
+      .help = "memory limit of the search for each key",
       .choices = {}}});
 
 }  // namespace

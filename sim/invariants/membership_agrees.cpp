@@ -34,16 +34,16 @@ class MembershipAgrees final : public Invariant {
       const auto found = applied_.find(node);
       if (found != applied_.end() && *found->second.members == newest) continue;
       Evidence evidence;
-      evidence.add(at, "the newest list", text_of(newest));
-      std::string says = "at the end " + to_name(node) + ", a member that is up, ";
+      evidence.add(at, "the newest member list", text_of(newest));
+      std::string says = "at the end " + to_name(node) + ", a live member, ";
       if (found == applied_.end()) {
-        says += "has applied no list of members";
+        says += "has not applied a member list";
         evidence.add(at, to_name(node), "has applied none since it started");
       } else {
-        says += "takes " + text_of(*found->second.members) + " for the members";
+        says += "lists " + text_of(*found->second.members) + " as members";
         evidence.add(found->second.at, to_name(node), "applies " + text_of(*found->second.members));
       }
-      says += ", and not " + text_of(newest);
+      says += ", but the newest list is " + text_of(newest);
       Details details;
       details.add("expected", text_of(newest));
       if (found != applied_.end()) details.add("members", text_of(*found->second.members));
@@ -81,7 +81,7 @@ class MembershipAgrees final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MembershipAgrees>(
-    "membership-agrees", "in the end every live member has applied the same list of members",
+    "membership-agrees", "at the end, every live member has applied the same member list",
     "Checked at the end when two or more members are up. Each of them must have applied the "
     "same list as the one at the highest log index: the same nodes, incarnations and "
     "addresses. A member that has applied no list since it started breaks this. Nodes that "

@@ -34,20 +34,20 @@ class MergeNeverRegresses final : public Invariant {
     report(event, {.node = node,
                    .key = written.key,
                    .says = "on " + to_name(node) + ", " + cause + " replaced the " +
-                           version_text(newer.id, world) + " of " + written.key + " by the older " +
-                           version_text(older.id, world),
+                           version_text(newer.id, world) + " of " + written.key +
+                           " with the older " + version_text(older.id, world),
                    .evidence = evidence.lines(),
                    .code = written.cause == fact::WriteCause::repair ? "by-repair" : "by-write",
                    .fields = Details().write("newer", newer).write("older", older).take()});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no version met another one in a store";
+    return "no store received a second version of a key";
   }
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MergeNeverRegresses>(
-    "merge-never-regresses", "no store replaces a version by an older one",
+    "merge-never-regresses", "no store replaces a version with an older one",
     "Checked whenever a store that holds a version gets another one from a client or a "
     "repair, whether it takes or refuses it. A version is older than another if its client "
     "had the acknowledgement before the other write began, or if the other's context contains "

@@ -9,14 +9,14 @@ class MonotonicReads final : public SessionReads {
                                                 RequestId read) const override {
     return sessions.seen_before(read);
   }
-  std::string how() const override { return "had been shown to it"; }
+  std::string how() const override { return "had been returned to it"; }
   std::string why_vacuous() const override {
-    return "no session read a key that it had been shown before";
+    return "no session read a key of which it had already seen a version";
   }
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MonotonicReads>(
-    "monotonic-reads", "a session never reads something older than what it has read",
+    "monotonic-reads", "a session never reads an older version than it has already read",
     "Checked at every answer of a read, for keys of which the session had seen a version "
     "before the read began; for a direct read, only if the same node had returned that "
     "version. The answer must not consist of older versions alone, and NOT FOUND after a "

@@ -10,11 +10,14 @@ class MonotonicWrites final : public SessionOrder {
     return earlier.id.client == later.id.client && earlier.session == later.session;
   }
   std::string how() const override { return "wrote"; }
-  std::string why_vacuous() const override { return "no two writes of a session to one key met"; }
+  std::string why_vacuous() const override {
+    return "no store or read compared two writes of a session to the same key";
+  }
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MonotonicWrites>(
-    "monotonic-writes", "writes of a session to a key take effect in the order of the session",
+    "monotonic-writes",
+    "a session's writes to a key take effect in the order in which it made them",
     "Checked whenever two versions of one session meet in a store, and at every answer with "
     "several versions. No store may replace the later write by the earlier one, or refuse the "
     "later one because of it, and no read may return both as concurrent. The earlier write "

@@ -36,9 +36,7 @@ class NoDuplicateNodes final : public Invariant {
     }
   }
 
-  [[nodiscard]] std::string why_vacuous() const override {
-    return "no node applied a list of members";
-  }
+  [[nodiscard]] std::string why_vacuous() const override { return "no node applied a member list"; }
 
  private:
   void tell(const FactEvent& event, const fact::MembersApplied& applied,

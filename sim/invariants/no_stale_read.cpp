@@ -39,7 +39,7 @@ class NoStaleRead final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no read that promises freshness was of a key with an acknowledged write";
+    return "no read that guarantees fresh data followed an acknowledged write to its key";
   }
 };
 

@@ -95,13 +95,13 @@ class NoStaleReadAfterRepair final : public Invariant {
     for (const RequestId id : read.observed) {
       if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
     }
-    const std::string what =
-        made->by_gate ? "opens " + to_name(partition) +
-                            " without any repair, which claims that nothing was to be repaired "
-                            "when it became a member at " +
-                            to_seconds_text(made->since)
-                      : "reports the repair of " + to_name(partition) + ", started at " +
-                            to_seconds_text(made->since) + ", complete";
+    const std::string what = made->by_gate
+                                 ? "opens " + to_name(partition) +
+                                       " without a repair, and so claims that it was up to date "
+                                       "when it became a member at " +
+                                       to_seconds_text(made->since)
+                                 : "reports the repair of " + to_name(partition) + ", started at " +
+                                       to_seconds_text(made->since) + ", complete";
     evidence.add(*missed).add(made->at, to_name(node), what).add(read);
     std::string says = to_name(node);
     says += made->by_gate ? " served " + to_name(partition) + " as if repaired since "
@@ -129,7 +129,7 @@ class NoStaleReadAfterRepair final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<NoStaleReadAfterRepair>(
     "no-stale-read-after-repair",
-    "a node that reported a partition repaired serves nothing older than when the repair started",
+    "after a repair, a node serves data at least as fresh as the start of that repair",
     "Checked at every direct read, and every read at level one, that is answered by a node "
     "which had reported the key's partition repaired before the read began. After "
     "RepairCompleted the data must be as fresh as when the repair started. After a node "

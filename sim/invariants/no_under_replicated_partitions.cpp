@@ -80,13 +80,13 @@ class NoUnderReplicatedPartitions final : public Invariant {
   // Why nobody could be asked for a map, or may still be making one; empty when nothing is.
   [[nodiscard]] std::string obstacle(const World& world, MonotonicTime at) const {
     const NodeId leader = world.leader();
-    if (leader.is_none()) return "nobody led at the end, who could have moved partitions";
+    if (leader.is_none()) return "there was no leader at the end to move partitions";
     const auto& members = world.members();
     const auto within_reach = std::count_if(members.begin(), members.end(), [&](const auto& m) {
       return world.node(m.node).up && can_talk(leader, m.node);
     });
     if (static_cast<std::size_t>(within_reach) * 2 <= members.size()) {
-      return "the leader had no majority of the members within its reach when all faults were over";
+      return "the leader could not reach a majority of the members after all faults had ended";
     }
     if (settled_ != world.node(leader).leader_term) {
       return "the leader had committed nothing in its term, and could not change the map";
@@ -108,7 +108,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const std::vector<NodeId> owners = member_owners(world, worst);
     const std::string have = owners.empty() ? "no member" : list_text(owners) + " alone";
     Evidence evidence;
-    evidence.add(changed_, "the cluster", "changes its members, leader or owners for the last time")
+    evidence.add(changed_, "the cluster", "last changes its members, leader or owners")
         .add(at, "the members", "are " + list_text(members))
         .add(at, "the map",
              "of epoch " + std::to_string(world.map().epoch.value) + " gives " + to_name(worst) +
@@ -135,12 +135,12 @@ class NoUnderReplicatedPartitions final : public Invariant {
   Term settled_;          // the last in which a leader has committed: only then may it make a map
   bool refused_ = false;  // to make a map for them
   MonotonicTime changed_{};
-  std::string lacked_ = "the run did not come to its end";
+  std::string lacked_ = "the run did not finish";
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoUnderReplicatedPartitions>(
     "no-under-replicated-partitions",
-    "in the end every partition has enough owners, and all of them are members",
+    "at the end, every partition has enough owners, and all of them are members",
     "Checked at the end for each partition. Its owners in the newest map must include as many "
     "members as `cluster.replication` asks for, or all members if there are fewer. Members "
     "count whether they are up or down. Not checked if the leader could not change the map: "

@@ -41,7 +41,7 @@ class OneMapAnEpoch final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no node applied a map of the partitions";
+    return "no node applied a partition map";
   }
 
  private:
@@ -75,16 +75,17 @@ class OneMapAnEpoch final : public Invariant {
     Evidence evidence;
     evidence
         .add(current->second.at, to_name(node),
-             "applies the map of epoch " + epoch + ", by which " + partition + " belongs to " +
+             "applies the map of epoch " + epoch + ", in which " + partition + " belongs to " +
                  list_text(map.owners_of(written.partition)))
-        .add(event.at, to_name(node), "stores a write of " + written.key + ", which lies there");
+        .add(event.at, to_name(node),
+             "stores a write of " + written.key + ", which is in that partition");
     report(
         event,
         {.node = node,
          .key = written.key,
-         .says = to_name(node) + " took a write of " + written.key + " in " + partition +
-                 ", which by the map of epoch " + epoch + ", applied here at " +
-                 to_seconds_text(current->second.at) + ", is not its own, nor by a later one",
+         .says = to_name(node) + " accepted a write of " + written.key + " in " + partition +
+                 ", which it does not own in the map of epoch " + epoch + " (applied at " +
+                 to_seconds_text(current->second.at) + ") or in any later map",
          .evidence = evidence.lines(),
          .code = "write-to-non-owner",
          .fields = Details().add("epoch", epoch).add("partition", written.partition.value).take()});
@@ -136,7 +137,8 @@ class OneMapAnEpoch final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<OneMapAnEpoch>(
-    "one-map-an-epoch", "an epoch has one map, and no running node acts on an older one",
+    "one-map-an-epoch",
+    "each epoch has one partition map, and no running node acts on an older map",
     "Checked at each map that a node applies, owner by owner. No other node may have applied "
     "a different map of the same epoch, and this node no map of a later epoch, except before "
     "a restart, after which it may replay older maps. Also checked at each client's write "

@@ -48,13 +48,13 @@ class OwnerChangeSynced final : public Invariant {
       const std::string epoch = std::to_string(holding.gained->epoch.value);
       Evidence evidence;
       evidence.add(holding.gained->at, to_name(node),
-                   "applies the map of epoch " + epoch + ", by which " + to_name(partition) +
-                       " comes to it");
+                   "applies the map of epoch " + epoch + ", in which " + to_name(partition) +
+                       " is assigned to it");
       report(at, event,
              {.node = node,
               .says = to_name(node) + " gained " + to_name(partition) + " at " +
                       to_seconds_text(holding.gained->at) + " by the map of epoch " + epoch +
-                      ", and has completed no full repair of it that began since then",
+                      ", but has not completed a full repair of it that began after that",
               .evidence = evidence.lines(),
               .code = "not-repaired",
               .fields = Details()
@@ -67,7 +67,7 @@ class OwnerChangeSynced final : public Invariant {
 
   [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no repair was completed, and nobody gained a partition";
+    return "no repair was completed, and no node gained a partition";
   }
 
  private:
@@ -146,14 +146,14 @@ class OwnerChangeSynced final : public Invariant {
     Evidence evidence;
     evidence
         .add(holding.last_reason, to_name(node),
-             "has the last reason to repair " + to_name(partition))
-        .add(holding.started, to_name(node), "repairs it by " + holding.mechanism + " once more")
-        .add(event.at, to_name(node), "completes that");
+             "last has a reason to repair " + to_name(partition))
+        .add(holding.started, to_name(node), "repairs it with " + holding.mechanism + " once more")
+        .add(event.at, to_name(node), "completes that repair");
     report(event,
            {.node = node,
             .says = to_name(node) + " has repaired " + to_name(partition) + " by " +
                     holding.mechanism + " twice, although nothing has changed for it since " +
-                    to_seconds_text(holding.last_reason) + ", before the first time",
+                    to_seconds_text(holding.last_reason) + ", before the first repair",
             .evidence = evidence.lines(),
             .code = "repaired-twice",
             .fields = Details()

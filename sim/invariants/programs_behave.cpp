@@ -82,8 +82,7 @@ class ProgramsBehave final : public Invariant {
     std::string_view rest = failed->last_words;
     while (!rest.empty()) {
       const std::size_t end = std::min(rest.find('\n'), rest.size());
-      if (end != 0)
-        evidence.add(event.at, node, "had written: " + std::string(rest.substr(0, end)));
+      if (end != 0) evidence.add(event.at, node, "wrote: " + std::string(rest.substr(0, end)));
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
     ProgramFailure failure = program_failure_of(failed->how);
@@ -107,16 +106,15 @@ class ProgramsBehave final : public Invariant {
   void on_rejected(const FactEvent& event, const fact::MessageRejected& rejected) {
     const bool is_answer = !event.source.client.is_none() && rejected.reason.starts_with("Client");
     if (!is_answer || !is_new({}, {})) return;
-    report(event,
-           {.says = to_name(event.source.client) +
-                    " was answered with what is no answer to its request, such as a value to a "
-                    "write, or `ok` to a read: " +
-                    rejected.reason,
-            .code = "mismatched-reply",
-            .fields = Details()
-                          .add("client", to_name(event.source.client))
-                          .add("reply", rejected.reason)
-                          .take()});
+    report(event, {.says = to_name(event.source.client) +
+                           " received a reply that does not match its request, such as a value for "
+                           "a write or `ok` for a read: " +
+                           rejected.reason,
+                   .code = "mismatched-reply",
+                   .fields = Details()
+                                 .add("client", to_name(event.source.client))
+                                 .add("reply", rejected.reason)
+                                 .take()});
   }
 
  public:
@@ -124,12 +122,10 @@ class ProgramsBehave final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ProgramsBehave>(
-    "programs-behave",
-    "the programs of a system do what a program may, and say of nothing that it failed",
-    "Checked at each start of a process, in every run of a system of your own. No program may end "
-    "by itself, fail to answer, answer with what means nothing, never let time pass, or do "
-    "something else when it is told the same again. Nor may it call `fail`. The evidence is the "
-    "end of what it wrote to standard error.");
+    "programs-behave", "no process exits, hangs, breaks the protocol or reports a failure",
+    "Checked for each process, in every run of an external system. A program must not exit, stop "
+    "answering, send invalid output, keep virtual time from advancing, respond differently to the "
+    "same events, or call `fail`. The evidence is the last lines that it wrote to standard error.");
 
 }  // namespace
 

@@ -151,7 +151,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     count_judgement();
     if (index < server.committed) {
       const std::string up_to = "up to entry " + std::to_string(index.value);
-      const std::string instead = "in place of all up to entry " +
+      const std::string instead = "that replaces the log up to entry " +
                                   std::to_string(server.committed.value) +
                                   ", which it had committed";
       tell(event, {event.at, "installs a snapshot " + up_to + " " + instead}, server,
@@ -211,8 +211,9 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     if (untrue_.contains(node) || !is_new(node, {})) return;
     Evidence evidence;
     if (!server.acknowledged.is_none()) {
-      evidence.add(server.counted, to_name(server.leader),
-                   "commits all up to " + entry(server) + " by the copy of " + to_name(node));
+      evidence.add(
+          server.counted, to_name(server.leader),
+          "commits the log up to " + entry(server) + ", counting the copy on " + to_name(node));
     }
     if (!cause.what.empty()) evidence.add(cause.at, to_name(node), cause.what);
     report(event, {.node = node,
@@ -238,7 +239,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftAcknowledgedEntriesSurvive>(
     "raft-acknowledged-entries-survive",
-    "a server keeps the log entries that it has acknowledged, over restarts and snapshots",
+    "a server keeps the log entries that it has acknowledged, across restarts and snapshots",
     "Checked whenever a leader commits entries because enough servers have them, itself "
     "included. Each of these servers must have the entries, and must have completed a sync "
     "since it appended them. From then on its log and snapshot must reach that far through "

@@ -30,7 +30,7 @@ class RaftElectionSafety final : public Invariant {
     }
   }
 
-  [[nodiscard]] std::string why_vacuous() const override { return "nobody voted"; }
+  [[nodiscard]] std::string why_vacuous() const override { return "no server voted"; }
 
  private:
   struct Leader {
@@ -110,13 +110,13 @@ class RaftElectionSafety final : public Invariant {
     const std::string term = "term " + std::to_string(won.term.value);
     Evidence evidence;
     evidence.add(event.at, to_name(candidate),
-                 "becomes leader of " + term + " by the vote of " + to_name(voter) +
-                     ", which has made no such vote durable yet");
+                 "becomes leader of " + term + " with the vote of " + to_name(voter) +
+                     ", which is not yet durable");
     report(event,
            {.node = voter,
-            .says = to_name(voter) + " answered with its vote for " + to_name(candidate) + " in " +
-                    term + " before the vote was durable, and " + to_name(candidate) +
-                    " won by it at " + to_seconds_text(event.at),
+            .says = to_name(voter) + " sent its vote for " + to_name(candidate) + " in " + term +
+                    " before the vote was durable, and " + to_name(candidate) + " won with it at " +
+                    to_seconds_text(event.at),
             .evidence = evidence.lines(),
             .code = "vote-before-sync",
             .fields = Details().add("term", won.term.value).add("candidate", candidate).take()});

@@ -28,7 +28,7 @@ class RaftFollowersCatchUp final : public Invariant {
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     const NodeId leader = world.leader();
     if (leader.is_none()) {
-      lacked_ = "nobody led at the end";
+      lacked_ = "there was no leader at the end";
       return;
     }
     for (const fact::MemberInfo& member : world.members()) {
@@ -77,13 +77,13 @@ class RaftFollowersCatchUp final : public Invariant {
     const std::string applied = std::to_string(node.applied.value);
     Evidence evidence;
     evidence.add(since, to_name(node.node), "is up and can reach " + to_name(leader))
-        .add(at, to_name(leader), "leads, and has committed all up to entry " + committed)
-        .add(at, to_name(node.node), "has applied all up to entry " + applied);
+        .add(at, to_name(leader), "leads, and has committed the log up to entry " + committed)
+        .add(at, to_name(node.node), "has applied the log up to entry " + applied);
     report(at, event,
            {.node = node.node,
             .says = "at the end " + to_name(node.node) +
-                    ", a member that is up, has applied the log up to entry " + applied +
-                    " only, although " + to_name(leader) +
+                    ", a live member, has applied the log only up to entry " + applied +
+                    ", although " + to_name(leader) +
                     ", which leads and can reach it, has committed entry " + committed,
             .evidence = evidence.lines(),
             .code = "behind",
@@ -97,12 +97,12 @@ class RaftFollowersCatchUp final : public Invariant {
   std::deque<Commit> recent_;  // the last that our patience is over for, and those after it
   MonotonicTime disturbed_{};  // by a fault, or the end of one
   std::string lacked_ =
-      "no member but the leader was up and within its reach when all faults were over";
+      "no follower was up and reachable from the leader after all faults had ended";
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftFollowersCatchUp>(
     "raft-followers-catch-up",
-    "in the end every member that the leader can reach has applied what is committed",
+    "at the end, every member that the leader can reach has applied the committed entries",
     "Checked at the end, once all faults are over, for each other member that is up and can "
     "exchange messages with the leader. It must have applied the cluster's log as far as the "
     "leader has committed it. Entries committed in the last 5 s may still be missing, and all "

@@ -24,7 +24,7 @@ class RaftLeaderCompleteness final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "nobody became leader after the first commit";
+    return "no server became leader after the first commit";
   }
 
  private:

@@ -77,7 +77,7 @@ class RaftLeaderExists final : public Invariant {
     }
     report(
         at, event,
-        {.says = "at the end nobody leads, although " + list_text(nodes) + " are up, " +
+        {.says = "there is no leader at the end, although " + list_text(nodes) + " are up, " +
                  std::to_string(up.size()) + " of " + count_text(world.members().size(), "member"),
          .evidence = evidence.lines(),
          .code = "no-leader",
@@ -126,7 +126,7 @@ class RaftLeaderExists final : public Invariant {
     Evidence evidence;
     add_leader(evidence, peer);
     add_leader(evidence, leader);
-    evidence.add(at, to_name(peer.node), "still takes itself for the leader");
+    evidence.add(at, to_name(peer.node), "still acts as leader");
     report(at, event,
            {.node = peer.node,
             .says = "at the end " + to_name(peer.node) + " still leads " +
@@ -146,7 +146,7 @@ class RaftLeaderExists final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftLeaderExists>(
-    "raft-leader-exists", "in the end a majority that is up has one leader, which can commit",
+    "raft-leader-exists", "at the end, a live majority has one leader, which can commit",
     "Checked at the end if a majority of the members is up. One of them must lead in the "
     "highest term that any of them has seen. It must have committed an entry in that term, "
     "and leave none of its entries uncommitted for 5 s. Once it has led for 5 s, no other "

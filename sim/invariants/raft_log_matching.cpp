@@ -53,7 +53,7 @@ class RaftLogMatching final : public Invariant {
     }
     if (first.digest != fact.digest) {
       tell(event, fact, first.origin, "other-content",
-           "with other content than on " + to_name(first.origin.node));
+           "with different content than on " + to_name(first.origin.node));
     } else if (previous && *previous != *first.previous) {
       tell(event, fact, first.with_previous, "other-predecessor",
            "after an entry of term " + std::to_string(previous->value) + ", which on " +

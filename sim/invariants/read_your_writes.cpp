@@ -14,7 +14,7 @@ class ReadYourWrites final : public SessionReads {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ReadYourWrites>(
-    "read-your-writes", "a session reads what it wrote, or something newer or concurrent",
+    "read-your-writes", "a session reads its own write, or a newer or concurrent version",
     "Checked at every answer of a read, for keys that the session had written or deleted with "
     "an acknowledgement before the read began; for a direct read, only if the same node had "
     "answered that write. The answer must not consist of older versions alone, and NOT FOUND "

@@ -59,11 +59,11 @@ class RepairIsBounded final : public Invariant {
       if (!is_new(node, {})) continue;
       Evidence evidence;
       evidence.add(started, to_name(node), "starts to repair " + to_name(partition))
-          .add(disturbed_, "the cluster", "is left alone from now on");
+          .add(disturbed_, "the cluster", "has no more writes or faults");
       report(at, event,
              {.node = node,
-              .says = "at the end " + to_name(node) + " still repairs " + to_name(partition) +
-                      ", which it has done since " + to_seconds_text(started) +
+              .says = "at the end " + to_name(node) + " has been repairing " + to_name(partition) +
+                      " since " + to_seconds_text(started) +
                       ", although nothing has been written and nothing has changed since " +
                       to_seconds_text(disturbed_),
               .evidence = evidence.lines(),
@@ -115,7 +115,7 @@ class RepairIsBounded final : public Invariant {
     const auto& [node, partition] = where;
     if (moved.times <= rounds_ || !is_new(node, {})) return;
     Evidence evidence;
-    evidence.add(disturbed_, "the cluster", "is left alone from now on")
+    evidence.add(disturbed_, "the cluster", "has no more writes or faults")
         .add(moved.last, to_name(node),
              "has fetched " + count_text(moved.records, "record") + " of " + to_name(partition) +
                  " since then, in " + count_text(moved.times, "repair") + ", and changed nothing");
@@ -123,7 +123,7 @@ class RepairIsBounded final : public Invariant {
            {.node = node,
             .says = count_text(moved.times, "repair") + " of " + to_name(partition) + " by " +
                     to_name(node) + " fetched records and changed nothing since " +
-                    to_seconds_text(disturbed_) + ", when the last write or other change was over",
+                    to_seconds_text(disturbed_) + ", when the last write or other change ended",
             .evidence = evidence.lines(),
             .code = "needless-fetches",
             .fields = Details()
@@ -141,7 +141,7 @@ class RepairIsBounded final : public Invariant {
     for (const auto& [version, stored] : versions) {
       if (stored.times <= rounds_ || !is_new(node, key)) continue;
       Evidence evidence;
-      evidence.add(disturbed_, "the cluster", "is left alone from now on");
+      evidence.add(disturbed_, "the cluster", "has no more writes or faults");
       for (const auto& [other, times] : versions) {
         evidence.add(times.last, to_name(node),
                      "a repair stores " + seen_text({other}, world) + " for " + key + ", " +
@@ -153,7 +153,7 @@ class RepairIsBounded final : public Invariant {
            .key = key,
            .says = "on " + to_name(node) + ", repairs stored the " + version_text(version, world) +
                    " of " + key + " " + count_text(stored.times, "time") + " since " +
-                   to_seconds_text(disturbed_) + ", when the last write or other change was over",
+                   to_seconds_text(disturbed_) + ", when the last write or other change ended",
            .evidence = evidence.lines(),
            .code = "stored-repeatedly",
            .fields = Details()
@@ -174,7 +174,7 @@ class RepairIsBounded final : public Invariant {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RepairIsBounded>(
-    "repair-is-bounded", "repairs come to an end once nothing else changes",
+    "repair-is-bounded", "repairs finish once nothing else changes",
     "Checked at the end, for the time after the last write, fault, start or stop of a "
     "process, and change of members or map. No repair may then run for longer than `longest`. "
     "No node may store the same version of a key by repair more than `rounds` times, or fetch "
@@ -187,7 +187,7 @@ class RepairIsBounded final : public Invariant {
       .type = ParamType::integer,
       .unit = "times",
       .fallback = "3",
-      .help = "how often a node may store one version by repair, or fetch records for nothing",
+      .help = "how often a node may repair the same version, or fetch records that change nothing",
       .choices = {}},
      {.name = "longest",
       .type = ParamType::duration,

@@ -33,7 +33,7 @@ struct Differences {
   std::uint64_t stale = 0;
   std::uint64_t diverged = 0;
   std::uint64_t concurrent = 0;  // of `diverged`
-  bool is_alone = true;  // in each of these keys, no other owner holds the same
+  bool is_alone = true;          // in each of these keys, no other owner holds the same
   std::vector<Difference> examples;
 };
 
@@ -271,8 +271,8 @@ class ReplicasConverge final : public Invariant {
     for (std::size_t i = 0; i < std::min(lost.size(), kExamplesMax); ++i) {
       const Operation& missed = *lost[i].copies.front().missed;
       evidence.add(*missed.returned, to_name(missed.id.client),
-                   "is told that the " + version_text(missed.id, world) + " of " + missed.key +
-                       " succeeded");
+                   "receives the acknowledgement of the " + version_text(missed.id, world) +
+                       " of " + missed.key);
       evidence.add(at, lost[i].key, held_instead(world, lost[i]) + "; " + left_on(world, lost[i]));
     }
     if (lost.size() > kExamplesMax) {
@@ -302,14 +302,14 @@ class ReplicasConverge final : public Invariant {
       if (record == nullptr || world.missed_write(lost.key, record->origins(), kForever)) continue;
       left.push_back(to_name(id) + (!node.up       ? " (down)"
                                     : !node.member ? " (removed)"
-                                                   : " (not its owner)"));
+                                                   : " (not an owner)"));
     }
-    return left.empty() ? "it is on no node any more" : "it is left on " + list_text(left);
+    return left.empty() ? "no node has it any more" : "it remains on " + list_text(left);
   }
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ReplicasConverge>(
-    "replicas-converge", "in the end all live replicas of a partition hold the same data",
+    "replicas-converge", "at the end, all live replicas of a partition hold the same data",
     "Checked at the end for each partition with two or more owners, by the newest map, that "
     "are up and members. They must hold the same version of each key, and none may lack an "
     "acknowledged write. A tombstone counts as nothing. There is one violation for each node "

@@ -33,11 +33,11 @@ void SessionReads::judge(const FactEvent& event, const Operation& read, const Wo
   evidence.add(*world.find_write(missed->version));
   if (missed->by != missed->version) {
     evidence.add(missed->at, who,
-                 "is answered " + seen_text({missed->version}, world) + " for " + read.key + " (" +
-                     to_name(missed->by) + ") by " + to_name(missed->server));
+                 "receives " + seen_text({missed->version}, world) + " for " + read.key + " (" +
+                     to_name(missed->by) + ") from " + to_name(missed->server));
   }
   evidence.add(read);
-  std::string says = read_text(read) + " returned to " + who + " ";
+  std::string says = read_text(read) + " by " + who + " returned ";
   says += returned_text(read, world);
   says += ", although the " + version_text(missed->version, world) + " " + how() + " at " +
           to_seconds_text(missed->at) + ", earlier in the session";

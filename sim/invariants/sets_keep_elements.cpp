@@ -50,7 +50,7 @@ class SetsKeepElements final : public Invariant {
     for (const Operation& add : writes) {
       if (!reads_.show_all(read)) break;
       if (!must_be_seen(add, read, writes, world) || seen.contains(add.value)) continue;
-      problem = "lacks \"" + add.value + "\", which had been added and which nobody discards";
+      problem = "lacks \"" + add.value + "\", which was added and never discarded";
       witness = &add;
       element_at_fault = &add.value;
     }
@@ -60,7 +60,7 @@ class SetsKeepElements final : public Invariant {
                write.invoked <= *read.returned;
       });
       if (added) continue;
-      problem = "has \"" + element + "\", which nobody has added";
+      problem = "has \"" + element + "\", which was never added";
       witness = nullptr;
       element_at_fault = &element;
     }

@@ -20,8 +20,9 @@ class SiblingsBounded final : public Invariant {
     if (kept.n == 0 || !is_new(server, read.key)) return;
     Evidence evidence;
     const std::string why =
-        kept == false_sibling ? "it is the same version"
-                              : "the writer of the second had seen the first, or what replaced it";
+        kept == false_sibling
+            ? "it is the same version"
+            : "the writer of the second had seen the first, or a version that replaced it";
     for (const RequestId id : read.observed) {
       if (const Operation* write = world.find_write(id)) evidence.add(*write);
     }
@@ -31,7 +32,7 @@ class SiblingsBounded final : public Invariant {
             .key = read.key,
             .says = read_text(read) + " returned " + count_text(read.observed.size(), "version") +
                     " as concurrent, but the " + version_text(false_sibling, world) +
-                    " is no sibling of the " + version_text(kept, world) + ": " + why,
+                    " is not concurrent with the " + version_text(kept, world) + ": " + why,
             .evidence = evidence.lines(),
             .code = kept == false_sibling ? "duplicate" : "not-concurrent",
             .fields = Details()

@@ -28,7 +28,7 @@ class VersionVectorsBounded final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no store took a record with a version vector";
+    return "no store accepted a record with a version vector";
   }
 
  private:
@@ -42,7 +42,7 @@ class VersionVectorsBounded final : public Invariant {
     Evidence evidence;
     for (const NodeId owner : owners_[written.partition]) {
       evidence.add(MonotonicTime{}, to_name(owner),
-                   "it is or was an owner of " + to_name(written.partition) + ", and had " +
+                   "is or was an owner of " + to_name(written.partition) + ", and had " +
                        count_text(lives_[owner].size(), "store") + " in all");
     }
     const std::string vector = "a version vector of " + count_text(written.actors, "actor");
@@ -51,7 +51,7 @@ class VersionVectorsBounded final : public Invariant {
                    .key = written.key,
                    .says = to_name(node) + " stored " + written.key + " with " + vector +
                            ", but no more than " + count_text(most, "store") +
-                           " can have counted writes of it",
+                           " can have coordinated writes to it",
                    .evidence = evidence.lines(),
                    .code = "too-many-actors",
                    .fields = Details().add("actors", written.actors).add("most", most).take()});

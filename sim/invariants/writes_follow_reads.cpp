@@ -20,12 +20,13 @@ class WritesFollowReads final : public SessionOrder {
     return std::ranges::count(sessions.seen_before(later), earlier, &SessionVersion::version) == 0;
   }
   std::string why_vacuous() const override {
-    return "no write met a version that its session had read before it";
+    return "no store or read compared a write with a version that its session had read earlier";
   }
 };
 
 [[maybe_unused]] const bool registered = register_invariant<WritesFollowReads>(
-    "writes-follow-reads", "a write takes effect after what its session had read of the key",
+    "writes-follow-reads",
+    "a write takes effect after the versions of the key that its session had read",
     "Checked whenever a write meets, in a store, a version that its session had read before "
     "it, or an older one, and at every answer with several versions. No store may replace the "
     "write by what was read, or refuse the write because of it, and no read may return both "

@@ -40,7 +40,7 @@ TEST_CASE("acknowledged-writes-survive rejects copies that are old, volatile, or
   const std::vector<Violation> violations = story.violations();
   REQUIRE(violations.size() == 3);
   CHECK(violations[0].key == "moved");
-  CHECK(violations[0].evidence.back().ends_with("but it is no owner of the key"));
+  CHECK(violations[0].evidence.back().ends_with("but it does not own the key"));
   CHECK(violations[1].key == "old");
   CHECK(violations[2].key == "volatile");
   CHECK(violations[2].evidence[2].ends_with("for volatile, not durably"));

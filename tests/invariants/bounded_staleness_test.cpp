@@ -52,7 +52,7 @@ TEST_CASE("bounded-staleness rejects too many versions behind") {
   story.write(request(1, 3), "k").at(12s).direct_read(request(2, 1), "k", 3, {request(1, 1)});
   check_says(story,
              "a direct read of k at node-3 returned \"v1.1\" (client-1/1), 2 versions and 1.997s "
-             "behind: the write of \"v1.2\" (client-1/2), the first that it misses, had been "
+             "behind: the write of \"v1.2\" (client-1/2), the oldest that it missed, was "
              "acknowledged at 10.003s (at most 1 version and 1h are allowed)");
 }
 

@@ -22,7 +22,8 @@ TEST_CASE("claims-agree rejects two who claim different things of one subject") 
   Story story({kName});
   story.tell(1, fact::Claimed{"the leader of term 1", "node-1"});
   story.tell(2, fact::Claimed{"the leader of term 1", "node-2"});
-  check_says(story, "the leader of term 1 is node-1 to node-1, and node-2 to node-2");
+  check_says(story,
+             "the leader of term 1 is node-1 according to node-1, but node-2 according to node-2");
 }
 
 }  // namespace claims_agree_test

@@ -100,7 +100,7 @@ TEST_CASE("codes: the table of program failures matches the messages of the host
   }
 }
 
-TEST_CASE("messages: a read of a value that nobody wrote did not return NOT FOUND") {
+TEST_CASE("messages: a read of a value that no client wrote did not return NOT FOUND") {
   Story story({"no-stale-read"});
   story.cluster().write(request(1, 1), "k").begin_read(request(2, 1), "k", 3);
   story.misname(request(2, 1), "garbage", {});

@@ -60,8 +60,7 @@ TEST_CASE("counters-add-up rejects an increment that is lost, and one that is co
     REQUIRE(story.violations().size() == 1);
     CHECK(story.violations().front().says ==
           "a read of k at level quorum returned \"" + std::string(seen) +
-              "\", and the increments that it must have seen, with those that it may have, come "
-              "to between 5 and 5");
+              "\", but the increments that it could have seen add up to between 5 and 5");
   }
 }
 

@@ -33,7 +33,7 @@ TEST_CASE("durable-copies rejects an owner without the key") {
   story.cluster().at(10s).write(request(1, 1), "k").put_durably({1, 2}, "k", request(1, 1)).end();
   check_says(story,
              "at the end the write of \"v1.1\" (client-1/1) of k, acknowledged at 10.001s, has 2 "
-             "durable live of 3 copies: node-3 has none");
+             "of 3 durable copies on live owners: node-3 has none");
 }
 
 TEST_CASE("durable-copies rejects copies that are old or volatile") {
@@ -43,7 +43,7 @@ TEST_CASE("durable-copies rejects copies that are old or volatile") {
   story.put(3, "k", request(1, 2)).end();
   REQUIRE(story.violations().size() == 1);
   CHECK(story.violations().front().says.ends_with(
-      "has 1 durable live of 3 copies: node-2 and node-3 have none"));
+      "has 1 of 3 durable copies on live owners: node-2 and node-3 have none"));
 }
 
 TEST_CASE("durable-copies takes a sibling for a copy") {

@@ -27,11 +27,11 @@ TEST_CASE("last-reads-answered rejects a system that has stopped answering") {
   story.at(2s).begin_read(request(1, 2), "k", 1);
   SUBCASE("by refusals") {
     story.answer(request(1, 2), ResultKind::unavailable).end();
-    check_says(story, "the last read of k was refused, so nobody knows what is left of it");
+    check_says(story, "the last read of k was refused, so its final value is unknown");
   }
   SUBCASE("by silence") {
     story.abandon(request(1, 2)).end();
-    check_says(story, "the last read of k got no answer, so nobody knows what is left of it");
+    check_says(story, "the last read of k got no answer, so its final value is unknown");
   }
 }
 

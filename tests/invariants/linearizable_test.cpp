@@ -47,9 +47,8 @@ TEST_CASE("linearizable rejects a read of what was overwritten, and names no mor
   story.read(request(2, 2), "k", kQuorum, {request(1, 1)});
   story.read(request(2, 3), "k", kQuorum, {request(1, 2)}).end();
   check_says(story,
-             "the history of k is not linearizable: no order of 5 operations explains it once a "
-             "read of k at level quorum through node-1 (client-2/2) returned \"v1.1\" "
-             "(client-1/1) at 10.009s; 3 operations until then had one, and 3 alone have none");
+             "Not linearizable: client-2 read \"v1.1\" from k at 10.009s, after the write of "
+             "\"v1.2\" was acknowledged at 10.005s");
   check_evidence(story, {request(1, 1), request(1, 2), request(2, 2)});
   CHECK(story.violations().front().key == "k");
 }
@@ -74,6 +73,8 @@ TEST_CASE("linearizable rejects what no register ever held: siblings, and a valu
   REQUIRE(story.violations().size() == 2);
   CHECK(story.violations()[0].key == "nobody");
   CHECK(story.violations()[1].key == "siblings");
+  CHECK(story.violations()[0].says.ends_with(", but no client wrote that value"));
+  CHECK(story.violations()[1].says.ends_with(", but a register holds exactly one written value"));
 }
 
 TEST_CASE("linearizable counts a write that reads first from its read on") {
@@ -135,9 +136,8 @@ TEST_CASE("linearizable reports a key that it cannot decide, and never passes it
     REQUIRE(violations.size() == 1);
     return violations.front().says;
   };
-  CHECK(
-      told({.bytes = 1'024}).starts_with("whether the history of k is linearizable is undecided"));
-  CHECK(told({.bytes = 1'048'576}).starts_with("the history of k is not linearizable"));
+  CHECK(told({.bytes = 1'024}).starts_with("linearizability of k is undecided"));
+  CHECK(told({.bytes = 1'048'576}).starts_with("Not linearizable: "));
 }
 
 }  // namespace linearizable_test

@@ -35,8 +35,8 @@ TEST_CASE("membership-agrees rejects a member that has an old list") {
   for (const std::uint32_t node : {1U, 3U}) apply(story, node, node == 1 ? 6 : 4, {1, 2, 3});
   story.end();
   check_says(story,
-             "at the end node-2, a member that is up, takes node-1 (incarnation 1) and node-2 "
-             "(incarnation 1) for the members, and not node-1 (incarnation 1), node-2 "
+             "at the end node-2, a live member, lists node-1 (incarnation 1) and node-2 "
+             "(incarnation 1) as members, but the newest list is node-1 (incarnation 1), node-2 "
              "(incarnation 1) and node-3 (incarnation 1)");
   CHECK(story.violations().front().node == NodeId(2));
 }
@@ -53,9 +53,8 @@ TEST_CASE("membership-agrees rejects another life of a member, and a process tha
   story.tell(2, applied).crash(3).start(3).end();
   const std::vector<Violation> violations = story.violations();
   REQUIRE(violations.size() == 2);
-  CHECK(violations[0].says.find("node-3 (incarnation 2) for the members") != std::string::npos);
-  CHECK(violations[1].says.find("node-3, a member that is up, has applied no list") !=
-        std::string::npos);
+  CHECK(violations[0].says.find("node-3 (incarnation 2) as members") != std::string::npos);
+  CHECK(violations[1].says.find("node-3, a live member, has applied no list") != std::string::npos);
 }
 
 TEST_CASE("membership-agrees judges no single survivor") {

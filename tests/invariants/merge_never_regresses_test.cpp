@@ -34,7 +34,7 @@ TEST_CASE("merge-never-regresses rejects a copy that overwrites what is newer") 
   story.cluster().at(10s).write(request(1, 1), "k").begin_write(request(1, 2), "k");
   story.put(3, "k", request(1, 2)).put(3, "k", request(1, 1), {.cause = fact::WriteCause::repair});
   check_says(story,
-             "on node-3, a repair replaced the write of \"v1.2\" (client-1/2) of k by the older "
+             "on node-3, a repair replaced the write of \"v1.2\" (client-1/2) of k with the older "
              "write of \"v1.1\" (client-1/1)");
 }
 
@@ -44,7 +44,7 @@ TEST_CASE("merge-never-regresses rejects a late delete that erases a newer write
   story.put(2, "k", request(1, 2));
   story.put(2, "k", request(1, 1), {.deleted = true, .erased = true});
   check_says(story,
-             "on node-2, a client's write replaced the write of \"v1.2\" (client-1/2) of k by "
+             "on node-2, a client's write replaced the write of \"v1.2\" (client-1/2) of k with "
              "the older delete (client-1/1)");
 }
 

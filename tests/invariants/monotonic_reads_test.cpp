@@ -30,15 +30,15 @@ TEST_CASE("monotonic-reads rejects a session that goes back to what it had read 
   story.read(request(2, 1), "k", kOne, {request(1, 2)});
   story.at(20s).read(request(2, 2), "k", kOne, {request(1, 1)});
   check_says(story,
-             "a read of k at level one through node-1 returned to client-2 \"v1.1\" (client-1/1), "
-             "although the write of \"v1.2\" (client-1/2) had been shown to it at 10.004s, earlier "
-             "in the session");
+             "a read of k at level one through node-1 by client-2 returned \"v1.1\" (client-1/1), "
+             "although the write of \"v1.2\" (client-1/2) had been returned to it at 10.004s, "
+             "earlier in the session");
   const std::vector<Violation> violations = story.violations();
   CHECK(std::any_of(violations[0].evidence.begin(), violations[0].evidence.end(),
                     [](const std::string& line) {
                       return line ==
-                             "10.004s client-2: is answered \"v1.2\" (client-1/2) for k "
-                             "(client-2/1) by node-1";
+                             "10.004s client-2: receives \"v1.2\" (client-1/2) for k "
+                             "(client-2/1) from node-1";
                     }));
 }
 

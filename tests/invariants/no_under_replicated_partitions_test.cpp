@@ -73,14 +73,14 @@ TEST_CASE("no-under-replicated-partitions says why nobody could be asked for a m
   Story alone = four_nodes();
   remove_node_3(alone).at(9s).end({.reach = [](NodeId, NodeId) { return false; }});
   CHECK(alone.lacked(kName) ==
-        "the leader had no majority of the members within its reach when all faults were over");
+        "the leader could not reach a majority of the members after all faults had ended");
   Story elected = four_nodes();
   remove_node_3(elected).tell(2, leads(2)).at(9s).end();
   CHECK(elected.lacked(kName) ==
         "the leader had committed nothing in its term, and could not change the map");
   Story nobody = four_nodes();
   remove_node_3(nobody).crash(1).at(9s).end();
-  CHECK(nobody.lacked(kName) == "nobody led at the end, who could have moved partitions");
+  CHECK(nobody.lacked(kName) == "there was no leader at the end to move partitions");
 }
 
 }  // namespace no_under_replicated_partitions_test

@@ -34,9 +34,10 @@ TEST_CASE("one-map-an-epoch rejects a write by a node that knows that it owns th
   story.put(2, "k", request(1, 1));
   REQUIRE(story.violations().size() == 1);
   const std::string partition = to_name(story.world().partition_of_key("k"));
-  check_says(story, "node-2 took a write of k in " + partition +
-                        ", which by the map of epoch 3, applied here at 10.000s, is not its own, "
-                        "nor by a later one");
+  check_says(
+      story,
+      "node-2 accepted a write of k in " + partition +
+          ", which it does not own in the map of epoch 3 (applied at 10.000s) or in any later map");
 }
 
 TEST_CASE("one-map-an-epoch rejects two maps of one epoch") {

@@ -69,8 +69,8 @@ TEST_CASE("owner-change-synced rejects a gain that nobody repairs") {
   story.gives(1, {1, 2}).at(10s);
   story.gives(2, {1, 2, 3}).repair(0).repair(1).repair(3).end();
   check_says(story,
-             "node-3 gained partition-2 at 10.000s by the map of epoch 2, and has completed no "
-             "full repair of it that began since then");
+             "node-3 gained partition-2 at 10.000s by the map of epoch 2, but has not completed a "
+             "full repair of it that began after that");
 }
 
 TEST_CASE("owner-change-synced rejects a gain whose repair died with the process") {
@@ -94,7 +94,7 @@ TEST_CASE("owner-change-synced rejects a second repair without a reason") {
   story.gives(2, {1, 2, 3}).all().repair(2);
   check_says(story,
              "node-3 has repaired partition-2 by rejoin-sync twice, although nothing has changed "
-             "for it since 10.000s, before the first time");
+             "for it since 10.000s, before the first repair");
 }
 
 TEST_CASE("owner-change-synced rejects a gain by a map that came while the node was down") {

@@ -22,7 +22,7 @@ TEST_CASE("programs-behave rejects a program that failed, with its last words") 
   check_says(story, "node-1: it ended (exit status 1)");
   const std::vector<std::string> evidence = story.violations().front().evidence;
   REQUIRE(evidence.size() == 2);
-  CHECK(evidence.back().ends_with("node-1: had written: KeyError"));
+  CHECK(evidence.back().ends_with("node-1: wrote: KeyError"));
 }
 
 }  // namespace programs_behave_test

@@ -74,8 +74,8 @@ TEST_CASE("raft-acknowledged-entries-survive rejects a snapshot that is behind")
   Story story = three_entries();
   story.tell(2, commits(1, 3)).at(3s).tell(2, installs(2, 1));
   check_says(story,
-             "node-2 installed a snapshot up to entry 2 in place of all up to entry 3, which it "
-             "had committed");
+             "node-2 installed a snapshot up to entry 2 that replaces the log up to entry 3, which "
+             "it had committed");
 }
 
 TEST_CASE("raft-acknowledged-entries-survive takes a wiped disk for another server") {

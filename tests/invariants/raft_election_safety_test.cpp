@@ -59,8 +59,8 @@ TEST_CASE("raft-election-safety rejects a leader by a vote that was not durable"
   Story story({kName});
   story.at(1s).tell(1, votes(4, 1)).at(2s).tell(1, leads(4, {1, 2}));
   check_says(story,
-             "node-2 answered with its vote for node-1 in term 4 before the vote was durable, and "
-             "node-1 won by it at 2.000s");
+             "node-2 sent its vote for node-1 in term 4 before the vote was durable, and node-1 "
+             "won with it at 2.000s");
 }
 
 TEST_CASE("raft-election-safety accepts votes that are durable, or may have been read back") {

@@ -34,7 +34,7 @@ TEST_CASE("raft-followers-catch-up rejects a member that stays behind") {
   Story story = one_behind();
   story.at(30s).end();
   check_says(story,
-             "at the end node-3, a member that is up, has applied the log up to entry 1 only, "
+             "at the end node-3, a live member, has applied the log only up to entry 1 only, "
              "although node-1, which leads and can reach it, has committed entry 2");
 }
 
@@ -59,11 +59,11 @@ TEST_CASE("raft-followers-catch-up does not wait for who is down, away or just b
 TEST_CASE("raft-followers-catch-up says why there was nobody to judge") {
   Story nobody({kName});
   nobody.cluster().at(30s).end();
-  CHECK(nobody.lacked(kName) == "nobody led at the end");
+  CHECK(nobody.lacked(kName) == "there was no leader at the end");
   Story lasting = one_behind();
   lasting.at(30s).end({.reach = [](NodeId, NodeId) { return false; }});
   CHECK(lasting.lacked(kName) ==
-        "no member but the leader was up and within its reach when all faults were over");
+        "no follower was up and reachable from the leader after all faults had ended");
 }
 
 }  // namespace raft_followers_catch_up_test

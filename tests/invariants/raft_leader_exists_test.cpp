@@ -23,7 +23,8 @@ TEST_CASE("raft-leader-exists accepts a leader that commits in the highest term"
 TEST_CASE("raft-leader-exists rejects an end without a leader") {
   Story story({kName});
   story.cluster().tell(1, leads(1)).tell(1, commits(1, 1)).crash(1).at(30s).end();
-  check_says(story, "at the end nobody leads, although node-2 and node-3 are up, 2 of 3 members");
+  check_says(story,
+             "there is no leader at the end, although node-2 and node-3 are up, 2 of 3 members");
 }
 
 TEST_CASE("raft-leader-exists rejects a leader that never committed in its term") {

@@ -25,7 +25,7 @@ TEST_CASE("raft-log-matching rejects one entry with two contents") {
   story.tell(1, appends(1, 1, 7)).tell(2, appends(1, 1, 8));
   check_says(story,
              "the logs of node-1 and node-2 do not match: node-2 appended entry 1 of term 1 with "
-             "other content than on node-1");
+             "different content than on node-1");
 }
 
 TEST_CASE("raft-log-matching rejects equal entries after different ones") {

@@ -26,7 +26,7 @@ TEST_CASE("read-your-writes rejects a session that misses its own write") {
   story.cluster().at(10s).write(request(2, 1), "k").write(request(1, 1), "k");
   story.at(20s).read(request(1, 2), "k", kOne, {request(2, 1)});
   check_says(story,
-             "a read of k at level one through node-1 returned to client-1 \"v2.1\" (client-2/1), "
+             "a read of k at level one through node-1 by client-1 returned \"v2.1\" (client-2/1), "
              "although the write of \"v1.1\" (client-1/1) had been acknowledged to it at 10.003s, "
              "earlier in the session");
 }

@@ -42,7 +42,7 @@ TEST_CASE("repair-is-bounded rejects repairs that fetch records again and again 
   more.end();
   check_says(more,
              "4 repairs of partition-1 by node-3 fetched records and changed nothing since "
-             "10.001s, when the last write or other change was over");
+             "10.001s, when the last write or other change ended");
 }
 
 TEST_CASE("repair-is-bounded rejects a repair that never ends") {
@@ -50,8 +50,8 @@ TEST_CASE("repair-is-bounded rejects a repair that never ends") {
   story.cluster().at(10s).write(request(1, 1), "k").tell(3, kStarted);
   story.at(15s).read(request(2, 1), "k", Consistency::one, {request(1, 1)}).at(21s).end();
   check_says(story,
-             "at the end node-3 still repairs partition-1, which it has done since 10.002s, "
-             "although nothing has been written and nothing has changed since 10.001s");
+             "at the end node-3 has been repairing partition-1 since 10.002s, although nothing has "
+             "been written and nothing has changed since 10.001s");
 }
 
 TEST_CASE("repair-is-bounded rejects two versions that replace each other for ever") {
@@ -64,7 +64,7 @@ TEST_CASE("repair-is-bounded rejects two versions that replace each other for ev
   story.end();
   check_says(story,
              "on node-3, repairs stored the write of \"v1.1\" (client-1/1) of k 4 times since "
-             "10.001s, when the last write or other change was over");
+             "10.001s, when the last write or other change ended");
   CHECK(story.violations().front().evidence.size() == 3);
 }
 

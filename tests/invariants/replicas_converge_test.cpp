@@ -55,9 +55,8 @@ TEST_CASE("replicas-converge rejects replicas that agree on having lost a write"
   const Violation violation = story.violations().front();
   CHECK(violation.node.is_none());
   CHECK(violation.key == "k");
-  CHECK(
-      violation.evidence.back() ==
-      "60.000s k: node-1, node-2 and node-3 hold \"v1.1\" (client-1/1); it is on no node any more");
+  CHECK(violation.evidence.back() ==
+        "60.000s k: node-1, node-2 and node-3 hold \"v1.1\" (client-1/1); no node has it any more");
 }
 
 TEST_CASE("replicas-converge lists the keys that are lost, and says where they are left") {
@@ -72,7 +71,7 @@ TEST_CASE("replicas-converge lists the keys that are lost, and says where they a
              "at the end no live replica holds the last acknowledged write of 4 of 4 keys: "
              "key-1..key-3, key-7");
   CHECK(story.violations().front().evidence.back() ==
-        "60.000s key-7: node-1 and node-2 hold nothing; it is left on node-3 (down)");
+        "60.000s key-7: node-1 and node-2 hold nothing; it remains on node-3 (down)");
 }
 
 TEST_CASE("replicas-converge judges only owners that are up and members") {

@@ -54,16 +54,15 @@ TEST_CASE("sets-keep-elements rejects an element that is lost, and one that nobo
   read(lost, request(3, 1), "b");
   REQUIRE(lost.violations().size() == 1);
   CHECK(lost.violations().front().says ==
-        "a read of k at level quorum returned {b}, which lacks \"a\", which had "
-        "been added and which nobody discards");
+        "a read of k at level quorum returned {b}, which lacks \"a\", which was added and never "
+        "discarded");
   Story extra({kName});
   extra.cluster().at(1s);
   add(extra, request(1, 1), "a");
   read(extra, request(3, 1), "a, x");
   REQUIRE(extra.violations().size() == 1);
   CHECK(extra.violations().front().says ==
-        "a read of k at level quorum returned {a, x}, which has \"x\", which "
-        "nobody has added");
+        "a read of k at level quorum returned {a, x}, which has \"x\", which was never added");
 }
 
 TEST_CASE("sets-keep-elements rejects an empty answer for a set that has elements") {

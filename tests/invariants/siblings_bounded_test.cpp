@@ -26,10 +26,11 @@ TEST_CASE("siblings-bounded rejects the explosion: A, B, and C which had seen A"
   story.cluster().at(10s).begin_write(request(1, 1), "k").begin_write(request(2, 1), "k");
   story.begin_write(request(1, 2), "k", kOne, {request(1, 1)});
   story.read(request(3, 1), "k", kOne, {request(1, 1), request(2, 1), request(1, 2)});
-  check_says(story,
-             "a read of k at level one through node-1 returned 3 versions as concurrent, but the "
-             "write of \"v1.1\" (client-1/1) is no sibling of the write of \"v1.2\" (client-1/2): "
-             "the writer of the second had seen the first, or what replaced it");
+  check_says(
+      story,
+      "a read of k at level one through node-1 returned 3 versions as concurrent, but the write of "
+      "\"v1.1\" (client-1/1) is not concurrent with the write of \"v1.2\" (client-1/2): the writer "
+      "of the second had seen the first, or a version that replaced it");
 }
 
 TEST_CASE("siblings-bounded takes a write that had read nothing for concurrent, however late") {

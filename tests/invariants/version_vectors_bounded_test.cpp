@@ -32,10 +32,9 @@ TEST_CASE("version-vectors-bounded accepts an actor for each owner, and judges n
 TEST_CASE("version-vectors-bounded rejects an actor more than there are stores that count") {
   Story story = told_by_all();
   story.at(10s).put(1, "k", request(1, 1), {.actors = 4});
-  check_says(
-      story,
-      "node-1 stored k with a version vector of 4 actors, but no more than 3 stores can have "
-      "counted writes of it");
+  check_says(story,
+             "node-1 stored k with a version vector of 4 actors, but no more than 3 stores can "
+             "have coordinated writes to it");
 }
 
 TEST_CASE("version-vectors-bounded counts another life of a store as another actor, once") {
