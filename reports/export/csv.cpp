@@ -1,3 +1,4 @@
+#include <range/v3/view/join.hpp>
 #include <set>
 
 #include "reports/csv_row.hpp"
@@ -13,59 +14,52 @@ std::string yes(bool is) {
   return is ? "true" : "false";
 }
 
+CsvRows csv_with_header(const std::vector<std::string>& names) {
+  CsvRows csv;
+  for (const std::string& name : names) csv.field(name);
+  csv.end_row();
+  return csv;
+}
+
 }  // namespace
 
 std::string metrics_csv(const std::vector<std::vector<RunRecord>>& files) {
   std::set<std::string> names;
-  for (const auto& trials : files) {
-    for (const RunRecord& record : trials) {
-      for (const auto& [name, value] : record.metrics) names.insert(name);
-    }
+  bool any_own = false;
+  for (const RunRecord& record : files | ranges::views::join) {
+    for (const auto& [name, value] : record.metrics) names.insert(name);
+    any_own = any_own || !record.system.empty();
   }
-  // Traffic is also a figure of the record itself; a column has one name.
+  std::vector<std::string> header = {"file",     "scenario", "seed",   "sync",
+                                     "versions", "verdict",  "digest", "virtual_ns",
+                                     "events",   "messages", "bytes",  "violations"};
+  // These two are metrics as well, and must not get a second column.
   names.erase("messages");
   names.erase("bytes");
-  bool any_own = false;
-  for (const auto& trials : files) {
-    for (const RunRecord& record : trials) any_own = any_own || !record.system.empty();
-  }
-  CsvRows csv;
-  for (const char* name : {"file", "scenario", "seed", "sync", "versions", "verdict", "digest",
-                           "virtual_ns", "events", "messages", "bytes", "violations"}) {
-    csv.field(name);
-  }
-  for (const std::string& name : names) csv.field(name);
-  if (any_own) csv.field("system");
-  csv.end_row();
-  for (const auto& trials : files) {
-    for (const RunRecord& record : trials) {
-      csv.field(record.file).field(record.scenario).field(record.seed);
-      const bool is_own = !record.system.empty();
-      csv.field(is_own ? "" : record.sync)
-          .field(is_own ? "" : record.versions)
-          .field(to_name(record.verdict))
-          .field(to_hex(record.digest));
-      csv.field(ns(record.virtual_end)).field(record.events).field(record.messages);
-      csv.field(record.bytes).field(record.violations.size());
-      for (const std::string& name : names) {
-        const auto metric = record.metrics.find(name);
-        const bool known = metric != record.metrics.end() && metric->second.has_value();
-        csv.field(known ? std::to_string(*metric->second) : "");
-      }
-      if (any_own) csv.field(record.system);
-      csv.end_row();
+  header.insert(header.end(), names.begin(), names.end());
+  if (any_own) header.emplace_back("system");
+  CsvRows csv = csv_with_header(header);
+  for (const RunRecord& record : files | ranges::views::join) {
+    const bool is_own = !record.system.empty();
+    csv.field(record.file).field(record.scenario).field(record.seed);
+    csv.field(is_own ? "" : record.sync).field(is_own ? "" : record.versions);
+    csv.field(to_name(record.verdict)).field(to_hex(record.digest));
+    csv.field(ns(record.virtual_end)).field(record.events).field(record.messages);
+    csv.field(record.bytes).field(record.violations.size());
+    for (const std::string& name : names) {
+      const auto metric = record.metrics.find(name);
+      const bool known = metric != record.metrics.end() && metric->second.has_value();
+      csv.field(known ? std::to_string(*metric->second) : "");
     }
+    if (any_own) csv.field(record.system);
+    csv.end_row();
   }
   return csv.take();
 }
 
 std::string steps_csv(const std::vector<RunRecord>& trials) {
-  CsvRows csv;
-  for (const char* name : {"scenario", "seed", "step", "at_ns", "completed_ns", "what", "node",
-                           "state", "leader", "keys", "stale_keys", "missing_keys"}) {
-    csv.field(name);
-  }
-  csv.end_row();
+  CsvRows csv = csv_with_header({"scenario", "seed", "step", "at_ns", "completed_ns", "what",
+                                 "node", "state", "leader", "keys", "stale_keys", "missing_keys"});
   for (const RunRecord& record : trials) {
     for (const Transition& step : record.transitions) {
       for (const NodeSnapshot& node : step.nodes) {
@@ -81,12 +75,9 @@ std::string steps_csv(const std::vector<RunRecord>& trials) {
 }
 
 std::string reads_csv(const std::vector<RunRecord>& trials) {
-  CsvRows csv;
-  for (const char* name : {"scenario", "seed", "step", "invoked_ns", "returned_ns", "key", "via",
-                           "direct", "result", "stale", "value", "expected_value", "why"}) {
-    csv.field(name);
-  }
-  csv.end_row();
+  CsvRows csv =
+      csv_with_header({"scenario", "seed", "step", "invoked_ns", "returned_ns", "key", "via",
+                       "direct", "result", "stale", "value", "expected_value", "why"});
   for (const RunRecord& record : trials) {
     for (const ReadRecord& read : record.reads) {
       const Operation& operation = read.operation;

@@ -46,7 +46,7 @@ std::optional<Target> target_of(const RunRecord& record, const RunEvents& events
     const std::uint32_t host =
         violation.node.is_none() ? RunEvents::kNone : violation.node.value - 1;
     return Target{violation.event, host, violation.key,
-                  violation.invariant + " broken at " + to_seconds_text(violation.at)};
+                  violation.invariant + " violated at " + to_seconds_text(violation.at)};
   }
   const auto last = std::max_element(
       events.messages.begin(), events.messages.end(),
@@ -60,7 +60,7 @@ std::optional<Target> target_of(const RunRecord& record, const RunEvents& events
   if (last == events.messages.end() || last->arrive_event == 0) return std::nullopt;
   return Target{last->arrive_event, last->to,
                 last->key == RunEvents::kNone ? "" : events.keys[last->key],
-                "nothing broke: the last answer, at " + to_seconds_text(*last->arrived)};
+                "no violation; last response at " + to_seconds_text(*last->arrived)};
 }
 
 // A violation names a node, but the answer that shows it may have been seen elsewhere.
@@ -172,7 +172,7 @@ class Diagram {
   static std::string says_of(const std::string& kind) {
     if (kind == "ProcessCrashed") return "crashes";
     if (kind == "ProcessStarted") return "starts";
-    if (kind == "ProcessHalted") return "stops by itself";
+    if (kind == "ProcessHalted") return "halts";
     return "loses its disk";
   }
 
@@ -206,7 +206,7 @@ class Diagram {
     }
     if (gone != 0) {
       out +=
-          fmt::format("  Note over h{}: {} earlier messages are left out\n", *hosts.begin(), gone);
+          fmt::format("  Note over h{}: {} earlier messages are omitted\n", *hosts.begin(), gone);
     }
     for (const Line& line : lines_) out += "  " + line.text + "\n";
     out += fmt::format("  Note over h{}: {}\n", end, escaped(target_.says));

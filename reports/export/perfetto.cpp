@@ -182,7 +182,7 @@ class Writer {
         i = next;
       }
       for (const RunEvents::NodeSpan& span : spans) {
-        counter("keys that it lacks", node, span.from,
+        counter("missing keys", node, span.from,
                 {{"stale", span.what.stale_keys}, {"missing", span.what.missing_keys}});
         counter("keys", node, span.from, {{"keys", span.what.keys}});
       }

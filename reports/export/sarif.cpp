@@ -16,23 +16,24 @@ using Json = nlohmann::ordered_json;
 // Ways of failing that are no invariant's.
 const std::vector<SarifRule>& other_rules() {
   static const std::vector<SarifRule> all = {
-      {"crash", "no run ends the process that runs it", ""},
-      {"hang", "every run ends", "A run hangs when it takes a minute of a processor's time."},
+      {"crash", "no run crashes the simulator", ""},
+      {"hang", "every run ends", "A run counts as hung after one minute of CPU time."},
       {"inconclusive", "a search runs its seeds",
-       "The search broke off, or was stopped before any seed had a result."},
-      {"never-judged", "every invariant has something to judge",
-       "An invariant that never judged anything proves nothing: run more seeds, or leave it out of "
+       "The search was aborted, or stopped before any seed had a result."},
+      {"never-judged", "every invariant has something to check",
+       "An invariant that never checked anything proves nothing. Run more seeds, or remove it from "
        "`check`."},
       {"no-longer-fits", "saved failures can be run",
        "The scenario or the code has changed, so that the saved file no longer shows whether its "
        "failure is gone. Delete the file, or change it."},
-      {"no-schedule", "every seed draws a schedule", "What this seed picked contradicts itself."},
+      {"no-schedule", "every seed yields a valid schedule",
+       "The values that this seed picked contradict each other."},
       {"step-never-fired", "every step of the timeline fires",
        "A step waited for something that did not happen."},
       {"unbounded", "every run ends within its bounds on events and virtual time", ""},
       {"unmet", "the expectations of the file are met", ""},
       {"vacuous", "every run proves something",
-       "An invariant never judged anything, or a fault touched nothing."}};
+       "An invariant had nothing to check, or a fault had no effect."}};
   return all;
 }
 
@@ -94,14 +95,14 @@ Json artifact_of(const std::string& file, const std::string& folder) {
 
 Json rule_json(const SarifRule& rule) {
   const std::string details = rule.details.empty() ? rule.help : rule.details;
-  return {{"id", rule.name},
-          {"shortDescription", {{"text", message_text(rule.help)}}},
-          {"fullDescription", {{"text", message_text(details)}}},
-          {"help",
-           {{"text",
-             message_text(details + "\nThe `reproduce` command of a result replays the failure, "
-                                    "event for event; with `--open` as a page.")}}},
-          {"defaultConfiguration", {{"level", "error"}}}};
+  return {
+      {"id", rule.name},
+      {"shortDescription", {{"text", message_text(rule.help)}}},
+      {"fullDescription", {{"text", message_text(details)}}},
+      {"help",
+       {{"text", message_text(details + "\nThe `reproduce` command of a result replays the failure "
+                                        "exactly. Add `--open` to view it in a browser.")}}},
+      {"defaultConfiguration", {{"level", "error"}}}};
 }
 
 Json properties_of(const SarifFailure& failure, const SarifTool& tool) {

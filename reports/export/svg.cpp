@@ -208,7 +208,8 @@ class Strip {
       text(at + 18, y + 10, "a stale read");
     }
     text(kLeft, y + 30,
-         "virtual time; dashed lines are steps; outlined: behind, and serves as if it were not");
+         "Virtual time. Dashed lines mark steps. An outlined node serves reads although it is "
+         "behind.");
   }
 
   const RunRecord& record_;

@@ -9,20 +9,6 @@ namespace rejoin::reports {
 
 namespace {
 
-int badness(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::pass:
-      return 0;
-    case Verdict::vacuous:
-      return 1;
-    case Verdict::unbounded:
-      return 2;
-    case Verdict::fail:
-      return 3;
-  }
-  return 3;
-}
-
 void put_big_endian(Bytes& out, std::uint64_t word) {
   for (int shift = 56; shift >= 0; shift -= 8) {
     out.push_back(static_cast<std::uint8_t>(word >> static_cast<unsigned>(shift)));
@@ -54,11 +40,10 @@ std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials
 }
 
 Verdict worst_verdict(const std::vector<RunRecord>& trials) {
-  Verdict worst = Verdict::pass;
-  for (const RunRecord& trial : trials) {
-    if (badness(trial.verdict) > badness(worst)) worst = trial.verdict;
+  for (const Verdict verdict : {Verdict::fail, Verdict::unbounded, Verdict::vacuous}) {
+    if (std::ranges::count(trials, verdict, &RunRecord::verdict) != 0) return verdict;
   }
-  return worst;
+  return Verdict::pass;
 }
 
 Hash128 digest_of(const std::vector<RunRecord>& trials) {

@@ -5,6 +5,7 @@
 #include "model/check.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
+#include "reports/run/run_page.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 
@@ -22,12 +23,6 @@ Json string_or_null(const std::string& text) {
 }
 Json time_or_null(const std::optional<MonotonicTime>& time) {
   return time ? Json(ns(*time)) : Json();
-}
-
-std::string result_of(const Operation& read) {
-  if (read.result == ResultKind::none) return "no-answer";
-  if (read.result == ResultKind::value && read.observed.size() > 1) return "siblings";
-  return std::string(to_name(read.result));
 }
 
 Json violation_json(const RunRecord& record, const Violation& violation) {
@@ -62,7 +57,7 @@ Json read_json(const RunRecord& record, const ReadRecord& read) {
   return {{"at_ns", ns(op.invoked)},
           {"key", op.key},
           {"via", name_or_null(op.via.is_none() ? op.served_by : op.via)},
-          {"result", result_of(op)},
+          {"result", result_name(op)},
           {"stale", read.stale},
           {"returned_ns", time_or_null(op.returned)},
           {"value", op.result == ResultKind::value ? Json(op.value) : Json()},
@@ -194,9 +189,7 @@ Json file_json(const std::vector<RunRecord>& trials) {
   if (trials.size() == 1 && !first.log.empty()) {
     Json log = Json::array();
     for (const LogLine& line : first.log) {
-      log.push_back({{"at_ns", line.at.time_since_epoch().count()},
-                     {"node", to_name(line.node)},
-                     {"text", line.text}});
+      log.push_back({{"at_ns", ns(line.at)}, {"node", to_name(line.node)}, {"text", line.text}});
     }
     out["log"] = std::move(log);
   }

@@ -43,7 +43,7 @@ std::string says_of(const NodeSnapshot& node, bool shows_keys) {
   if (node.missing_keys != 0) out += fmt::format(", {} missing", node.missing_keys);
   if (node.stale_keys != 0) out += fmt::format(", {} stale", node.stale_keys);
   if (node.state == NodeState::syncing) out += ", syncing";
-  if (node.state == NodeState::evicted) out += ", no member";
+  if (node.state == NodeState::evicted) out += ", not a member";
   return out;
 }
 
@@ -54,7 +54,7 @@ std::string metric_of(const RunRecord& record, const std::string& name) {
 }
 
 std::string steps_of(const RunRecord& record) {
-  std::vector<std::string> titles = {"step", "time", "what"};
+  std::vector<std::string> titles = {"step", "time", "event"};
   if (record.transitions.empty()) return "";
   for (const NodeSnapshot& node : record.transitions.front().nodes) {
     titles.push_back(to_name(node.node));
@@ -86,7 +86,7 @@ std::string reads_of(const RunRecord& record) {
 
 std::string violations_of(const RunRecord& record) {
   if (record.violations.empty()) return "";
-  Rows rows({"broken", "expected", "time", "what it says"});
+  Rows rows({"invariant", "expected", "time", "message"});
   const std::size_t shown = std::min(kViolationsMax, record.violations.size());
   for (std::size_t i = 0; i < shown; ++i) {
     const Violation& violation = record.violations[i];
@@ -100,7 +100,7 @@ std::string violations_of(const RunRecord& record) {
 std::string one_run(const RunRecord& record) {
   std::string out =
       fmt::format("### {}, seed {}: {}\n\n{}\n\n", markdown_cell(record.scenario), record.seed,
-                  to_name(record.verdict), markdown_cell(record.verdict_says));
+                  to_name(record.verdict), markdown_cell(verdict_sentence(record)));
   out += steps_of(record) + reads_of(record) + violations_of(record);
   if (!record.system.empty()) {
     Rows cost({"system", "bytes", "missing reads", "stale reads", "digest"});
@@ -123,7 +123,7 @@ std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
     return std::any_of(trials.begin(), trials.end(),
                        [](const RunRecord& record) { return !record.system.empty(); });
   });
-  Rows rows({"scenario", "seed", any_own ? "system or sync" : "sync", "verdict", "what it says",
+  Rows rows({"scenario", "seed", any_own ? "system or sync" : "sync", "verdict", "message",
              "repair bytes", "missing reads", "stale reads", "digest"});
   std::size_t runs = 0;
   std::size_t passed = 0;
@@ -132,7 +132,7 @@ std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
       ++runs;
       passed += record.verdict == Verdict::pass ? 1 : 0;
       rows.add({record.scenario, std::to_string(record.seed), what_ran(record),
-                std::string(to_name(record.verdict)), record.verdict_says,
+                std::string(to_name(record.verdict)), verdict_sentence(record),
                 metric_of(record, "repair_bytes"), metric_of(record, "missing_reads"),
                 metric_of(record, "stale_reads"), to_hex(record.digest)});
     }

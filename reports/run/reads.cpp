@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 #include "model/text/excerpt.hpp"
 #include "reports/run/sections.hpp"
@@ -14,10 +15,6 @@ namespace {
 // Wrong reads that are told in full, and right ones of one step; the others are counted.
 constexpr std::size_t kWrongShown = 5;
 constexpr std::size_t kRightShown = 3;
-
-bool is_wrong(const ReadRecord& read) {
-  return read.stale || !read.expected_value.empty() || !read.why.empty();
-}
 
 bool is_answered(const ReadRecord& read) {
   const ResultKind result = read.operation.result;
@@ -57,12 +54,6 @@ std::string whom(const Operation& read) {
   return to_name(node) + (level.empty() ? "" : ", coordinating a read" + level + ",");
 }
 
-std::string event_of(const ReadRecord& read) {
-  const Operation& op = read.operation;
-  const std::string step = op.label.empty() ? "" : " (" + op.label + ")";
-  return "At " + to_seconds_text(op.invoked) + step + " " + whom(op) + " " + answer(op) + ".";
-}
-
 // Values are unique, so the value names the write.
 const Operation* write_of(const RunRecord& record, const Key& key, const std::string& value) {
   const auto found =
@@ -77,10 +68,7 @@ std::string told_of(const Operation& write) {
   std::string out = to_name(write.id.client) + " wrote at " + to_seconds_text(write.invoked);
   if (!write.label.empty()) out += " (" + write.label + ")";
   if (!write.returned) return out + "; it was never acknowledged";
-  if (!write.served_by.is_none())
-    out += "; " + to_name(write.served_by);
-  else
-    out += "; the cluster";
+  out += "; " + (write.served_by.is_none() ? "the cluster" : to_name(write.served_by));
   return out + " acknowledged it at " + to_seconds_text(*write.returned);
 }
 
@@ -100,11 +88,11 @@ std::string saw_instead(const RunRecord& record, const ReadRecord& read) {
   if (read.operation.result != ResultKind::value) return {};
   const Operation* seen = write_of(record, read.operation.key, read.operation.value);
   if (seen == nullptr) return {};
-  return "It answered with what " + told_of(*seen) + ".";
+  return "It returned the value that " + told_of(*seen) + ".";
 }
 
 void put_wrong(Page& page, const RunRecord& record, const ReadRecord& read) {
-  page.paragraph(event_of(read), 2, 4, Paint::bad);
+  page.paragraph(read_sentence(read), 2, 4, Paint::bad);
   for (const std::string& line : {should_have(record, read), saw_instead(record, read)}) {
     if (!line.empty()) page.paragraph(line, 4, 4);
   }
@@ -116,39 +104,29 @@ std::string_view name_of(ResultKind result) {
   return result == ResultKind::unavailable ? "refused" : to_name(result);
 }
 
-struct Alike {
-  std::string step;
-  std::string node;
-  ResultKind result;
-  friend auto operator<=>(const Alike&, const Alike&) = default;
-};
-
 void put_rest(Page& page, const std::vector<const ReadRecord*>& rest) {
-  std::map<Alike, std::vector<std::string>> groups;
+  std::map<std::tuple<std::string, std::string, ResultKind>, std::vector<std::string>> groups;
   for (const ReadRecord* read : rest) {
     const Operation& op = read->operation;
     const NodeId node = op.served_by.is_none() ? op.via : op.served_by;
-    groups[{op.label, node.is_none() ? "nobody" : to_name(node), op.result}].push_back(op.key);
+    groups[{op.label, node.is_none() ? "no node" : to_name(node), op.result}].push_back(op.key);
   }
   for (const auto& [alike, keys] : groups) {
-    page.paragraph(fmt::format("{} more like it in {}: {} answered {} for {}", grouped(keys.size()),
-                               alike.step, alike.node, to_name(alike.result), name_ranges(keys)),
+    const auto& [step, node, result] = alike;
+    page.paragraph(fmt::format("{} more in {}: {} answered {} for {}", grouped(keys.size()), step,
+                               node, to_name(result), name_ranges(keys)),
                    2, 4);
   }
 }
 
-// Reads that were not wrong: those that were right, or those that got no answer.
-struct Told {
-  std::string_view as;  // what all of them are
-  Paint paint;
-};
-
-void put_by_step(Page& page, const std::vector<const ReadRecord*>& right, const Told& told) {
+// For reads that were not wrong. `kind` says what they were.
+void put_by_step(Page& page, const std::vector<const ReadRecord*>& right, std::string_view kind,
+                 Paint paint) {
   std::map<std::string, std::vector<const ReadRecord*>> by_step;
   for (const ReadRecord* read : right) by_step[read->operation.label].push_back(read);
   for (const auto& [step, reads] : by_step) {
     if (reads.size() <= kRightShown) {
-      for (const ReadRecord* read : reads) page.paragraph(event_of(*read), 2, 4, told.paint);
+      for (const ReadRecord* read : reads) page.paragraph(read_sentence(*read), 2, 4, paint);
       continue;
     }
     std::map<ResultKind, std::uint64_t> results;
@@ -157,13 +135,22 @@ void put_by_step(Page& page, const std::vector<const ReadRecord*>& right, const 
     for (const auto& [result, count] : results) {
       counts += fmt::format("{}{} {}", counts.empty() ? "" : ", ", grouped(count), name_of(result));
     }
-    page.paragraph(
-        fmt::format("{}: {} {} ({})", step, counted(reads.size(), "read"), told.as, counts), 2, 4,
-        told.paint);
+    page.paragraph(fmt::format("{}: {} {} ({})", step, counted(reads.size(), "read"), kind, counts),
+                   2, 4, paint);
   }
 }
 
 }  // namespace
+
+bool is_wrong(const ReadRecord& read) {
+  return read.stale || !read.expected_value.empty() || !read.why.empty();
+}
+
+std::string read_sentence(const ReadRecord& read) {
+  const Operation& op = read.operation;
+  const std::string step = op.label.empty() ? "" : " (" + op.label + ")";
+  return "At " + to_seconds_text(op.invoked) + step + " " + whom(op) + " " + answer(op) + ".";
+}
 
 void put_reads(Page& page, const RunRecord& record) {
   std::vector<const ReadRecord*> wrong;
@@ -181,12 +168,12 @@ void put_reads(Page& page, const RunRecord& record) {
   }
   if (!right.empty()) {
     page.section(wrong.empty() ? "Reads: all correct" : "Correct reads");
-    put_by_step(page, right, {.as = "correct", .paint = Paint::good});
+    put_by_step(page, right, "correct", Paint::good);
   }
   if (!unanswered.empty()) {
     page.section(fmt::format("Reads without an answer: {} of {}", grouped(unanswered.size()),
                              grouped(record.reads.size())));
-    put_by_step(page, unanswered, {.as = "without an answer", .paint = Paint::warn});
+    put_by_step(page, unanswered, "without an answer", Paint::warn);
   }
 }
 

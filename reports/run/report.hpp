@@ -19,6 +19,23 @@ struct TextOptions {
   bool none_runs = true;   // the same events without any mechanism: a scenario that is not refused
 };
 
+// The default report, in at most `rows` lines: the verdict, its cause, warnings, the timeline, the
+// digest and the next command. With fewer than 25 rows, the essential lines may exceed them.
+[[nodiscard]] std::string text_summary(const std::vector<RunRecord>& trials,
+                                       const TextOptions& options, std::size_t rows);
+
+// The default report of several files: a line for each, and the cause of the first failures.
+// Together they take at most `rows` lines, unless there are that many files.
+class FileSummaries {
+ public:
+  FileSummaries(std::size_t files, std::size_t rows);
+  [[nodiscard]] std::string add(const std::vector<RunRecord>& trials, const TextOptions& options);
+
+ private:
+  bool with_digests_;
+  std::size_t spare_;  // rows left for causes and warnings
+};
+
 // The table T0-T5 with a column a node, the reads, violations with evidence, cost, digest, and the
 // commands to try next.
 [[nodiscard]] std::string text_report(const RunRecord& record, const TextOptions& options);

@@ -230,7 +230,7 @@ class Strings {
     for (const auto& m : events.messages) order.emplace_back(distance_to(marks, m.sent), m.text);
     for (const auto& f : events.facts) order.emplace_back(distance_to(marks, f.at), f.text);
     std::sort(order.begin(), order.end());
-    list_.push_back("left out to keep this page small; `rejoin run --trace` prints it");
+    list_.push_back("omitted to keep this page small; `rejoin run --trace` prints it");
     std::size_t bytes = 0;
     for (const auto& [distance, text] : order) {
       if (bytes > bytes_max || number_.contains(text)) continue;
@@ -314,7 +314,7 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
           {"about", record.about},
           {"seed", record.seed},
           {"verdict", to_name(record.verdict)},
-          {"says", record.verdict_says},
+          {"says", verdict_sentence(record)},
           {"digest", to_hex(record.digest)},
           {"virtual_ns", ns(record.virtual_end)},
           {"sync", record.sync},
@@ -337,6 +337,27 @@ Json metrics_json(const RunRecord& record) {
 }
 
 }  // namespace
+
+std::string verdict_sentence(const RunRecord& record) {
+  if (record.verdict != Verdict::pass || record.violations.empty()) return record.verdict_says;
+  static const std::map<std::string, std::string> kFailures = {
+      {"acknowledged-writes-survive", "lost write"}, {"linearizable", "non-linearizable history"},
+      {"no-resurrection", "resurrected key"},        {"no-stale-read", "stale read"},
+      {"no-stale-read-after-repair", "stale read"},  {"programs-behave", "program failure"},
+      {"replicas-converge", "replica divergence"}};
+  std::vector<std::string> failures;
+  for (const Violation& violation : record.violations) {
+    const auto known = kFailures.find(violation.invariant);
+    const std::string name =
+        known == kFailures.end() ? violation.invariant + " violation" : known->second;
+    if (std::ranges::count(failures, name) == 0) failures.push_back(name);
+  }
+  std::string out = "reproduced the " + failures.front();
+  for (std::size_t i = 1; i < failures.size(); ++i) {
+    out += (i + 1 == failures.size() ? " and the " : ", the ") + failures[i];
+  }
+  return out + " that it expects";
+}
 
 std::string result_name(const Operation& operation) {
   if (operation.result == ResultKind::none) return "no-answer";

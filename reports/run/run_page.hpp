@@ -33,6 +33,8 @@ struct RunPageOptions {
 [[nodiscard]] std::string run_page_json(const RunRecord& record, RunEvents events,
                                         const RunPageOptions& options);
 
+// RunRecord::verdict_says, except that a pass names the expected failures that it reproduced.
+[[nodiscard]] std::string verdict_sentence(const RunRecord& record);
 // `not-found`, `siblings`, `no-answer`, ...
 [[nodiscard]] std::string result_name(const Operation& operation);
 // The moments that matter: steps, stale reads, violations; in order of time.

@@ -1,31 +1,51 @@
-// The parts of the text report of one run, in the order in which a reader needs them.
+// The parts that the full text report of a run and its summary are made of.
 #pragma once
+
+#include <map>
+#include <utility>
 
 #include "model/run_record.hpp"
 #include "reports/run/report.hpp"
-#include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports {
 
-// `PASS t0-t5, seed 1: ...`: the first line and the last.
-void put_verdict(Page& page, const RunRecord& record);
-// A column a node, or, for more than kNodeColumnsMax, a summary with the nodes that stand out.
-inline constexpr std::size_t kNodeColumnsMax = 6;
-void put_timeline(Page& page, const RunRecord& record);
-// What reads answered, what they should have, and why they did not.
-void put_reads(Page& page, const RunRecord& record);
-void put_violations(Page& page, const RunRecord& record);
-// Messages and bytes by purpose, then every other metric.
-void put_cost(Page& page, const RunRecord& record);
-void put_judged(Page& page, const RunRecord& record);
-// A row a fault: what its steps touched, and what they did there.
-void put_faults(Page& page, const RunRecord& record);
-void put_next(Page& page, const RunRecord& record, const TextOptions& options);
-
-// `FAIL`, and how it is painted.
+// `FAIL`, and its colour.
 [[nodiscard]] Cell verdict_cell(Verdict verdict);
-// `rejoin run FILE --seed 3 --set a=b`, which repeats the run; `sync` replaces --sync.
-[[nodiscard]] std::string command_of(const std::string& file, const TextOptions& options,
+// `PASS t0-t5, seed 1: ...`.
+[[nodiscard]] Cell verdict_line(const RunRecord& record);
+[[nodiscard]] Cell verdict_line(const std::vector<RunRecord>& trials);
+[[nodiscard]] std::string digest_line(const std::vector<RunRecord>& trials);
+
+void put_timeline(Page& page, const RunRecord& record);
+// The steps around the failure that fit into `rows` lines. Empty if none does.
+[[nodiscard]] std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
+                                           std::size_t rows);
+
+void put_reads(Page& page, const RunRecord& record);
+[[nodiscard]] bool is_wrong(const ReadRecord& read);
+// `At 58.866s (T5) node-3, read directly, answered NOT FOUND for key-125.`
+[[nodiscard]] std::string read_sentence(const ReadRecord& read);
+
+// By (expected, invariant), so unexpected violations come first.
+using ViolationGroups = std::map<std::pair<bool, std::string>, std::vector<const Violation*>>;
+[[nodiscard]] ViolationGroups by_invariant(const std::vector<Violation>& violations);
+// The first violation of a group, with its invariant.
+[[nodiscard]] std::string cause_sentence(const std::vector<const Violation*>& violations);
+
+// `rejoin run FILE --seed 3 --set a=b`, which repeats the run; `sync_flag` replaces --sync.
+[[nodiscard]] std::string command_of(const RunRecord& record, const TextOptions& options,
                                      const std::string& sync_flag);
+// The command that repeats one of several trials.
+[[nodiscard]] std::string trial_command(const RunRecord& trial, const TextOptions& options);
+
+struct Suggestion {
+  std::string label;
+  std::string command;
+  std::string purpose;
+};
+// Commands to try next, the most useful first. Never empty.
+[[nodiscard]] std::vector<Suggestion> suggestions(const RunRecord& record,
+                                                  const TextOptions& options);
 
 }  // namespace rejoin::reports

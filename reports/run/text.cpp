@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <map>
+#include <range/v3/view/take.hpp>
 #include <set>
 
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
+#include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/shell_word.hpp"
 
@@ -21,20 +23,14 @@ constexpr std::size_t kMetricsPerRow = 3;
 
 void put_head(Page& page, const RunRecord& record) {
   if (!record.about.empty()) page.paragraph(record.about);
-  if (!record.system.empty()) {
-    const std::string& file = record.file.empty() ? record.scenario : record.file;
-    page.paragraph(fmt::format("{}: {} of {}", file, counted(record.nodes, "node"), record.system),
-                   0, 2, Paint::dim);
-    return;
+  std::string cluster = " of " + record.system;
+  if (record.system.empty()) {
+    cluster = fmt::format(
+        ", {}, {}; sync {}, versions {}, profile {}", counted(record.partitions, "partition"),
+        counted(record.replication, "replica"), record.sync, record.versions, record.profile);
   }
-  page.paragraph(
-      fmt::format("{}: {}, {}, {}; sync {}, versions {}, profile {}",
-                  record.file.empty() ? record.scenario : record.file,
-                  counted(record.nodes, "node"), counted(record.partitions, "partition"),
-                  record.replication == 1 ? "1 copy"
-                                          : grouped(std::uint64_t{record.replication}) + " copies",
-                  record.sync, record.versions, record.profile),
-      0, 2, Paint::dim);
+  const std::string& file = record.file.empty() ? record.scenario : record.file;
+  page.paragraph(file + ": " + counted(record.nodes, "node") + cluster, 0, 2, Paint::dim);
 }
 
 // What happened often breaks several invariants. `told`: the evidence that stands above already.
@@ -61,10 +57,10 @@ void put_more(Page& page, const std::vector<const Violation*>& more) {
   for (auto& [node, keys] : by_node) {
     const std::size_t count = keys.size();
     std::erase(keys, "");
-    page.paragraph(fmt::format("{} more like it{}{}{}", grouped(count),
-                               node.is_none() ? "" : " at " + to_name(node),
-                               keys.empty() ? "" : ": ", name_ranges(keys)),
-                   4, 6);
+    page.paragraph(
+        fmt::format("{} more{}{}{}", grouped(count), node.is_none() ? "" : " on " + to_name(node),
+                    keys.empty() ? "" : ": ", name_ranges(keys)),
+        4, 6);
   }
 }
 
@@ -77,7 +73,7 @@ void put_list(Page& page, std::string_view title, const std::vector<std::string>
 
 void put_traffic(Page& page, const RunRecord& record) {
   Table table;
-  table.columns = {{record.system.empty() ? "messages for" : "messages"},
+  table.columns = {{record.system.empty() ? "purpose" : ""},
                    {"messages", Align::right},
                    {"bytes", Align::right},
                    {"", Align::right}};
@@ -105,40 +101,33 @@ bool is_traffic(const std::string& metric) {
   return false;
 }
 
-std::string summary_of(const RunRecord& record) {
-  std::string out;
-  const auto repair = static_cast<std::size_t>(Purpose::repair);
-  out = record.bytes_by_purpose[repair] == 0
-            ? "No traffic for repair."
-            : "Repair took " + readable_bytes(record.bytes_by_purpose[repair]) + ".";
+std::string repair_summary(const RunRecord& record) {
+  const std::uint64_t bytes = record.bytes_by_purpose[static_cast<std::size_t>(Purpose::repair)];
+  const std::string out =
+      bytes == 0 ? "No repair traffic." : "Repair sent " + readable_bytes(bytes) + ".";
   const auto converged = record.metrics.find("converged_after_ns");
+  if (converged == record.metrics.end()) return out;
+  if (!converged->second) return out + " The replicas never converged.";
   // The metric counts only acknowledged writes.
-  if (converged != record.metrics.end() && converged->second &&
-      std::ranges::count(record.violations, "replicas-converge", &Violation::invariant) != 0)
+  if (std::ranges::count(record.violations, "replicas-converge", &Violation::invariant) != 0)
     return out + " The replicas have every acknowledged write, but they still differ.";
-  if (converged != record.metrics.end()) {
-    out += converged->second
-               ? " The replicas converged " + metric_text(converged->first, converged->second) +
-                     " after the last fault."
-               : " The replicas never converged.";
-  }
-  return out;
+  return out + " The replicas converged " + metric_text(converged->first, converged->second) +
+         " after the last fault.";
 }
 
-std::string invariant_outcome(const RunRecord& record, const std::string& invariant,
-                              std::uint64_t judged) {
-  std::uint64_t broke = 0;
-  bool expected = true;
-  for (const Violation& violation : record.violations) {
-    if (violation.invariant != invariant) continue;
-    ++broke;
-    expected = expected && violation.expected;
+Cell invariant_outcome(const RunRecord& record, const std::string& invariant,
+                       std::uint64_t checks) {
+  const ViolationGroups groups = by_invariant(record.violations);
+  for (const bool expected : {false, true}) {
+    const auto found = groups.find({expected, invariant});
+    if (found == groups.end()) continue;
+    return {counted(found->second.size(), "violation") + (expected ? ", expected" : ""),
+            expected ? Paint::warn : Paint::bad};
   }
-  if (broke != 0) return "broke " + counted(broke, "time") + (expected ? ", as expected" : "");
-  if (judged != 0) return "held";
+  if (checks != 0) return {"held", Paint::good};
   const auto why = record.unjudged.find(invariant);
-  return "never judged" +
-         (why == record.unjudged.end() || why->second.empty() ? "" : ": " + why->second);
+  const bool has_reason = why != record.unjudged.end() && !why->second.empty();
+  return {"nothing to check" + (has_reason ? ": " + why->second : ""), Paint::warn};
 }
 
 // What a trace is best narrowed to.
@@ -153,52 +142,19 @@ std::string trace_filter(const RunRecord& record) {
   return {};
 }
 
-}  // namespace
-
-Cell verdict_cell(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::pass:
-      return {"PASS", Paint::good};
-    case Verdict::fail:
-      return {"FAIL", Paint::bad};
-    case Verdict::vacuous:
-      return {"VACUOUS", Paint::warn};
-    case Verdict::unbounded:
-      return {"UNBOUNDED", Paint::warn};
-  }
-  return {};
-}
-
-std::string command_of(const std::string& file, const TextOptions& options,
-                       const std::string& sync_flag) {
-  return program_words() + " run " + file + sync_flag + options.flags;
-}
-
-void put_verdict(Page& page, const RunRecord& record) {
-  const Cell verdict = verdict_cell(record.verdict);
-  page.paragraph(fmt::format("{} {}, seed {}: {}", verdict.text, record.scenario, record.seed,
-                             record.verdict_says),
-                 0, 2, verdict.paint);
-}
-
 void put_violations(Page& page, const RunRecord& record) {
   if (record.violations.empty()) return;
-  // The unexpected first: false orders before true.
-  std::map<std::pair<bool, std::string>, std::vector<const Violation*>> groups;
-  std::uint64_t expected = 0;
-  for (const Violation& violation : record.violations) {
-    groups[{violation.expected, violation.invariant}].push_back(&violation);
-    if (violation.expected) ++expected;
-  }
+  const auto expected =
+      static_cast<std::uint64_t>(std::ranges::count(record.violations, true, &Violation::expected));
   std::set<std::string> told;
   const std::uint64_t all = record.violations.size();
-  page.section(counted(all, "violation") + (expected == all ? ", as expected here"
+  page.section(counted(all, "violation") + (expected == all ? ", expected by the scenario"
                                             : expected == 0
                                                 ? ""
                                                 : ", " + grouped(expected) + " of them expected"));
-  for (const auto& [group, violations] : groups) {
+  for (const auto& [group, violations] : by_invariant(record.violations)) {
     page.paragraph(fmt::format("{}: {}{}", group.second, counted(violations.size(), "time"),
-                               group.first ? ", as expected" : ", UNEXPECTED"),
+                               group.first ? ", expected" : ", UNEXPECTED"),
                    2, 4, group.first ? Paint::warn : Paint::bad);
     const std::size_t shown =
         violations.size() <= kViolationsShown + 1 ? violations.size() : kViolationsShown;
@@ -210,7 +166,7 @@ void put_violations(Page& page, const RunRecord& record) {
 void put_cost(Page& page, const RunRecord& record) {
   page.section("Cost");
   put_traffic(page, record);
-  if (record.system.empty()) page.paragraph(summary_of(record), 2);
+  if (record.system.empty()) page.paragraph(repair_summary(record), 2);
   Table table;
   std::vector<Cell> cells;
   for (const auto& [name, value] : record.metrics) {
@@ -232,20 +188,15 @@ void put_cost(Page& page, const RunRecord& record) {
   page.table(table);
 }
 
-void put_judged(Page& page, const RunRecord& record) {
-  if (!record.judged.empty()) {
-    page.section("Invariants");
-    Table table;
-    table.columns = {{"invariant"}, {"judged", Align::right}, {"outcome"}};
-    for (const auto& [name, judged] : record.judged) {
-      const std::string outcome = invariant_outcome(record, name, judged);
-      const Paint paint = outcome == "held"                                   ? Paint::good
-                          : outcome.ends_with(", as expected") || judged == 0 ? Paint::warn
-                                                                              : Paint::bad;
-      table.rows.push_back({{name}, {grouped(judged)}, {outcome, paint}});
-    }
-    page.table(table);
+void put_invariants(Page& page, const RunRecord& record) {
+  if (record.judged.empty()) return;
+  Table table;
+  table.columns = {{"invariant"}, {"checks", Align::right}, {"outcome"}};
+  for (const auto& [name, checks] : record.judged) {
+    table.rows.push_back({{name}, {grouped(checks)}, invariant_outcome(record, name, checks)});
   }
+  page.section("Invariants");
+  page.table(table);
 }
 
 void put_faults(Page& page, const RunRecord& record) {
@@ -255,8 +206,8 @@ void put_faults(Page& page, const RunRecord& record) {
   const bool lasting = std::any_of(totals.begin(), totals.end(),
                                    [](const FaultTotal& total) { return total.of != total.unit; });
   Table table;
-  table.columns = {{"fault"}, {"steps", Align::right}, {"touched"}};
-  if (lasting) table.columns.push_back({"did"});
+  table.columns = {{"fault"}, {"steps", Align::right}, {"affected"}};
+  if (lasting) table.columns.push_back({"effect"});
   bool idle = false;
   for (const FaultTotal& total : totals) {
     const bool all = total.effective == total.steps;
@@ -274,43 +225,21 @@ void put_faults(Page& page, const RunRecord& record) {
   page.section("Faults");
   page.table(table);
   if (!idle) return;
-  page.paragraph("1 of 3: of 3 steps, 1 had an effect.", 2, 2, Paint::dim);
+  page.paragraph("\"1 of 3\" means that 1 of 3 steps had an effect.", 2, 2, Paint::dim);
 }
 
 void put_next(Page& page, const RunRecord& record, const TextOptions& options) {
   if (record.file.empty()) return;
-  const std::string again = command_of(record.file, options, options.sync_flag);
-  const bool fails = record.verdict != Verdict::pass;
-  page.section(fails ? "To see this again, and why" : "Try next");
-  constexpr int kCommands = 3;
-  int shown = 0;
-  const auto suggest = [&](const std::string& command, const std::string& what) {
-    page.verbatim(command, 2, Paint::strong);
-    page.paragraph(what, 6);
-    ++shown;
-  };
-  if (fails) suggest(again, "repeats this run, event for event");
-  const auto without_expectations = [](std::string command) {
-    constexpr std::string_view kFlag = " --no-expect";
-    if (command.find(kFlag) == std::string::npos) command += kFlag;
-    return command;
-  };
-  if (!options.other_sync.empty()) {
-    suggest(without_expectations(command_of(record.file, options, " --sync " + options.other_sync)),
-            "the same events with repair; what it promises: " + program_words() +
-                " list mechanism " + options.other_sync);
-  } else if (record.system.empty() && record.sync != "none" && options.none_runs) {
-    suggest(without_expectations(command_of(record.file, options, " --sync none")),
-            "the same events without repair");
+  std::vector<Suggestion> all = suggestions(record, options);
+  if (record.verdict != Verdict::pass) {
+    const std::string again = command_of(record, options, options.sync_flag);
+    all.insert(all.begin(), {"reproduce", again, "Repeat this run exactly."});
   }
-  if (shown < kCommands) {
-    const std::string filter = trace_filter(record);
-    const std::size_t equals = filter.find('=');
-    suggest(again + " --trace" + filter,
-            equals == std::string::npos ? "every event"
-                                        : "every event that concerns " + filter.substr(equals + 1));
+  page.section("Next");
+  for (const Suggestion& next : all | ranges::views::take(3)) {
+    page.verbatim(next.command, 2, Paint::strong);
+    page.paragraph(next.purpose, 6);
   }
-  if (shown < kCommands) suggest(again + " --open", "this report as a page, with pictures");
 }
 
 // The end of what programs wrote: all of it is in a trace.
@@ -324,16 +253,66 @@ void put_log(Page& page, const RunRecord& record) {
        ++line) {
     table.rows.push_back({{to_seconds_text(line->at)}, {to_name(line->node)}, {line->text}});
   }
-  page.section(shown == record.log_lines
-                   ? "What programs wrote"
-                   : fmt::format("What programs wrote: the last {} of {} lines", shown,
-                                 grouped(record.log_lines)));
+  page.section(shown == record.log_lines ? "Program output"
+                                         : fmt::format("Program output: the last {} of {} lines",
+                                                       shown, grouped(record.log_lines)));
   page.table(table);
+}
+
+}  // namespace
+
+Cell verdict_cell(Verdict verdict) {
+  std::string name(to_name(verdict));
+  for (char& letter : name) letter = static_cast<char>(letter - 'a' + 'A');
+  if (verdict == Verdict::pass) return {name, Paint::good};
+  return {name, verdict == Verdict::fail ? Paint::bad : Paint::warn};
+}
+
+Cell verdict_line(const RunRecord& record) {
+  Cell out = verdict_cell(record.verdict);
+  out.text +=
+      fmt::format(" {}, seed {}: {}", record.scenario, record.seed, verdict_sentence(record));
+  return out;
+}
+
+ViolationGroups by_invariant(const std::vector<Violation>& violations) {
+  ViolationGroups groups;
+  for (const Violation& each : violations) groups[{each.expected, each.invariant}].push_back(&each);
+  return groups;
+}
+
+std::string command_of(const RunRecord& record, const TextOptions& options,
+                       const std::string& sync_flag) {
+  return program_words() + " run " + record.file + sync_flag + options.flags;
+}
+
+std::vector<Suggestion> suggestions(const RunRecord& record, const TextOptions& options) {
+  const auto with_sync = [&](const std::string& sync) {
+    const std::string command = command_of(record, options, " --sync " + sync);
+    return command.find(" --no-expect") == std::string::npos ? command + " --no-expect" : command;
+  };
+  std::vector<Suggestion> out;
+  if (!options.other_sync.empty()) {
+    out.push_back({"with repair", with_sync(options.other_sync),
+                   fmt::format("Run the same events with repair. For its guarantees, see `{} list "
+                               "mechanism {}`.",
+                               program_words(), options.other_sync)});
+  } else if (record.system.empty() && record.sync != "none" && options.none_runs) {
+    out.push_back({"no repair", with_sync("none"), "Run the same events without repair."});
+  }
+  const std::string again = command_of(record, options, options.sync_flag);
+  const std::string filter = trace_filter(record);
+  const std::string subject =
+      filter.empty() ? "" : " that concerns " + filter.substr(filter.find('=') + 1);
+  out.push_back({"trace", again + " --trace" + filter, "Print every event" + subject + "."});
+  out.push_back({"in browser", again + " --open", "Open this report in a browser, with diagrams."});
+  return out;
 }
 
 std::string text_report(const RunRecord& record, const TextOptions& options) {
   Page page(options.width, options.colour);
-  put_verdict(page, record);
+  const Cell verdict = verdict_line(record);
+  page.paragraph(verdict.text, 0, 2, verdict.paint);
   put_head(page, record);
   put_timeline(page, record);
   put_reads(page, record);
@@ -341,7 +320,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   put_list(page, "Missed expectations", record.unmet, Paint::bad);
   put_list(page, "Warnings", record.warnings, Paint::warn);
   put_cost(page, record);
-  put_judged(page, record);
+  put_invariants(page, record);
   put_faults(page, record);
   put_log(page, record);
   page.section("Run");
@@ -352,7 +331,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
                  2);
   put_next(page, record, options);
   page.blank();
-  put_verdict(page, record);
+  page.paragraph(verdict.text, 0, 2, verdict.paint);
   return page.take();
 }
 

@@ -1,4 +1,4 @@
-// The table of the timeline: what happened, and what each node then held.
+// The table of the timeline: event, and what each node then held.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,6 +11,9 @@ namespace rejoin::reports {
 
 namespace {
 
+// With more nodes the table summarizes them, and names those that are down or behind.
+constexpr std::size_t kNodeColumnsMax = 6;
+
 bool serves(const NodeSnapshot& node) {
   return node.state == NodeState::alive || node.state == NodeState::syncing ||
          node.state == NodeState::evicted;
@@ -21,32 +24,17 @@ bool is_behind(const NodeSnapshot& node) {
 }
 
 std::string node_text(const NodeSnapshot& node, bool shows_keys) {
-  const std::string keys = grouped(node.keys);
-  std::string out;
   if (node.state == NodeState::unstarted) return "not started";
-  if (!shows_keys) return (serves(node) ? "up" : "down") + std::string(node.leader ? " *" : "");
-  switch (node.state) {
-    case NodeState::alive:
-      out = keys;
-      break;
-    case NodeState::syncing:
-      out = keys + ", syncing";
-      break;
-    case NodeState::evicted:
-      out = keys + ", no member";
-      break;
-    case NodeState::dead:
-      out = "dead (" + keys + " on disk)";
-      break;
-    case NodeState::offline:
-    case NodeState::unstarted:
-      out = "offline";
-      break;
-  }
-  if (serves(node) && node.missing_keys != 0) out += ", " + grouped(node.missing_keys) + " missing";
-  if (serves(node) && node.stale_keys != 0) out += ", " + grouped(node.stale_keys) + " stale";
-  if (node.leader) out += " *";
-  return out;
+  const std::string leader = node.leader ? " *" : "";
+  if (!shows_keys) return (serves(node) ? "up" : "down") + leader;
+  if (node.state == NodeState::offline) return "offline" + leader;
+  std::string out = grouped(node.keys);
+  if (node.state == NodeState::dead) return "dead (" + out + " on disk)" + leader;
+  if (node.state == NodeState::syncing) out += ", syncing";
+  if (node.state == NodeState::evicted) out += ", not a member";
+  if (node.missing_keys != 0) out += ", " + grouped(node.missing_keys) + " missing";
+  if (node.stale_keys != 0) out += ", " + grouped(node.stale_keys) + " stale";
+  return out + leader;
 }
 
 Cell node_cell(const NodeSnapshot& node, bool shows_keys) {
@@ -68,7 +56,7 @@ std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
 
 Table small_table(const RunRecord& record) {
   Table table;
-  table.columns = {{"step"}, {"time", Align::right}, {"what happened"}};
+  table.columns = {{"step"}, {"time", Align::right}, {"event"}};
   // A node may come later: columns are of every node that any row knows.
   std::map<NodeId, std::size_t> column;
   for (const Transition& step : record.transitions) {
@@ -107,13 +95,13 @@ Table large_table(const RunRecord& record) {
   Table table;
   table.columns = {{"step"},
                    {"time", Align::right},
-                   {"what happened"},
+                   {"event"},
                    {"leader"},
                    {"up", Align::right},
                    {"down", Align::right},
                    {"behind", Align::right},
-                   {"keys a node", Align::right},
-                   {"nodes that stand out"}};
+                   {"keys per node", Align::right},
+                   {"down or behind"}};
   for (const Transition& step : record.transitions) {
     std::vector<std::string> leaders;
     std::uint64_t up = 0;
@@ -159,15 +147,15 @@ std::string legend(const RunRecord& record) {
       syncing |= node.state == NodeState::syncing;
     }
   }
-  std::string out = record.shows_keys ? "Numbers are keys on each node after the step."
-                                      : "Whether each node was up after the step.";
-  if (leader && record.nodes <= kNodeColumnsMax) out += " *: the leader.";
-  if (missing) out += " missing: acknowledged keys that the node should have, and has not.";
-  if (stale) out += " stale: keys with an older value than the acknowledged one.";
-  if (syncing) out += " syncing: a repair is under way.";
+  std::string out = record.shows_keys ? "Numbers count the keys on a node after the step."
+                                      : "The table shows each node after the step.";
+  if (leader && record.nodes <= kNodeColumnsMax) out += " *: leader.";
+  if (missing) out += " missing: acknowledged keys that the node lacks.";
+  if (stale) out += " stale: keys with an outdated value.";
+  if (syncing) out += " syncing: a repair is in progress.";
   if (dead && record.system.empty()) out += " dead: down, still a member.";
-  if (offline) out += " offline: down, and no member.";
-  if (outside) out += " no member: up, but not in the cluster.";
+  if (offline) out += " offline: down, not a member.";
+  if (outside) out += " not a member: up, but outside the cluster.";
   return out;
 }
 
@@ -189,23 +177,70 @@ void put_staleness(Page& page, const RunRecord& record) {
   // The curve has averages, which flatten a short peak.
   const auto metric = record.metrics.find("stale_copies_max");
   const std::int64_t peak = metric == record.metrics.end() ? 0 : metric->second.value_or(0);
-  page.paragraph(fmt::format("Copies that were stale or missing, up to {}; one character is {}:",
+  page.paragraph(fmt::format("Stale or missing copies over time (peak: {}; {} per character):",
                              grouped(std::max(most, static_cast<std::uint64_t>(peak))),
                              to_seconds_text(MonotonicTime(curve.slot * static_cast<int>(slots)))),
                  2);
   page.verbatim(line, 2, Paint::bad);
 }
 
+Table timeline_table(const RunRecord& record) {
+  const bool is_large = std::ranges::any_of(record.transitions, [](const Transition& step) {
+    return step.nodes.size() > kNodeColumnsMax;
+  });
+  return is_large ? large_table(record) : small_table(record);
+}
+
+// The last step that fired before the failure showed, or else the last step of all.
+std::ptrdiff_t focus_of(const RunRecord& record) {
+  MonotonicTime at = MonotonicTime::max();
+  const ViolationGroups groups = by_invariant(record.violations);
+  const auto read = std::ranges::find_if(record.reads, is_wrong);
+  if (read != record.reads.end()) at = read->operation.invoked;
+  if (!groups.empty() && (read == record.reads.end() || !groups.begin()->first.first)) {
+    at = groups.begin()->second.front()->at;
+  }
+  const auto is_earlier = [at](const Transition& step) { return step.at <= at; };
+  return std::max<std::ptrdiff_t>(std::ranges::count_if(record.transitions, is_earlier) - 1, 0);
+}
+
 }  // namespace
 
 void put_timeline(Page& page, const RunRecord& record) {
   if (record.transitions.empty()) return;
-  std::size_t nodes = 0;
-  for (const Transition& step : record.transitions) nodes = std::max(nodes, step.nodes.size());
   page.section("Timeline");
-  page.table(nodes > kNodeColumnsMax ? large_table(record) : small_table(record));
+  page.table(timeline_table(record));
   page.paragraph(legend(record), 2, 2, Paint::dim);
   put_staleness(page, record);
+}
+
+std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
+                             std::size_t rows) {
+  constexpr std::size_t kCellWidthMax = 70;
+  Table all = timeline_table(record);
+  for (auto& cells : all.rows) {
+    for (Cell& cell : cells) cell.text = cut_to_width(cell.text, kCellWidthMax);
+  }
+  const std::string key = legend(record);
+  const std::ptrdiff_t count = std::ssize(all.rows);
+  const std::ptrdiff_t focus = focus_of(record);
+  // Causes precede a failure, so about three quarters of the steps shown do.
+  const auto render = [&](std::ptrdiff_t size, bool colour) {
+    const std::ptrdiff_t first =
+        std::max<std::ptrdiff_t>(std::min(focus + 1 + size / 4, count) - size, 0);
+    Page page(options.width, colour);
+    page.section(size == count ? "Timeline"
+                               : fmt::format("Timeline (steps {}-{} of {}; -v shows all)",
+                                             first + 1, first + size, count));
+    page.table({all.columns, {all.rows.begin() + first, all.rows.begin() + first + size}});
+    page.paragraph(key, 2, 2, Paint::dim);
+    return page.take();
+  };
+  for (auto size = std::min(count, static_cast<std::ptrdiff_t>(rows)); size > 0; --size) {
+    if (rows_on_screen(render(size, false), options.width) <= rows)
+      return render(size, options.colour);
+  }
+  return {};
 }
 
 }  // namespace rejoin::reports

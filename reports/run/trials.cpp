@@ -1,8 +1,8 @@
 // The text report of several seeds of one scenario.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
-#include <set>
 
 #include "model/check.hpp"
 #include "reports/metric.hpp"
@@ -74,8 +74,8 @@ void put_lines(Page& page, std::string_view title, const std::vector<const RunRe
   if (seeds.empty()) return;
   page.section(title);
   for (const auto& [line, which] : seeds) {
-    page.paragraph(fmt::format("- {} ({} of {})", line, counted(which.size(), "trial"),
-                               grouped(trials.size())),
+    page.paragraph(fmt::format("- {} (in {} of {})", line, grouped(which.size()),
+                               counted(trials.size(), "trial")),
                    2, 4, paint);
     page.paragraph("seeds " + name_ranges(which), 4, 4, Paint::dim);
   }
@@ -110,29 +110,37 @@ void put_metrics(Page& page, const std::vector<RunRecord>& trials) {
   }
   page.section("Metrics");
   page.table(table);
-  page.paragraph("trials: those in which the metric has a value.", 2, 2, Paint::dim);
-}
-
-void put_summary(Page& page, const std::vector<const RunRecord*>& trials, Verdict worst) {
-  std::uint64_t passed = 0;
-  for (const RunRecord* trial : trials) passed += trial->verdict == Verdict::pass ? 1U : 0U;
-  const Cell verdict = verdict_cell(worst);
-  page.paragraph(fmt::format("{} {}, seeds {}..{}: {} of {} as expected", verdict.text,
-                             trials.front()->scenario, trials.front()->seed, trials.back()->seed,
-                             grouped(passed), counted(trials.size(), "trial")),
-                 0, 2, verdict.paint);
+  page.paragraph("The column `trials` counts the trials in which the metric has a value.", 2, 2,
+                 Paint::dim);
 }
 
 }  // namespace
 
-std::string text_verdict(const std::vector<RunRecord>& trials, const TextOptions& options) {
+Cell verdict_line(const std::vector<RunRecord>& trials) {
   CHECK_THAT(!trials.empty());
+  if (trials.size() == 1) return verdict_line(trials.front());
+  const std::vector<const RunRecord*> ordered = in_seed_order(trials);
+  const std::int64_t passed = std::ranges::count(trials, Verdict::pass, &RunRecord::verdict);
+  Cell out = verdict_cell(worst_verdict(trials));
+  out.text += fmt::format(" {}, seeds {}..{}: {} of {} as expected", trials.front().scenario,
+                          ordered.front()->seed, ordered.back()->seed, grouped(passed),
+                          counted(trials.size(), "trial"));
+  return out;
+}
+
+std::string digest_line(const std::vector<RunRecord>& trials) {
+  return (trials.size() == 1 ? "digest " : "digest of the digests ") + to_hex(digest_of(trials));
+}
+
+std::string trial_command(const RunRecord& trial, const TextOptions& options) {
+  return command_of(trial, options, options.sync_flag) +
+         fmt::format(" --seed {} --set trials=1", trial.seed);
+}
+
+std::string text_verdict(const std::vector<RunRecord>& trials, const TextOptions& options) {
   Page page(options.width, options.colour);
-  if (trials.size() == 1) {
-    put_verdict(page, trials.front());
-  } else {
-    put_summary(page, in_seed_order(trials), worst_verdict(trials));
-  }
+  const Cell verdict = verdict_line(trials);
+  page.paragraph(verdict.text, 0, 2, verdict.paint);
   return page.take();
 }
 
@@ -140,9 +148,9 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
   CHECK_THAT(!trials.empty());
   if (trials.size() == 1) return text_report(trials.front(), options);
   const std::vector<const RunRecord*> ordered = in_seed_order(trials);
-  const Verdict worst = worst_verdict(trials);
+  const Cell verdict = verdict_line(trials);
   Page page(options.width, options.colour);
-  put_summary(page, ordered, worst);
+  page.paragraph(verdict.text, 0, 2, verdict.paint);
   if (!trials.front().about.empty()) page.paragraph(trials.front().about);
   put_verdicts(page, ordered);
   put_violations(page, ordered);
@@ -156,21 +164,19 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
     wall_ns += trial->wall_ns;
   }
   page.section("Run");
-  page.paragraph("digest of the digests " + to_hex(digest_of(trials)), 2);
+  page.paragraph(digest_line(trials), 2);
   page.paragraph(
       fmt::format("{} in {:.1f} ms", counted(events, "event"), static_cast<double>(wall_ns) / 1e6),
       2);
   for (const RunRecord* trial : ordered) {
     if (trial->verdict == Verdict::pass || trial->file.empty()) continue;
-    page.section("The first unexpected trial");
+    page.section("First trial that did not pass");
     page.paragraph(fmt::format("seed {}: {}", trial->seed, trial->verdict_says), 2, 4, Paint::bad);
-    page.verbatim(command_of(trial->file, options, options.sync_flag) +
-                      fmt::format(" --seed {} --set trials=1", trial->seed),
-                  2, Paint::strong);
+    page.verbatim(trial_command(*trial, options), 2, Paint::strong);
     break;
   }
   page.blank();
-  put_summary(page, ordered, worst);
+  page.paragraph(verdict.text, 0, 2, verdict.paint);
   return page.take();
 }
 

@@ -33,14 +33,6 @@ std::string_view ansi(Paint paint) {
   return "";
 }
 
-// Invariant 2. Line breaks of a text are spaces to us, who wrap it anew.
-std::string clean(std::string_view text) {
-  std::string out(text);
-  std::replace_if(
-      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\t'; }, ' ');
-  return escape_line(out);
-}
-
 struct CodeRange {
   std::uint32_t first;
   std::uint32_t last;
@@ -97,6 +89,13 @@ std::vector<std::size_t> column_widths(const Table& table, std::size_t width) {
 
 }  // namespace
 
+std::string as_one_line(std::string_view text) {
+  std::string out(text);
+  std::replace_if(
+      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\t'; }, ' ');
+  return escape_line(out);
+}
+
 std::size_t display_width(std::string_view text) {
   std::size_t columns = 0;
   for (std::size_t i = 0; i < text.size();) {
@@ -145,7 +144,7 @@ void Page::blank() {
 
 void Page::section(std::string_view title) {
   blank();
-  put(clean(title), Paint::strong);
+  put(as_one_line(title), Paint::strong);
   out_ += '\n';
 }
 
@@ -153,7 +152,7 @@ void Page::paragraph(std::string_view text, std::size_t indent, std::size_t hang
   // The hanging lines decide the width of all of them; one line more or less is no matter.
   const std::size_t room = width_ - std::min(width_ - 1, std::max(indent, hanging));
   std::size_t margin = indent;
-  for (const std::string& line : wrap(clean(text), room)) {
+  for (const std::string& line : wrap(as_one_line(text), room)) {
     out_.append(margin, ' ');
     put(line, paint);
     out_ += '\n';
@@ -163,7 +162,7 @@ void Page::paragraph(std::string_view text, std::size_t indent, std::size_t hang
 
 void Page::verbatim(std::string_view text, std::size_t indent, Paint paint) {
   out_.append(indent, ' ');
-  put(clean(text), paint);
+  put(as_one_line(text), paint);
   out_ += '\n';
 }
 
@@ -198,13 +197,13 @@ void Page::table(const Table& raw) {
   bool titled = false;
   std::vector<Cell> titles;
   for (Table::Column& column : table.columns) {
-    column.title = clean(column.title);
+    column.title = as_one_line(column.title);
     titled |= !column.title.empty();
     titles.push_back({column.title, Paint::dim});
   }
   for (auto& cells : table.rows) {
     CHECK_THAT(cells.size() == table.columns.size());
-    for (Cell& cell : cells) cell.text = clean(cell.text);
+    for (Cell& cell : cells) cell.text = as_one_line(cell.text);
   }
   const std::vector<std::size_t> widths = column_widths(table, width_);
   if (titled) row(titles, table, widths);

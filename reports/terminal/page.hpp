@@ -60,6 +60,8 @@ class Page {
   std::string out_;
 };
 
+// Line breaks and tabs become spaces, and other control characters are escaped.
+[[nodiscard]] std::string as_one_line(std::string_view text);
 // Columns that the text takes on a terminal (UTF-8; wide characters take two).
 [[nodiscard]] std::size_t display_width(std::string_view text);
 // Lines of at most `width` columns, broken at spaces; never empty.

@@ -280,7 +280,7 @@ TEST_CASE("a diagram shows what led to the violation, and keeps the grammar what
     }
   }
   record.violations.front().key.clear();
-  CHECK(reports::mermaid_diagram(record, hand_events(), 2).find("earlier messages are left out") !=
+  CHECK(reports::mermaid_diagram(record, hand_events(), 2).find("earlier messages are omitted") !=
         std::string::npos);
 }
 

@@ -4,7 +4,7 @@
 #include "reports/metric.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/tables.hpp"
-#include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 #include "reports/terminal/spark.hpp"
 #include "tests/reports/hand_record.hpp"
 #include "tests/support/golden.hpp"
@@ -70,7 +70,89 @@ RunRecord of_many_nodes(std::uint32_t nodes) {
   return record;
 }
 
+// Too much of everything.
+RunRecord extreme(std::uint32_t nodes) {
+  RunRecord record = of_many_nodes(nodes);
+  std::string words;
+  for (int i = 0; i < 300; ++i) words += "many words ";
+  record.verdict = Verdict::fail;
+  record.verdict_says = words;
+  record.reads.front().why = words;
+  record.violations.front().expected = false;
+  for (int i = 0; i < 200; ++i) {
+    const std::string number = std::to_string(i);
+    Transition step = record.transitions.back();
+    step.label = "step-" + number;
+    step.at += std::chrono::seconds(1);
+    step.what = i % 2 == 0 ? words : std::string(500, 'x');
+    record.transitions.push_back(std::move(step));
+    Violation violation = record.violations.front();
+    violation.invariant = i == 0 ? "programs-behave" : "rule-" + number;
+    violation.says = std::string(5'000, 'x') + words;
+    violation.evidence.assign(50, words);
+    record.violations.push_back(std::move(violation));
+    record.unmet.push_back(words + number);
+    record.warnings.push_back(words + number);
+    record.judged["idle-" + number] = 0;
+  }
+  record.warnings.emplace_back("a replay of this run may differ: it read a real clock");
+  record.faults.push_back({.label = "rain", .fault = "loss", .unit = "link", .of = "link"});
+  return record;
+}
+
 }  // namespace
+
+TEST_CASE("summary: T0-T5 has its verdict, cause, timeline and next commands") {
+  TextOptions options;
+  options.other_sync = "rejoin-sync";
+  test::check_golden("t0-t5-summary.txt", text_summary({test::t0_t5()}, options, kScreenRows));
+}
+
+TEST_CASE("summary: extreme runs and trials fit on a screen, and keep their warnings") {
+  for (const std::uint32_t nodes : {3U, 6U, 50U}) {
+    for (const std::size_t trials : {1U, 3U}) {
+      const std::string text = text_summary(std::vector(trials, extreme(nodes)), {}, kScreenRows);
+      CAPTURE(text);
+      CHECK(rows_on_screen(text, 100) <= kScreenRows);
+      CHECK(text.starts_with("FAIL t0-t5, seed"));
+      for (const char* part : {"a replay of this run may differ", "nothing to check: idle-0",
+                               "no effect: loss", "more failures", "\n  digest ", " -v\n"}) {
+        CHECK_MESSAGE(has(text, part), part);
+      }
+    }
+  }
+}
+
+TEST_CASE("summary: a long timeline is cut around the failure, and says so") {
+  RunRecord record = test::t0_t5();
+  record.transitions.insert(record.transitions.begin(), 100, Transition(record.transitions[0]));
+  Transition later = record.transitions.back();
+  later.at += std::chrono::seconds(1);
+  later.label = "later";
+  record.transitions.insert(record.transitions.end(), 94, later);
+  const std::string text = text_summary({record}, {}, kScreenRows);
+  CAPTURE(text);
+  CHECK(lines_of(text).size() == kScreenRows);
+  for (const char* part : {" of 200; -v shows all)", "\n  T1 ", "\n  T5 "}) CHECK(has(text, part));
+}
+
+TEST_CASE("summary: several files get a line each, and the first failure its cause") {
+  for (const std::size_t count : {2U, 10U, 11U, 25U, 80U}) {
+    FileSummaries files(count, kScreenRows - 2);
+    std::string text = files.add({test::t0_t5()}, {});
+    for (std::size_t i = 1; i < count; ++i) text += files.add({extreme(3)}, {});
+    CAPTURE(text);
+    CHECK(lines_of(text).size() <= (count < kScreenRows ? kScreenRows - 2 : count + 6));
+    CHECK(text.starts_with("PASS t0-t5, seed 1 (with warnings): reproduced the stale read"));
+    CHECK(has(text, "\n  no-stale-read: node-3 answered"));
+    CHECK(has(text, "\n  digest ") == (count <= 10));
+  }
+}
+
+TEST_CASE("a cut never splits a character") {
+  CHECK(cut_to_width("\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9", 5) == "\u00e9\u00e9...");
+  CHECK(cut_to_width("short", 5) == "short");
+}
 
 TEST_CASE("the report of T0-T5 tells what was lost, where and why") {
   TextOptions options;
@@ -129,8 +211,8 @@ TEST_CASE("a node outside the cluster is not said to have been in it") {
   record.transitions.front().nodes[2] = test::in_state(3, NodeState::offline, 0);
   record.transitions.resize(1);
   const std::string text = unwrapped(text_report(record, {}));
-  CHECK(has(text, "0, no member  offline"));
-  CHECK(has(text, "offline: down, and no member. no member: up, but not in the cluster."));
+  CHECK(has(text, "0, not a member  offline"));
+  CHECK(has(text, "offline: down, not a member. not a member: up, but outside the cluster."));
   CHECK_FALSE(has(text, "removed from the cluster"));
   CHECK_FALSE(has(text, "evicted"));
 }
@@ -211,7 +293,7 @@ TEST_CASE("an outdated value is told with the write that it came from") {
   const std::string text = unwrapped(text_report(record, {}));
   CHECK(has(text, "node-3, read directly, answered \"client-1/7\" for key-7."));
   CHECK(has(text, "It should have answered \"client-1/125\", written through node-2 at 46.025s."));
-  CHECK(has(text, "It answered with what client-1 wrote at 1.235s (T0)"));
+  CHECK(has(text, "It returned the value that client-1 wrote at 1.235s (T0)"));
 }
 
 TEST_CASE("faults are told by what they touched and did, summed up by fault") {
@@ -232,7 +314,7 @@ TEST_CASE("faults are told by what they touched and did, summed up by fault") {
   const std::string text = text_report(record, {});
   CHECK(has(text, "  loss     2 of 3  32 links  496 messages lost\n"));
   CHECK(has(text, "  crash         1  1 host\n"));
-  CHECK(has(text, "1 of 3: of 3 steps, 1 had an effect."));
+  CHECK(has(text, "\"1 of 3\" means that 1 of 3 steps had an effect."));
   CHECK(counted_of(1, "message lost") == "1 message lost");
   CHECK(counted_of(2, "crash") == "2 crashes");
   CHECK(counted_of(1'000, "sync that lied") == "1,000 syncs that lied");
@@ -247,7 +329,7 @@ TEST_CASE("many wrong reads are told in part and counted in full") {
   }
   const std::string text = unwrapped(text_report(record, {}));
   CHECK(has(text, "Wrong reads: 26 of 26"));
-  CHECK(has(text, "21 more like it in T5: node-3 answered not-found for key-130..key-150"));
+  CHECK(has(text, "21 more in T5: node-3 answered not-found for key-130..key-150"));
 }
 
 TEST_CASE("more nodes than fit get a summary, and those that stand out are named") {

@@ -1,0 +1,182 @@
+// The default report of `rejoin run`: the verdict, its cause and the next command, on one screen.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <range/v3/view/take.hpp>
+#include <set>
+
+#include "reports/run/aggregate.hpp"
+#include "reports/run/run_page.hpp"
+#include "reports/run/sections.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+constexpr std::size_t kCausesInSummary = 3;
+constexpr std::size_t kWarningsInSummary = 5;
+constexpr std::size_t kLastWordsInSummary = 3;
+constexpr std::size_t kRowsForTimeline = 10;  // kept free for it, if the rest can be shortened
+constexpr std::size_t kRowsForFailure = 6;    // of one file among several
+
+// The first trial that did not pass, or else the first one.
+const RunRecord& featured_trial(const std::vector<RunRecord>& trials) {
+  const auto ordered = in_seed_order(trials);
+  const auto failed = std::ranges::find_if(
+      ordered, [](const RunRecord* trial) { return trial->verdict != Verdict::pass; });
+  return failed == ordered.end() ? *ordered.front() : **failed;
+}
+
+void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Screen::Style& style) {
+  const RunRecord& record = featured_trial(trials);
+  if (trials.size() > 1 && (record.verdict != Verdict::pass || !record.violations.empty())) {
+    screen.add(fmt::format("Seed {}: {}", record.seed, verdict_sentence(record)), style);
+  }
+  const ViolationGroups groups = by_invariant(record.violations);
+  const bool unexpected = !groups.empty() && !groups.begin()->first.first;
+  const auto read = std::ranges::find_if(record.reads, is_wrong);
+  const auto is_of_read = [&](const Violation& violation) {
+    const auto id = violation.fields.find("read");
+    return read != record.reads.end() && id != violation.fields.end() &&
+           id->second == to_name(read->operation.id) && violation.invariant != "linearizable";
+  };
+  const bool read_is_cause = std::ranges::any_of(
+      record.violations, [&](const Violation& each) { return !each.expected && is_of_read(each); });
+  if (read != record.reads.end() && (read_is_cause || !unexpected)) {
+    const std::string prefix =
+        groups.empty() ? "This stale read violates no checked invariant. " : "";
+    screen.add(prefix + read_sentence(*read), style);
+    if (!read->why.empty()) screen.add("Why: " + read->why + ".", style);
+  }
+  std::size_t causes = 0;
+  for (const auto& [group, violations] : groups) {
+    const Violation& first = *violations.front();
+    if (group.first == unexpected || is_of_read(first) || ++causes > kCausesInSummary) continue;
+    screen.add(cause_sentence(violations), style);
+    if (first.invariant != "programs-behave") continue;
+    const std::size_t count = first.evidence.size();
+    for (std::size_t i = count - std::min(count, kLastWordsInSummary); i < count; ++i) {
+      screen.add(first.evidence[i], {.paint = Paint::dim, .indent = 2, .least = 0, .most = 1});
+    }
+  }
+  for (const std::string& missed : record.unmet | ranges::views::take(2)) {
+    if (missed != record.verdict_says) screen.add("Missed expectation: " + missed, style);
+  }
+  if (causes > kCausesInSummary || record.unmet.size() > 2) {
+    screen.add("The full report lists more failures.", style);
+  }
+}
+
+// Everything that limits the meaning of a PASS.
+std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
+  std::map<std::string, std::uint64_t> checks;
+  std::map<std::string, std::uint64_t> effective;          // steps, by fault
+  std::vector<std::pair<std::string, std::size_t>> kinds;  // a warning, and how many end like it
+  std::map<std::string, std::size_t> by_ending;
+  std::set<std::string> seen;
+  for (const RunRecord& trial : trials) {
+    for (const auto& [name, count] : trial.judged) checks[name] += count;
+    for (const FaultTotal& total : fault_totals(trial)) {
+      effective[total.fault] += total.effective;
+    }
+    for (const std::string& warning : trial.warnings) {
+      if (!seen.insert(warning).second) continue;
+      constexpr std::size_t kEnding = 24;  // the label and the fault come first, and differ
+      const auto ending = warning.substr(warning.size() - std::min(warning.size(), kEnding));
+      const auto [kind, is_new] = by_ending.try_emplace(ending, kinds.size());
+      if (is_new) kinds.emplace_back(warning, 0);
+      ++kinds[kind->second].second;
+    }
+  }
+  // Nondeterminism puts everything else in doubt.
+  std::ranges::stable_partition(
+      kinds, [](const auto& kind) { return kind.first.find("replay") != std::string::npos; });
+  std::vector<std::string> out;
+  for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
+    out.push_back(count == 1 ? "Warning: " + warning
+                             : fmt::format("Warning (1 of {} similar): {}", count, warning));
+  }
+  if (kinds.size() > kWarningsInSummary) out.emplace_back("The full report lists more warnings.");
+  const auto add_zeros = [&out](std::string_view title, const auto& counts) {
+    std::vector<std::string> names;
+    for (const auto& [name, count] : counts) {
+      if (count == 0) names.push_back(name);
+    }
+    if (!names.empty()) out.push_back(fmt::format("{}: {}", title, fmt::join(names, ", ")));
+  };
+  add_zeros("Invariants that had nothing to check", checks);
+  add_zeros("Faults that had no effect", effective);
+  return out;
+}
+
+}  // namespace
+
+std::string cause_sentence(const std::vector<const Violation*>& violations) {
+  const Violation& first = *violations.front();
+  if (first.says.starts_with("Not linearizable")) return first.says + ".";
+  const std::string others =
+      violations.size() == 1 ? "" : " (first of " + grouped(violations.size()) + ")";
+  return first.invariant + others + ": " + first.says;
+}
+
+std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions& options,
+                         std::size_t rows) {
+  const RunRecord& record = featured_trial(trials);
+  const bool is_single = trials.size() == 1;
+  Screen head(options.width, options.colour);
+  const Cell verdict = verdict_line(trials);
+  head.add(verdict.text, {.paint = verdict.paint, .least = 2, .most = 5});
+  add_causes(head, trials, {.most = 4});
+  for (const std::string& caveat : caveats_of(trials)) head.add(caveat, {.paint = Paint::warn});
+
+  Screen tail(options.width, options.colour);
+  tail.blank();
+  tail.add(digest_line(trials), {.indent = 2});
+  if (!record.file.empty()) {
+    tail.blank();
+    tail.add("Next", {.paint = Paint::strong});
+    const bool one_trial = !is_single && record.verdict != Verdict::pass;
+    const std::string again =
+        one_trial ? trial_command(record, options) : command_of(record, options, options.sync_flag);
+    tail.command("full report", again + " -v");
+    if (is_single) {
+      const Suggestion next = suggestions(record, options).front();
+      tail.command(next.label, next.command);
+    }
+  }
+  const auto without = [](std::size_t all, std::size_t part) { return all - std::min(all, part); };
+  rows = without(rows, tail.rows());
+  const bool has_timeline = is_single && !record.transitions.empty();
+  head.fit(without(rows, has_timeline ? kRowsForTimeline : 0));
+  const std::string timeline =
+      has_timeline ? timeline_excerpt(record, options, without(rows, head.rows() + 1)) : "";
+  return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail.text();
+}
+
+FileSummaries::FileSummaries(std::size_t files, std::size_t rows)
+    : with_digests_(2 * files + 2 * kRowsForFailure <= rows),
+      spare_(std::max(rows - std::min(rows, with_digests_ ? 2 * files : files),
+                      files < rows ? 0 : kRowsForFailure)) {}
+
+std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextOptions& options) {
+  Cell verdict = verdict_line(trials);
+  const std::vector<std::string> caveats = caveats_of(trials);
+  // There may be no room for the warnings themselves.
+  if (!caveats.empty()) verdict.text.insert(verdict.text.find(": "), " (with warnings)");
+  Screen screen(options.width, options.colour);
+  screen.add(verdict.text, {.paint = verdict.paint});
+  const bool passed = worst_verdict(trials) == Verdict::pass;
+  if (!passed) add_causes(screen, trials, {.indent = 2, .least = 0});
+  for (const std::string& caveat : caveats) {
+    screen.add(caveat, {.paint = Paint::warn, .indent = 2, .least = 0});
+  }
+  // A file that passed leaves room for the failures that may follow.
+  const std::size_t reserved = passed ? std::min(spare_, 2 * kRowsForFailure) : 0;
+  screen.fit(1 + std::min(spare_ - reserved, kRowsForFailure));
+  spare_ -= screen.rows() - 1;
+  if (with_digests_) screen.add(digest_line(trials), {.indent = 2});
+  return screen.text();
+}
+
+}  // namespace rejoin::reports
