@@ -1,6 +1,7 @@
 // `rejoin check`: judges histories that were made elsewhere.
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <range/v3/view/take.hpp>
 #include <set>
 #include <utility>
 
@@ -44,25 +45,22 @@ std::string outcomes_of(const HistoryVerdict& found) {
     out += out.empty() ? "" : ", ";
     out += name + (broke == 1    ? " broke"
                    : broke > 1   ? " broke " + std::to_string(broke) + " times"
-                   : judged == 0 ? " had nothing to judge"
+                   : judged == 0 ? " had nothing to check"
                                  : " holds");
   }
   return out;
 }
 
-void put_past_verdict(reports::Page& page, const CheckedFile& checked) {
-  const reports::Cell verdict = reports::verdict_cell(checked.verdict());
-  page.paragraph(verdict.text + " " + checked.file + ": " + outcomes_of(checked.found), 0, 2,
-                 verdict.paint);
+reports::Cell past_verdict(const CheckedFile& checked) {
+  reports::Cell out = reports::verdict_cell(checked.verdict());
+  out.text += " " + checked.file + ": " + outcomes_of(checked.found);
+  return out;
 }
 
 void put_past_violations(reports::Page& page, const CheckedFile& checked) {
   constexpr std::size_t kShown = 3;
-  std::map<std::string, std::vector<const Violation*>> by_invariant;
-  for (const Violation& each : checked.found.violations)
-    by_invariant[each.invariant].push_back(&each);
-  for (const auto& [invariant, violations] : by_invariant) {
-    page.section(invariant + ": " + reports::counted(violations.size(), "time"));
+  for (const auto& [group, violations] : reports::by_invariant(checked.found.violations)) {
+    page.section(group.second + ": " + reports::counted(violations.size(), "time"));
     for (std::size_t i = 0; i < std::min(kShown, violations.size()); ++i) {
       page.paragraph(violations[i]->says, 2, 2);
       for (const std::string& line : violations[i]->evidence) page.paragraph("- " + line, 4, 6);
@@ -70,7 +68,7 @@ void put_past_violations(reports::Page& page, const CheckedFile& checked) {
     std::vector<std::string> keys;
     for (std::size_t i = kShown; i < violations.size(); ++i) keys.push_back(violations[i]->key);
     if (!keys.empty()) {
-      page.paragraph(std::to_string(keys.size()) + " more like it: " + name_ranges(keys), 2, 4);
+      page.paragraph(std::to_string(keys.size()) + " more: " + name_ranges(keys), 2, 4);
     }
   }
 }
@@ -82,30 +80,66 @@ std::vector<std::string> notes_of(const CheckedFile& checked) {
       std::any_of(checked.found.violations.begin(), checked.found.violations.end(),
                   [](const Violation& each) { return each.invariant != "linearizable"; });
   if (!names_clients) return out;
-  out.push_back("client-1/17 is what " + std::string(checked.history.who) + " 1 began on " +
-                std::string(checked.history.place) + " 17");
+  out.push_back("client-1/17 means the operation that " + std::string(checked.history.who) +
+                " 1 began on " + std::string(checked.history.place) + " 17");
   for (const auto& [client, name] : checked.history.names) {
     out.push_back("client-" + std::to_string(client) + " is `" + name + "`");
   }
   if (!checked.history.has_times) {
-    out.emplace_back("the history has no times: each event counts as a second");
+    out.emplace_back("the history has no times, so each event counts as one second");
   }
   return out;
 }
 
+std::string size_of_history(const CheckedFile& checked) {
+  return reports::counted(checked.history.operations.size(), "operation") + " on " +
+         reports::counted(checked.keys(), "key");
+}
+
+// The default report: a line for each file, and the causes of the first failures.
+std::string past_summary(const std::vector<CheckedFile>& all) {
+  constexpr std::size_t kShown = 3;  // files with causes, and causes of each
+  constexpr std::size_t kEvidenceShown = 6;
+  reports::Screen screen(report_width(), wants_colour());
+  const std::size_t least = all.size() == 1 ? 1 : 0;
+  std::size_t failed = 0;
+  for (const CheckedFile& checked : all) {
+    reports::Cell verdict = past_verdict(checked);
+    // There may be no room for the notes themselves.
+    if (least == 0 && !checked.found.notes.empty()) verdict.text += " (with notes)";
+    screen.add(verdict.text, {.paint = verdict.paint});
+    if (least != 0) screen.add(size_of_history(checked), {.paint = Paint::dim, .indent = 2});
+    const auto groups = reports::by_invariant(checked.found.violations);
+    if (!groups.empty() && ++failed > kShown) continue;
+    for (const auto& [group, violations] : groups | ranges::views::take(kShown)) {
+      screen.add(reports::cause_sentence(violations), {.indent = 2, .least = least, .most = 4});
+      const std::vector<std::string>& evidence = violations.front()->evidence;
+      if (least == 0 || evidence.size() > kEvidenceShown || groups.size() > 1) continue;
+      for (const std::string& line : evidence) screen.add("- " + line, {.indent = 4});
+    }
+    const std::vector<std::string> notes = notes_of(checked);
+    for (const std::string& note : notes | ranges::views::take(least == 0 ? 2 : 8)) {
+      screen.add("Note: " + note, {.paint = Paint::warn, .indent = 2, .least = least});
+    }
+  }
+  if (failed != 0) screen.add("Add -v for the full report.", {});
+  // With more files than rows, the first causes still get some room.
+  screen.fit(all.size() < reports::kScreenRows ? reports::kScreenRows : all.size() + 8);
+  return screen.text();
+}
+
 std::string past_text(const CheckedFile& checked) {
   reports::Page page(report_width(), wants_colour());
-  put_past_verdict(page, checked);
-  page.paragraph(reports::counted(checked.history.operations.size(), "operation") + " on " +
-                     reports::counted(checked.keys(), "key"),
-                 0, 0, Paint::dim);
+  const reports::Cell verdict = past_verdict(checked);
+  page.paragraph(verdict.text, 0, 2, verdict.paint);
+  page.paragraph(size_of_history(checked), 0, 0, Paint::dim);
   put_past_violations(page, checked);
   const std::vector<std::string> notes = notes_of(checked);
   if (!notes.empty()) page.section("Notes");
   for (const std::string& note : notes) page.paragraph("- " + note, 2, 4);
   if (!checked.found.violations.empty()) {
     page.blank();
-    put_past_verdict(page, checked);
+    page.paragraph(verdict.text, 0, 2, verdict.paint);
   }
   return page.take();
 }
@@ -145,10 +179,11 @@ tl::expected<std::vector<std::string>, std::string> chosen_of(const CheckCommand
     });
     if (at == known.end()) {
       const bool exists = sim::Invariants::find(name) != nullptr;
-      return tl::unexpected(error_text(
-          exists ? "--check: `" + name + "` needs more than a history: what nodes did and stored"
-                 : "--check: there is no invariant `" + name + "`",
-          hint_of(exists ? "" : name, known, "invariants that judge histories")));
+      return tl::unexpected(
+          error_text(exists ? "--check: `" + name +
+                                  "` needs more than a history: it checks the state of the nodes"
+                            : "--check: there is no invariant `" + name + "`",
+                     hint_of(exists ? "" : name, known, "invariants that check histories")));
     }
     if (std::find(out.begin(), out.end(), *at) == out.end()) out.push_back(*at);
   }
@@ -190,13 +225,15 @@ ExitStatus execute(const CheckCommand& command) {
     if (checked.verdict() != Verdict::pass) status = ExitStatus::not_as_expected;
     if (command.format == Format::json) {
       json.push_back(past_json(checked));
-    } else {
+    } else if (command.verbose) {
       print((&checked == &all.front() ? "" : "\n") + past_text(checked));
     }
   }
   if (command.format == Format::json) {
     const auto& out = all.size() == 1 ? json.front() : json;
     print(out.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n");
+  } else if (!command.verbose) {
+    print(past_summary(all));
   }
   return status;
 }

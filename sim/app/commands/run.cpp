@@ -1,11 +1,12 @@
 // `rejoin run`: replays scenario files and reports what was seen.
 #include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
 #include "reports/run/report.hpp"
-#include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -143,7 +144,7 @@ std::optional<std::string> crash_of(const Job& job, const RunCommand& command) {
     if (!answer || !answer->death) continue;
     return "FAIL " + job.scenario.name() + ", seed " + std::to_string(seed) + ": " +
            sim::trial_of(seed, *answer).broke.front() + "\n\n  " + command_of(command, job, seed) +
-           " --trace\n      every event until then\n";
+           " --trace\n      Print every event up to the crash.\n";
   }
   return std::nullopt;
 }
@@ -179,15 +180,36 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
   return out;
 }
 
-void report_text(const RunCommand& command, const Job& job, const Outcome& outcome) {
+// The rows of one screen that the notes and the other messages of this command leave free.
+std::size_t rows_for_summary(const RunCommand& command, const std::vector<Job>& jobs) {
+  std::set<std::string> notes;
+  for (const Job& job : jobs)
+    notes.insert(job.scenario.notes().begin(), job.scenario.notes().end());
+  std::size_t taken = (command.verify ? 1U : 0U) + (command.outputs.empty() ? 0U : 2U);
+  if (jobs.size() > 1) taken += 2;
+  if (command.bisect) taken += 1 + jobs.size();
+  for (const std::string& note : notes) {
+    taken += reports::rows_on_screen("note: " + note, reports::TextOptions().width);
+  }
+  return reports::kScreenRows - std::min(reports::kScreenRows, taken);
+}
+
+void print_verified(bool has_trials) {
+  print("Verified: a second process did the same, event for event" +
+        std::string(has_trials ? ", in every trial" : "") + ".\n");
+}
+
+// `files`: null unless this is the summary of one file among several.
+void report_text(const RunCommand& command, const Job& job, const Outcome& outcome,
+                 std::size_t rows, reports::FileSummaries* files) {
   const Schedule schedule = job.schedule(job.first_seed);
   const reports::TextOptions options = text_options(command, outcome.trials, schedule);
+  if (files != nullptr) return print(files->add(outcome.trials, options));
   // Below a trace nobody looks for the report: the run without --trace has it.
-  print(command.trace ? reports::text_verdict(outcome.trials, options)
-                      : reports::text_report(outcome.trials, options));
-  if (!command.verify || outcome.stopped) return;
-  print("Verified: a second process did the same, event for event" +
-        std::string(job.trials == 1 ? "" : ", in every trial") + ".\n");
+  print(command.trace     ? reports::text_verdict(outcome.trials, options)
+        : command.verbose ? reports::text_report(outcome.trials, options)
+                          : reports::text_summary(outcome.trials, options, rows));
+  if (command.verify && !outcome.stopped) print_verified(job.trials > 1);
 }
 
 // For files: without colours.
@@ -272,6 +294,9 @@ ExitStatus execute(const RunCommand& command) {
   ExitStatus status = ExitStatus::as_expected;
   std::vector<Finished> all;
   std::size_t passed = 0;
+  const std::size_t rows = rows_for_summary(command, *jobs);
+  const bool is_list = jobs->size() > 1 && !command.verbose && !command.trace;
+  reports::FileSummaries files(jobs->size(), rows);
   for (const Job& job : *jobs) {
     const auto index = static_cast<std::size_t>(&job - &jobs->front());
     Outcome outcome = run_job(command, job, index, command.trace ? &printer : nullptr, *outputs);
@@ -292,8 +317,8 @@ ExitStatus execute(const RunCommand& command) {
     }
     if (outcome.stopped) status = std::max(status, *outcome.stopped);
     if (text) {
-      if (&job != &jobs->front() || command.trace) print("\n");
-      report_text(command, job, outcome);
+      if ((index != 0 && !is_list) || command.trace) print("\n");
+      report_text(command, job, outcome, rows, is_list ? &files : nullptr);
     }
     // Nothing of a run is kept that nobody will ask for.
     if (!json && command.outputs.empty()) continue;
@@ -311,7 +336,9 @@ ExitStatus execute(const RunCommand& command) {
     print(json_of(all));
   } else if (text && jobs->size() > 1) {
     print("\n" + reports::counted(jobs->size(), "file") + ": " + std::to_string(passed) +
-          " as expected, " + std::to_string(jobs->size() - passed) + " not\n");
+          " as expected, " + std::to_string(jobs->size() - passed) + " not" +
+          (is_list ? ". Add -v for the full reports.\n" : "\n"));
+    if (is_list && command.verify && status <= ExitStatus::not_as_expected) print_verified(false);
   }
   if (const auto failure = outputs->write(all)) {
     print_error(*failure);
