@@ -1,6 +1,7 @@
 // What `rejoin check` says of histories from elsewhere, and of files that are none.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -76,6 +77,63 @@ TEST_CASE("violations in a history have the codes that they have in a run") {
   CHECK(first(done(1, "read", "1"), {"--check", "no-stale-read"})["code"] == "old-version");
 }
 
+TEST_CASE("a linearizability failure names the operations that conflict") {
+  const test::Scratch scratch;
+  const auto says = [&](const std::string& text) {
+    const Json violation = judged(scratch, text, {})["violations"][0];
+    const std::string key = violation["key"];
+    std::string out = violation["says"];
+    for (auto at = out.find(key); at != std::string::npos; at = out.find(key)) {
+      out.replace(at, key.size(), "K");
+    }
+    REQUIRE(out.starts_with("Not linearizable: "));
+    return out.substr(out.find(": ") + 2);
+  };
+  const std::string one = done(0, "write", "1");
+  const std::string two = one + done(0, "write", "2");
+  CHECK(says(two + done(1, "read", "1")) ==
+        "process 1 read `1` from K at line 6, after the write of `2` was acknowledged at line 4");
+  CHECK(
+      says(one + event(0, "invoke", "write", "2") + done(1, "read", "2") + done(2, "read", "1")) ==
+      "process 2 read `1` from K at line 7, after process 1 had already read the newer result `2` "
+      "at line 5");
+  CHECK(says(one + done(1, "read", "7")) ==
+        "process 1 read `7` from K at line 4, but no other operation wrote `7`");
+  CHECK(says(done(1, "read", "1") + one) ==
+        "process 1 read `1` from K at line 2, before the first write of `1` began at line 3");
+  CHECK(says(two + done(1, "cas", "[1 3]")) ==
+        "process 1 changed K from `1` to `3` at line 6, after the write of `2` was acknowledged at "
+        "line 4");
+  // The write of 2 is no reason: 1 was written again after it.
+  CHECK(says(two + one + done(0, "write", "3") + done(1, "read", "1"))
+            .ends_with("the write of `3` was acknowledged at line 8"));
+  CHECK(says(one + event(1, "invoke", "cas", "[1 2]") + done(2, "cas", "[1 3]") +
+             event(1, "ok", "cas", "[1 2]")) ==
+        "these operations have no valid order: process 0 wrote `1` to K at line 2, process 1 "
+        "changed K from `1` to `2` at line 6 and process 2 changed K from `1` to `3` at line 5");
+}
+
+TEST_CASE("check prints at most 35 lines, however many violations and files there are") {
+  const test::Scratch scratch;
+  std::string text;
+  for (int key = 0; key < 50; ++key) {
+    const std::string name = "[k" + std::to_string(key);
+    text += done(0, "write", name + " 1]") + done(0, "write", name + " 2]") +
+            event(0, "invoke", "read", name + " nil]") + event(0, "ok", "read", name + " 1]");
+  }
+  for (const std::size_t files : {1U, 20U}) {
+    std::vector<std::string> words(files, scratch.write("history", text));
+    words.insert(words.begin(), "check");
+    words.insert(words.end(), {"--check", "linearizable", "--check", "no-stale-read", "--check",
+                               "read-your-writes"});
+    const test::Finished found = test::rejoin(words);
+    CAPTURE(found.out);
+    CHECK(found.status == 1);
+    CHECK(std::ranges::count(found.out + found.err, '\n') <= 35);
+    CHECK(has(found.out, "\n  Not linearizable: process 0 read `1` from k0"));
+  }
+}
+
 TEST_CASE("nil is nothing, the first value can be said, and so can that nil means nothing") {
   const std::string late = done(0, "write", "1") + done(1, "read", "nil");
   CHECK(verdict(done(1, "read", "nil") + done(0, "write", "1") + done(1, "read", "1")) == "pass");
@@ -101,15 +159,17 @@ TEST_CASE("each key of jepsen.independent is judged by itself, and evidence name
       "{:process 1, :type :ok, :f :read, :value [b nil], :time 4000000, :index 4}\n"
       "{:process 1, :type :invoke, :f :read, :value [a nil], :time 5000000, :index 5}\n"
       "{:process 1, :type :ok, :f :read, :value [a nil], :time 6000000, :index 6}\n");
-  const test::Finished found = test::rejoin({"check", file});
+  const test::Finished found = test::rejoin({"check", file, "-v"});
   CHECK(found.status == 1);
   CHECK_MESSAGE(has(found.out, "FAIL " + file + ": linearizable broke\n"), found.out);
-  CHECK_MESSAGE(has(found.out, "the history of a is not linearizable"), found.out);
+  CHECK_MESSAGE(
+      has(found.out, "Not linearizable: process 1 read nothing from a at 0.006s (line 7)"),
+      found.out);
   CHECK_MESSAGE(has(found.out, "- lines 1 to 3, 0.001s to 0.002s, process 0: writes `1`\n"),
                 found.out);
   CHECK_MESSAGE(has(found.out, "- lines 6 to 7, 0.005s to 0.006s, process 1: reads nothing\n"),
                 found.out);
-  CHECK_FALSE(has(found.out, "the history of b"));
+  CHECK_FALSE(has(found.out, " from b "));
 }
 
 TEST_CASE("Jepsen's files are read as they are: in a vector, tagged, commented, from Windows") {
@@ -208,32 +268,32 @@ TEST_CASE("a file that is no history is refused with its place, and judged not a
   const std::string invoke = event(0, "invoke", "read", "nil");
   const std::string json = R"({"client":1,"op":"write","input":1,"call":0,"return":5})";
   const std::vector<std::pair<std::string, std::string>> files = {
-      {"", ":1:1: error: there is no operation in this file"},
-      {invoke + "{:type :ok, :f :re", ":2:1: error: the file ends before what begins here does"},
-      {"[" + invoke, ":1:1: error: the file ends before what begins here does"},
+      {"", ":1:1: error: this file contains no operations"},
+      {invoke + "{:type :ok, :f :re", ":2:1: error: the file ends before this form is closed"},
+      {"[" + invoke, ":1:1: error: the file ends before this form is closed"},
       {invoke + invoke,
-       ":2:1: error: process 0 begins an operation, and the one that it began on "
-       "line 1 has not ended"},
-      {event(0, "ok", "read", "1"), ":1:1: error: process 0 has begun nothing that could end here"},
-      {event(0, "invok", "read", "1"), ":1:8: error: there is no :type `:invok`"},
-      {event(0, "invoke", "enqueue", "1"), ":1:1: error: `:enqueue` is no operation on a key"},
+       ":2:1: error: process 0 begins an operation, but the one that it began on line 1 has not "
+       "ended"},
+      {event(0, "ok", "read", "1"), ":1:1: error: process 0 has no open operation to complete"},
+      {event(0, "invok", "read", "1"), ":1:8: error: unknown :type `:invok`"},
+      {event(0, "invoke", "enqueue", "1"),
+       ":1:1: error: `:enqueue` is not a supported operation on a key"},
       {invoke + event(0, "ok", "write", "1"),
-       ":2:1: error: process 0 ends `:write`, and had begun "
-       "`:read` on line 1"},
-      {"{:valid? true}", ":1:1: error: this map has no :type, so it is no operation"},
+       ":2:1: error: process 0 ends `:write`, but began `:read` on line 1"},
+      {"{:valid? true}", ":1:1: error: this map has no :type, so it is not an operation"},
       {"{:process 0, :type :invoke, :f :read, :time 90000000}\n"
        "{:process 0, :type :ok, :f :read, :value 1, :time 5}\n",
        ":2:1: error: time runs backwards: this ended at :time 5, after an event at 90000000"},
-      {json + "\n{\"client\":1,\"op\":\"wri", ":2:1: error: the file ends within this line"},
-      {json + "\n{\"client\":1,}\n" + json, ":2:13: error: this is no JSON"},
+      {json + "\n{\"client\":1,\"op\":\"wri",
+       ":2:1: error: the file ends in the middle of this line"},
+      {json + "\n{\"client\":1,}\n" + json, ":2:13: error: invalid JSON"},
       {R"({"client":1,"op":"write","input":1,"call":0,"retrun":5})",
-       ":1:45: error: there is no key `retrun`\n"},
+       ":1:45: error: unknown key `retrun`\n"},
       {R"({"client":1,"op":"write","input":1,"call":7,"return":5})",
-       ":1:45: error: time runs backwards: the operation returned at 5, and was called at 7"},
-      {R"({"client":1,"op":"raed","call":0,"return":5})",
-       ":1:13: error: there is no operation `raed`"},
+       ":1:45: error: time runs backwards: the operation returned at 5, but was called at 7"},
+      {R"({"client":1,"op":"raed","call":0,"return":5})", ":1:13: error: unknown operation `raed`"},
       {R"({"client":1,"op":"read","call":0,"return":5})",
-       ":1:1: error: this read returned, and has no `output`"},
+       ":1:1: error: this read returned, but has no `output`"},
   };
   for (const auto& [text, error] : files) {
     const std::string file = scratch.write("history", text);

@@ -105,6 +105,8 @@ TEST_CASE("no kind of output of any command has a raw control character" *
       check_streams(folder.rejoin(to_stdout), writer.status, writer.words[0] + " " + kind);
     }
   }
+  check_streams(folder.rejoin({"run", file, "-v"}), 1, "the full report");
+  check_streams(folder.rejoin({"run", file, file}), 1, "several files");
   check_streams(folder.rejoin({"run", file, "--out", "csv", "--trace"}), 1, "a trace");
   check_streams(folder.rejoin({"shrink", file, "-j", "1", "--save", "small.yaml"}), 0, "shrink");
   check_streams(folder.rejoin({"validate", file}), 0, "validate");

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "reports/terminal/screen.hpp"
+#include "sim/scenario/builtin.hpp"
 #include "tests/support/process.hpp"
 
 namespace rejoin::run_test {
@@ -29,17 +31,41 @@ TEST_CASE("T0-T5 is as expected, and its report tells that key-125 is not found 
   const test::Finished finished = test::rejoin({"run", kSeed});
   CHECK(finished.status == 0);
   CHECK(finished.err.empty());
-  CHECK(finished.out.starts_with("PASS t0-t5, seed 1: "));
+  CHECK(finished.out.starts_with("PASS t0-t5, seed 1: reproduced the stale read "));
   CHECK(has(finished.out, "node-3, read directly, answered NOT FOUND for key-125."));
   CHECK(has(finished.out, "--sync rejoin-sync --no-expect"));
   CHECK_FALSE(has(finished.out, "\x1b"));
 }
 
 TEST_CASE("without its expectations T0-T5 fails with exit status 1 and the command to repeat it") {
-  const test::Finished finished = test::rejoin({"run", kSeed, "--no-expect", "--seed", "3"});
+  const test::Finished finished = test::rejoin({"run", kSeed, "--no-expect", "--seed", "3", "-v"});
   CHECK(finished.status == 1);
   CHECK(finished.out.starts_with("FAIL t0-t5, seed 3: "));
   CHECK(has(finished.out, "\n  rejoin run scenarios/seed/t0-t5.yaml --seed 3 --no-expect\n"));
+}
+
+TEST_CASE("run prints one screen by default, and the full report with -v") {
+  const std::string summary = test::rejoin({"run", kSeed, "--no-expect"}).out;
+  CHECK(reports::rows_on_screen(summary, 100) <= 35);
+  for (const char* part : {"\nWhy: ", "\n  T0 ", "\n  T5 ", "\n  digest ", "--no-expect -v\n"}) {
+    CHECK_MESSAGE(has(summary, part), part);
+  }
+  CHECK_FALSE(has(summary, "\nMetrics\n"));
+  CHECK(has(test::rejoin({"run", kSeed, "-v"}).out, "\nMetrics\n"));
+  CHECK(has(test::rejoin({"run", kSeed, "--out", "text=-"}).out, "\nMetrics\n"));
+  const test::Finished both = test::rejoin({"run", kSeed, kSeed, kSeed, "--no-expect"});
+  CHECK(reports::rows_on_screen(both.out + both.err, 100) <= 35);
+  CHECK(has(both.out, "\n3 files: 0 as expected, 3 not"));
+}
+
+TEST_CASE("run prints at most 35 lines for every built-in scenario" *
+          doctest::test_suite("extended")) {
+  for (const sim::BuiltinFile& file : sim::builtin_files()) {
+    if (file.name.starts_with("maelstrom/")) continue;  // they need a program
+    const test::Finished done =
+        test::rejoin({"run", "builtin:" + std::string(file.name), "--no-expect"});
+    CHECK_MESSAGE(reports::rows_on_screen(done.out + done.err, 100) <= 35, done.out << done.err);
+  }
 }
 
 TEST_CASE("an expectation that is missed is exit status 1") {
@@ -95,8 +121,7 @@ TEST_CASE("a second process, in another environment, does the same event for eve
 }
 
 // The program with planted bugs is another program. Until one is planted it does the same.
-TEST_CASE(
-    "another program is compared event by event, and where it parts is told from both sides" *
+TEST_CASE("another program is compared event by event, and where it parts is told from both sides" *
           doctest::test_suite("extended")) {
   const test::Finished same =
       test::rejoin({"run", kSeed, "--verify-with", REJOIN_BINARY_DIR "/rejoin-hunt"});

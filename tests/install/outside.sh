@@ -60,7 +60,7 @@ for plugin in mechanisms/copy-back faults/power-cut invariants/no-empty-answer; 
   says 0 "${plugin#*/}" "$mine" list "${plugin%/*}"
   says 0 "\"${plugin#*/}\"" "$mine" schema
 done
-says 0 'loses power' "$mine" run power_cut.yaml --verify
+says 0 'loses power' "$mine" run power_cut.yaml -v --verify
 says 1 'my-rejoin run power_cut.yaml' "$mine" run power_cut.yaml --sync none
 says 1 'my-rejoin run' "$mine" fuzz power_cut.yaml --sync none --runs 3 --save-dir "$work/found"
 says 0 'broke: no-empty-answer' "$mine" shrink power_cut.yaml --sync none

@@ -25,7 +25,7 @@ run_seed() { # SEED ARGUMENT...
   local seed=$1
   shift
   [ "$seed" -eq 0 ] || set -- "$@" --seed "$seed"
-  "${rejoin:?}" run "$@"
+  "${rejoin:?}" run -v "$@"
 }
 
 # The range for a search. Searches of different SEEDs do not overlap.
@@ -103,7 +103,7 @@ format: 1
 cluster: { nodes: 1, system: { program: sleep 1000 } }
 timeline: [{ label: wait, at: 1s, wait: true }]
 END
-  why=$("$rejoin" run "$file" 2>&1) && rm "$file" && return
+  why=$("$rejoin" run -v "$file" 2>&1) && rm "$file" && return
   rm "$file"
   if grep -q -E 'may not be traced|cannot be handed over' <<< "$why"; then
     skip 'this machine does not allow ptrace or seccomp filters'
