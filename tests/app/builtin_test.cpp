@@ -134,7 +134,7 @@ TEST_CASE("a built-in scenario is extended, or copied and changed") {
   CHECK(has(elsewhere.types("rejoin run mine.yaml").out, "answered NOT FOUND for key-126."));
   // A step that is left out is gone, whatever the scenario was made of.
   CHECK(elsewhere.types("sed -i '/label: T4/d' mine.yaml").status == 0);
-  CHECK_FALSE(has(elsewhere.types("rejoin run mine.yaml --no-expect").out, "node-3 restarts"));
+  CHECK_FALSE(has(elsewhere.types("rejoin run mine.yaml --no-expect -v").out, "node-3 restarts"));
 }
 
 TEST_CASE("every command takes names, and what it tells people to type works in that folder" *

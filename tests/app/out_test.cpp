@@ -55,7 +55,7 @@ TEST_CASE("reports go to the files that are named, besides the usual one") {
   const std::string json = scratch.write("old.json", std::string(1'000'000, 'x'));
   const std::string text = scratch.path("new.txt");
   const test::Finished finished =
-      test::rejoin({"run", kSeed, "--out", "json=" + json, "--out", "text=" + text});
+      test::rejoin({"run", kSeed, "-v", "--out", "json=" + json, "--out", "text=" + text});
   CHECK(finished.status == 0);
   CHECK(finished.err.empty());
   CHECK(test::read_file(text) == finished.out);

@@ -50,7 +50,7 @@ TEST_CASE("a history or a scenario that is nested 100,000 deep is bad input") {
   check_ends(history("1e999"), 2, "a number in this line is too large");
   CHECK(history(std::string(999, '[') + std::string(999, ']')).status < 2);
   folder.write("h.edn", "{:type :invoke :f :write :process 0 :value " + kDeep + "}");
-  check_ends(folder.rejoin({"check", "h.edn"}), 2, "more than 100 deep");
+  check_ends(folder.rejoin({"check", "h.edn"}), 2, "more than 100 levels deep");
   folder.write("s.yaml", "format: 1\nabout: " + kDeep);
   check_ends(folder.rejoin({"validate", "s.yaml"}), 2, "nested more than 32 deep");
 }

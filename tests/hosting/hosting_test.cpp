@@ -119,7 +119,7 @@ TEST_CASE("what a program does wrong fails the run, with the end of what it wrot
         "node-1: it ended (exit status 3) (told of a start)");
   const RunRecord ended = folder.run("{ handler: \"echo oh no >&2; exit 3\" }");
   REQUIRE(broken(ended, "programs-behave") != nullptr);
-  CHECK(broken(ended, "programs-behave")->evidence.front().ends_with("had written: oh no"));
+  CHECK(broken(ended, "programs-behave")->evidence.front().ends_with("wrote: oh no"));
   CHECK(failure(folder.run("{ handler: \"sleep 60\", patience: 1s }")) ==
         "node-1: it did not answer within 1 s of real time (told of a start)");
   CHECK(failure(folder.run(always("hello")))

@@ -183,7 +183,7 @@ TEST_CASE("a program that cannot be what a node is says why") {
   CHECK(failure("\"sh -c 'echo oh no; exit 3'\"") == "node-1: it ended (exit status 3)");
   CHECK(failure("\"sh -c 'kill -SEGV $$'\"") == "node-1: it ended (signal 11, Segmentation fault)");
   const RunRecord ended = folder.run("{ program: \"sh -c 'echo oh no; exit 3'\" }", kLong);
-  CHECK(ended.violations.front().evidence.front().ends_with("had written: oh no"));
+  CHECK(ended.violations.front().evidence.front().ends_with("wrote: oh no"));
 
   CHECK(failure("sleep 1000, read: \"GET :8080/{key}\"") ==
         "node-1: nobody listens on port 8080 after 30s (`listens-within`); open are none");

@@ -152,7 +152,7 @@ TEST_CASE(
 
 TEST_CASE("two who claim different things of one subject break claims-agree") {
   const RunRecord record = run_of("claims", "claims-agree");
-  CHECK(broken(record, "claims-agree") == "the leader is node-1 to node-1, and node-2 to node-2");
+  CHECK(broken(record, "claims-agree") == "the leader is node-1 according to node-1, but node-2 according to node-2");
 }
 
 TEST_CASE("two who lead at once are both shown") {
@@ -194,7 +194,7 @@ TEST_CASE("judges of stores judge nothing where none is shown") {
                       "check: [replicas-converge]\n"));
   CHECK(record.verdict == Verdict::vacuous);
   CHECK(record.unjudged.at("replicas-converge") ==
-        "the system shows nothing of what its nodes store");
+        "the system does not report what its nodes store");
   CHECK_FALSE(record.shows_keys);
 }
 
