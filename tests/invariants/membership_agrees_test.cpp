@@ -54,7 +54,8 @@ TEST_CASE("membership-agrees rejects another life of a member, and a process tha
   const std::vector<Violation> violations = story.violations();
   REQUIRE(violations.size() == 2);
   CHECK(violations[0].says.find("node-3 (incarnation 2) as members") != std::string::npos);
-  CHECK(violations[1].says.find("node-3, a live member, has applied no list") != std::string::npos);
+  CHECK(violations[1].says.find("node-3, a live member, has not applied a member list") !=
+        std::string::npos);
 }
 
 TEST_CASE("membership-agrees judges no single survivor") {

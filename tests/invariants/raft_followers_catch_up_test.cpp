@@ -34,7 +34,7 @@ TEST_CASE("raft-followers-catch-up rejects a member that stays behind") {
   Story story = one_behind();
   story.at(30s).end();
   check_says(story,
-             "at the end node-3, a live member, has applied the log only up to entry 1 only, "
+             "at the end node-3, a live member, has applied the log only up to entry 1, "
              "although node-1, which leads and can reach it, has committed entry 2");
 }
 
