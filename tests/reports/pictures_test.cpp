@@ -257,7 +257,7 @@ TEST_CASE("a diagram shows what led to the violation, and keeps the grammar what
   CHECK(text.find("h3->>h0: ClientRequest key-125") != std::string::npos);
   CHECK(text.find("h0-xh2: ReplicaWrite key-125") != std::string::npos);
   CHECK(text.find("h0--xh2: never sent: key-125") != std::string::npos);
-  CHECK(text.find("no-stale-read broken") != std::string::npos);
+  CHECK(text.find("no-stale-read violated") != std::string::npos);
   CHECK(text.find("Heartbeats") == std::string::npos);
   // In the order and with the times of arrivals.
   CHECK(text.find("h3->>h0: ClientRequest key-125, 46.001s") != std::string::npos);
@@ -367,6 +367,7 @@ TEST_CASE("tables for a pull request keep their columns, whatever is in a cell")
 
 TEST_CASE("the data of a page keeps to its contract") {
   RunRecord record = nasty_record();
+  record.verdict = Verdict::fail;  // a pass with violations gets a sentence of its own
   record.history.push_back(test::direct_read(125, NodeId(3), 68200ms));
   const Json data = Json::parse(
       reports::run_page_json(record, hand_events(), {.version = "1", .command = "rejoin run x"}));
