@@ -158,7 +158,8 @@ TEST_CASE("a scenario for a server that nobody knows how to ask runs, too" *
   CHECK(tried.finished.status == 0);
   CHECK(has(tried.finished.out, "No usual request stored a value"));
   CHECK(has(tried.scenario, "# read: "));
-  const test::Finished run = tries.run("run scenario.yaml -v --seed " + std::to_string(test_seed()));
+  const test::Finished run =
+      tries.run("run scenario.yaml -v --seed " + std::to_string(test_seed()));
   CAPTURE(run.out);
   CHECK(run.status == 0);
   CHECK(has(run.out, "programs-behave"));

@@ -152,7 +152,8 @@ TEST_CASE(
 
 TEST_CASE("two who claim different things of one subject break claims-agree") {
   const RunRecord record = run_of("claims", "claims-agree");
-  CHECK(broken(record, "claims-agree") == "the leader is node-1 according to node-1, but node-2 according to node-2");
+  CHECK(broken(record, "claims-agree") ==
+        "the leader is node-1 according to node-1, but node-2 according to node-2");
 }
 
 TEST_CASE("two who lead at once are both shown") {

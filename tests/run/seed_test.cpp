@@ -91,9 +91,11 @@ TEST_CASE("a pass in which an invariant never judged is vacuous") {
   schedule.timeline.pop_back();
   RunRecord record = run(schedule);
   CHECK(record.verdict == Verdict::vacuous);
-  CHECK(record.verdict_says ==
-        "proves nothing: no-stale-read never judged (no read that guarantees fresh data followed an acknowledged write to its key), no-stale-read-after-repair never judged (no node answered "
-        "reads of a partition that it had reported repaired)");
+  CHECK(
+      record.verdict_says ==
+      "proves nothing: no-stale-read never judged (no read that guarantees fresh data followed an "
+      "acknowledged write to its key), no-stale-read-after-repair never judged (no node answered "
+      "reads of a partition that it had reported repaired)");
   schedule.expect.vacuous = {"no-stale-read", "no-stale-read-after-repair"};
   record = run(schedule);
   CHECK(record.verdict == Verdict::pass);
