@@ -92,9 +92,9 @@ TEST_CASE("a pass in which an invariant never judged is vacuous") {
   RunRecord record = run(schedule);
   CHECK(record.verdict == Verdict::vacuous);
   CHECK(record.verdict_says ==
-        "inconclusive: no-stale-read had nothing to check (no read that promises freshness was of "
-        "a key "
-        "with an acknowledged write), no-stale-read-after-repair had nothing to check (no node "
+        "inconclusive: no-stale-read had nothing to check (no read that guarantees fresh data "
+        "followed an "
+        "acknowledged write to its key), no-stale-read-after-repair had nothing to check (no node "
         "answered "
         "reads of a partition that it had reported repaired)");
   schedule.expect.vacuous = {"no-stale-read", "no-stale-read-after-repair"};
