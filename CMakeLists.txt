@@ -206,7 +206,7 @@ if(NOT REJOIN_CORE_ONLY)
     set(fmt fmt::fmt-header-only)  # Debian has no archive of it
   endif()
   set(json nlohmann_json::nlohmann_json)
-  rejoin_library(rejoin_app STATIC sim/app CLI11::CLI11 ${fmt} ${json} found::range-v3)
+  rejoin_library(rejoin_app OBJECT sim/app CLI11::CLI11 ${fmt} ${json} found::range-v3)
   rejoin_library(rejoin_explore STATIC sim/explore ${fmt} ${sqlite} ${json} found::range-v3)
   rejoin_library(rejoin_scenario STATIC sim/scenario ${yaml} ${fmt} ${json})
   rejoin_library(rejoin_reports STATIC reports ${fmt} ${json} Eigen3::Eigen found::range-v3)

@@ -1,6 +1,7 @@
 // The program `rejoin`, and, with the planted bugs compiled in, `rejoin-hunt`.
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -8,7 +9,6 @@
 #include <filesystem>
 #include <new>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "model/input_error.hpp"
@@ -16,6 +16,7 @@
 #include "sim/app/cli/command_line.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/app/commands/hunt.hpp"
 #include "sim/app/memory.hpp"
 
 namespace {
@@ -51,7 +52,7 @@ int report_exception() {
     return code_of(ExitStatus::bad_input);
   } catch (const std::exception& failure) {
     rejoin::app::print_error(
-        rejoin::app::error_text("a failure of rejoin itself: " + std::string(failure.what())));
+        rejoin::app::error_text("internal error: " + std::string(failure.what())));
   }
   return code_of(ExitStatus::own_failure);
 }
@@ -93,15 +94,13 @@ ExitStatus act(std::vector<std::string> words) {
   rejoin::app::set_planter(rejoin::plant_mutant);
   if (!plant_bug(words)) return ExitStatus::bad_input;
 #endif
-  bisecting = rejoin::app::asks_to_bisect(words);
-  const auto command = rejoin::app::parse_command_line(words);
-  if (!command) {
-    rejoin::app::print_error(command.error());
-    return ExitStatus::bad_input;
-  }
-  replaying = std::holds_alternative<rejoin::app::ReplayCommand>(*command);
-  const ExitStatus status =
-      std::visit([](const auto& chosen) { return rejoin::app::execute(chosen); }, *command);
+  // Known even if the rest of the command line is wrong.
+  bisecting =
+      !words.empty() && words.front() == "run" && std::ranges::count(words, "--bisect") != 0;
+  replaying = !words.empty() && words.front() == "replay-steps";
+  const auto action = rejoin::app::parse_command_line(words);
+  if (!action) return rejoin::app::fail_with(action.error());
+  const ExitStatus status = (*action)();
   // A run that had too little memory says nothing about the system, so neither 0 nor 1 is true.
   const bool lacked_memory = rejoin::app::report_workers_out_of_memory();
   return lacked_memory ? ExitStatus::own_failure : status;

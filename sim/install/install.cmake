@@ -69,9 +69,20 @@ rejoin_install_printed(share/bash-completion/completions rejoin completion bash)
 rejoin_install_printed(share/zsh/vendor-completions _rejoin completion zsh)
 rejoin_install_printed(share/fish/vendor_completions.d rejoin.fish completion fish)
 rejoin_install_printed(share/man/man1 rejoin.1 man)
-foreach(command run validate list schema fuzz campaign enumerate shrink explain compare hunt init check play completion man)
-  rejoin_install_printed(share/man/man1 rejoin-${command}.1 man ${command})
-endforeach()
+# One page for each command that the program offers as an argument of `man`.
+install(CODE "set(rejoin \"$<TARGET_FILE:rejoin>\")\nset(printed \"${PROJECT_BINARY_DIR}/printed\")"
+  COMPONENT program)
+install(CODE [[
+  execute_process(COMMAND "${rejoin}" complete-words man x OUTPUT_VARIABLE offered
+    COMMAND_ERROR_IS_FATAL ANY)
+  string(REGEX MATCHALL "\n[^\t\n]+" commands "${offered}")
+  list(TRANSFORM commands STRIP)
+  foreach(command IN LISTS commands)
+    execute_process(COMMAND "${rejoin}" man ${command} OUTPUT_FILE "${printed}/rejoin-${command}.1"
+      COMMAND_ERROR_IS_FATAL ANY)
+    file(INSTALL "${printed}/rejoin-${command}.1"
+      DESTINATION "${CMAKE_INSTALL_PREFIX}/share/man/man1")
+  endforeach()]] COMPONENT program)
 
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/rejoin)
 install(TARGETS rejoin_library rejoin_archive rejoin_main EXPORT rejoin COMPONENT library

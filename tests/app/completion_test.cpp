@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "protocols/sync/mechanism.hpp"
-#include "sim/app/cli/command_help.hpp"
+#include "sim/app/cli/command_spec.hpp"
 #include "tests/support/process.hpp"
 #include "tests/support/skip.hpp"
 
@@ -93,7 +93,7 @@ void ask(const std::string& shell, const std::string& driver) {
 
 TEST_CASE("completion offers what the parser and the registries know") {
   const Offered commands = offered({""});
-  for (const app::CommandHelp& command : app::command_help()) {
+  for (const app::CommandSpec& command : app::listed_commands()) {
     CHECK(commands.has(std::string(command.name)));
   }
   CHECK(commands.names == offered({}).names);
@@ -137,7 +137,7 @@ TEST_CASE("completion of each flag knows its values" * doctest::test_suite("exte
   CHECK_FALSE(sum.has("merkle+none"));
 
   // Every flag has an answer, if only that anything may follow.
-  for (const app::CommandHelp& command : app::command_help()) {
+  for (const app::CommandSpec& command : app::listed_commands()) {
     for (const std::string& flag : offered({std::string(command.name), "-"}).names) {
       CAPTURE(command.name);
       CAPTURE(flag);

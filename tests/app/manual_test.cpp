@@ -2,8 +2,8 @@
 
 #include <sstream>
 
-#include "sim/app/cli/command_help.hpp"
-#include "sim/app/cli/manual.hpp"
+#include "sim/app/cli/command_spec.hpp"
+#include "sim/app/cli/help.hpp"
 #include "tests/support/process.hpp"
 #include "tests/support/skip.hpp"
 
@@ -43,7 +43,7 @@ void check_by_mandoc(const std::string& page) {
 
 TEST_CASE("every manual page is right to its readers" * doctest::test_suite("extended")) {
   std::vector<std::vector<std::string>> pages = {{"man"}};
-  for (const app::CommandHelp& command : app::command_help()) {
+  for (const app::CommandSpec& command : app::listed_commands()) {
     pages.push_back({"man", std::string(command.name)});
   }
   for (const std::vector<std::string>& words : pages) {
@@ -61,15 +61,15 @@ TEST_CASE("every manual page is right to its readers" * doctest::test_suite("ext
 }
 
 TEST_CASE("a manual page shows text as it is" * doctest::test_suite("extended")) {
-  const app::Usage odd{
-      .name = "run",
-      .about = ".TH is text, and so is `it's` \\n",
-      .flags = {{.names = {"-j", "--jobs"}, .takes = "N", .about = "'quoted' \"a\""}}};
-  const std::string text = shown(app::manual_page(odd, {odd}));
+  const app::CommandSpec odd{
+      .name = "run", .summary = ".TH is text, and so is `it's` \\n", .flags = [] {
+        return app::Flags{app::Flag{"--jobs", "N", "'quoted' \"a\""}.with_short("-j")};
+      }};
+  const std::string text = shown(app::command_manual(odd));
   if (text.empty()) return;
-  CHECK(text.find(" .TH is text, and so is it's \\n ") != std::string::npos);
+  CHECK(text.find(" .TH is text, and so is it's \\n.") != std::string::npos);
   CHECK(text.find(" -j, --jobs N\n") != std::string::npos);
-  CHECK(text.find(" 'quoted' \"a\"\n") != std::string::npos);
+  CHECK(text.find(" 'quoted' \"a\".\n") != std::string::npos);
 }
 
 }  // namespace rejoin::manual_test

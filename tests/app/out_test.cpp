@@ -55,7 +55,7 @@ TEST_CASE("reports go to the files that are named, besides the usual one") {
   const std::string json = scratch.write("old.json", std::string(1'000'000, 'x'));
   const std::string text = scratch.path("new.txt");
   const test::Finished finished =
-      test::rejoin({"run", kSeed, "--out", "json=" + json, "--out", "text=" + text});
+      test::rejoin({"run", kSeed, "-v", "--out", "json=" + json, "--out", "text=" + text});
   CHECK(finished.status == 0);
   CHECK(finished.err.empty());
   CHECK(test::read_file(text) == finished.out);
@@ -172,7 +172,7 @@ TEST_CASE("the schema is draft 7, on standard output") {
 TEST_CASE("list tells of each fault what class it is of, whether it lasts and what it holds") {
   const std::string faults = test::rejoin({"list", "faults"}).out;
   CHECK(has(faults, "class: host\n"));
-  CHECK(has(faults, "lasts: until its `for` is over, a step `end`s it, or for good\n"));
+  CHECK(has(faults, "lasts: until `for` expires or a step `end`s it; otherwise forever\n"));
   CHECK(has(faults, "holds: process of its hosts"));
   CHECK(has(faults, "counts: links that it touches; messages lost\n"));
   CHECK(has(faults, "counts: hosts that it touches\n"));

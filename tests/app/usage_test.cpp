@@ -1,14 +1,19 @@
 #include <doctest/doctest.h>
 
+#include <sys/wait.h>
+#include <unistd.h>
 #include <cctype>
+#include <cstdio>
 #include <filesystem>
 #include <iomanip>
 #include <map>
 #include <sstream>
 
 #include "protocols/sync/mechanism.hpp"
-#include "sim/app/cli/command_help.hpp"
+#include "sim/app/cli/args.hpp"
 #include "sim/app/cli/command_line.hpp"
+#include "sim/app/cli/command_spec.hpp"
+#include "tests/support/golden.hpp"
 #include "tests/support/process.hpp"
 
 namespace rejoin::usage_test {
@@ -29,31 +34,31 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
   const std::vector<Mistake> mistakes = {
       {{},
        "error: `rejoin` needs a command\n  hint: commands: run, validate, list, schema, fuzz, "
-       "campaign, shrink, explain, hunt, compare, enumerate, init, check, play, completion, man\n"},
+       "campaign, enumerate, shrink, explain, hunt, compare, init, check, play, completion, man\n"},
       {{"rnu", kSeed},
        "error: `rejoin` has no command `rnu`\n"
        "  hint: did you mean `run`? commands: run, validate, list, schema, fuzz, campaign, "
-       "shrink, explain, hunt, compare, enumerate, init, check, play, completion, man\n"},
+       "enumerate, shrink, explain, hunt, compare, init, check, play, completion, man\n"},
       {{"--versoin"},
        "error: `rejoin` has no flag `--versoin`\n"
        "  hint: did you mean `--version`? flags: --help, --version\n"},
       {{"run", "--workload", "lin-kv"},
-       "error: --workload is for --maelstrom\n"
+       "error: --workload needs --maelstrom\n"
        "  hint: --maelstrom ./node --workload lin-kv\n"},
       {{"run", "--maelstrom", "./node", "--workload", "kafka"},
-       "error: --workload: there is no `kafka`\n"
-       "  hint: workloads: broadcast, echo, g-counter, g-set, lin-kv, pn-counter, txn-list-append, "
+       "error: --workload: `kafka` is not valid\n"
+       "  hint: choices: broadcast, echo, g-counter, g-set, lin-kv, pn-counter, txn-list-append, "
        "unique-ids\n"},
       {{"run", kSeed, "--sede", "5"},
        "error: `rejoin run` has no flag `--sede`\n"
        "  hint: did you mean `--seed`? flags: --help, --seed, --set, --sync, --system, "
        "--maelstrom, --workload, --no-expect, --verify, --verify-with, --bisect, --trace, --from, "
-       "--until, --format, --out, --open, --live\n"},
+       "--until, --format, --out, --open, --live, --verbose\n"},
       {{"run", kSeed, "--verifi=yes"},
        "error: `rejoin run` has no flag `--verifi`\n"
        "  hint: did you mean `--verify`? flags: --help, --seed, --set, --sync, --system, "
        "--maelstrom, --workload, --no-expect, --verify, --verify-with, --bisect, --trace, --from, "
-       "--until, --format, --out, --open, --live\n"},
+       "--until, --format, --out, --open, --live, --verbose\n"},
       {{"run"},
        "error: `rejoin run` needs a scenario file\n"
        "  hint: rejoin run scenarios/seed/t0-t5.yaml\n"},
@@ -68,14 +73,15 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
        "  hint: a whole number from 0 to 18446744073709551615, or the hash of a commit\n"},
       {{"run", kSeed, "--seed"},
        "error: --seed needs a value: --seed N\n  hint: rejoin run --help\n"},
+      {{"run", kSeed, "--seed", "1", "--seed=2"},
+       "error: --seed was given more than once\n  hint: rejoin run --help\n"},
       {{"run", kSeed, "--set", "sync"},
        "error: --set: `sync` is not PATH=VALUE\n  hint: as in --set timeline.T4.after=20s, without "
        "spaces\n"},
       {{"run", kSeed, "--format", "jsn"},
-       "error: --format: there is no format `jsn`\n"
-       "  hint: did you mean `json`? formats: text, json\n"},
-      {{"run", kSeed, "--from", "3s"},
-       "error: --from and --until need a trace\n  hint: add --trace\n"},
+       "error: --format: `jsn` is not valid\n"
+       "  hint: did you mean `json`? choices: text, json\n"},
+      {{"run", kSeed, "--from", "3s"}, "error: --from needs --trace\n  hint: add --trace\n"},
       {{"run", kSeed, "--trace", "--until", "5"},
        "error: --until: `5` is not a virtual time\n"
        "  hint: a duration such as 20s or 1h30m, from the start of the run\n"},
@@ -86,9 +92,9 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
        "error: --trace: `raft` is no group\n"
        "  hint: a group is a number; group=1 is the cluster's own\n"},
       {{"run", kSeed, "--out", "jsn=x"},
-       "error: --out: there is no kind `jsn`\n"
-       "  hint: did you mean `json`? kinds: text, json, schedule, edn, edn-elle, edn-all, "
-       "jsonl, html, csv, markdown, perfetto, shiviz, mermaid, svg, sarif\n"},
+       "error: --out: there is no format `jsn`\n"
+       "  hint: did you mean `json`? formats: text, json, csv, markdown, sarif, schedule, edn, "
+       "edn-elle, edn-all, jsonl, html, perfetto, shiviz, mermaid, svg\n"},
       {{"run", kSeed, "--out", "json="},
        "error: --out: `json=` names no file\n"
        "  hint: as in --out json=FILE, or --out json\n"},
@@ -97,30 +103,30 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
       {{"run", kSeed, "--out", "json=x", "--out", "schedule=x"},
        "error: --out: two reports in `x`: json and schedule\n"},
       {{"run", kSeed, "--out", "json", "--out", "json"},
-       "error: --out: two reports below results/: json and json\n"},
+       "error: --out: two reports in the default place: json and json\n"},
       {{"run", kSeed, "--format", "text", "--out", "json=-"},
-       "error: --out json=- and --format both say what goes to standard output\n"
+       "error: --format and --out json=- both write to standard output\n"
        "  hint: leave out --format\n"},
       {{"run", kSeed, "--out", "json=/nowhere/x"},
        "error: --out: cannot write `/nowhere/x`: No such file or directory\n"
-       "  hint: make the folder first: mkdir -p /nowhere\n"},
+       "  hint: create the directory first: mkdir -p /nowhere\n"},
       {{"run", kSeed, "--out", "text=tests"},
        "error: --out: cannot write `tests`: Is a directory\n"
-       "  hint: it is a folder: name a file in it\n"},
+       "  hint: it is a directory: name a file in it\n"},
       {{"run", kSeed, "--out", "report.pdf"},
-       "error: --out: the name `report.pdf` does not say what to write\n"
-       "  hint: --out KIND=report.pdf; kinds: text, json, schedule, edn, edn-elle, edn-all, jsonl, "
-       "html, csv, markdown, perfetto, shiviz, mermaid, svg, sarif\n"},
+       "error: --out: `report.pdf` has no known extension\n"
+       "  hint: --out FORMAT=report.pdf; formats: text, json, csv, markdown, sarif, schedule, edn, "
+       "edn-elle, edn-all, jsonl, html, perfetto, shiviz, mermaid, svg\n"},
       {{"run", kSeed, "merkle"},
        "error: `merkle` is a sync mechanism or preset, not a scenario file\n"
        "  hint: --sync merkle\n"},
       {{"run", kSeed, "--out", "schedule=" + kSeed},
        "error: --out: `" + kSeed + "` is the scenario to run\n"},
       {{"run", kSeed, "--set", "trials=2", "--out", "schedule=-"},
-       "error: --out: `-` holds one schedule, and these are 2 runs\n"
+       "error: --out: `-` can hold one run, and there are 2\n"
        "  hint: --out schedule writes each to a file of its own, below results/\n"},
       {{"run", kSeed, "--set", "trials=2", "--out", "edn=-"},
-       "error: --out: `-` holds one history, and these are 2 runs\n"
+       "error: --out: `-` can hold one run, and there are 2\n"
        "  hint: --out edn writes each to a file of its own, below results/\n"},
       {{"run", kSeed, "--trace", "purpose=repairs"},
        "error: --trace: there is no purpose `repairs`\n"
@@ -304,7 +310,7 @@ TEST_CASE("list names every kind, and a kind with its parameters and promises") 
   }
   const test::Finished mechanisms = test::rejoin({"list", "mechanism"});
   CHECK(mechanisms.status == 0);
-  CHECK(mechanisms.out.find("promises: acknowledged-writes-survive") != std::string::npos);
+  CHECK(mechanisms.out.find("guarantees: acknowledged-writes-survive") != std::string::npos);
   CHECK(mechanisms.out.find("one of freshest, one, first, quorum,") != std::string::npos);
   CHECK(mechanisms.out.find("rendezvous") == std::string::npos);
 }
@@ -350,10 +356,10 @@ TEST_CASE("list says of a mechanism what it is refused with") {
   const auto has = [](const std::string& name, const std::string& part) {
     return test::rejoin({"list", "mechanism", name}).out.find(part) != std::string::npos;
   };
-  CHECK(has("none", "refused: together with any other mechanism"));
-  CHECK(has("hook-copy", "refused: with versions version-vector: it overwrites blindly"));
-  CHECK(has("versioned-merge", "refused: with versions none: it merges by versions"));
-  CHECK_FALSE(has("rejoin-sync", "refused:"));
+  CHECK(has("none", "rejected: together with any other mechanism"));
+  CHECK(has("hook-copy", "rejected: with versions version-vector: it overwrites blindly"));
+  CHECK(has("versioned-merge", "rejected: with versions none: it merges by versions"));
+  CHECK_FALSE(has("rejoin-sync", "rejected:"));
 }
 
 TEST_CASE("list says how a nemesis draws each fault, or why no preset does") {
@@ -397,13 +403,13 @@ TEST_CASE("help and version are results, not errors") {
 
 TEST_CASE("every command shows two examples, which are right") {
   const std::string all = test::rejoin({"--help"}).out;
-  for (const app::CommandHelp& command : app::command_help()) {
+  for (const app::CommandSpec& command : app::listed_commands()) {
     CAPTURE(command.name);
     CHECK(all.find("\n  " + std::string(command.name) + " ") != std::string::npos);
     const std::string help = test::rejoin({"help", std::string(command.name)}).out;
     const std::size_t examples = help.find("\nExamples\n");
     REQUIRE(examples != std::string::npos);
-    for (const app::CommandHelp::Example& example : command.examples) {
+    for (const app::CommandSpec::Example& example : command.examples) {
       CAPTURE(example.words);
       CHECK(help.find("\n  rejoin " + std::string(example.words) + "\n", examples) !=
             std::string::npos);
@@ -423,6 +429,67 @@ TEST_CASE("every command shows two examples, which are right") {
     for (std::string line; std::getline(lines, line);) {
       CHECK_MESSAGE((line.size() <= 100 || line.starts_with("  rejoin ")), line);
     }
+  }
+}
+
+TEST_CASE("one registration puts a command into the parser, help, completion and the manual") {
+  const test::Scratch scratch;
+  const std::string file = scratch.path("printed");
+  std::fflush(nullptr);
+  // In a child, so that other tests do not see the command.
+  const ::pid_t child = ::fork();
+  if (child == 0) {
+    app::Commands::add(
+        {.name = "greet",
+         .summary = "Print a greeting",
+         .flags =
+             [] {
+               return app::Flags{
+                   app::Flag{"--times", "N", "Greet N times", "2"}.with_alias("--rounds"),
+                   app::Flag{"--tone", "TONE", "The tone"}.with_choices({"warm"})};
+             },
+         .read =
+             [](app::Args& args) {
+               return app::printing("hello" + std::string(args.number("--times", 1, 9), '!') +
+                                    "\n");
+             }});
+    if (std::freopen(file.c_str(), "w", stdout) == nullptr) ::_exit(1);
+    for (const app::Words& words :
+         std::vector<app::Words>{{"greet"},
+                                 {"greet", "--rounds=3"},
+                                 {"greet", "--rounds", "10"},
+                                 {"--help"},
+                                 {"help", "greet"},
+                                 {"man"},
+                                 {"man", "greet"},
+                                 {"complete-words", ""},
+                                 {"complete-words", "greet", "--tone", ""}}) {
+      const auto action = app::parse_command_line(words);
+      (action ? *action : app::printing(action.error()))();
+    }
+    ::_exit(std::fflush(stdout));
+  }
+  int status = -1;
+  REQUIRE(::waitpid(child, &status, 0) == child);
+  CHECK(status == 0);
+  const std::string printed = test::read_file(file);
+  for (const char* const part :
+       {"hello!!\nhello!!!\n", "--rounds: `10` is not valid\n  hint: a whole number from 1 to 9",
+        "\n  greet ", " Greet N times (default: 2).\n", ".TP\n\\fBgreet\\fR\n",
+        "rounds\\fR is an alias.", "\ngreet\tPrint a greeting\n", "\nwarm\t"}) {
+    CHECK_MESSAGE(printed.find(part) != std::string::npos, part);
+  }
+}
+
+TEST_CASE("old flag names still work, and help shows the standard ones") {
+  for (const auto& [words, standard] : std::map<app::Words, std::string>{
+           {{"explain", "t0-t5", "--weathers", "0"}, "--reseeds N"},
+           {{"hunt", "--runs=1", "--stretches", "2"}, "--seed-ranges N"},
+           {{"fuzz", "t0-t5", "--engine-arg", "-v", "--on=slurm"}, "--backend-arg VALUE"}}) {
+    CHECK(app::parse_command_line(words).has_value());
+    const std::string help = test::rejoin({"help", words[0]}).out;
+    CHECK(help.find(standard) != std::string::npos);
+    CHECK(help.find(words[2]) == std::string::npos);
   }
 }
 

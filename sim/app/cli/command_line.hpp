@@ -1,19 +1,14 @@
-// From words to a command. The only door to CLI11.
+// Turns a command line into an Action. Only command_line.cpp includes CLI11.
 #pragma once
 
 #include <string>
 #include <tl/expected.hpp>
-#include <vector>
 
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/command_spec.hpp"
 
 namespace rejoin::app {
 
 // `words` without the program's name. The error is text for standard error.
-[[nodiscard]] tl::expected<Command, std::string> parse_command_line(
-    const std::vector<std::string>& words);
-
-// `run ... --bisect`, however wrong the rest is: what can not be judged exits with 125 then.
-[[nodiscard]] bool asks_to_bisect(const std::vector<std::string>& words);
+[[nodiscard]] tl::expected<Action, std::string> parse_command_line(const Words& words);
 
 }  // namespace rejoin::app

@@ -1,26 +1,33 @@
-// What a shell offers while a command is typed. Its script asks `rejoin complete-words WORD...`, so
-// that names, flags and values come from the registries and the parser of the program that runs.
+// Shell completion. The scripts call `rejoin complete-words WORD...`, so candidates always come
+// from the commands and plugins of the program that runs.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "sim/app/cli/command_help.hpp"
+#include "sim/app/cli/command_spec.hpp"
 
 namespace rejoin::app {
 
-// The hidden command behind every script.
 inline constexpr std::string_view kCompleteWord = "complete-words";
 
-// `words` are those after `rejoin`, up to the cursor; the last one is being typed, and may be
-// empty. The first line says which paths fit as well: none, scenarios, files or folders. Each other
-// line is a word that fits, whole, then a tab and what it means. Words that do not begin as the
-// last one does are there, too: shells differ in what they take for a beginning.
-[[nodiscard]] std::string completions(const std::vector<Usage>& commands,
-                                      std::vector<std::string> words);
+// `words` are those after `rejoin`, up to the cursor; the last one is being typed and may be empty.
+// The first line is Completion::paths. Each other line is a whole candidate, a tab and its
+// description. Candidates are not filtered by prefix, because shells differ in how they match.
+[[nodiscard]] std::string completions(Words words);
 
-// For bash, zsh or fish; empty for any other shell.
-[[nodiscard]] std::string completion_script(std::string_view shell);
+// Completers that several flags share.
+void complete_commands(Completion& line);
+void complete_files(Completion& line);
+void complete_directories(Completion& line);
+void complete_scenarios(Completion& line);
+void complete_strategies(Completion& line);  // `A+B`, and lists of those
+void complete_settings(Completion& line);    // `PATH=VALUE`
+// The names of `rejoin list KIND`.
+[[nodiscard]] Completer complete_listed(std::string kind);
+
+// The scenario that the line names, if it can be read.
+[[nodiscard]] std::optional<sim::Scenario> scenario_on(const Completion& line);
 
 }  // namespace rejoin::app

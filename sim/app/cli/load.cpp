@@ -6,7 +6,7 @@
 
 #include "model/check.hpp"
 #include "model/text/printable.hpp"
-#include "sim/app/flags/sync_words.hpp"
+#include "sim/app/cli/strategies.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/vocabulary.hpp"

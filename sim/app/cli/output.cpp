@@ -53,9 +53,17 @@ bool wants_colour() {
   return ::isatty(STDOUT_FILENO) == 1 && !is_set("NO_COLOR");
 }
 
-ExitStatus execute(const PrintCommand& command) {
-  print(command.text);
-  return ExitStatus::as_expected;
+ExitStatus fail_with(std::string_view text, ExitStatus status) {
+  print_error(text);
+  return status;
+}
+
+std::string one_of(const std::vector<std::string>& names) {
+  std::string out;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    out += (i == 0 ? "" : i + 1 == names.size() ? " or " : ", ") + names[i];
+  }
+  return out;
 }
 
 }  // namespace rejoin::app

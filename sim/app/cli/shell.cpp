@@ -1,6 +1,6 @@
 #include "sim/app/cli/shell.hpp"
 
-#include "sim/app/flags/maelstrom_words.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 
 namespace rejoin::app {
 

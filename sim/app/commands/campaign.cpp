@@ -2,18 +2,39 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "model/text/printable.hpp"
 #include "reports/campaign/project_history.hpp"
 #include "reports/html.hpp"
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/terminal.hpp"
-#include "sim/app/outputs/browser.hpp"
+#include "sim/app/outputs/outputs.hpp"
 #include "sim/explore/campaign/ledger.hpp"
-#include "sim/explore/fuzz/findings.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::campaign_command {
 namespace {
+
+struct CampaignCommand {
+  bool report = false;  // else the status
+  std::string folder{};
+  OutRequests outputs{};
+};
+
+struct Histories {
+  const std::vector<ProjectHistory>& all;
+  const CampaignCommand& command;
+};
+
+std::string to_json(const Histories& it) {
+  return reports::project_history_json(it.all, it.command.folder);
+}
+
+const Formats<Histories> kFormats = {
+    {{"text", "history.txt", "The report"},
+     [](auto& it) {
+       return reports::project_history_text(it.all, {.details = it.command.report});
+     }},
+    {{"json", "history.json", "The report as JSON"}, to_json},
+    {{"html", "history.html", "A self-contained page"},
+     [](auto& it) { return reports::html_page("History of " + it.command.folder, to_json(it)); }}};
 
 std::vector<std::string> folders_with_ledger(const std::string& top) {
   constexpr int kDepthMax = 4;  // from a project: results/fuzz/SCENARIO/FLAGS
@@ -63,46 +84,62 @@ tl::expected<std::vector<ProjectHistory>, std::string> read_ledgers(const Campai
   if (!unreadable.empty()) return tl::unexpected(unreadable);
   return tl::unexpected(
       error_text("there is no campaign in `" + command.folder + "`",
-                 "run `rejoin fuzz` first, or name the folder of its --save-dir"));
+                 "run `rejoin fuzz` first, or name the directory of its --save-dir"));
 }
-
-}  // namespace
 
 ExitStatus execute(const CampaignCommand& command) {
   std::string unreadable;
   const auto all = read_ledgers(command, unreadable);
-  if (!all) {
-    print_error(all.error());
-    return ExitStatus::bad_input;
-  }
-  if (std::ranges::none_of(command.outputs, [](const auto& each) { return each.file == "-"; })) {
+  if (!all) return fail_with(all.error());
+  auto outputs = Outputs::open(command.outputs, {.directory = command.folder});
+  if (!outputs) return fail_with(outputs.error());
+  if (!outputs->takes_standard_output()) {
     print(reports::project_history_text(
         *all, {.width = report_width(), .colour = wants_colour(), .details = command.report}));
   }
-  for (const CampaignOut& each : command.outputs) {
-    std::string name = "/history.json";
-    std::string text = reports::project_history_json(*all, command.folder);
-    if (each.kind == CampaignOutKind::html) {
-      name = "/history.html";
-      text = reports::html_page("History of " + command.folder, text);
-    } else if (each.kind == CampaignOutKind::text) {
-      name = "/history.txt";
-      text = reports::project_history_text(*all, {.details = command.report});
-    }
-    const std::string file = each.file.value_or(command.folder + name);
-    if (file == "-") {
-      print(text);
-    } else if (const auto problem = sim::write_file(file, escape_controls(text))) {
-      print_error(error_text(*problem, "--out KIND=FILE names a file elsewhere"));
-      return ExitStatus::bad_input;
-    } else if (command.open && each.kind == CampaignOutKind::html) {
-      print_error(open_page(file));
-    } else if (!each.file) {
-      print_error("wrote " + file + "\n");
-    }
+  outputs->write(kFormats, Histories{*all, command});
+  if (!outputs->finish()) return ExitStatus::bad_input;
+  for (const auto& [format, file] : command.outputs.all) {
+    if (!file.empty() || (format.name == "html" && command.outputs.opens_page)) continue;
+    print_error("wrote " + command.folder + "/" + std::string(format.file) + "\n");
   }
   print_error(unreadable);
   return unreadable.empty() ? ExitStatus::as_expected : ExitStatus::bad_input;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  return Flags{Flag{"ACTION", "", "status or report"}.with_choices({"status", "report"}),
+               Flag{"DIR", "", "The directory in which `fuzz` saved failures, or one above it",
+                    "results/fuzz"}
+                   .completed_by(complete_directories)} +
+         output_flags(infos_of(kFormats), "into DIR");
+}
+
+Action read_flags(Args& args) {
+  if (args.text("ACTION").empty())
+    args.fail("`rejoin campaign` needs an action", "choices: status, report");
+  const CampaignCommand command{.report = args.choice("ACTION") == "report",
+                                .folder = args.text("DIR"),
+                                .outputs = read_outputs(args, infos_of(kFormats))};
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "campaign",
+     .order = 60,
+     .usage = "status|report [DIR]",
+     .summary = "Show the progress of searches, and the failures found at each commit",
+     .details = "Every `rejoin fuzz` is recorded in the directory in which it saves failures. "
+                "`status` shows the latest campaign and any unfinished ones. `report` shows all "
+                "campaigns, and each failure with its smallest file and the commits at which it "
+                "was found, was fixed and came back.",
+     .examples = {{"campaign status", "Show the progress of `fuzz --on slurm`."},
+                  {"campaign report --open", "Open the history in a browser."}},
+     .exits = {{ExitStatus::as_expected, "The history was shown, even if it contains failures."},
+               {ExitStatus::bad_input, "There is no history, or it cannot be read."}},
+     .paths = {{"results/fuzz/SCENARIO/history.sqlite", "Campaigns, chunks and failures."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::campaign_command

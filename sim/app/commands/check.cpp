@@ -7,14 +7,22 @@
 #include "reports/run/sections.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/history_judges.hpp"
 #include "sim/invariants/invariant.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::check_command {
 namespace {
+
+struct CheckCommand {
+  Words files{};
+  Words invariants{};                    // empty: those that fit the history
+  std::optional<std::string> initial{};  // the first value of every key; none: absent
+  bool nil_is_unknown = false;
+  bool json = false;
+  bool verbose = false;
+};
 
 using reports::Paint;
 
@@ -155,14 +163,9 @@ tl::expected<std::vector<std::string>, std::string> chosen_of(const CheckCommand
   return out;
 }
 
-}  // namespace
-
 ExitStatus execute(const CheckCommand& command) {
   const auto chosen = chosen_of(command);
-  if (!chosen) {
-    print_error(chosen.error());
-    return ExitStatus::bad_input;
-  }
+  if (!chosen) return fail_with(chosen.error());
   std::vector<CheckedFile> all;
   bool is_readable = true;
   for (const std::string& file : command.files) {
@@ -188,17 +191,66 @@ ExitStatus execute(const CheckCommand& command) {
     checked.found =
         judge_history(checked.history, {.invariants = *chosen, .initial = command.initial});
     if (checked.verdict() != Verdict::pass) status = ExitStatus::not_as_expected;
-    if (command.format == Format::json) {
+    if (command.json) {
       json.push_back(past_json(checked));
     } else {
       print((&checked == &all.front() ? "" : "\n") + past_text(checked));
     }
   }
-  if (command.format == Format::json) {
+  if (command.json) {
     const auto& out = all.size() == 1 ? json.front() : json;
     print(out.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n");
   }
   return status;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  return {
+      Flag{"HISTORY", "", "Jepsen's history.edn, or JSON lines"}.repeatable().completed_by(
+          complete_files),
+      Flag{"--check", "INVARIANT,...",
+           "Check these invariants, such as no-stale-read or monotonic-reads (default: "
+           "linearizable; for counters and sets, that they add up)"}
+          .repeatable()
+          .with_choices(history_invariants()),
+      Flag{"--initial", "VALUE", "The initial value of every key (default: absent)"}.repeatable(),
+      {"--nil-unknown", "",
+       "Ignore reads that returned nil, as Knossos does, instead of treating them as not found"},
+      format_flag(),
+      verbose_flag()};
+}
+
+Action read_flags(Args& args) {
+  if (!args.has("HISTORY"))
+    args.fail("`rejoin check` needs a history", "rejoin check store/latest/history.edn");
+  CheckCommand command{.files = args.all("HISTORY"),
+                       .invariants = args.list("--check"),
+                       .nil_is_unknown = args.has("--nil-unknown"),
+                       .json = args.choice("--format") == "json",
+                       .verbose = args.has("--verbose")};
+  std::erase(command.invariants, "");
+  if (command.invariants.empty())
+    args.forbid({"--check"}, "names no invariant", "--check no-stale-read");
+  if (args.has("--initial")) command.initial = args.text("--initial");
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "check",
+     .order = 130,
+     .usage = "HISTORY...",
+     .summary = "Check histories from real clusters or other tools",
+     .details = "The input is a Jepsen history (`history.edn`), or JSON lines that any program can "
+                "write. By default each key is checked for linearizability. Other invariants "
+                "detect stale reads and violations of session guarantees.",
+     .examples = {{"check store/latest/history.edn", "Check a Jepsen history for linearizability."},
+                  {"check history.jsonl --check no-stale-read,monotonic-reads",
+                   "Check for stale and non-monotonic reads."}},
+     .exits = {{ExitStatus::as_expected, "Every invariant holds."},
+               {ExitStatus::not_as_expected, "An invariant was violated, or had nothing to check."},
+               {ExitStatus::bad_input, "A history is invalid or cannot be read."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::check_command

@@ -1,343 +1,72 @@
-// `rejoin compare`: several strategies on the same scenario, seeds and weather.
-#include <algorithm>
-#include <limits>
-#include <set>
+// `rejoin compare`: several strategies on the same scenario, seeds and random delays.
+#include <fmt/format.h>
 
-#include "model/hash.hpp"
+#include <algorithm>
+
 #include "model/params.hpp"
-#include "model/text/printable.hpp"
 #include "reports/comparison/comparison.hpp"
+#include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
-#include "sim/app/cli/shell.hpp"
+#include "sim/app/cli/shared_flags.hpp"
+#include "sim/app/cli/strategies.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/commands/compare_plan.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/app/outputs/browser.hpp"
-#include "sim/app/outputs/compare_outputs.hpp"
+#include "sim/app/outputs/baselines.hpp"
+#include "sim/app/outputs/outputs.hpp"
+#include "sim/app/outputs/results_folder.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/run/metrics/metrics.hpp"
-#include "sim/run/systems/system.hpp"
-#include "sim/run/validate/doubts.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::compare_command {
 namespace {
 
-// What a value measures, so that costs can be fitted to it: nanoseconds, bytes, millionths, a
-// count, or the keys of a range (key-1..key-100).
-std::optional<double> size_of(const std::string& value) {
-  if (const auto number = parse_integer(value)) return static_cast<double>(*number);
-  if (const auto time = parse_duration(value)) return static_cast<double>(time->count());
-  if (const auto size = parse_size(value)) return static_cast<double>(*size);
-  if (const auto share = parse_share(value)) return static_cast<double>(share->ppm);
-  const std::size_t dots = value.find("..");
-  if (dots == std::string::npos) return std::nullopt;
-  const auto number_at_end = [](std::string_view name) {
-    const std::size_t from = name.find_last_not_of("0123456789") + 1;
-    return parse_integer(name.substr(from));
-  };
-  const auto first = number_at_end(std::string_view(value).substr(0, dots));
-  const auto last = number_at_end(std::string_view(value).substr(dots + 2));
-  if (!first || !last || *last < *first) return std::nullopt;
-  return static_cast<double>(*last - *first + 1);
-}
-
-// Complaints of many cells are told once each. An override is told as the flag that gave it.
-class Complaints {
- public:
-  // `cell` is its name; what does not say by which varied value it is wrong is told with it.
-  void add(std::string text, const std::vector<Vary>& vary, const std::string& cell) {
-    for (const Vary& each : vary) {
-      const std::string set = "--set " + each.path + "=";
-      for (std::size_t at = text.find(set); at != std::string::npos; at = text.find(set, at)) {
-        text.replace(at, 5, "--vary");
-      }
-    }
-    const std::string sync = "--set sync=";
-    for (std::size_t at = text.find(sync); at != std::string::npos; at = text.find(sync, at)) {
-      text.replace(at, sync.size(), "--sync ");
-    }
-    const std::string with = "with " + with_excerpts(cell) + ":\n";
-    if (!vary.empty() && !text.starts_with("--vary ")) text = with + text;
-    if (seen_.insert(text).second) text_ += text;
-  }
-  [[nodiscard]] const std::string& text() const { return text_; }
-
- private:
-  std::set<std::string> seen_;
-  std::string text_;
+struct Analysed {
+  const ComparisonRecord& record;
+  const reports::Analysis& analysis;
 };
 
-// The file with that strategy, or that system.
-Selection with_strategy(const CompareCommand& command, const std::string& strategy) {
-  Selection out = command.selection;
-  if (command.flag == "--sync") out.sync = strategy;
-  if (command.flag == "--system") out.system = strategy;
-  out.expectations = false;
-  return out;
-}
-
-// Which strategies have the mechanism that a path is about: `sync.merkle.period` says something of
-// those with merkle, and nothing of the others, which go without it.
-class ComparedMechanisms {
- public:
-  explicit ComparedMechanisms(const CompareCommand& command) {
-    for (const std::string& strategy : command.strategies) {
-      std::set<std::string>& names = of_.emplace_back();
-      Selection selection = with_strategy(command, strategy);
-      std::erase_if(selection.overrides,
-                    [](const sim::Override& each) { return !about(each.path).empty(); });
-      // What is wrong with it is told when it is loaded with all that was asked for.
-      const auto jobs = load_open(selection);
-      if (!jobs && wrong_.empty()) wrong_ = jobs.error();
-      if (!jobs) continue;
-      const auto schedule = jobs->front().scenario.materialise(command.seeds.first);
-      if (!schedule) continue;
-      for (const auto& each : schedule->node.sync.mechanisms) names.insert(normal_name(each.name));
-    }
-  }
-
-  [[nodiscard]] bool takes(std::size_t strategy, const std::string& path) const {
-    const std::string name = about(path);
-    return name.empty() || of_[strategy].contains(name);
-  }
-  // Text for standard error where no strategy takes it; empty where one does.
-  [[nodiscard]] std::string wrong(std::string_view flag, const std::string& path) const {
-    for (std::size_t s = 0; s < of_.size(); ++s) {
-      if (takes(s, path)) return {};
-    }
-    if (!wrong_.empty()) return wrong_;  // one that cannot be loaded may be meant
-    std::set<std::string> known;
-    for (const std::set<std::string>& names : of_) known.insert(names.begin(), names.end());
-    return error_text(std::string(flag) + " " + path + ": no strategy that is compared has the " +
-                          "mechanism `" + about(path) + "`",
-                      hint_of(about(path), {known.begin(), known.end()}, "mechanisms"));
-  }
-
- private:
-  // Empty: of none.
-  static std::string about(const std::string& path) {
-    const std::size_t dot = path.find('.');
-    if (dot == std::string::npos || normal_name(path.substr(0, dot)) != "sync") return {};
-    return normal_name(path.substr(dot + 1, path.find('.', dot + 1) - dot - 1));
-  }
-
-  std::vector<std::set<std::string>> of_;  // by strategy
-  std::string wrong_;                      // with the first that cannot be loaded
-};
-
-Selection selection_of(const CompareCommand& command, const ComparedMechanisms& mechanisms,
-                       std::size_t strategy) {
-  Selection out = with_strategy(command, command.strategies[strategy]);
-  std::erase_if(out.overrides,
-                [&](const sim::Override& each) { return !mechanisms.takes(strategy, each.path); });
-  return out;
-}
-
-using Scenarios = std::vector<std::vector<sim::Scenario>>;
-
-// Every strategy in every cell is a scenario that can be run: what is wrong with one of them is
-// told before anything runs.
-tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
-                                              const ComparedMechanisms& mechanisms,
-                                              const ComparisonRecord& record) {
-  Scenarios out;
-  Complaints wrong;
-  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-    auto& cells = out.emplace_back();
-    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
-      Selection selection = selection_of(command, mechanisms, s);
-      const std::vector<std::string> values = record.values_of(cell);
-      for (std::size_t i = 0; i < values.size(); ++i) {
-        if (!record.vary[i].is_had_by(s)) continue;
-        selection.overrides.push_back({.path = record.vary[i].path, .value = values[i]});
-      }
-      auto jobs = load_open(selection);
-      if (!jobs) {
-        wrong.add(jobs.error(), command.vary, record.name_of(cell));
-        continue;
-      }
-      const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
-      if (!problems.empty()) {
-        const std::string what =
-            (record.flag.empty() ? "The file" : record.flag + " " + record.strategies[s]) +
-            " cannot be run in this scenario:";
-        wrong.add(what + "\n" + problems, command.vary, record.name_of(cell));
-      }
-      cells.push_back(std::move(jobs->front().scenario));
-    }
-  }
-  if (!wrong.text().empty()) return tl::unexpected(wrong.text());
-  return out;
-}
-
-// Once, for the first cell that has such a warning.
-void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& record) {
-  for (const auto& cells : scenarios) {
-    for (std::size_t cell = 0; cell < cells.size(); ++cell) {
-      const auto schedule = cells[cell].materialise(record.first_seed);
-      const auto warning = schedule ? sim::placement_warning(*schedule) : std::nullopt;
-      if (!warning) continue;
-      const std::string with = record.vary.empty() ? "" : "with " + record.name_of(cell) + ": ";
-      print_error("warning: " + with + *warning + "\n");
-      return;
-    }
-  }
-}
-
-// Of what the scenario says, apart from strategies and what is varied; what is set of mechanisms
-// belongs to it, though not every strategy has them.
-std::string fingerprint_of(const Job& job, const CompareCommand& command) {
-  std::string text = job.scenario.merged();
-  for (const sim::Override& each : command.selection.overrides) {
-    if (normal_name(each.path).starts_with("sync.")) text += each.path + "=" + each.value + "\n";
-  }
-  return to_hex(hash128(as_bytes(text)));
-}
-
-std::vector<VariedPath> vary_of(const CompareCommand& command,
-                                const ComparedMechanisms& mechanisms) {
-  std::vector<VariedPath> out;
-  for (const Vary& each : command.vary) {
-    VariedPath& path = out.emplace_back();
-    path.path = each.path;
-    path.values = each.values;
-    for (const std::string& value : each.values) path.sizes.push_back(size_of(value));
-    for (std::size_t s = 0; s < command.strategies.size(); ++s) {
-      path.had_by.push_back(mechanisms.takes(s, each.path));
-    }
-  }
-  return out;
-}
-
-bool runs_own_system(const Job& job, std::uint64_t seed) {
-  const auto schedule = job.scenario.materialise(seed);
-  return schedule && !schedule->cluster.system.name.empty();
-}
-
-// The file's own, without what each column has a value of.
-std::string strategy_of(const Job& job, std::uint64_t seed, const std::vector<Vary>& vary = {}) {
-  const auto schedule = job.scenario.materialise(seed);
-  if (!schedule) return "the file";
-  SystemOptions system = schedule->cluster.system;
-  std::erase_if(system.settings, [&vary](const auto& setting) {
-    return std::any_of(vary.begin(), vary.end(), [&setting](const Vary& each) {
-      return each.path.ends_with(".settings." + setting.first);
-    });
-  });
-  std::string out = sim::words_of(system);
-  if (!out.empty()) return out;
-  for (const auto& each : schedule->node.sync.mechanisms) {
-    out += (out.empty() ? "" : "+") + each.name;
-  }
-  return out.empty() ? "none" : out;
-}
-
-// Of one strategy at most: the file's own is told with it.
-std::string about_of(const Job& job, std::uint64_t seed) {
-  const auto schedule = job.scenario.materialise(seed);
-  const bool is_own = schedule && !schedule->cluster.system.name.empty();
-  if (!schedule || is_own || schedule->about.empty() || !job.scenario.is_as_described()) {
-    return schedule ? schedule->about : "";
-  }
-  return "With the file's own strategy (" + strategy_of(job, seed) + "): " + schedule->about;
-}
-
-std::string with_space(const std::string& flags) {
-  return flags.empty() ? "" : " " + flags;
-}
-
-// All of the record that is known before the first run.
-tl::expected<ComparisonRecord, std::string> begin_record(const CompareCommand& command,
-                                                         const ComparedMechanisms& mechanisms) {
-  Selection selection = command.selection;
-  selection.expectations = false;
-  std::string wrong;
-  const auto complain = [&wrong](const std::string& text) {
-    if (wrong.find(text) == std::string::npos) wrong += text;
-  };
-  for (const sim::Override& each : selection.overrides) {
-    complain(mechanisms.wrong("--set", each.path));
-  }
-  for (const Vary& each : command.vary) complain(mechanisms.wrong("--vary", each.path));
-  if (!wrong.empty()) return tl::unexpected(wrong);
-  std::erase_if(selection.overrides, [](const sim::Override& each) {
-    return normal_name(each.path).starts_with("sync.");
-  });
-  const auto jobs = load_open(selection);
-  if (!jobs) return tl::unexpected(jobs.error());
-  const Job& job = jobs->front();
-  if (command.flag == "--sync" && runs_own_system(job, command.seeds.first)) {
-    return tl::unexpected(error_text(
-        "--sync compares strategies of the built-in node, and " + job.file + " runs another system",
-        "--system A,B, or --vary cluster.system.settings.NAME=A,B"));
-  }
-  ComparisonRecord out;
-  out.rejoin = kVersion;
-  out.commit = build_commit();
-  out.scenario = job.scenario.name();
-  out.file = job.file;
-  out.about = about_of(job, command.seeds.first);
-  out.fingerprint = fingerprint_of(job, command);
-  out.strategies = command.strategies;
-  out.flag = command.flag;
-  if (out.flag.empty()) out.strategies = {strategy_of(job, command.seeds.first, command.vary)};
-  if (runs_own_system(job, command.seeds.first) || out.flag == "--system") out.subject = "system";
-  for (std::size_t i = 0; i < out.strategies.size(); ++i) {
-    if (normal_name(out.strategies[i]) == normal_name(command.reference)) out.reference = i;
-    Selection of_strategy = selection_of(command, mechanisms, i);
-    of_strategy.sync.reset();
-    of_strategy.system.reset();
-    out.flags.push_back(with_space(flags_of(of_strategy)));
-  }
-  out.all_flags = with_space(flags_of(command.selection));
-  out.vary = vary_of(command, mechanisms);
-  out.first_seed = command.seeds.first;
-  out.seeds_asked = command.seeds.count();
-  out.thresholds = job.scenario.thresholds();
-  for (const sim::MetricSpec& spec : sim::metric_specs()) {
-    out.help.emplace(spec.name, spec.help);
-  }
-  out.metrics = command.metrics;
-  return out;
-}
-
-ExitStatus say(const std::string& error, ExitStatus status) {
-  print_error(error);
-  return status;
-}
-
-}  // namespace
+const Formats<Analysed> kFormats = {
+    {{"text", "comparison.txt", "The full report"},
+     [](auto& it) { return reports::comparison_text(it.record, it.analysis, {}); }},
+    {{"json", "comparison.json", "The report as JSON"},
+     [](auto& it) { return reports::comparison_json(it.record, it.analysis); }},
+    {{"csv", "runs.csv", "Metrics, one row for each run"},
+     [](auto& it) { return reports::comparison_csv(it.record); }},
+    {{"markdown", "comparison.md", "Tables for a pull request"},
+     [](auto& it) { return reports::comparison_markdown(it.record, it.analysis); }},
+    {{"svg", "comparison.svg", "The charts"},
+     [](auto& it) { return reports::comparison_svg(it.record, it.analysis); }},
+    {{"html", "comparison.html", "A self-contained page"}, [](auto& it) {
+       return reports::html_page(it.record.scenario + ": strategies compared",
+                                 reports::comparison_page(it.record, it.analysis));
+     }}};
 
 ExitStatus execute(const CompareCommand& command) {
-  const ComparedMechanisms mechanisms(command);
-  auto begun = begin_record(command, mechanisms);
-  if (!begun) return say(begun.error(), ExitStatus::bad_input);
-  ComparisonRecord& record = *begun;
-  const auto scenarios = load_all(command, mechanisms, record);
-  if (!scenarios) return say(scenarios.error(), ExitStatus::bad_input);
-  warn_of_placement(*scenarios, record);
+  auto plan = plan_comparison(command);
+  if (!plan) return fail_with(plan.error());
+  ComparisonRecord& record = plan->record;
   if (!command.baseline.empty()) {
     auto baseline = load_baseline(record, command.baseline);
-    if (!baseline) return say(baseline.error(), ExitStatus::bad_input);
+    if (!baseline) return fail_with(baseline.error());
     record.baseline = *std::move(baseline);
   }
   if (!command.save_baseline.empty()) {
     const auto wrong = prepare_baseline(record.scenario, command.save_baseline);
-    if (wrong) return say(*wrong, ExitStatus::bad_input);
+    if (wrong) return fail_with(*wrong);
   }
-  CompareOutputs outputs;
-  if (const auto wrong = outputs.open(command.outputs, record.scenario, record.file)) {
-    return say(*wrong, ExitStatus::bad_input);
-  }
+  auto opened =
+      Outputs::open(command.outputs, {.jobs = {{record.file, plan->scenarios.front().front()}}});
+  if (!opened) return fail_with(opened.error());
+  Outputs& outputs = *opened;
 
   const Interruptible interruptible;
   ProgressLine progress;
   sim::Compared compared = sim::compare(
-      *scenarios,
+      plan->scenarios,
       {.seeds = command.seeds,
-       .jobs = command.jobs != 0 ? command.jobs : all_cores(),
+       .jobs = command.jobs,
        .run = {.expectations = false, .dispatch = guarded_dispatch()},
        .interrupted = is_interrupted,
        .on_progress = [&progress](const sim::CompareProgress& now) {
@@ -346,33 +75,230 @@ ExitStatus execute(const CompareCommand& command) {
        }});
   progress.clear();
   if (compared.no_more_workers) {
-    return say(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
+    return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
   }
   record.runs = std::move(compared.runs);
   record.seeds = compared.seeds;
   if (compared.interrupted) record.stopped = "interrupted";
   if (record.seeds == 0) {
-    return say(error_text("interrupted before every strategy had met the first seed"),
-               ExitStatus::interrupted);
+    return fail_with(error_text("interrupted before every strategy had finished the first seed"),
+                     ExitStatus::interrupted);
   }
   const reports::Analysis analysis = reports::analyse(record);
   if (!outputs.takes_standard_output()) {
     print(reports::comparison_text(record, analysis,
                                    {.colour = wants_colour(), .width = report_width()}));
   }
-  if (const auto wrong = outputs.write(record, analysis)) {
-    return say(*wrong, ExitStatus::own_failure);
-  }
-  if (command.open && !outputs.page().empty()) print_error(open_page(outputs.page()));
+  outputs.write(kFormats, Analysed{record, analysis});
+  if (!outputs.finish()) return ExitStatus::own_failure;
   if (compared.interrupted) {
     if (!command.save_baseline.empty()) print_error("no baseline was saved: interrupted\n");
     return ExitStatus::interrupted;
   }
   if (!command.save_baseline.empty()) {
     const auto wrong = save_baseline(record, command.save_baseline);
-    if (wrong) return say(*wrong, ExitStatus::own_failure);
+    if (wrong) return fail_with(*wrong, ExitStatus::own_failure);
   }
   return analysis.failed ? ExitStatus::not_as_expected : ExitStatus::as_expected;
 }
 
-}  // namespace rejoin::app
+void complete_baselines(Completion& line) {
+  if (const auto scenario = scenario_on(line)) line.add(saved_baselines(scenario->name()));
+}
+
+Flags declare_flags() {
+  const auto compared = [](Completion& line) { line.add(strategies_in(line.values["--sync"])); };
+  return Flags{
+             file_argument(),
+             set_values_flag(),
+             Flag{"--sync", "A,B+C,...",
+                  "The strategies to compare: mechanisms, presets, or several joined by +"}
+                 .repeatable()
+                 .completed_by(complete_strategies),
+             Flag{"--system", "SYSTEM,...",
+                  "Compare these systems instead, written as for `cluster.system`"}
+                 .completed_by(complete_listed("systems")),
+             Flag{"--vary", "PATH=A,B,...",
+                  "Try each of these values; with several paths, every combination"}
+                 .repeatable()
+                 .completed_by(complete_settings),
+             {"--seeds", "N|A..B", "Run seeds 1 to N, or A to B, with each strategy", "30"},
+             jobs_flag(),
+             Flag{"--reference", "A", "Show differences from this strategy (default: the first)"}
+                 .completed_by(compared),
+             Flag{
+                 "--metrics", "A,B,...",
+                 "Show these metrics instead of costs and wrong answers; see `rejoin list metrics`"}
+                 .completed_by(complete_listed("metrics")),
+             Flag{"--save-baseline", "NAME", "Save the results below results/baselines/"}
+                 .completed_by(complete_baselines),
+             Flag{"--baseline", "NAME",
+                  "Compare with saved results, and exit with 1 on a regression"}
+                 .completed_by(complete_baselines)} +
+         output_flags(infos_of(kFormats)) + Flags{verbose_flag()};
+}
+
+// Appends `item`, which is part of the flag's `value`, unless it is empty or a duplicate.
+void add_once(Args& args, const std::string& flag, const std::string& value, std::string item,
+              Words& items) {
+  if (item.empty()) args.reject(flag, value, "has an empty item");
+  if (std::ranges::any_of(items, [&](auto& other) {
+        return flag == "--sync" ? same_name(other, item) : other == item;
+      })) {
+    args.reject(flag, value, "has `" + item + "` twice");
+  }
+  items.push_back(std::move(item));
+}
+
+// Also accepts `A, B`, `A B` and `A + B`.
+Words read_strategies(Args& args, const std::string& text) {
+  constexpr std::size_t kStrategiesMax = 64;
+  Words out;
+  for (const std::string& part : split_list(text)) {
+    const Words names = strategies_in(part);
+    for (const std::string& name : names.empty() ? Words{""} : names) {
+      if (out.size() == kStrategiesMax)
+        args.fail(fmt::format("--sync: more than {} strategies at once", kStrategiesMax));
+      if (args.error().empty()) add_once(args, "--sync", text, name, out);
+    }
+  }
+  return out;
+}
+
+Words read_systems(Args& args) {
+  Words out;
+  for (std::string name : args.list("--system")) {
+    name.erase(0, name.find_first_not_of(' '));
+    name.erase(name.find_last_not_of(' ') + 1);
+    add_once(args, "--system", args.text("--system"), std::move(name), out);
+  }
+  return out;
+}
+
+std::vector<Vary> read_vary(Args& args) {
+  std::vector<Vary> out;
+  for (const std::string& word : args.all("--vary")) {
+    const std::size_t equals = word.find('=');
+    Vary vary{.path = word.substr(0, equals), .values = {}};
+    if (equals == std::string::npos || equals == 0) {
+      args.reject("--vary", word, "is not PATH=A,B", "as in --vary timeline.back.after=10s,1m");
+    } else if (same_name(vary.path, "sync")) {
+      args.reject("--vary", vary.path, "has a flag of its own", "--sync A,B");
+    } else if (same_name(vary.path, "seed") || same_name(vary.path, "trials")) {
+      args.reject("--vary", vary.path, "has a flag of its own", "--seeds N or A..B");
+    } else if (std::ranges::any_of(out,
+                                   [&](auto& other) { return same_name(other.path, vary.path); })) {
+      args.reject("--vary", vary.path, "is varied twice");
+    }
+    for (const std::string& value : split_list(word.substr(equals + 1))) {
+      add_once(args, "--vary", word, value, vary.values);
+    }
+    out.push_back(std::move(vary));
+  }
+  return out;
+}
+
+Words read_metrics(Args& args) {
+  Words known;
+  for (const sim::MetricSpec& spec : sim::metric_specs()) known.emplace_back(spec.name);
+  Words out;
+  for (const std::string& name : args.list("--metrics")) {
+    const auto found =
+        std::ranges::find_if(known, [&](auto& each) { return same_name(each, name); });
+    if (found == known.end()) {
+      args.fail("--metrics: there is no metric `" + name + "`", hint_of(name, known, "metrics"));
+    } else if (std::ranges::count(out, *found) == 0) {
+      out.push_back(*found);
+    }
+  }
+  return out;
+}
+
+// The name becomes that of a file.
+std::string read_baseline_name(Args& args, const std::string& flag) {
+  std::string name = args.text(flag);
+  if (!name.empty() && folder_name(name) != name) {
+    args.reject(flag, name, "is not a valid baseline name",
+                "up to 100 letters, digits, `-`, `_` and `.`, not starting with `.`");
+  }
+  return name;
+}
+
+void read_subjects(Args& args, CompareCommand& command) {
+  Words& files = command.selection.files;
+  const Words strays = take_strategies(files, files.size() > 1);  // `--sync none merkle`
+  check_file_count(args, files);
+  Words words = args.all("--sync");
+  words.insert(words.end(), strays.begin(), strays.end());
+  std::erase(words, "");
+  if (!args.text("--system").empty()) {
+    if (!words.empty())
+      args.fail("--sync cannot be combined with --system",
+                "sync strategies belong to the built-in node");
+    command.flag = "--system";
+    command.strategies = read_systems(args);
+  } else if (!words.empty()) {
+    command.strategies = read_strategies(args, fmt::format("{}", fmt::join(words, " ")));
+  } else if (args.has("--vary")) {
+    command.flag = "";  // the file's own strategy
+    command.strategies = {""};
+  } else {
+    args.fail("`rejoin compare` needs --sync, --system or --vary",
+              "as in --sync none,rejoin-sync,hinted-handoff+merkle");
+  }
+}
+
+Action read_flags(Args& args) {
+  constexpr std::uint64_t kCellsMax = 10'000;
+  constexpr std::uint64_t kSeedsMax = 1'000'000;
+  constexpr std::uint64_t kRunsMax = 10'000'000;
+  CompareCommand command{
+      .selection = {.files = args.all("FILE"), .overrides = read_overrides(args)},
+      .vary = read_vary(args),
+      .seeds = args.seed_range("--seeds", kSeedsMax),
+      .jobs = read_jobs(args),
+      .reference = args.text("--reference"),
+      .metrics = read_metrics(args),
+      .save_baseline = read_baseline_name(args, "--save-baseline"),
+      .baseline = read_baseline_name(args, "--baseline"),
+      .outputs = read_outputs(args, infos_of(kFormats)),
+      .verbose = args.has("--verbose")};
+  read_subjects(args, command);
+  std::uint64_t cells = 1;
+  for (const Vary& each : command.vary) cells = std::min(cells * each.values.size(), kCellsMax + 1);
+  if (cells > kCellsMax || cells * command.seeds.count() * command.strategies.size() > kRunsMax) {
+    args.fail(fmt::format("this takes more than {} runs, or {} cells", kRunsMax, kCellsMax),
+              "give --vary fewer values, or run fewer seeds");
+  }
+  const auto is_reference = [&](auto& name) { return same_name(name, command.reference); };
+  if (!command.reference.empty() && std::ranges::none_of(command.strategies, is_reference)) {
+    args.reject("--reference", command.reference, "is not compared",
+                hint_of(command.reference, command.strategies, "strategies"));
+  }
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "compare",
+     .order = 110,
+     .usage = "FILE",
+     .summary = "Compare the cost and correctness of sync strategies on the same seeds",
+     .details =
+         "Every strategy gets the same faults, clients and delays, so differences are paired by "
+         "seed and have 95% confidence intervals. The file's expectations are ignored.",
+     .examples = {{"compare compare/rejoin --sync none,rejoin-sync,merkle",
+                   "Compare three strategies over 30 seeds."},
+                  {"compare compare/rejoin --sync merkle,hinted-handoff+merkle --seeds 100 --open",
+                   "Measure whether hints help Merkle trees, and open the report in a browser."}},
+     .exits = {{ExitStatus::as_expected, "Nothing failed."},
+               {ExitStatus::not_as_expected,
+                "A strategy violated its guarantee, a threshold was missed, a metric is worse than "
+                "in the baseline, or a run was vacuous."},
+               {ExitStatus::interrupted, "Interrupted; the results so far were reported."}},
+     .paths = {kResultsPath,
+               {"results/baselines/SCENARIO/NAME.json", "The results of `--save-baseline NAME`."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::compare_command

@@ -3,25 +3,29 @@
 
 #include <cstdio>
 #include <filesystem>
-#include <sstream>
+#include <set>
 
 #include "model/system.hpp"
 #include "model/text/printable.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
-#include "sim/app/guard.hpp"
+#include "sim/app/commands/fuzz.hpp"
 #include "sim/app/outputs/enumerate_report.hpp"
-#include "sim/app/outputs/portrait.hpp"
 #include "sim/app/search/fingerprint.hpp"
-#include "sim/app/sound.hpp"
 #include "sim/explore/fuzz/beside.hpp"
 
-namespace rejoin::app {
-
-namespace enumerating {
+namespace rejoin::app::enumerate_command {
 namespace {
+
+struct EnumerateCommand {
+  SearchCommand search{};
+  sim::SpaceBounds bounds{};
+  std::uint64_t schedules_max = 0;
+  bool only_counts = false;
+  bool resumes = false;
+  bool json = false;
+};
 
 namespace fs = std::filesystem;
 
@@ -36,23 +40,6 @@ sim::SpaceFingerprint fingerprint_of(Schedule schedule, const sim::SpaceBounds& 
   out["the version"] = std::string(kVersion) + " " + build_commit();
   out["the program"] = fs::path(program_words()).filename().string();  // with a planted bug
   out["the hash of the program"] = short_hash(sim::content_of("/proc/self/exe"));
-  return out;
-}
-
-sim::FuzzOptions options_of(const FuzzCommand& search, const Job& job, ProgressLine& line) {
-  sim::FuzzOptions out{.seeds = {}, .file = job.file};
-  out.jobs = search.jobs != 0 ? search.jobs : all_cores();
-  out.failures_max = search.failures_max;
-  out.time_max = search.time_max;
-  out.shrinks = search.shrinks;
-  out.flags = flags_of(search.selection);
-  out.version = kVersion;
-  out.commit = build_commit();
-  out.run = {.expectations = false, .dispatch = guarded_dispatch()};
-  out.sound = sound_work(out.run);
-  out.interrupted = is_interrupted;
-  out.portray = portrait_of;
-  out.on_progress = [&line](const sim::FuzzProgress& now) { line.show(progress_text(now)); };
   return out;
 }
 
@@ -88,35 +75,24 @@ ExitStatus run_space(const EnumerateCommand& command, const sim::Space& space,
     progress = *std::move(saved);
   }
   auto findings = sim::Findings::open(folder);
-  if (!findings)
-    return refuse({findings.error(), "--save-dir DIR: a folder that can be written to"});
+  if (!findings) return refuse({findings.error(), "--save-dir DIR: choose a writable directory"});
   if (!command.resumes) keep_old_progress(folder);
-  if (command.format == Format::text) print(space_text(space));
+  if (!command.json) print(space_text(space));
   (void)std::fflush(stdout);
   const sim::Enumeration result =
       sim::enumerate(space, std::move(progress), vocabulary(), *findings, options);
   line.clear();
-  print(command.format == Format::text ? enumeration_text(space, result)
-                                       : enumeration_json(space, &result));
-  if (result.trouble) {
-    print_error(error_text(*result.trouble));
-    return ExitStatus::own_failure;
-  }
+  print(!command.json ? enumeration_text(space, result) : enumeration_json(space, &result));
+  if (result.trouble) return fail_with(error_text(*result.trouble), ExitStatus::own_failure);
   if (is_interrupted()) return ExitStatus::interrupted;
   if (result.failed()) return ExitStatus::not_as_expected;
   return result.progress.diverged != 0 ? ExitStatus::replays_differ : ExitStatus::as_expected;
 }
 
-}  // namespace
-}  // namespace enumerating
-
 ExitStatus execute(const EnumerateCommand& command) {
-  const FuzzCommand& search = command.search;
+  const SearchCommand& search = command.search;
   const auto jobs = load_for_workers(search.selection);
-  if (!jobs) {
-    print_error(jobs.error());
-    return ExitStatus::bad_input;
-  }
+  if (!jobs) return fail_with(jobs.error());
   const Job& job = jobs->front();
   Schedule schedule = job.schedule(job.first_seed);
   if (!search.selection.expectations) schedule.expect.violates.clear();
@@ -125,25 +101,150 @@ ExitStatus execute(const EnumerateCommand& command) {
           ? folder_for(folder_below("results/enumerate", job.scenario.name()), search.selection)
           : search.save_dir;
   sim::EnumerationProgress progress;
-  progress.fingerprint = enumerating::fingerprint_of(schedule, command.bounds);
+  progress.fingerprint = fingerprint_of(schedule, command.bounds);
   if (command.resumes) {  // before counting, which may take long
     const auto saved = sim::load_progress(folder, progress.fingerprint);
-    if (!saved) return enumerating::refuse_to_resume(saved.error());
+    if (!saved) return refuse_to_resume(saved.error());
   }
 
   const Interruptible interruptible;
   ProgressLine line;
-  const sim::FuzzOptions options = enumerating::options_of(search, job, line);
+  sim::FuzzOptions options = search_options(search, job);
+  options.on_progress = [&line](const sim::FuzzProgress& now) { line.show(progress_text(now)); };
   auto origin = sim::origin_of(schedule, command.bounds, options);
-  if (!origin) return enumerating::refuse(origin.error());
+  if (!origin) return refuse(origin.error());
   const auto space = sim::Space::count(*std::move(origin), command.schedules_max, options);
   line.clear();
-  if (!space) return enumerating::refuse(space.error());
+  if (!space) return refuse(space.error());
   if (!command.only_counts) {
-    return enumerating::run_space(command, *space, std::move(progress), folder, options, line);
+    return run_space(command, *space, std::move(progress), folder, options, line);
   }
-  print(command.format == Format::text ? space_text(*space) : enumeration_json(*space, nullptr));
+  print(!command.json ? space_text(*space) : enumeration_json(*space, nullptr));
   return ExitStatus::as_expected;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  const Words boundaries(sim::kBoundaryNames.begin(), sim::kBoundaryNames.end());
+  return selection_flags() +
+         Flags{{"--faults", "N",
+                "Add up to N crashes and reordered messages in total (default: 1, or the sum of "
+                "--crashes and --reorders)"},
+               {"--crashes", "N", "Add up to N crashes"},
+               {"--reorders", "N", "Delay up to N messages"},
+               {"--depth", "N", "Let 1 to N later messages overtake a delayed one", "1"},
+               {"--hold", "TIME", "Delay a message for at most this long", "100ms"},
+               {"--down", "TIME,...", "Try each crash with each of these downtimes", "1s"},
+               {"--kill", "", "Crash only the process, so that the page cache survives"},
+               {"--from", "TIME|STEP",
+                "Add no fault before this virtual time, or the start of this step"},
+               {"--until", "TIME|STEP",
+                "Add no fault after this virtual time, or the end of this step"},
+               {"--nodes", "NODE,...", "Add faults only at these nodes"},
+               {"--messages", "MESSAGE,...",
+                "Consider only messages with these names or purposes, such as AppendEntries or "
+                "repair"},
+               Flag{"--boundaries", "BOUNDARY,...",
+                    "Crash only at these points: " + one_of(boundaries)}
+                   .with_choices(boundaries),
+               {"--exact", "", "Do not assume that nodes in the same role are interchangeable"},
+               {"--no-symmetry", "", "Run equivalent schedules too"},
+               {"--count", "", "Only print the number of schedules"},
+               {"--max-schedules", "N", "Reject a space with more than N schedules", "1000000"},
+               {"--resume", "", "Continue where the same enumeration stopped"}} +
+         search_flags(
+             "Allow this much real time, such as 10m, for each of counting, running and shrinking",
+             "Save failures and progress here (default: results/enumerate/SCENARIO)") +
+         Flags{format_flag()};
+}
+
+// Sorted and without duplicates, so that the order on the command line does not affect --resume.
+std::set<std::string> read_set(const Args& args, const std::string& flag) {
+  const Words items = args.list(flag);
+  return {items.begin(), items.end()};
+}
+
+void read_faults(Args& args, sim::SpaceBounds& out) {
+  constexpr std::uint32_t kFaultsMax = 16;
+  constexpr std::uint32_t kVariantsMax = 1'000;
+  const auto count = [&args](const char* flag, std::uint32_t least, std::uint32_t otherwise) {
+    return args.has(flag) ? args.number<std::uint32_t>(flag, least, kFaultsMax) : otherwise;
+  };
+  out.faults = count("--faults", 1, 1);
+  const bool by_kind = !args.has("--faults") && (args.has("--crashes") || args.has("--reorders"));
+  out.crashes = count("--crashes", 0, by_kind ? 0 : out.faults);
+  out.reorders = count("--reorders", 0, by_kind ? 0 : out.faults);
+  if (by_kind || out.faults > out.crashes + out.reorders) out.faults = out.crashes + out.reorders;
+  out.crashes = std::min(out.crashes, out.faults);
+  out.reorders = std::min(out.reorders, out.faults);
+  if (out.faults == 0) args.fail("these bounds allow no fault", "--crashes 1, or --reorders 1");
+  if (out.crashes == 0)
+    args.forbid({"--down", "--kill", "--boundaries"}, "would have no effect: --crashes is 0");
+  if (out.reorders == 0)
+    args.forbid({"--depth", "--hold"}, "would have no effect: --reorders is 0");
+  out.depth = args.number<std::uint32_t>("--depth", 1, kVariantsMax);
+  out.hold = args.duration("--hold");
+  std::set<Duration> downs;
+  for (const std::string& word : args.list("--down")) downs.insert(args.duration("--down", word));
+  if (downs.size() > kVariantsMax) args.fail("--down: too many times", "give at most 1000");
+  out.downs.assign(downs.begin(), downs.end());
+  out.process_only = args.has("--kill");
+}
+
+void read_places(Args& args, sim::SpaceBounds& out) {
+  out.from = args.text("--from");
+  out.until = args.text("--until");
+  for (const std::string& word : read_set(args, "--nodes")) {
+    if (!out.nodes.emplace_back(node_from_name(word)).is_none()) continue;
+    args.reject("--nodes", word, "is not a node", "as in --nodes node-1,node-3");
+  }
+  for (const std::string& word : read_set(args, "--messages")) out.messages.push_back(word);
+  for (const std::string& word : read_set(args, "--boundaries")) {
+    out.boundaries.push_back(static_cast<sim::Boundary>(args.choice("--boundaries", word)));
+  }
+  if (args.has("--exact")) out.symmetry = sim::Symmetry::exact;
+  if (args.has("--no-symmetry")) {
+    out.symmetry = sim::Symmetry::none;
+    args.forbid({"--exact"}, "would have no effect: --no-symmetry turns all reductions off");
+  }
+}
+
+Action read_flags(Args& args) {
+  constexpr std::uint64_t kSchedulesMax = 30'000'000;  // each takes 24 bytes
+  args.forbid_empty({"--faults", "--crashes", "--reorders", "--depth", "--hold", "--down", "--from",
+                     "--until", "--nodes", "--messages", "--boundaries", "--max-schedules",
+                     "--format"});
+  EnumerateCommand command{.search = read_search(args),
+                           .schedules_max = args.number("--max-schedules", 1, kSchedulesMax),
+                           .only_counts = args.has("--count"),
+                           .resumes = args.has("--resume"),
+                           .json = args.choice("--format") == "json"};
+  read_faults(args, command.bounds);
+  read_places(args, command.bounds);
+  if (command.only_counts) {
+    args.forbid({"--resume", "--exitfirst", "--max-failures", "--save-dir", "--no-shrink"},
+                "would have no effect: --count runs and saves nothing");
+  }
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "enumerate",
+     .order = 70,
+     .usage = "FILE",
+     .summary = "Run every schedule with a bounded number of crashes and reordered messages",
+     .details = "Each node is crashed at each message and each sync, and each message is overtaken "
+                "by later ones. The schedules are counted first, and the report says how many of "
+                "them were run. Failures are saved and shrunk as by `rejoin fuzz`.",
+     .examples = {{"enumerate t0-t5 --count", "Count the schedules with one added fault."},
+                  {"enumerate one-write --crashes 1 --reorders 1",
+                   "Combine every crash during a write with every delayed message."}},
+     .exits = {{ExitStatus::as_expected, "No schedule that was run failed."},
+               {ExitStatus::not_as_expected,
+                "A schedule failed, or an invariant had nothing to check in any schedule."},
+               {ExitStatus::replays_differ, "The system is not deterministic."}},
+     .paths = {{"results/enumerate/SCENARIO/", "Failures, and the progress for `--resume`."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::enumerate_command

@@ -1,23 +1,33 @@
 // `rejoin explain FILE`: why a run fails.
-#include "model/text/printable.hpp"
 #include "sim/explore/explain/explain.hpp"
+
+#include <filesystem>
 
 #include "reports/explanation/explanation.hpp"
 #include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/commands/list.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/app/outputs/browser.hpp"
-#include "sim/app/outputs/results_folder.hpp"
-#include "sim/explore/fuzz/findings.hpp"
+#include "sim/app/outputs/outputs.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
-namespace rejoin::app {
-namespace explaining {
+namespace rejoin::app::explain_command {
 namespace {
+
+struct ExplainCommand {
+  Selection selection{};
+  std::string failure{};      // empty: the first that is not expected
+  Words without{};            // labels of the faults that the counterfactual run omits
+  std::uint32_t reseeds = 0;  // from each point
+  std::uint32_t jobs = 1;
+  bool json = false;
+  OutRequests outputs{};
+  bool verbose = false;
+};
 
 // The invariant that fuzz or shrink saved the file for; empty: it is no saved failure.
 std::string saved_for(const sim::Scenario& scenario) {
@@ -60,97 +70,156 @@ ExitStatus complain(const sim::NotExplained& error, const std::string& arguments
   return ExitStatus::own_failure;
 }
 
-struct Destinations {
-  std::vector<std::pair<OutKind, std::string>> files;  // `-` is standard output
-  std::string folder;                                  // below results/; empty: none was made
+struct Explained {
+  const Explanation& explanation;
+  reports::ExplanationOptions options;
 };
 
-// Before the first run, so that minutes of work do not end at a file that cannot be written.
-tl::expected<Destinations, std::string> destinations_of(const ExplainCommand& command,
-                                                        const Job& job) {
-  Destinations out;
-  for (const OutRequest& request : command.outputs) {
-    if (!request.file && out.folder.empty()) {
-      const auto folder = make_results_folder(job.scenario.name());
-      if (!folder) return tl::unexpected(folder.error());
-      out.folder = *folder;
-    }
-    const char* const ending = request.kind == OutKind::html   ? "html"
-                               : request.kind == OutKind::json ? "json"
-                                                               : "txt";
-    const std::string path = request.file.value_or(out.folder + "/explanation." + ending);
-    if (const auto problem = path == "-" ? std::nullopt : sim::try_to_write(path))
-      return tl::unexpected(error_text("--out: " + *problem));
-    out.files.emplace_back(request.kind, path);
-  }
-  return out;
-}
+const Formats<Explained> kFormats = {
+    {{"text", "explanation.txt", "The full report"},
+     [](auto& it) { return reports::explanation_text(it.explanation, it.options); }},
+    {{"json", "explanation.json", "The same as --format json"},
+     [](auto& it) { return reports::explanation_json(it.explanation, it.options); }},
+    {{"html", "explanation.html", "A self-contained page"}, [](auto& it) {
+       return reports::html_page(it.explanation.scenario + ", explained",
+                                 reports::explanation_json(it.explanation, it.options));
+     }}};
 
-// False: something could not be written, and that was said.
-bool report(const Explanation& explanation, const Destinations& to, const std::string& arguments,
-            bool open) {
-  std::string errors;
-  for (const auto& [kind, path] : to.files) {
-    reports::ExplanationOptions options{.version = std::string(kVersion), .arguments = arguments};
-    if (path == "-") {
-      options.width = report_width();
-      options.colour = wants_colour();
-    }
-    std::string text = kind == OutKind::text ? reports::explanation_text(explanation, options)
-                                             : reports::explanation_json(explanation, options);
-    if (kind == OutKind::html)
-      text = reports::html_page(explanation.scenario + ", explained", text);
-    if (path == "-") {
-      print(text);
-    } else if (const auto problem = sim::write_file(path, escape_controls(text))) {
-      errors += error_text("--out: " + *problem);
-    } else {
-      print_error("wrote " + path + "\n");
-      if (open && kind == OutKind::html) print_error(open_page(path));
-    }
+// False if something could not be written.
+bool report(const ExplainCommand& command, const Explanation& explanation,
+            const std::string& arguments, Outputs& outputs) {
+  reports::ExplanationOptions options{.version = std::string(kVersion), .arguments = arguments};
+  outputs.write(kFormats, Explained{explanation, options});
+  if (!outputs.takes_standard_output()) {
+    options.width = report_width();
+    options.colour = wants_colour();
+    print(command.json ? reports::explanation_json(explanation, options)
+                       : reports::explanation_text(explanation, options));
   }
-  if (!to.folder.empty()) errors += point_latest_at(to.folder).value_or("");
-  print_error(errors);
-  return errors.empty();
+  return outputs.finish();
 }
-
-}  // namespace
-}  // namespace explaining
 
 ExitStatus execute(const ExplainCommand& command) {
   const auto jobs = load_for_workers(command.selection);
-  const auto destinations = jobs.and_then([&command](const std::vector<Job>& all) {
-    return explaining::destinations_of(command, all.front());
-  });
-  if (!destinations) {
-    print_error(destinations.error());
-    return ExitStatus::bad_input;
-  }
+  if (!jobs) return fail_with(jobs.error());
+  auto outputs = Outputs::open(command.outputs, {.jobs = *jobs});
+  if (!outputs) return fail_with(outputs.error());
   const Job& job = jobs->front();
-  const std::string arguments = explaining::arguments_of(job, command.selection);
+  const std::string arguments = arguments_of(job, command.selection);
   const Interruptible interruptible;
   ProgressLine progress;
   auto explanation = sim::explain_failure(
       job.schedule(job.first_seed),
       {.failure = command.failure,
-       .preferred = explaining::saved_for(job.scenario),
+       .preferred = saved_for(job.scenario),
        .without = command.without,
-       .weathers = command.weathers,
-       .jobs = command.jobs != 0 ? command.jobs : all_cores(),
+       .weathers = command.reseeds,
+       .jobs = command.jobs,
        .run = {.expectations = command.selection.expectations, .dispatch = guarded_dispatch()},
        .stop = is_interrupted,
        .progress = [&progress](std::string_view doing, std::uint64_t runs) {
          progress.show(std::string(doing) + ": " + reports::counted(runs, "run") + " so far");
        }});
   progress.clear();
-  if (!explanation) return explaining::complain(explanation.error(), arguments);
+  if (!explanation) return complain(explanation.error(), arguments);
   if (job.trials > 1) {
     explanation->notes.push_back("The file has " + std::to_string(job.trials) +
                                  " trials, and this is only the first. --seed chooses another.");
   }
-  if (!explaining::report(*explanation, *destinations, arguments, command.open))
-    return ExitStatus::own_failure;
+  if (!report(command, *explanation, arguments, *outputs)) return ExitStatus::own_failure;
   return explanation->interrupted ? ExitStatus::interrupted : ExitStatus::as_expected;
 }
 
-}  // namespace rejoin::app
+void complete_subject(Completion& line) {
+  complete_scenarios(line);
+  for (const char* kind : {"invariants", "mechanisms", "faults"}) line.add(listed_names(kind));
+}
+
+Flags declare_flags() {
+  return selection_flags(
+             file_argument("A scenario, or the name of an invariant, mechanism or fault")
+                 .completed_by(complete_subject)) +
+         Flags{
+             Flag{"--failure", "INVARIANT",
+                  "The failure to explain (default: the first that the file does not expect)"}
+                 .completed_by(complete_listed("invariants")),
+             Flag{"--reseeds", "N", "Try N reseeded runs from each point; 0 skips this analysis",
+                  "100"}
+                 .with_alias("--weathers"),
+             Flag{"--without", "LABEL", "Omit this fault from the counterfactual run"}.repeatable(),
+             jobs_flag(), format_flag()} +
+         output_flags(infos_of(kFormats)) + Flags{verbose_flag()};
+}
+
+// Null if the word is a scenario. A file takes precedence over a name, and a name over a built-in
+// scenario, because every fault has a scenario of the same name.
+Action explain_name(Args& args, const std::string& word) {
+  std::error_code error;
+  if (word.find_first_of("/.:") != word.npos || std::filesystem::is_regular_file(word, error))
+    return {};
+  const std::string text = meanings_of(word);
+  if (!text.empty()) {
+    for (const Flag& flag : args.flags()) {
+      if (flag.is_argument() || flag.name == "--verbose") continue;
+      args.forbid({flag.name},
+                  "applies to a scenario, but `" + word + "` is a name from `rejoin list`",
+                  "drop the flag, or give the scenario with its directory, as in faults/crash");
+    }
+    return printing(text);
+  }
+  if (!sim::builtins_named(word).empty()) return {};
+  Words known;
+  for (const auto& [kind, about] : listed_kinds()) {
+    for (const auto& [name, help] : listed_names(kind)) known.push_back(name);
+  }
+  const std::string nearest = nearest_name(word, known);
+  args.fail("there is no file, scenario, invariant, mechanism or fault `" + word + "`",
+            (nearest.empty() ? "" : "did you mean `" + nearest + "`? ") +
+                "`rejoin list` shows all names");
+  return {};
+}
+
+Action read_flags(Args& args) {
+  constexpr std::uint64_t kReseedsMax = 100'000;
+  if (args.words().empty()) {
+    args.fail("`rejoin explain` takes one scenario file or one name",
+              "rejoin explain t0-t5, or rejoin explain no-stale-read");
+  }
+  const Selection selection = read_selection(args, args.all("FILE"));
+  if (!args.error().empty()) return {};
+  if (Action action = explain_name(args, selection.files.front())) return action;
+  args.forbid_empty({"--failure", "--reseeds"});
+  const ExplainCommand command{.selection = selection,
+                               .failure = args.text("--failure"),
+                               .without = args.all("--without"),
+                               .reseeds = args.number<std::uint32_t>("--reseeds", 0, kReseedsMax),
+                               .jobs = read_jobs(args),
+                               .json = args.choice("--format") == "json",
+                               .outputs = read_outputs(args, infos_of(kFormats)),
+                               .verbose = args.has("--verbose")};
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "explain",
+     .order = 90,
+     .usage = "FILE | NAME",
+     .summary = "Explain why a run fails, or describe an invariant, mechanism or fault",
+     .details = "The scenario is rerun with one change at a time. The report shows which faults "
+                "are necessary, the last point at which reseeding would have avoided the failure, "
+                "the messages and writes that led to the violation, and a counterfactual run "
+                "without the fault. This takes up to 40 runs for each of --reseeds.",
+     .examples = {{"explain t0-t5", "Explain why node-3 answers NOT FOUND."},
+                  {"explain t0-t5 --failure replicas-converge --reseeds 10",
+                   "Explain another failure, with fewer runs."},
+                  {"explain no-stale-read", "Describe this invariant."}},
+     .exits = {{ExitStatus::as_expected, "The failure was explained, or the run does not fail."},
+               {ExitStatus::bad_input, "Invalid input."},
+               {ExitStatus::replays_differ, "Two runs of the scenario differ."},
+               {ExitStatus::interrupted, "Interrupted; the finished parts were reported."}},
+     .paths = {kResultsPath},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::explain_command

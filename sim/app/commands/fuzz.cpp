@@ -1,35 +1,82 @@
 // `rejoin fuzz`: the search for failures.
+#include "sim/app/commands/fuzz.hpp"
+
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <limits>
 
 #include "model/hash.hpp"
 #include "model/wire.hpp"
 #include "reports/campaign/campaign.hpp"
+#include "reports/campaign/campaign_page.hpp"
+#include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/app/outputs/browser.hpp"
-#include "sim/app/outputs/campaign_outputs.hpp"
 #include "sim/app/outputs/portrait.hpp"
+#include "sim/app/outputs/run_sarif.hpp"
+#include "sim/app/outputs/seed_line.hpp"
 #include "sim/app/search/chronicle.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/app/search/spread.hpp"
 #include "sim/app/sound.hpp"
-#include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::app {
 
+sim::FuzzOptions search_options(const SearchCommand& command, const Job& job) {
+  sim::FuzzOptions out{.seeds = {}, .file = job.file};
+  out.jobs = command.jobs;
+  out.failures_max = command.failures_max;
+  out.time_max = command.time_max;
+  out.shrinks = command.shrinks;
+  out.flags = flags_of(command.selection);
+  out.version = kVersion;
+  out.commit = build_commit();
+  out.run = {.expectations = false, .dispatch = guarded_dispatch()};
+  out.sound = sound_work(out.run);
+  out.interrupted = is_interrupted;
+  out.portray = portrait_of;
+  return out;
+}
+
+}  // namespace rejoin::app
+
+namespace rejoin::app::fuzz_command {
 namespace {
 
-std::uint32_t jobs_of(std::uint32_t asked) {
-  return asked != 0 ? asked : all_cores();
+using Campaigns = std::vector<CampaignRecord>;
+
+std::string full_text(const Campaigns& all) {
+  std::string out;
+  for (const CampaignRecord& record : all) out += reports::campaign_text(record, {});
+  return out;
 }
+
+std::string page_of(const Campaigns& all) {
+  if (all.empty()) return {};
+  return reports::html_page(all.front().scenario + ", campaign",
+                            reports::campaign_page_json(all.front(), kVersion));
+}
+
+const Formats<Campaigns> kFormats = {
+    {{"text", "campaign.txt", "The full report"}, full_text},
+    {{"json", "campaign.json", "The report as JSON"},
+     [](auto& all) { return reports::campaign_json(all); }},
+    {{"jsonl", "seeds.jsonl", "One line for each seed, written as the seeds finish"},
+     [](auto& /*all*/) { return std::string(); }},
+    {{"junit", "junit.xml", "JUnit XML, for CI"},
+     [](auto& all) { return reports::campaign_junit(all); }},
+    {{"github", "github.txt", "Annotations and a step summary for GitHub Actions"},
+     [](auto& all) { return reports::campaign_github(all); }},
+    {{"html", "campaign.html", "A self-contained page"}, page_of},
+    {{"sarif", "campaign.sarif", "Failures, for code scanning"},
+     [](auto& all) { return reports::campaign_sarif(all, sarif_tool()); }}};
 
 // What can be said of a file before its campaign.
 struct FirstLook {
@@ -117,7 +164,7 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
     auto place = sim::FuzzPlace::open(folder);
     if (!place) {
       return tl::unexpected(
-          error_text(place.error(), "--save-dir DIR: a folder that can be written to"));
+          error_text(place.error(), "--save-dir DIR: choose a writable directory"));
     }
     out.push_back({.job = std::move((*jobs)[i]),
                    .system = looks[i].system,
@@ -129,20 +176,10 @@ tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& comman
 }
 
 sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const std::string& system) {
-  sim::FuzzOptions out{.seeds = command.seeds, .file = job.file};
-  out.jobs = jobs_of(command.jobs);
+  sim::FuzzOptions out = search_options(command, job);
+  out.seeds = command.seeds;
   out.guide = command.guide.value_or(sim::default_guide(job.scenario, system));
   out.system = system;
-  out.failures_max = command.failures_max;
-  out.time_max = command.time_max;
-  out.shrinks = command.shrinks;
-  out.flags = flags_of(command.selection);
-  out.version = kVersion;
-  out.commit = build_commit();
-  out.run = {.expectations = false, .dispatch = guarded_dispatch()};
-  out.sound = sound_work(out.run);
-  out.interrupted = is_interrupted;
-  out.portray = portrait_of;
   out.reproduce = [](const std::string& file) {
     return program_words() + " run " + shell_word(file);
   };
@@ -159,20 +196,14 @@ ExitStatus status_of(const sim::FuzzResult& result) {
     print_error(error_text(result.record.file + ": " + name + " judged nothing in any seed",
                            "more seeds, or a `check` without it"));
   }
-  if (result.failure) {
-    print_error(error_text(*result.failure));
-    return ExitStatus::own_failure;
-  }
+  if (result.failure) return fail_with(error_text(*result.failure), ExitStatus::own_failure);
   return failed(result.record) ? ExitStatus::not_as_expected : ExitStatus::as_expected;
 }
 
 // `--chunk`. A seed that cannot be drawn is a finding here, even if it is the first.
 ExitStatus fuzz_chunk(const FuzzCommand& command) {
   const auto jobs = jobs_to_fuzz(command);
-  if (!jobs) {
-    print_error(jobs.error());
-    return ExitStatus::bad_input;
-  }
+  if (!jobs) return fail_with(jobs.error());
   const Job& job = jobs->front();
   return write_chunk(command, job, options_of(command, job, first_look(job, command.seeds).system));
 }
@@ -193,7 +224,7 @@ struct Searched {
 
 // The error is text for standard error: nothing was run.
 tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Search& search,
-                                               CampaignOutputs& outputs) {
+                                               Outputs& outputs) {
   ProgressLine progress;
   sim::FuzzOptions options = options_of(command, search.job, search.system);
   options.sync = search.sync;
@@ -221,9 +252,10 @@ tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Searc
       return !out.of_master;
     };
   }
-  options.on_chunk = [&](const sim::SeedChunk& chunk) { outputs.line(chunk.lines); };
+  options.on_chunk = [&](const sim::SeedChunk& chunk) { outputs.stream("jsonl", chunk.lines); };
   options.on_trial = [&](const sim::Trial& trial) {
-    if (outputs.takes_lines()) outputs.line(json_line(search.job.scenario.name(), trial));
+    if (command.outputs.find("jsonl") == nullptr) return;
+    outputs.stream("jsonl", json_line(search.job.scenario.name(), trial));
   };
   options.on_progress = [&](const sim::FuzzProgress& now) {
     progress.show(progress_text(now));
@@ -237,31 +269,19 @@ tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Searc
 }
 
 ExitStatus status_of(const sim::MasterFailure& failure) {
-  print_error(error_text(
-      failure.why,
-      "finished chunks are kept: remove the cause, and the same command goes on from there"));
+  print_error(error_text(failure.why,
+                         "finished chunks are kept: fix the cause, and the same command resumes"));
   return failure.refused ? ExitStatus::bad_input : ExitStatus::own_failure;
-}
-
-}  // namespace
-
-std::uint32_t all_cores() {
-  const long cores = ::sysconf(_SC_NPROCESSORS_ONLN);
-  return cores > 0 ? static_cast<std::uint32_t>(cores) : 1;
 }
 
 ExitStatus execute(const FuzzCommand& command) {
   if (!command.chunk.empty()) return fuzz_chunk(command);
   auto searches = prepare(command);
-  if (!searches) {
-    print_error(searches.error());
-    return ExitStatus::bad_input;
-  }
-  CampaignOutputs outputs;
-  if (const auto problem = outputs.open(command.outputs, searches->front().folder)) {
-    print_error(*problem);
-    return ExitStatus::bad_input;
-  }
+  if (!searches) return fail_with(searches.error());
+  auto opened =
+      Outputs::open(command.outputs, {.directory = searches->front().folder, .truncates = true});
+  if (!opened) return fail_with(opened.error());
+  Outputs& outputs = *opened;
 
   const Interruptible interruptible;
   ExitStatus status = ExitStatus::as_expected;
@@ -288,13 +308,204 @@ ExitStatus execute(const FuzzCommand& command) {
     if (result.interrupted) status = ExitStatus::interrupted;
     if (result.interrupted || outputs.failure()) break;
   }
-  outputs.finish(records);
-  if (outputs.failure()) {
-    print_error(error_text(*outputs.failure(), "--out KIND=FILE names a file elsewhere"));
-    status = std::max(status, ExitStatus::own_failure);
+  outputs.write(kFormats, records);
+  const char* const summary = std::getenv("GITHUB_STEP_SUMMARY");
+  if (command.outputs.find("github") != nullptr && summary != nullptr && *summary != '\0') {
+    outputs.append_to(summary, reports::campaign_markdown(records));
   }
-  if (command.open && !outputs.page().empty()) print_error(open_page(outputs.page()));
+  if (!outputs.finish()) status = std::max(status, ExitStatus::own_failure);
   return status;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  const Words backends = sim::engine_names();
+  return selection_flags() +
+         Flags{{"--runs", "N", "Run N seeds, starting at --seed or at 1", "1000"},
+               {"--seeds", "A..B", "Run the seeds from A to B, inclusive"},
+               Flag{"--guide", "GUIDE",
+                    "random runs each seed as drawn; coverage mutates runs that reached rare "
+                    "states (default: coverage where it is known to be better)"}
+                   .with_choices({"random", "coverage"})} +
+         search_flags("Start no new seed after this much real time, such as 10m; shrinking follows",
+                      "Save failures here, and first rerun those already saved (default: "
+                      "results/fuzz/SCENARIO)") +
+         output_flags(infos_of(kFormats), "next to the saved failures") +
+         Flags{
+             verbose_flag(),
+             Flag{"--on", "BACKEND",
+                  "Run the seeds in chunks on " + one_of(backends) +
+                      "; the same command resumes. -j then applies to each chunk and defaults to 1"}
+                 .with_choices(backends),
+             {"--chunk-size", "N", "Put N seeds in a chunk (default: 1000 for each million seeds)"},
+             {"--tasks", "N", "Run at most N chunks at a time"},
+             {"--attempts", "N", "Submit a chunk at most N times", "3"},
+             Flag{"--backend-arg", "VALUE",
+                  "Pass this to sbatch, kubectl or parallel, as in --backend-arg=--partition=long"}
+                 .with_alias("--engine-arg")
+                 .repeatable(),
+             {"--image", "IMAGE", "The container image for Kubernetes"},
+             {"--volume", "CLAIM[:DIR]",
+              "The volume that pods share with this machine, and where it is mounted here "
+              "(default: the current directory)"},
+             Flag{"--requests", "RESOURCE=AMOUNT,...",
+                  "The resource requests of each pod, as in memory=2Gi (default: cpu=N for -j N)"}
+                 .repeatable(),
+             Flag{"--limits", "RESOURCE=AMOUNT,...",
+                  "The resource limits of each pod, as in memory=4Gi"}
+                 .repeatable(),
+             Flag{"--pod-security", "LEVEL",
+                  "restricted, or unconfined to drop the seccomp profile, which real programs need "
+                  "for exact replays",
+                  "restricted"}
+                 .with_choices({"restricted", "unconfined"}),
+             {"--restart", "", "Run all chunks again instead of resuming"},
+             Flag{"--chunk", "FILE",
+                  "Only write the tally of the seeds to FILE, as the tasks of --on do"}
+                 .completed_by(complete_files)};
+}
+
+sim::SeedRange read_seeds(Args& args, std::optional<std::uint64_t> seed) {
+  if (!args.text("--seeds").empty()) {
+    args.forbid({"--seed", "--runs"}, "cannot be combined with --seeds");
+    return args.seed_range("--seeds");
+  }
+  const std::uint64_t runs = args.number("--runs", 1);
+  const std::uint64_t first = seed.value_or(1);
+  if (first > std::numeric_limits<std::uint64_t>::max() - (runs - 1)) {
+    args.fail(fmt::format("there are not {} seeds from {} on", runs, first));
+  }
+  return {.first = first, .last = first + (runs - 1)};
+}
+
+// The API server checks the names and the quantities.
+std::map<std::string, std::string> read_resources(Args& args, const std::string& flag) {
+  std::map<std::string, std::string> out;
+  args.forbid_empty({flag});
+  for (const std::string& item : args.list(flag)) {
+    const std::size_t at = item.find('=');
+    if (at == std::string::npos || at == 0 || at + 1 == item.size()) {
+      args.reject(flag, item, "is not RESOURCE=AMOUNT", flag + " memory=2Gi,cpu=2");
+    }
+    out[item.substr(0, at)] = item.substr(at + 1);
+  }
+  return out;
+}
+
+void read_pods(Args& args, sim::EngineOptions& engine) {
+  const std::string volume = args.text("--volume");
+  const std::size_t colon = volume.find(':');
+  engine.image = args.text("--image");
+  engine.claim = volume.substr(0, colon);
+  if (engine.image.empty() || engine.claim.empty()) {
+    args.fail("--on kubernetes needs --image and --volume",
+              "--image IMAGE --volume CLAIM, where the claim holds the current directory");
+  }
+  const std::string mount = colon == std::string::npos ? "." : volume.substr(colon + 1);
+  std::error_code error;
+  engine.mount = std::filesystem::canonical(mount, error).string();
+  if (error) {
+    args.fail("--volume: there is no directory `" + mount + "`",
+              "CLAIM:DIR, where DIR is the mount point of the volume on this machine");
+  }
+  engine.requests = read_resources(args, "--requests");
+  engine.limits = read_resources(args, "--limits");
+  engine.restricted = args.choice("--pod-security") == "restricted";
+}
+
+std::uint64_t read_chunk_size(Args& args, const sim::SeedRange& seeds) {
+  constexpr std::uint64_t kUnit = 1'000;  // seeds
+  constexpr std::uint64_t kUsualChunks = 1'000;
+  constexpr std::uint64_t kUsualSizeMax = 100'000;
+  constexpr std::uint64_t kSizeMax = 1'000'000;  // its lines must fit a blob of SQLite
+  const std::uint64_t span = seeds.last - seeds.first;
+  std::uint64_t size = args.number("--chunk-size", 1, kSizeMax);
+  if (size == 0) size = std::min((span / (kUnit * kUsualChunks) + 1) * kUnit, kUsualSizeMax);
+  if (span / size >= sim::kChunksMax) {
+    args.fail(fmt::format("seeds {} make more than {} chunks of {}", sim::seeds_word(seeds),
+                          grouped(sim::kChunksMax), grouped(size)),
+              "use fewer seeds, or a larger --chunk-size");
+  }
+  return size;
+}
+
+std::optional<Spread> read_spread(Args& args, const FuzzCommand& command) {
+  constexpr std::uint64_t kAttemptsMax = 100;
+  const Words pod_flags = {"--image", "--volume", "--requests", "--limits", "--pod-security"};
+  if (!args.has("--on")) {
+    for (const Words& flags :
+         {{"--chunk-size", "--attempts", "--tasks", "--backend-arg", "--restart"}, pod_flags}) {
+      args.forbid(flags, "needs --on", "--on " + one_of(sim::engine_names()));
+    }
+    return std::nullopt;
+  }
+  Spread out{.engine = {.name = args.choice("--on"), .arguments = args.all("--backend-arg")},
+             .chunk_size = read_chunk_size(args, command.seeds),
+             .attempts = args.number("--attempts", 1, kAttemptsMax),
+             .restart = args.has("--restart")};
+  out.engine.tasks_max = args.number("--tasks", 1, sim::kChunksMax);
+  out.engine.cores = args.text("--jobs").empty() ? 1 : command.jobs;
+  if (out.engine.name == "kubernetes") {
+    read_pods(args, out.engine);
+  } else {
+    args.forbid(pod_flags, "is only for --on kubernetes");
+  }
+  return out;
+}
+
+void check_chunk(Args& args, const FuzzCommand& command) {
+  const std::string why =
+      "cannot be combined with --chunk, which only writes the tally of its seeds";
+  args.forbid({"--on"}, why, "--chunk-size N sets the number of seeds in a chunk");
+  args.forbid(
+      {"--exitfirst", "--max-failures", "--max-time", "--save-dir", "--no-shrink", "--open"}, why);
+  if (command.selection.files.size() > 1) args.fail("--chunk takes one scenario file");
+  for (const auto& [format, file] : command.outputs.all) {
+    if (format.name == "jsonl" && file.empty()) continue;
+    args.fail("--chunk writes no report", "--out jsonl adds a line for each seed to the chunk");
+  }
+}
+
+Action read_flags(Args& args) {
+  FuzzCommand command{read_search(args)};
+  command.seeds = read_seeds(args, command.selection.seed);
+  command.outputs = read_outputs(args, infos_of(kFormats));
+  if (command.outputs.find("html") != nullptr && !args.has("--open") &&
+      command.selection.files.size() > 1) {
+    args.fail("--out: a page shows only one campaign", "fuzz one file at a time");
+  }
+  if (const std::string guide = args.choice("--guide"); !guide.empty()) {
+    command.guide = guide == "random" ? sim::Guide::random : sim::Guide::coverage;
+  }
+  args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
+  command.chunk = args.text("--chunk");
+  if (!command.chunk.empty()) check_chunk(args, command);
+  command.spread = read_spread(args, command);
+  command.verbose = args.has("--verbose");
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "fuzz",
+     .order = 50,
+     .usage = "FILE...",
+     .summary = "Search many seeds for failures, then save and shrink them",
+     .details =
+         "Each seed draws the values that the file leaves open: its picks and the faults of its "
+         "`nemesis`. Every violation is a failure, whatever the file expects. Each distinct "
+         "failure is saved once, as the smallest scenario that still shows it, and the next search "
+         "runs the saved failures first. With --guide coverage, most seeds run a mutation of an "
+         "earlier run, which only the saved file reproduces, not `run --seed`.",
+     .examples = {{"fuzz partition-rejoin --sync none", "Run seeds 1 to 1000 without repair."},
+                  {"fuzz partition-rejoin --runs 1000000 --max-time 10m -x",
+                   "Search for ten minutes, or until the first failure."}},
+     .exits = {{ExitStatus::as_expected, "No seed failed."},
+               {ExitStatus::not_as_expected,
+                "A seed failed, or an invariant had nothing to check in any seed."},
+               {ExitStatus::interrupted, "Interrupted; the results so far are saved."}},
+     .paths = {{"results/fuzz/SCENARIO/",
+                "Saved failures: `shrunk.yaml`, `schedule.yaml` and `trace.txt`."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::fuzz_command

@@ -1,4 +1,6 @@
-// `rejoin hunt`: what the search is worth, told by the bugs that it finds.
+// `rejoin hunt`: mutation testing of the search, with bugs planted in the protocols.
+#include "sim/app/commands/hunt.hpp"
+
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -7,18 +9,17 @@
 #include <chrono>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 
 #include "model/mutant.hpp"
 #include "model/text/listing.hpp"
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/app/outputs/results_folder.hpp"
+#include "sim/app/outputs/outputs.hpp"
 #include "sim/app/sound.hpp"
 #include "sim/explore/fuzz/hunt.hpp"
 
@@ -29,24 +30,52 @@ namespace {
 Planter planter = nullptr;
 bool is_planted = false;
 
+}  // namespace
+
+void set_planter(Planter plant) {
+  planter = plant;
+}
+void set_planted() {
+  is_planted = true;
+}
+
+sim::Work sound_work(const sim::RunOptions& run) {
+  if (!is_planted) return {};
+  // In a process of its own.
+  return [work = sim::trial_work(run)](ByteView task) {
+    planter("");
+    return work(task);
+  };
+}
+
+}  // namespace rejoin::app
+
+namespace rejoin::app::hunt_command {
+namespace {
+
+struct HuntCommand {
+  std::vector<const MutantSpec*> bugs{};
+  std::uint64_t runs = 0;  // at most, in each range of seeds
+  std::uint32_t seed_ranges = 0;
+  std::uint64_t first_seed = 1;
+  std::vector<bool> swarms{true, false};  // a table for each
+  std::uint32_t jobs = 1;
+  OutRequests outputs{};
+  Words words{};  // the flags as they were typed
+};
+
+const Formats<CampaignRecord> kFormats = {
+    {{"html", "hunt.html", "A self-contained page"}, [](auto& record) {
+       return reports::html_page("hunt", reports::campaign_page_json(record, kVersion));
+     }}};
+
 // This program has no bugs in it; its sibling has.
 ExitStatus run_sibling(const HuntCommand& command) {
   std::error_code error;
   const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
   const std::string sibling = (self.parent_path() / "rejoin-hunt").string();
   std::vector<std::string> words = {sibling, "hunt"};
-  for (const std::string& bug : command.bugs) {
-    words.emplace_back("--bug");
-    words.push_back(bug);
-  }
-  words.push_back("--runs=" + std::to_string(command.runs));
-  words.push_back("--stretches=" + std::to_string(command.stretches));
-  words.push_back("--seed=" + std::to_string(command.first_seed));
-  if (command.swarms.size() == 1) {
-    words.emplace_back(command.swarms.front() ? "--swarms=with" : "--swarms=without");
-  }
-  if (command.jobs != 0) words.push_back("--jobs=" + std::to_string(command.jobs));
-  if (!command.page.empty()) words.push_back("--out=html=" + command.page);
+  words.insert(words.end(), command.words.begin(), command.words.end());
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
@@ -87,22 +116,6 @@ PlantedBug planted_of(const MutantSpec& bug, const sim::Hunted& hunted, std::uin
           .seconds = hunted.median_seconds()};
 }
 
-// Text for standard error, or none.
-std::optional<std::string> write_page(const std::string& path, const CampaignRecord& record) {
-  if (path.empty()) return std::nullopt;
-  const std::string html =
-      reports::html_page("hunt", reports::campaign_page_json(record, kVersion));
-  if (path == "-") {
-    print(html);
-    return std::nullopt;
-  }
-  std::ofstream out(path, std::ios::binary);
-  out << html;
-  out.close();
-  if (out) return std::nullopt;
-  return cannot_text("write", path, errno);
-}
-
 // Swarms draw by seed which classes of faults there are; the baseline has all of them, always. A
 // scenario without a nemesis has nothing to draw, and no baseline.
 struct BugSearch {
@@ -134,23 +147,6 @@ tl::expected<BugSearch, std::string> search_of(const MutantSpec& bug) {
   return BugSearch{*std::move(swarm), *std::move(plain)};
 }
 
-// By name; all of them when none is named. The error is text for standard error.
-tl::expected<std::vector<const MutantSpec*>, std::string> chosen_bugs(const HuntCommand& command) {
-  std::vector<const MutantSpec*> bugs;
-  std::vector<std::string> known;
-  for (const MutantSpec& spec : mutants()) known.emplace_back(spec.name);
-  for (const std::string& name : command.bugs.empty() ? known : command.bugs) {
-    const auto found = std::find_if(mutants().begin(), mutants().end(),
-                                    [&name](const MutantSpec& spec) { return spec.name == name; });
-    if (found == mutants().end()) {
-      return tl::unexpected(
-          error_text("--bug: there is no bug `" + name + "`", hint_of(name, known, "bugs")));
-    }
-    bugs.push_back(&*found);
-  }
-  return bugs;
-}
-
 // Both searches for one bug: a row of a table.
 struct HuntRow {
   const MutantSpec* bug = nullptr;
@@ -165,8 +161,8 @@ std::vector<HuntRow> hunt_rows(const HuntCommand& command,
                                const std::vector<BugSearch>& searches) {
   sim::HuntOptions options{.first_seed = command.first_seed,
                            .runs_max = command.runs,
-                           .stretches = command.stretches,
-                           .jobs = command.jobs != 0 ? command.jobs : all_cores(),
+                           .stretches = command.seed_ranges,
+                           .jobs = command.jobs,
                            .run = {.expectations = false, .dispatch = guarded_dispatch()}};
   options.interrupted = is_interrupted;
   ProgressLine progress;
@@ -178,9 +174,9 @@ std::vector<HuntRow> hunt_rows(const HuntCommand& command,
       const auto search = [&](sim::Guide guide, std::string_view how) {
         options.guide = guide;
         options.on_progress = [&](std::uint32_t stretch, std::uint64_t ran) {
-          progress.show(fmt::format("{} ({} of {}), {} {} swarms: stretch {} of {}, {}",
+          progress.show(fmt::format("{} ({} of {}), {} {} swarms: seed range {} of {}, {}",
                                     bugs[i]->name, i + 1, bugs.size(), how,
-                                    swarms ? "with" : "without", stretch, command.stretches,
+                                    swarms ? "with" : "without", stretch, command.seed_ranges,
                                     reports::counted(static_cast<std::size_t>(ran), "seed")));
         };
         return sim::hunt((plain && !swarms ? *plain : searches[i].swarm).scenario, *bugs[i],
@@ -236,7 +232,7 @@ void add_hunt_table(reports::Page& page, const std::vector<HuntRow>& rows, bool 
       fmt::format("Seeds needed to find each planted bug, {} swarms", swarms ? "with" : "without"));
   page.table(table);
   page.paragraph(
-      fmt::format("The median of guided search is lower for {} and higher for {}. In all, random "
+      fmt::format("The median of guided search is lower for {} and higher for {}. In total, random "
                   "search took {} and {:.1f} s, guided search {} and {:.1f} s.",
                   reports::counted(wins, "bug"), losses, reports::counted(random.ran, "seed"),
                   random.seconds, reports::counted(guided.ran, "seed"), guided.seconds),
@@ -249,12 +245,12 @@ std::string hunt_text(const HuntCommand& command, const std::vector<HuntRow>& ro
   for (const bool swarms : command.swarms) add_hunt_table(page, rows, swarms, command.runs);
   page.blank();
   page.paragraph(
-      fmt::format("random and guided: in how many stretches of {} seeds that search found the bug. "
-                  "median and 90%: how many seeds it took. time: the median, in seconds of "
-                  "processor time. With swarms, each seed leaves some faults out. clean: how many "
-                  "random seeds must pass after a fix for 99% confidence, if the bug is as rare as "
-                  "these stretches allow (the lower 99% bound of Clopper and Pearson).",
-                  command.runs),
+      fmt::format(
+          "random, guided: the number of ranges of {} seeds in which that search found the bug. "
+          "median, 90%: the seeds needed. time: the median CPU time in seconds. With swarms, each "
+          "seed omits some kinds of fault. clean: the random seeds that must pass after a fix for "
+          "99% confidence, based on the lower 99% Clopper-Pearson bound of the failure rate.",
+          command.runs),
       2);
   return page.take();
 }
@@ -276,51 +272,21 @@ CampaignRecord hunt_record(const HuntCommand& command, const std::vector<HuntRow
   return record;
 }
 
-}  // namespace
-
-void set_planter(Planter plant) {
-  planter = plant;
-}
-void set_planted() {
-  is_planted = true;
-}
-
-sim::Work sound_work(const sim::RunOptions& run) {
-  if (!is_planted) return {};
-  // In a process of its own.
-  return [work = sim::trial_work(run)](ByteView task) {
-    planter("");
-    return work(task);
-  };
-}
-
 ExitStatus execute(const HuntCommand& command) {
-  const auto chosen = chosen_bugs(command);
-  if (!chosen) {
-    print_error(chosen.error());
-    return ExitStatus::bad_input;
-  }
-  const std::vector<const MutantSpec*>& bugs = *chosen;
+  const std::vector<const MutantSpec*>& bugs = command.bugs;
   if (planter == nullptr) return run_sibling(command);
   std::vector<BugSearch> searches;
   for (const MutantSpec* bug : bugs) {
     auto search = search_of(*bug);
-    if (!search) {
-      print_error(search.error());
-      return ExitStatus::bad_input;
-    }
+    if (!search) return fail_with(search.error());
     searches.push_back(*std::move(search));
   }
-  // Known before anything runs, as far as it can be.
-  if (!command.page.empty() && command.page != "-" &&
-      !std::ofstream(command.page, std::ios::binary | std::ios::app)) {
-    print_error(cannot_text("write", command.page, errno));
-    return ExitStatus::bad_input;
-  }
+  auto outputs = Outputs::open(command.outputs, {.directory = "."});
+  if (!outputs) return fail_with(outputs.error());
   const auto start = std::chrono::steady_clock::now();
   const Interruptible interruptible;
   const std::vector<HuntRow> rows = hunt_rows(command, bugs, searches);
-  if (command.page != "-") print(hunt_text(command, rows));
+  if (!outputs->takes_standard_output()) print(hunt_text(command, rows));
   CampaignRecord record = hunt_record(command, rows);
   const bool missed = std::ranges::any_of(bugs, [&rows](const MutantSpec* bug) {
     return std::ranges::none_of(rows, [bug](const HuntRow& row) {
@@ -329,12 +295,64 @@ ExitStatus execute(const HuntCommand& command) {
   });
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - start;
   record.seconds = took.count();
-  if (const auto problem = write_page(command.page, record)) {
-    print_error(*problem);
-    return ExitStatus::own_failure;
-  }
+  outputs->write(kFormats, record);
+  if (!outputs->finish()) return ExitStatus::own_failure;
   if (is_interrupted()) return ExitStatus::interrupted;
   return missed ? ExitStatus::not_as_expected : ExitStatus::as_expected;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  Words bugs;
+  for (const MutantSpec& spec : mutants()) bugs.emplace_back(spec.name);
+  return Flags{Flag{"--bug", "BUG", "Search only for this bug; see `rejoin list mutants`"}
+                   .repeatable()
+                   .with_choices(bugs),
+               {"--runs", "N", "Stop after N seeds", "200"},
+               Flag{"--seed-ranges", "N", "Search N separate ranges of seeds for each bug", "5"}
+                   .with_alias("--stretches"),
+               {"--seed", "N", "Start with this seed", "1"},
+               Flag{"--swarms", "SWARMS",
+                    "Search with swarms (each seed omits some kinds of fault), without, or both",
+                    "both"}
+                   .with_choices({"with", "without", "both"}),
+               jobs_flag()} +
+         output_flags(infos_of(kFormats), "to hunt.html");
+}
+
+Action read_flags(Args& args) {
+  HuntCommand command{.runs = args.number("--runs", 1, 1'000'000'000),
+                      .seed_ranges = args.number<std::uint32_t>("--seed-ranges", 1, 1'000),
+                      .jobs = read_jobs(args),
+                      .outputs = read_outputs(args, infos_of(kFormats)),
+                      .words = args.words()};
+  command.first_seed = args.number(
+      "--seed", 1,
+      std::numeric_limits<std::uint64_t>::max() - command.runs * command.seed_ranges + 1);
+  for (const std::string& bug :
+       args.has("--bug") ? args.all("--bug") : find_flag(args.flags(), "--bug")->choices) {
+    command.bugs.push_back(&mutants()[args.choice("--bug", bug)]);
+  }
+  if (const std::string swarms = args.choice("--swarms"); swarms != "both")
+    command.swarms = {swarms == "with"};
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "hunt",
+     .order = 100,
+     .summary = "Measure how many seeds the search needs to find each planted bug",
+     .details =
+         "This is mutation testing: known bugs are planted in the protocols, one at a time, and "
+         "the search runs until the invariant that should catch the bug is violated. `rejoin list "
+         "mutants` lists the bugs. Random and guided search are shown side by side.",
+     .examples = {{"hunt --bug raft-no-pre-vote", "Search for one bug."},
+                  {"hunt --runs 1000 --out hunt.html",
+                   "Search for all of them, and write a page."}},
+     .exits = {{ExitStatus::as_expected, "Every bug was found."},
+               {ExitStatus::not_as_expected, "A bug was not found."},
+               {ExitStatus::interrupted, "Interrupted."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::hunt_command

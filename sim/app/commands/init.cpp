@@ -7,9 +7,8 @@
 #include <system_error>
 #include <utility>
 
-#include "model/check.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/scaffold/init_program.hpp"
@@ -23,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kJsonManual =
-    "What it is told and what it can do is in `scenarios/systems/README.md` of rejoin.";
+    "Its events and actions are described in `scenarios/systems/README.md` of rejoin.";
 
 // By path in the new folder.
 using Files = std::map<std::string, std::string>;
@@ -98,8 +97,8 @@ void print_next(const Language& language, const std::string& folder, const Files
   reports::Page page(report_width(), wants_colour());
   std::error_code error;
   const bool is_here = fs::equivalent(folder, ".", error);
-  page.paragraph("A small replicated store is in " + (is_here ? "this folder" : folder) +
-                 ", with a mistake to be found:");
+  page.paragraph("A small replicated store is in " + (is_here ? "this directory" : folder) +
+                 ". It contains a deliberate bug:");
   std::string names;
   for (const auto& [name, text] : files) names += (names.empty() ? "" : ", ") + name;
   page.paragraph(names, 2);
@@ -112,12 +111,12 @@ void print_next(const Language& language, const std::string& folder, const Files
   const std::string sources = language.name == "c++" ? own_sources() : "";
   if (!sources.empty()) {
     suggest("cmake -G Ninja -B build -DREJOIN=" + shell_word(sources) + " && cmake --build build",
-            "builds rejoin, too, which takes some minutes once");
+            "also builds rejoin, which takes a few minutes the first time");
   } else if (!language.build.empty()) {
     suggest(std::string(language.build), "");
   }
   suggest(program_of(language) + " fuzz scenario.yaml -x",
-          "searches for an outage that breaks the store, and says how to see it again");
+          "searches for an outage that breaks the store, and shows how to reproduce it");
   print(page.take());
 }
 
@@ -151,7 +150,7 @@ const std::vector<Language>& languages() {
        .build = "cargo build --release",
        .built = "target/",
        .packages = "cargo",
-       .manual = "What it is told and what it can do is in `src/rejoin.rs`."},
+       .manual = "Its events and actions are described in `src/rejoin.rs`."},
       {.name = "typescript",
        .also = {"ts", "javascript", "js", "node"},
        .folder = "typescript",
@@ -169,7 +168,7 @@ const std::vector<Language>& languages() {
        .build = "make",
        .built = "libstore.so",
        .packages = "gcc libc6-dev make",
-       .manual = "What it is told and what it can do is in `rejoin_system.h`."},
+       .manual = "Its events and actions are described in `rejoin_system.h`."},
       {.name = "c++",
        .also = {"cpp", "cxx", "cc"},
        .folder = "cpp",
@@ -178,7 +177,7 @@ const std::vector<Language>& languages() {
        .build = "cmake -B build && cmake --build build",
        .built = "build/",
        .packages = "",
-       .manual = "What it is told and what it can do is in `model/system.hpp` of rejoin."},
+       .manual = "Its events and actions are described in `model/system.hpp` of rejoin."},
   };
   return all;
 }
@@ -202,18 +201,15 @@ const Language* find_language(std::string_view name) {
   return nullptr;
 }
 
-ExitStatus execute(const InitCommand& command) {
-  if (!command.program.empty()) return init_program(command.program, command.folder);
-  const Language* const found =
-      command.language.empty() ? &languages().front() : find_language(command.language);
-  CHECK_THAT(found != nullptr);
-  const Language& language = *found;
-  const fs::path folder = command.folder;
+namespace init_command {
+namespace {
+
+ExitStatus write_store(const Language& language, const std::string& directory) {
+  const fs::path folder = directory;
   std::error_code error;
   if (fs::is_directory(folder, error) && !is_vacant(folder)) {
-    print_error(error_text("the folder `" + command.folder + "` is not empty",
-                           "name a new one: rejoin init my-store"));
-    return ExitStatus::bad_input;
+    return fail_with(error_text("the directory `" + directory + "` is not empty",
+                                "name a new one: rejoin init my-store"));
   }
   const Files files = files_of(language);
   NewFiles writing;
@@ -224,12 +220,64 @@ ExitStatus execute(const InitCommand& command) {
     error = writing.write(path, file->second);
   }
   if (error) {
-    print_error(error_text("cannot write `" + path.string() + "`: " + error.message()));
-    return ExitStatus::bad_input;
+    return fail_with(error_text("cannot write `" + path.string() + "`: " + error.message()));
   }
   writing.keep();
-  print_next(language, command.folder, files);
+  print_next(language, directory, files);
   return ExitStatus::as_expected;
 }
 
+Flags declare_flags() {
+  return {
+      Flag{"DIR", "",
+           "A new or empty directory; with --program, any directory (default: the current one)"}
+          .completed_by(complete_directories),
+      Flag{"--lang", "LANGUAGE", one_of(language_names()), language_names().front()}.with_choices(
+          language_names()),
+      Flag{"--program", "PROGRAM",
+           "Write only a scenario, for an existing server such as \"./server --port 8080\""}
+          .completed_by(complete_files)};
+}
+
+Action read_flags(Args& args) {
+  const std::string name = args.text("--lang");
+  const Language* const language = find_language(name);
+  if (language == nullptr) {
+    args.fail("--lang: there is no language `" + name + "`",
+              hint_of(name, language_names(), "languages"));
+    return {};
+  }
+  if (args.has("--program")) {
+    args.forbid({"--lang"}, "is for a new store, and --program for an existing server");
+    return std::bind_front(init_program, args.text("--program"), args.text("DIR"));
+  }
+  if (args.text("DIR").empty())
+    args.fail("`rejoin init` needs the name of a new directory", "rejoin init my-store");
+  return std::bind_front(write_store, *language, args.text("DIR"));
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "init",
+     .order = 120,
+     .usage = "DIR",
+     .summary = "Create a small replicated store to start from, or a scenario for your server",
+     .details = "The directory gets a store with a deliberate bug, a scenario that runs it on "
+                "three nodes, and a CI workflow that searches it for failures. Replace the store "
+                "with your own system. With --program, only a scenario is written: `rejoin` runs "
+                "your server for a few seconds of virtual time, reports what it does, and detects "
+                "its client protocol. Existing files are never overwritten.",
+     .examples = {{"init my-store", "Create a store in Python."},
+                  {"init --lang rust my-store",
+                   "Create it in Rust; `fuzz scenario.yaml` finds its bug."},
+                  {"init --program \"./server --port 8080\"",
+                   "Write scenario.yaml for an unmodified server."}},
+     .exits = {{ExitStatus::as_expected, "The files were written."},
+               {ExitStatus::bad_input,
+                "Invalid input, the program is not a server, or the directory is not writable; "
+                "nothing was written."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace init_command
 }  // namespace rejoin::app

@@ -15,7 +15,7 @@
 #include "protocols/sync/promises.hpp"
 #include "protocols/versions/conflict.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/args.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -69,7 +69,7 @@ Entry entry_of(const Spec& spec) {
 
 // With which versions it is refused, all else being at its defaults, and with which company.
 void put_refusals(const MechanismSpec& spec, Entry& entry) {
-  if (spec.exclusive) entry.notes.emplace_back("refused", "together with any other mechanism");
+  if (spec.exclusive) entry.notes.emplace_back("rejected", "together with any other mechanism");
   if (spec.refuses == nullptr) return;
   std::vector<std::pair<std::string, std::string>> refused;  // versions by reason
   for (const VersionScheme scheme : kSchemes) {
@@ -86,7 +86,7 @@ void put_refusals(const MechanismSpec& spec, Entry& entry) {
     }
   }
   for (const auto& [why, schemes] : refused) {
-    entry.notes.emplace_back("refused", "with versions " + schemes + ": " + why);
+    entry.notes.emplace_back("rejected", "with versions " + schemes + ": " + why);
   }
 }
 
@@ -94,7 +94,8 @@ std::vector<Entry> mechanisms() {
   std::vector<Entry> out;
   for (const MechanismSpec& spec : Mechanisms::all()) {
     Entry entry = entry_of(spec);
-    entry.notes.emplace_back("promises", spec.promises.empty() ? "nothing" : joined(spec.promises));
+    entry.notes.emplace_back("guarantees",
+                             spec.promises.empty() ? "nothing" : joined(spec.promises));
     for (const auto& [promises, conditions] : conditions_text(spec)) {
       entry.notes.emplace_back(promises.empty() ? "if" : "if, for " + promises, conditions);
     }
@@ -154,11 +155,10 @@ std::vector<Entry> faults() {
     Entry entry = entry_of(spec);
     entry.notes.emplace_back("class", sim::to_name(spec.kind));
     entry.notes.emplace_back(
-        "lasts",
-        !spec.ends ? "no time: it takes no `for` and no `end`"
-        : spec.stays
-            ? "until its `for` is over, a step `end`s it, or for good"
-            : "until its `for` is over, a step `end`s it, or the last phase of the run begins");
+        "lasts", !spec.ends ? "instantaneous: it accepts neither `for` nor `end`"
+                 : spec.stays
+                     ? "until `for` expires or a step `end`s it; otherwise forever"
+                     : "until `for` expires, a step `end`s it, or the recovery phase begins");
     entry.notes.emplace_back("counts",
                              reports::plural_of(spec.touches) + " that it touches" +
                                  (spec.does.empty() ? "" : "; " + reports::plural_of(spec.does)));
@@ -168,8 +168,7 @@ std::vector<Entry> faults() {
     }
     if (!things.empty()) {
       entry.notes.emplace_back(
-          "holds",
-          things + " of its hosts; a file in which another fault contradicts that is refused");
+          "holds", things + " of its hosts; a file with a conflicting fault is rejected");
     }
     if (spec.destroys) entry.notes.emplace_back("destroys", "data on disks");
     if (spec.needs_disk) entry.notes.emplace_back("needs", "hosts with disks: nodes");
@@ -275,27 +274,28 @@ void put_promises(reports::Page& page);
 
 const std::vector<Kind>& kinds() {
   static const std::vector<Kind> all = {
-      {"mechanisms", "how a node gets the data that it missed: `sync:` in a file, or --sync",
+      {"mechanisms", "How a node repairs the data that it missed (`sync:` in a file, or --sync).",
        &mechanisms, &put_promises},
-      {"presets", "the mechanisms of a known system under one name, used like a mechanism",
+      {"presets",
+       "The mechanisms of a well-known system under one name. Use a preset like a mechanism.",
        &presets},
-      {"faults", "what a step can break: machines, disks, clocks and the network", &faults},
-      {"invariants", "what must hold: `check:` and `expect: { violates: }` in a file", &invariants},
-      {"systems", "what can run on the nodes in place of the built-in one: `cluster: { system: }`",
+      {"faults", "Failures of machines, disks, clocks and the network that a step can inject.",
+       &faults},
+      {"invariants", "Properties that a run is checked for (`check:` and `expect: { violates: }`).",
+       &invariants},
+      {"systems", "Systems that can run instead of the built-in node (`cluster: { system: }`).",
        &systems},
       {"distributions",
-       "how delays are drawn: `latency:` in a file; each also takes `floor` and `cap`",
+       "Distributions of delays (`latency:`). Each also accepts `floor` and `cap`.",
        &distributions},
-      {"selectors", "how a file names the hosts that a fault strikes", &selectors},
-      {"placements", "which nodes own which partition: `cluster: { placement: }` in a file",
+      {"selectors", "Ways to name the hosts that a fault targets.", &selectors},
+      {"placements", "Algorithms that assign partitions to nodes (`cluster: { placement: }`).",
        &placements},
-      {"detectors",
-       "how the leader notices that a member is dead: `membership: { detector: }` in a file",
-       &detectors},
-      {"conflicts", "what happens to concurrent values: `conflict:` in a file", &conflicts},
-      {"mutants", "bugs that rejoin-hunt can plant in the protocols", &planted_bugs},
-      {"metrics", "what a run measures: `expect: { metrics: }` in a file", &metrics},
-      {"scenarios", "files that are built in: `rejoin run t0-t5` works in any folder", nullptr,
+      {"detectors", "Failure detectors (`membership: { detector: }`).", &detectors},
+      {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
+      {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
+      {"metrics", "Measurements of a run (`expect: { metrics: }`).", &metrics},
+      {"scenarios", "Built-in scenarios: `rejoin run t0-t5` works in any directory.", nullptr,
        &put_scenario_folders, &list_scenarios, &scenario_names},
   };
   return all;
@@ -336,7 +336,7 @@ void put_promises(reports::Page& page) {
   }
   page.blank();
   reports::Table legend{.columns = {{""}, {""}}, .rows = {}};
-  reports::Table matrix{.columns = {{"promises"}}, .rows = {}};
+  reports::Table matrix{.columns = {{"guarantees"}}, .rows = {}};
   for (const std::string_view name : promised) {
     const std::string number = std::to_string(matrix.columns.size());
     const sim::InvariantSpec* const invariant = sim::Invariants::find(name);
@@ -358,8 +358,8 @@ void put_promises(reports::Page& page) {
   page.table(legend);
   page.blank();
   page.paragraph(
-      "A promise holds only under its conditions, which follow each mechanism (`if`). A run is "
-      "judged by the promises whose conditions it meets.");
+      "A guarantee holds only under the conditions listed with its mechanism (`if`). A run is "
+      "checked for the guarantees whose conditions it meets.");
 }
 
 void put_whole(reports::Page& page, const Kind& kind) {
@@ -402,15 +402,6 @@ void put_names(reports::Page& page, const Kind& kind) {
 
 }  // namespace
 
-std::string kinds_text() {
-  std::string out;
-  for (const Kind& kind : kinds()) {
-    if (!out.empty()) out += &kind == &kinds().back() ? " or " : ", ";
-    out += kind.name;
-  }
-  return out;
-}
-
 Names listed_kinds() {
   Names out;
   for (const Kind& kind : kinds()) out.emplace_back(kind.name, kind.about);
@@ -445,31 +436,59 @@ std::string meanings_of(std::string_view name) {
   return page.take();
 }
 
-ExitStatus execute(const ListCommand& command) {
+namespace list_command {
+namespace {
+
+ExitStatus list(const std::string& wanted, const std::string& name) {
   constexpr std::size_t kWidth = 100;
   reports::Page page(kWidth, wants_colour());
   std::vector<std::string> names;
   for (const Kind& kind : kinds()) {
     names.push_back(kind.name);
-    if (command.kind.empty()) {
+    if (wanted.empty()) {
       put_names(page, kind);
-    } else if (kind.name == command.kind || kind.name == command.kind + "s") {
-      if (kind.show != nullptr) return kind.show(command.name);
-      if (!command.name.empty()) return list_one(page, kind, command.name);
+    } else if (kind.name == wanted || kind.name == wanted + "s") {
+      if (kind.show != nullptr) return kind.show(name);
+      if (!name.empty()) return list_one(page, kind, name);
       put_whole(page, kind);
       print(page.take());
       return ExitStatus::as_expected;
     }
   }
-  if (!command.kind.empty()) {
-    print_error(error_text("`rejoin list` has no kind `" + command.kind + "`",
-                           hint_of(command.kind, names, "kinds")));
-    return ExitStatus::bad_input;
+  if (!wanted.empty()) {
+    return fail_with(
+        error_text("`rejoin list` has no kind `" + wanted + "`", hint_of(wanted, names, "kinds")));
   }
   page.blank();
-  page.paragraph("`rejoin list KIND [NAME]` shows parameters, defaults and promises.");
+  page.paragraph("`rejoin list KIND [NAME]` shows parameters, defaults and guarantees.");
   print(page.take());
   return ExitStatus::as_expected;
 }
 
+Flags declare_flags() {
+  Words names;
+  for (const Kind& kind : kinds()) names.push_back(kind.name);
+  return {
+      Flag{"KIND", "", one_of(names)}.completed_by([](auto& line) { line.add(listed_kinds()); }),
+      Flag{"NAME", "", "Show only this one"}.completed_by(
+          [](auto& line) { line.add(listed_names(line.arguments.front())); })};
+}
+
+Action read_flags(Args& args) {
+  return std::bind_front(list, args.text("KIND"), args.text("NAME"));
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "list",
+     .order = 30,
+     .usage = "[KIND [NAME]]",
+     .summary = "List the mechanisms, faults, invariants and other names that a scenario can use",
+     .details = "With a kind, the list also shows parameters, defaults and guarantees.",
+     .examples = {{"list mechanisms", "Show the repair mechanisms and their guarantees."},
+                  {"list scenarios t0-t5 > mine.yaml", "Copy a built-in scenario to edit it."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace list_command
 }  // namespace rejoin::app

@@ -3,20 +3,13 @@
 
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/command_spec.hpp"
 #include "sim/scenario/builtin.hpp"
 
 namespace rejoin::app {
 
-// `mechanisms, faults, ... or metrics`
-[[nodiscard]] std::string kinds_text();
-
-// Names, each with what it is.
-using Names = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] Names listed_kinds();
 // Of that kind, `fault` or `faults`; none where there is no such kind.
 [[nodiscard]] Names listed_names(std::string_view kind);

@@ -5,7 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/html.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/outputs/browser.hpp"
+#include "sim/app/outputs/outputs.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/scenario/builtin.hpp"
@@ -33,12 +35,12 @@ std::optional<std::string> own_text(const sim::Tree& merged) {
 }
 
 // Where it was written. The error is text for standard error.
-tl::expected<std::string, std::string> write_playground(const PlayCommand& command) {
-  const auto jobs = load(command.selection);
+tl::expected<std::string, std::string> write_playground(const Selection& selection,
+                                                        std::string path) {
+  const auto jobs = load(selection);
   if (!jobs) return tl::unexpected(jobs.error());
   if (const auto why = why_not_playable(*jobs)) return tl::unexpected(*why);
   const Job& job = jobs->front();
-  std::string path = command.save;
   if (std::error_code ignored; std::filesystem::equivalent(job.file, path, ignored)) {
     return tl::unexpected(error_text("--save: `" + path + "` is the scenario to play"));
   }
@@ -47,9 +49,8 @@ tl::expected<std::string, std::string> write_playground(const PlayCommand& comma
     if (!folder) return folder;
     path = *folder + "/playground.html";
   }
-  const std::string page =
-      reports::live_page(job.scenario.name() + ", rejoin playground",
-                         play_setup(command.selection, job, job.first_seed), "null");
+  const std::string page = reports::live_page(job.scenario.name() + ", rejoin playground",
+                                              play_setup(selection, job, job.first_seed), "null");
   if (const auto problem = sim::write_file(path, page)) {
     return tl::unexpected(error_text(*problem, "--save FILE names another place for the page"));
   }
@@ -95,15 +96,46 @@ std::string play_setup(const Selection& selection, const Job& job, std::uint64_t
   return out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-ExitStatus execute(const PlayCommand& command) {
-  const auto path = write_playground(command);
-  if (!path) {
-    print_error(path.error());
-    return ExitStatus::bad_input;
-  }
+}  // namespace rejoin::app
+
+namespace rejoin::app::play_command {
+namespace {
+
+ExitStatus play(const Selection& selection, const std::string& save) {
+  const auto path = write_playground(selection, save);
+  if (!path) return fail_with(path.error());
   print(*path + "\n");
-  if (command.save.empty()) print_error(open_page(*path));
+  if (save.empty()) print_error(open_page(*path));
   return ExitStatus::as_expected;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  return Flags{file_argument("The scenario (default: t0-t5)")} + change_flags() +
+         Flags{Flag{"--save", "FILE", "Write the page to FILE instead of opening it"}.completed_by(
+             complete_files)};
+}
+
+Action read_flags(Args& args) {
+  Selection selection =
+      read_changes(args, args.has("FILE") ? args.all("FILE") : Words{"builtin:seed/t0-t5.yaml"});
+  check_file_count(args, selection.files);
+  selection.expectations = false;  // they describe the unchanged file
+  return std::bind_front(play, selection, args.text("--save"));
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "play",
+     .order = 140,
+     .usage = "[FILE]",
+     .summary = "Open a scenario in a page that reruns it as you change it",
+     .details =
+         "The page is a single file that contains the simulator and needs no network. It has "
+         "sliders for the times in the scenario, compares strategies, and searches seeds.",
+     .examples = {{"play", "Choose when node 3 crashes and rejoins."},
+                  {"play partition-rejoin --sync none --save play.html", "Save a page to share."}},
+     .paths = {kResultsPath},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::play_command

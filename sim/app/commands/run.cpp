@@ -6,13 +6,12 @@
 #include "protocols/sync/preset.hpp"
 #include "reports/run/report.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/commands/play.hpp"
 #include "sim/app/guard.hpp"
-#include "sim/app/outputs/browser.hpp"
-#include "sim/app/outputs/outputs.hpp"
+#include "sim/app/outputs/run_formats.hpp"
 #include "sim/app/outputs/trace.hpp"
 #include "sim/app/verify/bisect.hpp"
 #include "sim/app/verify/replay.hpp"
@@ -22,10 +21,24 @@
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/validate/check.hpp"
 #include "sim/run/verdict.hpp"
+#include "sim/scenario/builtin.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::run_command {
 namespace {
+
+struct RunCommand {
+  Selection selection{};
+  bool bisect = false;  // see bisect.hpp
+  bool verify = false;
+  std::string verify_with{};           // the program to compare with; empty: this one
+  std::optional<std::string> trace{};  // the filter, which may be empty
+  MonotonicTime trace_from{};
+  MonotonicTime trace_until = kForever;
+  bool json = false;
+  bool live = false;  // pages have the simulator in them
+  OutRequests outputs{};
+  bool verbose = false;
+};
 
 // A mechanism that promises what was broken: one whose conditions hold here before any other.
 const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& schedule) {
@@ -89,8 +102,7 @@ reports::TextOptions text_options(const RunCommand& command, const std::vector<R
 
 struct Outcome {
   std::vector<RunRecord> trials;
-  std::optional<ExitStatus> stopped;   // what --verify found
-  std::optional<std::string> failure;  // a picture could not be written; text for standard error
+  std::optional<ExitStatus> stopped;  // what --verify found
 };
 
 // Runs one seed, beside a second process if that was asked for.
@@ -116,11 +128,10 @@ Verification run_seed(const RunCommand& command, const Schedule& schedule, Trace
   return out;
 }
 
-bool asks_for_histories(const RunCommand& command) {
-  return std::any_of(command.outputs.begin(), command.outputs.end(), [](const OutRequest& request) {
-    return request.kind == OutKind::edn || request.kind == OutKind::edn_elle ||
-           request.kind == OutKind::edn_all || request.kind == OutKind::jsonl;
-  });
+template <class Record>
+bool asks_for(const RunCommand& command, const Formats<Record>& formats) {
+  return std::ranges::any_of(
+      formats, [&](auto& each) { return command.outputs.find(each.info.name) != nullptr; });
 }
 
 // That shows one seed of it again.
@@ -155,8 +166,8 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
   for (std::uint32_t trial = 0; trial < job.trials; ++trial) {
     const std::uint64_t seed = job.first_seed + trial;
     RunEvents events;
-    Verification found =
-        run_seed(command, job.schedule(seed), trace, outputs.wants_events() ? &events : nullptr);
+    Verification found = run_seed(command, job.schedule(seed), trace,
+                                  asks_for(command, picture_formats()) ? &events : nullptr);
     RunRecord& record = found.record;
     record.file = job.file;
     const std::string which = job.file + ", seed " + std::to_string(seed) + ": ";
@@ -164,16 +175,20 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     if (found.difference) print_error(error_text(which + *found.difference));
     if (found.failure) out.stopped = ExitStatus::own_failure;
     if (found.difference) out.stopped = ExitStatus::replays_differ;
-    if (outputs.wants_events()) {
-      out.failure = outputs.draw(
-          index, {.record = record,
-                  .events = std::move(events),
-                  .command = command_of(command, job, seed),
-                  .setup = command.live ? play_setup(command.selection, job, seed) : ""});
-      if (out.failure) return out;
+    if (!command.outputs.all.empty() && sim::input_error_of(record) == nullptr) {
+      const SingleRun run{.job = job,
+                          .record = record,
+                          .events = events,
+                          .command = command_of(command, job, seed),
+                          .setup = command.live ? play_setup(command.selection, job, seed) : ""};
+      const OutputPart part{.job = index,
+                            .suffix = job.trials == 1 ? "" : "-" + std::to_string(seed)};
+      outputs.write(history_formats(), run, part);
+      outputs.write(picture_formats(), run, part);
+      if (outputs.failure()) return out;
     }
     // Of many trials only what their summary needs.
-    if (job.trials > 1 && !asks_for_histories(command)) record.history = {};
+    if (job.trials > 1) record.history = {};
     out.trials.push_back(std::move(record));
   }
   return out;
@@ -220,30 +235,36 @@ std::optional<std::string> trace_problem(const RunCommand& command, const TraceF
   return problem;
 }
 
+// A file that the user names holds only one run of a format that describes one run.
+std::optional<std::string> output_problem(const RunCommand& command, const std::vector<Job>& jobs) {
+  std::size_t runs = 0;
+  for (const Job& job : jobs) runs += job.trials;
+  const FormatInfos summaries = infos_of(summary_formats());
+  for (const auto& [format, file] : command.outputs.all) {
+    if (runs == 1 || file.empty() ||
+        std::ranges::count(summaries, format.name, &FormatInfo::name) != 0)
+      continue;
+    return error_text(
+        "--out: `" + file + "` can hold one run, and there are " + std::to_string(runs),
+        "--out " + std::string(format.name) + " writes each to a file of its own, below results/");
+  }
+  return std::nullopt;
+}
+
 bool all_pass(const std::vector<RunRecord>& trials) {
   return std::all_of(trials.begin(), trials.end(),
                      [](const RunRecord& record) { return record.verdict == Verdict::pass; });
 }
 
-}  // namespace
-
 ExitStatus execute(const RunCommand& command) {
   const auto filter = TraceFilter::parse(command.trace.value_or(""));
-  if (!filter) {
-    print_error(filter.error());
-    return ExitStatus::bad_input;
-  }
+  if (!filter) return fail_with(filter.error());
   const auto jobs = load(command.selection);
-  if (!jobs) {
-    print_error(jobs.error());
-    return ExitStatus::bad_input;
-  }
+  if (!jobs) return fail_with(jobs.error());
   auto problem = trace_problem(command, *filter, *jobs);
   if (!problem && command.live) problem = why_not_playable(*jobs);
-  if (problem) {
-    print_error(*problem);
-    return ExitStatus::bad_input;
-  }
+  if (!problem) problem = output_problem(command, *jobs);
+  if (problem) return fail_with(*problem);
   std::optional<BisectVerdict> bisected;
   if (command.bisect) bisected = judge_for_bisect(*jobs, command.selection);
   // What died once would take this process along, too.
@@ -251,11 +272,8 @@ ExitStatus execute(const RunCommand& command) {
     print(bisected->says);
     return bisected->status;
   }
-  auto outputs = Outputs::open(command.outputs, *jobs);
-  if (!outputs) {
-    print_error(outputs.error());
-    return ExitStatus::bad_input;
-  }
+  auto outputs = Outputs::open(command.outputs, {.jobs = *jobs});
+  if (!outputs) return fail_with(outputs.error());
   // With --trace the events until then are worth more than its last words.
   for (const Job& job : *jobs) {
     if (const auto crash = command.trace ? std::nullopt : crash_of(job, command)) {
@@ -263,7 +281,7 @@ ExitStatus execute(const RunCommand& command) {
       return ExitStatus::not_as_expected;
     }
   }
-  const bool json = command.format == Format::json;
+  const bool json = command.json;
   const bool text = !json && !outputs->takes_standard_output();
   TracePrinter printer({.filter = *filter,
                         .from = command.trace_from,
@@ -275,14 +293,12 @@ ExitStatus execute(const RunCommand& command) {
   for (const Job& job : *jobs) {
     const auto index = static_cast<std::size_t>(&job - &jobs->front());
     Outcome outcome = run_job(command, job, index, command.trace ? &printer : nullptr, *outputs);
-    if (outcome.failure) {
-      print_error(*outcome.failure);
-      return ExitStatus::own_failure;
+    if (const auto failure = outputs->failure()) {
+      return fail_with(error_text("--out: " + *failure), ExitStatus::own_failure);
     }
     for (const RunRecord& record : outcome.trials) {
       if (const Violation* const wrong = sim::input_error_of(record)) {
-        print_error(error_text(job.file + ": " + wrong->says));
-        return ExitStatus::bad_input;
+        return fail_with(error_text(job.file + ": " + wrong->says));
       }
     }
     if (all_pass(outcome.trials)) {
@@ -296,10 +312,10 @@ ExitStatus execute(const RunCommand& command) {
       report_text(command, job, outcome);
     }
     // Nothing of a run is kept that nobody will ask for.
-    if (!json && command.outputs.empty()) continue;
+    if (!json && command.outputs.all.empty()) continue;
     Finished& done = all.emplace_back();
     done.job = &job;
-    if (!command.outputs.empty()) {
+    if (!command.outputs.all.empty()) {
       done.text = plain_text(command, job, outcome.trials);
       for (const RunRecord& record : outcome.trials) {
         done.commands.push_back(command_of(command, job, record.seed));
@@ -313,14 +329,102 @@ ExitStatus execute(const RunCommand& command) {
     print("\n" + reports::counted(jobs->size(), "file") + ": " + std::to_string(passed) +
           " as expected, " + std::to_string(jobs->size() - passed) + " not\n");
   }
-  if (const auto failure = outputs->write(all)) {
-    print_error(*failure);
-    return ExitStatus::own_failure;
+  outputs->write(summary_formats(), FinishedFiles(all), {.job = std::nullopt});
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    outputs->write(summary_formats(), FinishedFiles(&all[i], 1),
+                   {.to_named_files = false, .job = i});
   }
-  if (command.open && !outputs->page().empty()) print_error(open_page(outputs->page()));
+  if (!outputs->finish()) return ExitStatus::own_failure;
   if (!bisected || status > ExitStatus::not_as_expected) return status;
   if (text) print("\n" + bisected->says);
   return bisected->status;
 }
 
-}  // namespace rejoin::app
+FormatInfos all_formats() {
+  return infos_of(picture_formats(), infos_of(history_formats(), infos_of(summary_formats())));
+}
+
+void complete_filter(Completion& line) {
+  const std::string prefix = line.list_prefix();
+  if (line.word.starts_with(prefix + "kind=")) return line.add(kind_names(), prefix + "kind=");
+  for (const std::string& name : filter_names()) line.add(Words{name + "="}, prefix);
+  if (line.word.empty()) complete_scenarios(line);  // `--trace FILE`
+}
+
+Flags declare_flags() {
+  return selection_flags() +
+         Flags{{"--verify", "", "Repeat the run in a second process and compare every event"},
+               Flag{"--verify-with", "PROGRAM",
+                    "Verify against another build of rejoin or rejoin_digests"}
+                   .completed_by(complete_files),
+               {"--bisect", "",
+                "Exit as `git bisect run` expects: 1 if a saved failure occurs, 0 if it does not, "
+                "125 if that is unclear"},
+               Flag{"--trace", "[FILTER]",
+                    "Print every event instead of the report. A filter is a comma-separated list "
+                    "of node=, kind=, purpose=, key=, group= and plain words"}
+                   .completed_by(complete_filter),
+               {"--from", "TIME", "Start the trace at this virtual time, such as 30s"},
+               {"--until", "TIME", "End the trace at this virtual time"},
+               format_flag()} +
+         output_flags(all_formats()) +
+         Flags{
+             {"--live", "",
+              "Write the HTML report with the simulator in it, so that readers can change the run"},
+             verbose_flag()};
+}
+
+// Returns the filter. In `--trace FILE` the word is a scenario, which is added to `files`.
+std::optional<std::string> read_trace(Args& args, Words& files) {
+  if (!args.has("--trace")) {
+    args.forbid({"--from", "--until"}, "needs --trace", "add --trace");
+    return std::nullopt;
+  }
+  const std::string word = args.text("--trace");
+  if (word.ends_with(".yaml") || word.ends_with(".yml") ||
+      (files.empty() && !sim::builtins_named(word).empty())) {
+    files.push_back(word);
+    return "";
+  }
+  return word == "true" ? "" : word;  // the parser's value for a bare flag
+}
+
+Action read_flags(Args& args) {
+  Words files = args.all("FILE");
+  const std::optional<std::string> trace = read_trace(args, files);
+  const RunCommand command{.selection = read_selection(args, files),
+                           .bisect = args.has("--bisect"),
+                           .verify = args.has("--verify") || !args.text("--verify-with").empty(),
+                           .verify_with = args.text("--verify-with"),
+                           .trace = trace,
+                           .trace_from = args.virtual_time("--from", {}),
+                           .trace_until = args.virtual_time("--until", kForever),
+                           .json = args.choice("--format") == "json",
+                           .live = args.has("--live"),
+                           .outputs = read_outputs(args, all_formats(), args.has("--live")),
+                           .verbose = args.has("--verbose")};
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "run",
+     .order = 10,
+     .usage = "FILE...",
+     .summary = "Run scenarios and report violations",
+     .details = "The report shows the violated invariants, the values that clients read, how long "
+                "replicas were stale, and the cost of repair. The same file and seed give the same "
+                "run on every machine.",
+     .examples = {{"run t0-t5", "Node 3 crashes, misses 50 writes, rejoins and serves a read."},
+                  {"run t0-t5 --sync rejoin-sync --no-expect --open",
+                   "Run the same with repair, and open the report in a browser."}},
+     .exits = {{ExitStatus::as_expected, "Every run met its expectations."},
+               {ExitStatus::not_as_expected,
+                "An invariant was violated, or an expectation was missed."},
+               {ExitStatus::replays_differ, "Two runs of one seed differed (`--verify`)."},
+               {ExitStatus::not_judged, "This commit cannot be tested (`--bisect`)."}},
+     .paths = {kResultsPath},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::run_command

@@ -3,8 +3,8 @@
 
 #include "model/text/printable.hpp"
 #include "model/unmet.hpp"
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
@@ -12,9 +12,14 @@
 #include "sim/app/sound.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::shrink_command {
 namespace {
+
+struct ShrinkCommand {
+  Selection selection{};
+  std::uint32_t jobs = 1;
+  std::string save{};  // empty: standard output
+};
 
 // A file that expects what does not happen fails by what it says, not by what it does: nothing of
 // it is needed for that.
@@ -63,37 +68,27 @@ std::string file_of(const sim::Shrunk& shrunk, const sim::Signature& signature,
                            portrait.notes, &vocabulary());
 }
 
-}  // namespace
-
 ExitStatus execute(const ShrinkCommand& command) {
   const auto jobs = load_for_workers(command.selection);
-  if (!jobs) {
-    print_error(jobs.error());
-    return ExitStatus::bad_input;
-  }
+  if (!jobs) return fail_with(jobs.error());
   if (!command.save.empty()) {
     if (const auto problem = sim::try_to_write(command.save)) {
-      print_error(error_text("--save: " + *problem, "--save FILE names a file in another folder"));
-      return ExitStatus::bad_input;
+      return fail_with(
+          error_text("--save: " + *problem, "--save FILE names a file in another directory"));
     }
   }
   const Job& job = jobs->front();
   const Schedule schedule = job.schedule(job.first_seed);
   const sim::RunOptions run{.expectations = command.selection.expectations,
                             .dispatch = guarded_dispatch()};
-  sim::Workers workers({.count = command.jobs != 0 ? command.jobs : all_cores()},
-                       sim::trial_work(run, portrait_of));
+  sim::Workers workers({.count = command.jobs}, sim::trial_work(run, portrait_of));
   const auto answer = sim::ask(workers, sim::task_of_schedule(schedule));
   if (!answer) {
-    print_error(error_text("cannot start a process for the runs"));
-    return ExitStatus::own_failure;
+    return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
   }
   const auto signature = signature_to_keep(sim::trial_of(schedule.seed, *answer), job.file,
                                            command.selection.expectations);
-  if (!signature) {
-    print_error(signature.error());
-    return ExitStatus::bad_input;
-  }
+  if (!signature) return fail_with(signature.error());
   std::optional<sim::Workers> sound;
   if (const sim::Work work = sound_work(run)) sound.emplace(sim::WorkerOptions{.count = 1}, work);
   const Interruptible interruptible;
@@ -108,9 +103,9 @@ ExitStatus execute(const ShrinkCommand& command) {
                    .sound = sound ? &*sound : nullptr});
   progress.clear();
   if (!shrunk) {
-    print_error(error_text(job.file + " did not fail a second time as it did the first",
-                           "rejoin run " + shell_word(job.file) + " --verify"));
-    return ExitStatus::own_failure;
+    return fail_with(error_text(job.file + " did not fail in the same way when it was run again",
+                                "rejoin run " + shell_word(job.file) + " --verify"),
+                     ExitStatus::own_failure);
   }
   const sim::Portrait portrait = sim::portrait(workers, shrunk->schedule, *signature);
   const std::string yaml = file_of(*shrunk, *signature, portrait, command, job);
@@ -127,4 +122,34 @@ ExitStatus execute(const ShrinkCommand& command) {
   return is_interrupted() ? ExitStatus::interrupted : ExitStatus::as_expected;
 }
 
-}  // namespace rejoin::app
+Flags declare_flags() {
+  return selection_flags() +
+         Flags{Flag{"--save", "FILE", "Write the scenario to FILE instead of printing it"}
+                   .completed_by(complete_files),
+               jobs_flag()};
+}
+
+Action read_flags(Args& args) {
+  const ShrinkCommand command{.selection = read_selection(args, args.all("FILE")),
+                              .jobs = read_jobs(args),
+                              .save = args.text("--save")};
+  return [command] { return execute(command); };
+}
+
+const bool kRegistered = Commands::add(
+    {.name = "shrink",
+     .order = 80,
+     .usage = "FILE",
+     .summary = "Find the smallest scenario that still fails in the same way",
+     .details = "Steps, faults, nodes, keys and operations are removed for as long as the same "
+                "invariant is violated in the same way.",
+     .examples = {{"shrink t0-t5 --no-expect", "Print the smallest scenario."},
+                  {"shrink t0-t5 --no-expect --save small.yaml", "Save it to a file."}},
+     .exits = {{ExitStatus::as_expected, "The smallest scenario was printed or saved."},
+               {ExitStatus::bad_input, "Invalid input, or the scenario does not fail."},
+               {ExitStatus::interrupted, "Interrupted; the smallest so far was printed or saved."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::shrink_command

@@ -56,7 +56,7 @@ void put_failures(reports::Page& page, const sim::Space& space, const sim::Enume
     const auto& group = result.progress.groups[i];
     page.section(to_slug(group.signature));
     page.paragraph(group.signature.what + ": " + group.says, 2);
-    if (group.first == 0) line("added", "nothing: the file fails as it is");
+    if (group.first == 0) line("added", "nothing: the file fails without added faults");
     for (const std::string& fault : added_by(space, group.first)) line("added", fault);
     line("shrunk to", result.kept[i].shrunk_to);
     line("saved", result.kept[i].file);
@@ -81,7 +81,7 @@ std::string how_far(const sim::Space& space, const sim::Enumeration& result) {
                   counted(space.size(), "schedule"), permille / 10, permille % 10);
   if (result.progress.diverged != 0) {
     out += " In " + grouped(result.progress.diverged) +
-           " of them an added fault never struck, so the system does not run the same way twice; "
+           " of them an added fault was never injected, so the system is not deterministic; "
            "`rejoin run --verify` shows where.";
   }
   if (ran == space.size()) return out;
@@ -213,7 +213,7 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
     page.section("Expected by the file (--no-expect makes these failures)");
   }
   for (const auto& [name, count] : progress.expected) {
-    page.paragraph(name + " broke in " + counted(count, "schedule"), 2);
+    page.paragraph(name + " was violated in " + counted(count, "schedule"), 2);
   }
   if (!progress.expected.empty() || !progress.groups.empty()) page.blank();
   std::string verdict = progress.failed == 0
@@ -221,7 +221,7 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
                             : counted(progress.failed, "schedule") + " failed, in " +
                                   counted(progress.groups.size(), "way");
   for (const std::string& name : result.never_judged) {
-    verdict += "; " + name + " had nothing to judge in any schedule";
+    verdict += "; " + name + " had nothing to check in any schedule";
   }
   if (!result.never_served.empty()) verdict += "; " + result.never_served + " in any schedule";
   const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();

@@ -1,395 +1,195 @@
 #include "sim/app/outputs/outputs.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <utility>
 
-#include "model/text/printable.hpp"
-#include "reports/export/pictures.hpp"
-#include "reports/history.hpp"
-#include "reports/html.hpp"
-#include "reports/run/report.hpp"
-#include "reports/run/run_page.hpp"
-#include "reports/run/tables.hpp"
+#include "sim/app/outputs/browser.hpp"
 #include "sim/app/outputs/results_folder.hpp"
-#include "sim/app/outputs/run_sarif.hpp"
 
 namespace rejoin::app {
 
-namespace fs = std::filesystem;
-
 namespace {
 
-constexpr std::array<std::pair<OutKind, std::string_view>, 15> kKinds = {
-    {{OutKind::text, "text"},
-     {OutKind::json, "json"},
-     {OutKind::schedule, "schedule"},
-     {OutKind::edn, "edn"},
-     {OutKind::edn_elle, "edn-elle"},
-     {OutKind::edn_all, "edn-all"},
-     {OutKind::jsonl, "jsonl"},
-     {OutKind::html, "html"},
-     {OutKind::csv, "csv"},
-     {OutKind::markdown, "markdown"},
-     {OutKind::perfetto, "perfetto"},
-     {OutKind::shiviz, "shiviz"},
-     {OutKind::mermaid, "mermaid"},
-     {OutKind::svg, "svg"},
-     {OutKind::sarif, "sarif"}}};
+namespace fs = std::filesystem;
 
-// Whether one file of the kind is of one run: `a schedule`, `a history`. Empty when it tells of
-// all.
-std::string_view thing_of_one_run(OutKind kind) {
-  switch (kind) {
-    case OutKind::text:
-    case OutKind::json:
-    case OutKind::csv:
-    case OutKind::markdown:
-    case OutKind::sarif:
-      return {};
-    case OutKind::schedule:
-      return "schedule";
-    case OutKind::edn:
-    case OutKind::edn_elle:
-    case OutKind::edn_all:
-    case OutKind::jsonl:
-      return "history";
-    case OutKind::html:
-      return "page";
-    case OutKind::perfetto:
-      return "trace";
-    case OutKind::shiviz:
-      return "log";
-    case OutKind::mermaid:
-      return "diagram";
-    case OutKind::svg:
-      return "picture";
-  }
-  return {};
+Words format_names(const FormatInfos& formats) {
+  Words out;
+  for (const FormatInfo& format : formats) out.emplace_back(format.name);
+  return out;
 }
 
-std::string file_name(OutKind kind, std::size_t trials, std::uint64_t seed) {
-  const std::string which = trials == 1 ? "" : fmt::format("-{}", seed);
-  switch (kind) {
-    case OutKind::text:
-      return "report.txt";
-    case OutKind::json:
-      return "report.json";
-    case OutKind::schedule:
-      return "schedule" + which + ".yaml";
-    case OutKind::edn:
-      return "history" + which + ".edn";
-    case OutKind::edn_elle:
-      return "history-elle" + which + ".edn";
-    case OutKind::edn_all:
-      return "history-all" + which + ".edn";
-    case OutKind::jsonl:
-      return "history" + which + ".jsonl";
-    case OutKind::html:
-      return "page" + which + ".html";
-    case OutKind::csv:
-      return "metrics.csv";
-    case OutKind::markdown:
-      return "report.md";
-    case OutKind::perfetto:
-      return "trace" + which + ".json";
-    case OutKind::shiviz:
-      return "shiviz" + which + ".log";
-    case OutKind::mermaid:
-      return "causes" + which + ".mmd";
-    case OutKind::svg:
-      return "staleness" + which + ".svg";
-    case OutKind::sarif:
-      return "report.sarif";
+// `FORMAT`, `FORMAT=FILE`, or a file whose extension selects the format.
+std::optional<OutRequest> read_out_word(Args& args, const FormatInfos& formats,
+                                        const std::string& word) {
+  const std::size_t equals = word.find('=');
+  const bool has_file = equals != std::string::npos;
+  const std::string name = word.substr(0, equals);
+  const auto named = std::ranges::find(formats, name, &FormatInfo::name);
+  if (named != formats.end()) {
+    if (has_file && equals + 1 == word.size()) {
+      args.reject("--out", word, "names no file",
+                  fmt::format("as in --out {0}=FILE, or --out {0}", name));
+    }
+    return OutRequest{.format = *named, .file = has_file ? word.substr(equals + 1) : ""};
   }
-  return {};
+  const std::string hint = hint_of(name, format_names(formats), "formats");
+  // A path may contain `=`: results/fuzz/x/sync=none/page.html.
+  if (name.find_first_of(has_file ? "/" : "/.") == std::string::npos) {
+    args.fail("--out: there is no format `" + name + "`", hint);
+    return std::nullopt;
+  }
+  for (const FormatInfo& format : formats) {
+    const std::string extension = fs::path(format.file).extension();
+    if (word.ends_with(extension) || (word.ends_with(".htm") && extension == ".html")) {
+      return OutRequest{.format = format, .file = word};
+    }
+  }
+  args.reject("--out", word, "has no known extension", "--out FORMAT=" + word + "; " + hint);
+  return std::nullopt;
+}
+
+void add_request(Args& args, OutRequests& requests, const OutRequest& request) {
+  const std::string& file = request.file;
+  for (const OutRequest& other : requests.all) {
+    if (other.file != file || (file.empty() && other.format.name != request.format.name)) continue;
+    const std::string where = file.empty()  ? "in the default place"
+                              : file == "-" ? "on standard output"
+                                            : "in `" + file + "`";
+    args.fail(fmt::format("--out: two reports {}: {} and {}", where, other.format.name,
+                          request.format.name));
+  }
+  if (file == "-" && find_flag(args.flags(), "--format") != nullptr) {
+    args.forbid({"--format"},
+                fmt::format("and --out {}=- both write to standard output", request.format.name));
+  }
+  requests.all.push_back(request);
 }
 
 }  // namespace
 
-std::string_view to_name(OutKind kind) {
-  for (const auto& [each, name] : kKinds) {
-    if (each == kind) return name;
+const OutRequest* OutRequests::find(std::string_view format) const {
+  const auto found = std::ranges::find(all, format, [](auto& each) { return each.format.name; });
+  return found == all.end() ? nullptr : &*found;
+}
+
+Flags output_flags(const FormatInfos& formats, const std::string& place) {
+  const std::string help = "Also write a report: " + one_of(format_names(formats)) +
+                           ". A file name alone selects the format by its extension, as in --out "
+                           "page.html. FORMAT=- writes to standard output. Without a file, the "
+                           "report goes " +
+                           place;
+  const auto complete = [formats](Completion& line) {
+    line.paths = "files";
+    if (line.word.find('=') != std::string::npos) return;
+    for (const FormatInfo& format : formats) line.candidates.emplace_back(format.name, format.help);
+  };
+  return {Flag{"--out", "FORMAT[=FILE]", help}.repeatable().completed_by(complete),
+          {"--open", "", "Write the HTML report and open it in a browser"}};
+}
+
+OutRequests read_outputs(Args& args, const FormatInfos& formats, bool needs_page) {
+  OutRequests out{.opens_page = args.has("--open")};
+  for (const std::string& word : args.all("--out")) {
+    if (const auto request = read_out_word(args, formats, word)) add_request(args, out, *request);
   }
-  return {};
-}
-
-std::optional<OutKind> out_kind_of(std::string_view name) {
-  for (const auto& [kind, each] : kKinds) {
-    if (each == name) return kind;
+  const OutRequest* const page = out.find("html");
+  if (page == nullptr && (needs_page || out.opens_page)) {
+    if (const auto request = read_out_word(args, formats, "html")) out.all.push_back(*request);
+  } else if (out.opens_page && page->file == "-") {
+    args.fail("--open cannot show a page that goes to standard output",
+              "--out html=FILE, or --out html");
   }
-  return std::nullopt;
-}
-
-bool is_picture(OutKind kind) {
-  return kind == OutKind::html || kind == OutKind::perfetto || kind == OutKind::shiviz ||
-         kind == OutKind::mermaid || kind == OutKind::svg;
-}
-
-std::vector<std::string> out_kinds() {
-  std::vector<std::string> out;
-  for (const auto& [kind, name] : kKinds) out.emplace_back(name);
   return out;
 }
 
-std::string json_of(const std::vector<Finished>& all) {
-  if (all.size() == 1) return reports::json_report(all.front().trials);
-  std::vector<std::vector<RunRecord>> records;
-  for (const Finished& each : all) records.push_back(each.trials);
-  return reports::json_report_of_files(records);
-}
-
-struct Outputs::File {
-  explicit File(const std::string& path)
-      : descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666)) {}
-  File(const File&) = delete;
-  File& operator=(const File&) = delete;
-  ~File() {
-    if (descriptor >= 0) ::close(descriptor);
-  }
-
-  int descriptor;
-};
-
-Outputs::Outputs() = default;
-Outputs::Outputs(Outputs&&) noexcept = default;
-Outputs& Outputs::operator=(Outputs&&) noexcept = default;
-Outputs::~Outputs() = default;
-
-tl::expected<Outputs, std::string> Outputs::open(const std::vector<OutRequest>& asked,
-                                                 const std::vector<Job>& jobs) {
+tl::expected<Outputs, std::string> Outputs::open(const OutRequests& requests, const Place& place) {
   Outputs out;
-  std::size_t runs = 0;
-  for (const Job& job : jobs) {
-    runs += job.trials;
-    out.trials_.push_back(job.trials);
-  }
-  for (const OutRequest& request : asked) {
-    Target target{.kind = request.kind, .path = request.file.value_or(""), .file = nullptr};
-    const std::string_view thing = thing_of_one_run(request.kind);
-    if (!thing.empty() && request.file && runs != 1) {
-      return tl::unexpected(
-          error_text(fmt::format("--out: `{}` holds one {}, and these are {} runs", *request.file,
-                                 thing, runs),
-                     fmt::format("--out {} writes each to a file of its own, below results/",
-                                 to_name(request.kind))));
+  out.opens_page_ = requests.opens_page;
+  bool needs_directories = false;
+  for (const OutRequest& request : requests.all) {
+    Target& target = out.targets_.emplace_back(Target{.format = request.format.name});
+    if (request.file.empty() && place.directory.empty()) {
+      needs_directories = true;
+      continue;
     }
-    if (!target.path.empty() && target.path != "-") {
-      for (const Job& job : jobs) {
-        std::error_code ignored;
-        if (!fs::equivalent(job.file, target.path, ignored)) continue;
-        return tl::unexpected(error_text("--out: `" + target.path + "` is the scenario to run"));
-      }
-      target.file = std::make_unique<File>(target.path);
-      if (target.file->descriptor < 0) {
-        return tl::unexpected(cannot_text("write", target.path, errno));
+    const std::string path = request.file.empty()
+                                 ? place.directory + "/" + std::string(request.format.file)
+                                 : request.file;
+    for (const Job& job : place.jobs) {
+      if (std::error_code ignored; fs::equivalent(job.file, path, ignored)) {
+        return tl::unexpected(error_text("--out: `" + path + "` is the scenario to run"));
       }
     }
-    out.targets_.push_back(std::move(target));
+    target.file = std::make_unique<OutputFile>(
+        path, place.truncates ? OutputFile::Mode::truncate : OutputFile::Mode::replace_on_write);
+    const int error = target.file->error();
+    if (error != 0) return tl::unexpected(cannot_text("write", path, error));
   }
-  const bool folders = std::any_of(out.targets_.begin(), out.targets_.end(),
-                                   [](const Target& target) { return target.path.empty(); });
-  if (folders) {
-    if (auto wrong = out.make_folders(jobs)) return tl::unexpected(*std::move(wrong));
+  if (!needs_directories) return out;
+  for (const Job& job : place.jobs) {
+    auto directory = make_results_folder(job.scenario.name());
+    if (!directory) return tl::unexpected(directory.error());
+    out.directories_.push_back(*std::move(directory));
   }
   return out;
-}
-
-std::optional<std::string> Outputs::make_folders(const std::vector<Job>& jobs) {
-  for (const Job& job : jobs) {
-    auto folder = make_results_folder(job.scenario.name());
-    if (!folder) return folder.error();
-    folders_.push_back(*std::move(folder));
-  }
-  return std::nullopt;
-}
-
-bool Outputs::wants_events() const {
-  return std::any_of(targets_.begin(), targets_.end(),
-                     [](const Target& target) { return is_picture(target.kind); });
 }
 
 bool Outputs::takes_standard_output() const {
-  return std::any_of(targets_.begin(), targets_.end(),
-                     [](const Target& target) { return target.path == "-"; });
+  return std::ranges::any_of(targets_, [](const Target& target) {
+    return target.file != nullptr && target.file->path() == "-";
+  });
 }
 
-namespace {
-
-// Of one run of a job: the kinds that tell of one.
-std::string of_run(OutKind kind, const Finished& done, std::size_t trial) {
-  switch (kind) {
-    case OutKind::schedule:
-      return sim::to_yaml(done.job->schedule(done.job->first_seed + trial));
-    case OutKind::edn:
-      return reports::history_edn(done.trials[trial]);
-    case OutKind::edn_elle:
-      return reports::history_edn(done.trials[trial], reports::EdnTerms::transactions);
-    case OutKind::edn_all:
-      return reports::history_edn(done.trials[trial], reports::EdnTerms::all);
-    case OutKind::jsonl:
-      return reports::history_jsonl(done.trials[trial]);
-    case OutKind::text:
-    case OutKind::json:
-    case OutKind::csv:
-    case OutKind::markdown:
-    case OutKind::html:
-    case OutKind::perfetto:
-    case OutKind::shiviz:
-    case OutKind::mermaid:
-    case OutKind::svg:
-    case OutKind::sarif:
-      break;
-  }
-  return {};
+void Outputs::put(OutputFile& file, std::string_view text) {
+  file.write(text);
+  if (file.error() == 0 || failed_errno_ != 0) return;
+  failed_path_ = file.path();
+  failed_errno_ = file.error();
 }
 
-std::string page_of_run(Drawn&& run) {
-  const std::string title = run.record.scenario + ", seed " + std::to_string(run.record.seed);
-  const std::string data =
-      reports::run_page_json(run.record, std::move(run.events),
-                             {.version = std::string(kVersion), .command = std::move(run.command)});
-  return run.setup.empty() ? reports::html_page(title, data)
-                           : reports::live_page(title, run.setup, data);
+void Outputs::put(Target& target, std::string_view name, const OutputPart& part,
+                  std::string_view text) {
+  std::optional<OutputFile> in_directory;
+  if (target.file == nullptr) {
+    const std::string path = directories_.at(*part.job) + "/" + std::string(name);
+    in_directory.emplace(std::string(path).insert(path.rfind('.'), part.suffix));
+  }
+  OutputFile& file = in_directory ? *in_directory : *target.file;
+  put(file, text);
+  if (target.format == "html" && page_.empty() && file.path() != "-") page_ = file.path();
 }
 
-std::string picture_of(OutKind kind, Drawn&& run) {
-  switch (kind) {
-    case OutKind::html:
-      return page_of_run(std::move(run));
-    case OutKind::perfetto:
-      return reports::perfetto_json(run.record, run.events);
-    case OutKind::shiviz:
-      return reports::shiviz_log(run.record, run.events);
-    case OutKind::mermaid:
-      return reports::mermaid_diagram(run.record, run.events);
-    case OutKind::svg:
-      return reports::staleness_svg(run.record, run.events);
-    case OutKind::text:
-    case OutKind::json:
-    case OutKind::csv:
-    case OutKind::markdown:
-    case OutKind::schedule:
-    case OutKind::edn:
-    case OutKind::edn_elle:
-    case OutKind::edn_all:
-    case OutKind::jsonl:
-    case OutKind::sarif:
-      break;
+void Outputs::stream(std::string_view format, std::string_view text) {
+  for (Target& target : targets_) {
+    if (target.format == format) put(*target.file, text);
   }
-  return {};
 }
 
-std::vector<std::vector<RunRecord>> records_of(const std::vector<Finished>& all) {
-  std::vector<std::vector<RunRecord>> out;
-  for (const Finished& each : all) out.push_back(each.trials);
-  return out;
+void Outputs::append_to(const std::string& path, std::string_view text) {
+  OutputFile file(path, OutputFile::Mode::append);
+  put(file, text);
 }
 
-// The reports of several files in one.
-std::string together(OutKind kind, const std::vector<Finished>& all) {
-  switch (kind) {
-    case OutKind::text: {
-      std::string out;
-      for (const Finished& each : all) out += (out.empty() ? "" : "\n") + each.text;
-      return out;
-    }
-    case OutKind::json:
-      return json_of(all);
-    case OutKind::csv:
-      return reports::metrics_csv(records_of(all));
-    case OutKind::markdown:
-      return reports::markdown_report(records_of(all));
-    case OutKind::sarif:
-      return run_sarif(all);
-    case OutKind::schedule:
-    case OutKind::edn:
-    case OutKind::edn_elle:
-    case OutKind::edn_all:
-    case OutKind::jsonl:
-      return of_run(kind, all.front(), 0);
-    case OutKind::html:
-    case OutKind::perfetto:
-    case OutKind::shiviz:
-    case OutKind::mermaid:
-    case OutKind::svg:
-      break;  // written run by run
-  }
-  return {};
+std::optional<std::string> Outputs::failure() const {
+  if (failed_errno_ == 0) return std::nullopt;
+  return "cannot write `" + failed_path_ + "`: " + std::strerror(failed_errno_);
 }
 
-std::optional<std::string> put_in_folder(OutKind kind, const Finished& done,
-                                         const std::string& folder) {
-  const Job& job = *done.job;
-  if (thing_of_one_run(kind).empty()) {
-    const std::vector<Finished> alone = {done};
-    if (kind == OutKind::csv) {
-      const std::string steps = reports::steps_csv(done.trials);
-      if (auto wrong = write_file(folder + "/steps.csv", steps)) return wrong;
-      const std::string reads = reports::reads_csv(done.trials);
-      if (auto wrong = write_file(folder + "/reads.csv", reads)) return wrong;
-    }
-    return write_file(folder + "/" + file_name(kind, 1, 0), together(kind, alone));
+bool Outputs::finish() const {
+  if (failed_errno_ != 0) {
+    print_error(cannot_text("write", failed_path_, failed_errno_));
+    return false;
   }
-  for (std::uint32_t trial = 0; trial < job.trials; ++trial) {
-    const std::uint64_t seed = job.first_seed + trial;
-    const std::string path = folder + "/" + file_name(kind, job.trials, seed);
-    if (auto wrong = write_file(path, of_run(kind, done, trial))) return wrong;
+  for (const std::string& directory : directories_) {
+    const auto wrong = point_latest_at(directory);
+    print_error(wrong.value_or("results are in " + directory + "/\n"));
+    if (wrong) return false;
   }
-  return std::nullopt;
-}
-
-}  // namespace
-
-std::optional<std::string> Outputs::draw(std::size_t job, Drawn run) {
-  for (const Target& target : targets_) {
-    if (!is_picture(target.kind)) continue;
-    const std::string text = picture_of(target.kind, Drawn(run));
-    std::string path = target.path;
-    if (path == "-") {
-      print(text);
-      continue;
-    }
-    if (target.file != nullptr) {
-      if (!replace_content(target.file->descriptor, text)) {
-        return cannot_text("write", path, errno);
-      }
-    } else {
-      path = folders_[job] + "/" + file_name(target.kind, trials_[job], run.record.seed);
-      if (auto wrong = write_file(path, text)) return wrong;
-    }
-    if (target.kind == OutKind::html && page_.empty()) page_ = path;
-  }
-  return std::nullopt;
-}
-
-std::optional<std::string> Outputs::write(const std::vector<Finished>& all) {
-  for (const Target& target : targets_) {
-    if (is_picture(target.kind)) continue;  // drawn when its run ended
-    if (target.path == "-") {
-      print(escape_controls(together(target.kind, all)));  // these never have colours
-    } else if (target.file != nullptr) {
-      if (!replace_content(target.file->descriptor, together(target.kind, all))) {
-        return cannot_text("write", target.path, errno);
-      }
-    } else {
-      for (std::size_t i = 0; i < all.size(); ++i) {
-        if (auto wrong = put_in_folder(target.kind, all[i], folders_[i])) return wrong;
-      }
-    }
-  }
-  for (const std::string& folder : folders_) {
-    if (auto wrong = point_latest_at(folder)) return wrong;
-    print_error("results are in " + folder + "/\n");
-  }
-  return std::nullopt;
+  if (opens_page_ && !page_.empty()) print_error(open_page(page_));
+  return true;
 }
 
 }  // namespace rejoin::app

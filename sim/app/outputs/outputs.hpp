@@ -1,84 +1,132 @@
-// `--out KIND[=FILE]`: where what runs came to is written.
+// `--out` and `--open`: tables of formats, the flags that derive from them, and their writer.
 //
 // Invariants:
-// 1. Whatever cannot be written is known before anything runs, as far as it can be: files are
-//    opened and folders made first. A file keeps what it held until there is something to write.
-// 2. Only the names of folders below results/ depend on the real clock.
+// 1. A format is one row in the table of its record type.
+// 2. Files are opened and directories are made before anything runs, so that a bad path costs no
+//    work. A file keeps its content until there is something to write.
+// 3. Control characters are escaped in everything that is written.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "model/records/run_events.hpp"
-#include "model/run_record.hpp"
-#include "sim/app/cli/commands.hpp"
+#include "sim/app/cli/args.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/outputs/output_file.hpp"
 
 namespace rejoin::app {
 
-// What a run of several seeds or files came to.
-struct Finished {
-  const Job* job = nullptr;
-  std::vector<RunRecord> trials;
-  std::string text;                   // its report, without colours
-  std::vector<std::string> commands;  // that show its trials again
+struct FormatInfo {
+  std::string_view name;
+  // The default file name. `--out PATH` selects the first format with the extension of PATH.
+  std::string_view file;
+  std::string_view help;
+};
+using FormatInfos = std::vector<FormatInfo>;
+
+// Rows may share a name: a file that the user names gets the first, results/ gets them all.
+template <class Record>
+struct Format {
+  FormatInfo info;
+  std::string (*render)(const Record& record);
+};
+template <class Record>
+using Formats = std::vector<Format<Record>>;
+
+template <class Record>
+[[nodiscard]] FormatInfos infos_of(const Formats<Record>& formats, FormatInfos out = {}) {
+  for (const Format<Record>& format : formats) {
+    if (out.empty() || out.back().name != format.info.name) out.push_back(format.info);
+  }
+  return out;
+}
+
+inline constexpr CommandSpec::Path kResultsPath = {
+    "results/SCENARIO/TIME/", "Reports without a file name; `latest` links to the newest."};
+
+struct OutRequest {
+  FormatInfo format;
+  std::string file{};  // `-` is standard output; empty: the default place
+};
+struct OutRequests {
+  std::vector<OutRequest> all{};
+  bool opens_page = false;
+
+  // Null if the format was not requested.
+  [[nodiscard]] const OutRequest* find(std::string_view format) const;
 };
 
-// One run, for what draws it.
-struct Drawn {
-  const RunRecord& record;
-  RunEvents events;
-  std::string command;     // that shows it again
-  std::string setup = {};  // of a page that lives (play.hpp); else empty
+// --out and --open. `place` completes "Without a file, the report goes ...".
+[[nodiscard]] Flags output_flags(const FormatInfos& formats,
+                                 const std::string& place = "below results/");
+// `needs_page` adds the format html, as --open does.
+[[nodiscard]] OutRequests read_outputs(Args& args, const FormatInfos& formats,
+                                       bool needs_page = false);
+
+// The share of a command's results that a record holds.
+struct OutputPart {
+  bool to_named_files = true;
+  std::optional<std::size_t> job = 0;  // whose directory below results/ gets it; none: no directory
+  std::string suffix{};                // for the stem of the default file name: `-7`
 };
 
 class Outputs {
  public:
-  // The error is text for standard error. The jobs outlive what is made.
-  [[nodiscard]] static tl::expected<Outputs, std::string> open(const std::vector<OutRequest>& asked,
-                                                               const std::vector<Job>& jobs);
-  Outputs(Outputs&&) noexcept;
-  Outputs& operator=(Outputs&&) noexcept;
-  ~Outputs();
+  struct Place {
+    // Each job gets a new directory below results/, and its scenario file is never overwritten.
+    std::vector<Job> jobs{};
+    std::string directory{};  // if not empty, it replaces those below results/
+    bool truncates = false;   // at once, so that no stale report survives a killed process
+  };
+  // The error is text for standard error.
+  [[nodiscard]] static tl::expected<Outputs, std::string> open(const OutRequests& requests,
+                                                               const Place& place);
 
-  // One of them goes to standard output, in place of the usual report.
+  // A report goes to standard output, in place of the usual one.
   [[nodiscard]] bool takes_standard_output() const;
-  // One of them draws runs: they are to be recorded, and given to `draw` one by one.
-  [[nodiscard]] bool wants_events() const;
-  // Writes the pictures of one run. The error is text for standard error.
-  [[nodiscard]] std::optional<std::string> draw(std::size_t job, Drawn run);
-  // The first page that was written; empty: none was, to a file.
-  [[nodiscard]] const std::string& page() const { return page_; }
-  // Writes all of it, and says on standard error where folders were made. The error is text for
-  // standard error.
-  [[nodiscard]] std::optional<std::string> write(const std::vector<Finished>& all);
+
+  // Writes the record in each of these formats that was requested.
+  template <class Record>
+  void write(const Formats<Record>& formats, const Record& record, const OutputPart& part = {}) {
+    for (Target& target : targets_) {
+      if (target.file != nullptr ? !part.to_named_files : !part.job) continue;
+      for (const Format<Record>& format : formats) {
+        if (format.info.name != target.format) continue;
+        put(target, format.info.file, part, format.render(record));
+        if (target.file != nullptr) break;
+      }
+    }
+  }
+  // For a format that is written piece by piece. Needs Place::directory.
+  void stream(std::string_view format, std::string_view text);
+  // Appends to a file that --out does not name.
+  void append_to(const std::string& path, std::string_view text);
+
+  // The first write that failed, as a sentence.
+  [[nodiscard]] std::optional<std::string> failure() const;
+  // Reports that failure, or else says where the results are and opens the page. False if
+  // something could not be written.
+  [[nodiscard]] bool finish() const;
 
  private:
-  struct File;  // open, and closed with this
   struct Target {
-    OutKind kind{};
-    std::string path;            // `-`: standard output; empty: in the folders
-    std::unique_ptr<File> file;  // of a path
+    std::string_view format;
+    std::unique_ptr<OutputFile> file{};  // null: in the directories below results/
   };
-  Outputs();
-  [[nodiscard]] std::optional<std::string> make_folders(const std::vector<Job>& jobs);
+  void put(Target& target, std::string_view name, const OutputPart& part, std::string_view text);
+  void put(OutputFile& file, std::string_view text);
 
   std::vector<Target> targets_;
-  std::vector<std::string> folders_;   // by job; empty when no target needs them
-  std::vector<std::uint32_t> trials_;  // by job
-  std::string page_;
+  Words directories_;  // by job; empty if no target needs them
+  bool opens_page_ = false;
+  std::string page_;  // the first that was written to a file
+  std::string failed_path_;
+  int failed_errno_ = 0;
 };
-
-// One object for one file, an array for several.
-[[nodiscard]] std::string json_of(const std::vector<Finished>& all);
-// As --out names it.
-[[nodiscard]] std::string_view to_name(OutKind kind);
-[[nodiscard]] std::optional<OutKind> out_kind_of(std::string_view name);
-[[nodiscard]] std::vector<std::string> out_kinds();
-// Drawn from what happened in a run, not from what it came to.
-[[nodiscard]] bool is_picture(OutKind kind);
 
 }  // namespace rejoin::app

@@ -1,6 +1,5 @@
 #include "sim/app/outputs/results_folder.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -9,7 +8,6 @@
 #include <ctime>
 #include <filesystem>
 
-#include "model/text/printable.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/app/cli/commands.hpp"
 
@@ -46,13 +44,14 @@ tl::expected<std::string, std::string> make_results_folder(const std::string& sc
   const fs::path above = fs::path("results") / folder_name(scenario);
   std::error_code error;
   fs::create_directories(above, error);
-  if (error) return tl::unexpected(cannot_text("make the folder", above.string(), error.value()));
+  if (error)
+    return tl::unexpected(cannot_text("create the directory", above.string(), error.value()));
   // Two runs in one second are told apart by a number.
   for (int n = 1;; ++n) {
     const fs::path folder = above / (n == 1 ? time : fmt::format("{}-{}", time, n));
     const bool made = fs::create_directory(folder, error);
     if (error) {
-      return tl::unexpected(cannot_text("make the folder", folder.string(), error.value()));
+      return tl::unexpected(cannot_text("create the directory", folder.string(), error.value()));
     }
     if (!made) continue;
     if (::access(folder.c_str(), W_OK) != 0) {
@@ -76,41 +75,19 @@ std::optional<std::string> point_latest_at(const std::string& path) {
   return cannot_text("replace", link.string(), error.value());
 }
 
-bool replace_content(int descriptor, std::string_view text) {
-  const std::string safe = escape_controls(text);
-  text = safe;
-  if (::ftruncate(descriptor, 0) != 0 && errno != EINVAL) return false;  // a pipe has no length
-  while (!text.empty()) {
-    const ::ssize_t written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
-}
-
-std::optional<std::string> write_file(const std::string& path, std::string_view text) {
-  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
-  const bool written = file >= 0 && replace_content(file, text);
-  const int why = errno;
-  if (file >= 0) ::close(file);
-  if (written) return std::nullopt;
-  return cannot_text("write", path, why);
-}
-
 std::string cannot_text(std::string_view what, const std::string& path, int error,
                         std::string_view flag) {
   const std::string folder = fs::path(path).parent_path().string();
   std::string hint;
   if (error == ENOENT && !folder.empty()) {
-    hint = fmt::format("make the folder first: mkdir -p {}", reports::shell_word(folder));
+    hint = fmt::format("create the directory first: mkdir -p {}", reports::shell_word(folder));
   } else if (error == EISDIR) {
-    hint = "it is a folder: name a file in it";
+    hint = "it is a directory: name a file in it";
   } else if (error == ENOSPC || error == EDQUOT) {
-    hint = "make room there, or name a file elsewhere";
+    hint = "free some space there, or name a file elsewhere";
   } else if (error == EACCES || error == EPERM || error == EROFS) {
-    hint = flag == "--out" ? "--out KIND=FILE names a file in another folder"
-                           : "run it in a folder that you may write to";
+    hint = flag == "--out" ? "--out FORMAT=FILE names a file in another directory"
+                           : "run the command in a writable directory";
   }
   return error_text(fmt::format("{}: cannot {} `{}`: {}", flag, what, path, std::strerror(error)),
                     hint);

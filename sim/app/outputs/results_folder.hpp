@@ -18,9 +18,6 @@ namespace rejoin::app {
 // `latest` beside the folder points at it; replaced at once, so that it is always there.
 [[nodiscard]] std::optional<std::string> point_latest_at(const std::string& folder);
 
-// Replaces what the open file holds; false with errno when that fails.
-[[nodiscard]] bool replace_content(int descriptor, std::string_view text);
-[[nodiscard]] std::optional<std::string> write_file(const std::string& path, std::string_view text);
 // `FLAG: cannot WHAT PATH: WHY`, and what to do about it, for standard error. `error`: an errno.
 [[nodiscard]] std::string cannot_text(std::string_view what, const std::string& path, int error,
                                       std::string_view flag = "--out");

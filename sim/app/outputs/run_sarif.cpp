@@ -88,7 +88,7 @@ reports::SarifTool sarif_tool() {
   return out;
 }
 
-std::string run_sarif(const std::vector<Finished>& all) {
+std::string run_sarif(const FinishedFiles& all) {
   std::vector<reports::SarifFailure> failures;
   for (const Finished& done : all) add_failures(done, failures);
   return reports::sarif(failures, sarif_tool());

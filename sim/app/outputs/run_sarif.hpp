@@ -2,10 +2,9 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "reports/export/sarif.hpp"
-#include "sim/app/outputs/outputs.hpp"
+#include "sim/app/outputs/run_formats.hpp"
 
 namespace rejoin::app {
 
@@ -13,6 +12,6 @@ namespace rejoin::app {
 [[nodiscard]] reports::SarifTool sarif_tool();
 
 // Each way in which runs failed, once a scenario, at the step after which it showed.
-[[nodiscard]] std::string run_sarif(const std::vector<Finished>& all);
+[[nodiscard]] std::string run_sarif(const FinishedFiles& all);
 
 }  // namespace rejoin::app

@@ -1,17 +1,15 @@
-#include "sim/app/outputs/compare_outputs.hpp"
+#include "sim/app/outputs/baselines.hpp"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
 
 #include "model/params.hpp"
-#include "reports/html.hpp"
+#include "sim/app/outputs/output_file.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 
 namespace rejoin::app {
@@ -20,120 +18,12 @@ namespace fs = std::filesystem;
 
 namespace {
 
-std::string file_name(CompareOutKind kind) {
-  switch (kind) {
-    case CompareOutKind::text:
-      return "comparison.txt";
-    case CompareOutKind::json:
-      return "comparison.json";
-    case CompareOutKind::csv:
-      return "runs.csv";
-    case CompareOutKind::markdown:
-      return "comparison.md";
-    case CompareOutKind::svg:
-      return "comparison.svg";
-    case CompareOutKind::html:
-      return "comparison.html";
-  }
-  return {};
-}
-
-std::string content_of(CompareOutKind kind, const ComparisonRecord& record,
-                       const reports::Analysis& analysis) {
-  switch (kind) {
-    case CompareOutKind::text:
-      return reports::comparison_text(record, analysis, {});
-    case CompareOutKind::json:
-      return reports::comparison_json(record, analysis);
-    case CompareOutKind::csv:
-      return reports::comparison_csv(record);
-    case CompareOutKind::markdown:
-      return reports::comparison_markdown(record, analysis);
-    case CompareOutKind::svg:
-      return reports::comparison_svg(record, analysis);
-    case CompareOutKind::html:
-      return reports::html_page(record.scenario + ": strategies compared",
-                                reports::comparison_page(record, analysis));
-  }
-  return {};
-}
-
-}  // namespace
-
-CompareOutputs::~CompareOutputs() {
-  for (const Target& target : targets_) {
-    if (target.file > STDERR_FILENO) ::close(target.file);
-  }
-}
-
-std::optional<std::string> CompareOutputs::open(const std::vector<CompareOut>& asked,
-                                                const std::string& scenario,
-                                                const std::string& scenario_file) {
-  for (const CompareOut& each : asked) {
-    Target target{.kind = each.kind, .path = each.file.value_or(""), .file = STDOUT_FILENO};
-    if (target.path.empty() && folder_.empty()) {
-      auto folder = make_results_folder(scenario);
-      if (!folder) return folder.error();
-      folder_ = *std::move(folder);
-    }
-    if (target.path.empty()) target.path = folder_ + "/" + file_name(each.kind);
-    if (target.path != "-") {
-      std::error_code ignored;
-      if (fs::equivalent(scenario_file, target.path, ignored)) {
-        return error_text("--out: `" + target.path + "` is the scenario to run");
-      }
-      target.file = ::open(target.path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
-      if (target.file < 0) return cannot_text("write", target.path, errno);
-    }
-    targets_.push_back(target);
-  }
-  return std::nullopt;
-}
-
-std::string CompareOutputs::page() const {
-  for (const Target& target : targets_) {
-    if (target.kind == CompareOutKind::html && target.path != "-") return target.path;
-  }
-  return {};
-}
-
-bool CompareOutputs::takes_standard_output() const {
-  return std::any_of(targets_.begin(), targets_.end(),
-                     [](const Target& target) { return target.path == "-"; });
-}
-
-std::optional<std::string> CompareOutputs::write(const ComparisonRecord& record,
-                                                 const reports::Analysis& analysis) {
-  for (const Target& target : targets_) {
-    const std::string content = content_of(target.kind, record, analysis);
-    if (target.path == "-") {
-      print(content);
-    } else if (!replace_content(target.file, content)) {
-      return cannot_text("write", target.path, errno);
-    }
-  }
-  if (folder_.empty()) return std::nullopt;
-  if (auto wrong = point_latest_at(folder_)) return wrong;
-  print_error("results are in " + folder_ + "/\n");
-  return std::nullopt;
-}
-
-// ---- Baselines ---------------------------------------------------------------------------------
-
-namespace {
-
 std::string baselines_of(const std::string& scenario) {
   return "results/baselines/" + folder_name(scenario);
 }
 
-std::vector<std::string> saved_baselines(const std::string& scenario) {
-  std::vector<std::string> out;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(baselines_of(scenario), error)) {
-    if (entry.path().extension() == ".json") out.push_back(entry.path().stem().string());
-  }
-  std::sort(out.begin(), out.end());
-  return out;
+std::string baseline_path(const std::string& scenario, const std::string& name) {
+  return baselines_of(scenario) + "/" + name + ".json";
 }
 
 std::string listed(const std::vector<std::string>& names) {
@@ -184,8 +74,14 @@ std::string mismatch(const ComparisonRecord& record, const reports::SavedBaselin
 
 }  // namespace
 
-std::string baseline_path(const std::string& scenario, const std::string& name) {
-  return baselines_of(scenario) + "/" + name + ".json";
+std::vector<std::string> saved_baselines(const std::string& scenario) {
+  std::vector<std::string> out;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(baselines_of(scenario), error)) {
+    if (entry.path().extension() == ".json") out.push_back(entry.path().stem().string());
+  }
+  std::sort(out.begin(), out.end());
+  return out;
 }
 
 std::optional<std::string> prepare_baseline(const std::string& scenario, const std::string& name) {
@@ -203,7 +99,9 @@ std::optional<std::string> prepare_baseline(const std::string& scenario, const s
 std::optional<std::string> save_baseline(const ComparisonRecord& record, const std::string& name) {
   const std::string path = baseline_path(record.scenario, name);
   const std::string part = path + ".part";
-  if (auto wrong = write_file(part, reports::baseline_json(record))) return wrong;
+  OutputFile file(part);
+  file.write(reports::baseline_json(record));
+  if (file.error() != 0) return cannot_text("write", part, file.error(), "--save-baseline");
   std::error_code error;
   fs::rename(part, path, error);
   if (error) return cannot_text("write", path, error.value());

@@ -4,8 +4,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
+
+#include "sim/app/cli/args.hpp"
 
 namespace rejoin::app {
 
@@ -19,15 +20,7 @@ namespace rejoin::app {
 // What is wrong with the names in `A+B`, as text for standard error; empty: nothing.
 [[nodiscard]] std::string problem_of_strategy(const std::string& sync);
 
-// `rejoin COMMAND` takes one strategy and was given several: what to type instead, as text for
-// standard error.
-[[nodiscard]] std::string complain_of_several(const std::string& command, const std::string& file,
-                                              const std::vector<std::string>& strategies);
-
-// The one that `rejoin COMMAND` is to use, if any: `words` are those of --sync, if it was given,
-// and words that follow it may have been taken for files. The error is text for standard error.
-[[nodiscard]] tl::expected<std::optional<std::string>, std::string> strategy_of(
-    const std::vector<std::string>& words, bool given, const std::string& command,
-    std::vector<std::string>& files);
+// The strategy of --sync, for a command that takes at most one. Takes stray words out of `files`.
+[[nodiscard]] std::optional<std::string> read_strategy(Args& args, Words& files);
 
 }  // namespace rejoin::app

@@ -1,7 +1,7 @@
-#include "sim/app/cli/completion.hpp"
+// `rejoin completion`: the scripts that connect a shell to cli/completion.hpp.
+#include "sim/app/cli/args.hpp"
 
-namespace rejoin::app {
-
+namespace rejoin::app::completion_command {
 namespace {
 
 constexpr std::string_view kBash =
@@ -115,13 +115,37 @@ complete -c rejoin -f -a '(__rejoin_complete)'
 complete -c rejoin-hunt -f -a '(__rejoin_complete)'
 )fish";
 
-}  // namespace
+Flags declare_flags() {
+  return {Flag{"SHELL", "", "bash, zsh or fish"}.with_choices({"bash", "zsh", "fish"})};
+}
 
-std::string completion_script(std::string_view shell) {
-  if (shell == "bash") return std::string(kBash);
-  if (shell == "zsh") return std::string(kZsh);
-  if (shell == "fish") return std::string(kFish);
+Action read_flags(Args& args) {
+  const std::string shell = args.text("SHELL");
+  if (shell == "bash") return printing(std::string(kBash));
+  if (shell == "zsh") return printing(std::string(kZsh));
+  if (shell == "fish") return printing(std::string(kFish));
+  std::string how;
+  for (const CommandSpec::Example& example : Commands::find("completion")->examples) {
+    how += (how.empty() ? "rejoin " : "\n        rejoin ") + std::string(example.words);
+  }
+  args.fail(shell.empty() ? "`rejoin completion` needs the name of your shell"
+                          : "there is no completion for the shell `" + shell + "`",
+            how);
   return {};
 }
 
-}  // namespace rejoin::app
+const bool kRegistered = Commands::add(
+    {.name = "completion",
+     .order = 150,
+     .usage = "bash|zsh|fish",
+     .summary = "Print a script that completes commands, flags and names in your shell",
+     .details = "The script asks `rejoin` for the candidates, so it never goes out of date.",
+     .examples = {{"completion bash >> ~/.bashrc", "Install it for bash."},
+                  {"completion zsh >> ~/.zshrc", "Install it for zsh."},
+                  {"completion fish > ~/.config/fish/completions/rejoin.fish",
+                   "Install it for fish."}},
+     .flags = declare_flags,
+     .read = read_flags});
+
+}  // namespace
+}  // namespace rejoin::app::completion_command

@@ -1,4 +1,6 @@
-#include "sim/app/flags/sync_words.hpp"
+#include "sim/app/cli/strategies.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -52,12 +54,6 @@ bool names_strategies(const std::string& word, bool near) {
   return !word.empty();
 }
 
-std::string joined(const std::vector<std::string>& names, std::string_view between) {
-  std::string out;
-  for (const std::string& name : names) out += (out.empty() ? "" : std::string(between)) + name;
-  return out;
-}
-
 }  // namespace
 
 std::vector<std::string> strategies_in(std::string_view text) {
@@ -105,38 +101,31 @@ std::string problem_of_strategy(const std::string& sync) {
   return wrong;
 }
 
-std::string complain_of_several(const std::string& command, const std::string& file,
-                                const std::vector<std::string>& strategies) {
-  const std::string compare = "`rejoin compare " + (file.empty() ? "FILE" : shell_word(file)) +
-                              " --sync " + joined(strategies, ",") + "` compares them";
-  const bool can_join =
-      std::none_of(strategies.begin(), strategies.end(),
-                   [](const std::string& each) { return normal_name(each) == "none"; });
-  return error_text(
-      "`rejoin " + command + "` takes one --sync, not " + joined(strategies, " and "),
-      compare + (can_join ? "; --sync " + joined(strategies, "+") + " uses them together" : ""));
-}
-
-tl::expected<std::optional<std::string>, std::string> strategy_of(
-    const std::vector<std::string>& words, bool given, const std::string& command,
-    std::vector<std::string>& files) {
-  const std::vector<std::string> strays = take_strategies(files, given && files.size() > 1);
-  if (!given && strays.empty()) return std::nullopt;
-  if (!given) {
-    return tl::unexpected(
-        error_text("`" + strays.front() + "` is a sync mechanism or preset, not a scenario file",
-                   "--sync " + strays.front()));
+std::optional<std::string> read_strategy(Args& args, Words& files) {
+  const Words strays = take_strategies(files, args.has("--sync") && files.size() > 1);
+  if (!args.has("--sync")) {
+    if (!strays.empty()) {
+      args.fail("`" + strays.front() + "` is a sync mechanism or preset, not a scenario file",
+                "--sync " + strays.front());
+    }
+    return std::nullopt;
   }
-  std::string text;
-  for (const std::string& word : words) text += word + " ";
-  for (const std::string& word : strays) text += word + " ";
-  const std::vector<std::string> strategies = strategies_in(text);
-  if (strategies.size() <= 1) return strategies.empty() ? "" : strategies.front();
-  std::string wrong;
-  for (const std::string& each : strategies) wrong += problem_of_strategy(each);
-  if (!wrong.empty()) return tl::unexpected(wrong);
-  return tl::unexpected(
-      complain_of_several(command, files.empty() ? "" : files.front(), strategies));
+  const Words all = strategies_in(
+      fmt::format("{} {}", fmt::join(args.all("--sync"), " "), fmt::join(strays, " ")));
+  if (all.size() <= 1) return all.empty() ? "" : all.front();
+  std::string unknown;
+  for (const std::string& each : all) unknown += problem_of_strategy(each);
+  args.report(unknown);
+  std::string hint =
+      fmt::format("`rejoin compare {} --sync {}` compares them",
+                  files.empty() ? "FILE" : shell_word(files.front()), fmt::join(all, ","));
+  if (std::ranges::none_of(all, [](const auto& each) { return same_name(each, "none"); })) {
+    hint += fmt::format("; --sync {} uses them together", fmt::join(all, "+"));
+  }
+  args.fail(
+      fmt::format("`rejoin {}` takes one --sync, not {}", args.command(), fmt::join(all, " and ")),
+      hint);
+  return std::nullopt;
 }
 
 }  // namespace rejoin::app

@@ -1,0 +1,94 @@
+#include "sim/app/cli/command_spec.hpp"
+
+#include <algorithm>
+
+namespace rejoin::app {
+
+void Completion::add(const Words& names, const std::string& prefix) {
+  for (const std::string& name : names) candidates.emplace_back(prefix + name, "");
+}
+void Completion::add(const Names& names, const std::string& prefix) {
+  for (const auto& [name, help] : names) candidates.emplace_back(prefix + name, help);
+}
+
+Flag Flag::with_short(std::string other) && {
+  short_name = std::move(other);
+  return std::move(*this);
+}
+Flag Flag::with_alias(std::string other) && {
+  aliases.push_back(std::move(other));
+  return std::move(*this);
+}
+Flag Flag::with_choices(Words names) && {
+  choices = std::move(names);
+  return std::move(*this);
+}
+Flag Flag::completed_by(Completer source) && {
+  completer = std::move(source);
+  return std::move(*this);
+}
+Flag Flag::repeatable() && {
+  is_repeatable = true;
+  return std::move(*this);
+}
+
+Words Flag::spellings() const {
+  Words out = aliases;
+  if (!short_name.empty()) out.push_back(short_name);
+  out.push_back(name);
+  return out;
+}
+
+std::string Flag::description() const {
+  return help + (fallback.empty() ? "" : " (default: " + fallback + ")") +
+         (is_repeatable && !is_argument() ? ". May be repeated." : ".");
+}
+
+Flags operator+(Flags first, const Flags& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+const Flag* find_flag(const Flags& flags, std::string_view spelling) {
+  for (const Flag& flag : flags) {
+    if (std::ranges::count(flag.spellings(), spelling) != 0) return &flag;
+  }
+  return nullptr;
+}
+
+Action printing(std::string text) {
+  return [text = std::move(text)] {
+    print(text);
+    return ExitStatus::as_expected;
+  };
+}
+
+std::string CommandSpec::synopsis() const {
+  return "rejoin " + std::string(name) + (usage.empty() ? "" : " ") + std::string(usage) +
+         " [FLAGS]";
+}
+
+CommandSpec::Exits CommandSpec::all_exits() const {
+  Exits out = exits;
+  out.insert({{ExitStatus::as_expected, "Success."},
+              {ExitStatus::bad_input, "Invalid input; nothing was run."},
+              {ExitStatus::own_failure, "An internal error, or a full disk."}});
+  return out;
+}
+
+std::vector<CommandSpec> listed_commands() {
+  std::vector<CommandSpec> out = Commands::all();
+  std::erase_if(out, [](const CommandSpec& each) { return each.summary.empty(); });
+  std::ranges::stable_sort(out, {}, &CommandSpec::order);
+  return out;
+}
+
+std::string no_such_command(const std::string& name) {
+  Words names;
+  for (const CommandSpec& each : listed_commands()) names.emplace_back(each.name);
+  return error_text(
+      name.empty() ? "`rejoin` needs a command" : "`rejoin` has no command `" + name + "`",
+      hint_of(name, names, "commands"));
+}
+
+}  // namespace rejoin::app

@@ -1,0 +1,162 @@
+#include "sim/app/cli/shared_flags.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/app/cli/strategies.hpp"
+#include "sim/scenario/builtin.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+Words maelstrom_workloads() {
+  Words out;
+  for (const sim::BuiltinFile& file : sim::builtin_files()) {
+    const std::string name = std::filesystem::path(file.name).stem();
+    if (file.name.starts_with("maelstrom/") && name != "base") out.push_back(name);
+  }
+  return out;
+}
+
+// A file that is given as well runs with this node instead of the built-in workload.
+void read_maelstrom(Args& args, Selection& selection) {
+  const std::string node = args.text("--maelstrom");
+  if (node.empty()) {
+    return args.forbid({"--workload"}, "needs --maelstrom",
+                       "--maelstrom ./node --workload " + args.text("--workload"));
+  }
+  const std::string workload = args.choice("--workload");
+  if (selection.files.empty()) {
+    selection.files = {"builtin:maelstrom/" + workload + ".yaml"};
+  } else {
+    args.forbid({"--workload"}, "selects a scenario, and so does " + selection.files.front());
+  }
+  selection.overrides.insert(selection.overrides.begin(),
+                             {.path = std::string(kNodePath), .value = node});
+}
+
+}  // namespace
+
+Flag file_argument(std::string help) {
+  return Flag{"FILE", "", std::move(help)}.repeatable().completed_by(complete_scenarios);
+}
+
+Flag set_values_flag() {
+  return Flag{"--set", "PATH=VALUE", "Override a value of the file, as in timeline.T4.after=20s"}
+      .repeatable()
+      .completed_by(complete_settings);
+}
+
+Flags change_flags() {
+  return {
+      {"--seed", "N", "Start with this seed instead of the file's; a commit hash works too"},
+      set_values_flag(),
+      Flag{"--sync", "A+B", "Use this mechanism or preset instead of the file's; + combines them"}
+          .repeatable()
+          .completed_by(complete_strategies)};
+}
+
+Flags selection_flags(Flag file) {
+  const Words workloads = maelstrom_workloads();
+  return Flags{std::move(file)} + change_flags() +
+         Flags{Flag{"--system", "SYSTEM", "Run this system on the nodes; see `rejoin list systems`"}
+                   .completed_by(complete_listed("systems")),
+               Flag{"--maelstrom", "PROGRAM",
+                    "Run a Maelstrom node, such as ./node or \"python3 node.py\"; needs no FILE"}
+                   .completed_by(complete_files),
+               Flag{"--workload", "WORKLOAD", "The Maelstrom workload: " + one_of(workloads),
+                    "lin-kv"}
+                   .with_choices(workloads),
+               {"--no-expect", "", "Ignore the file's expectations: every violation is a failure"}};
+}
+
+std::vector<sim::Override> read_overrides(Args& args) {
+  std::vector<sim::Override> out;
+  for (const std::string& set : args.all("--set")) {
+    const std::size_t equals = set.find('=');
+    if (equals == std::string::npos || equals == 0) {
+      args.reject("--set", set, "is not PATH=VALUE",
+                  "as in --set timeline.T4.after=20s, without spaces");
+      break;
+    }
+    // `PATH = VALUE`: no key ends with a space.
+    out.push_back({.path = set.substr(0, set.find_last_not_of(' ', equals - 1) + 1),
+                   .value = set.substr(equals + 1)});
+  }
+  return out;
+}
+
+Selection read_changes(Args& args, Words files) {
+  Selection out{.files = std::move(files)};
+  out.sync = read_strategy(args, out.files);
+  if (args.has("--seed")) out.seed = args.seed("--seed");
+  out.overrides = read_overrides(args);
+  return out;
+}
+
+void check_file_count(Args& args, const Words& files) {
+  const std::string command = "rejoin " + args.command();
+  if (files.empty()) {
+    args.fail("`" + command + "` needs a scenario file", command + " scenarios/seed/t0-t5.yaml");
+  } else if (files.size() > 1 && !Commands::find(args.command())->usage.ends_with("...")) {
+    args.fail("`" + command + "` takes one scenario file at a time");
+  }
+}
+
+Selection read_selection(Args& args, Words files) {
+  Selection out = read_changes(args, std::move(files));
+  out.expectations = !args.has("--no-expect");
+  if (args.has("--system")) out.system = args.text("--system");
+  read_maelstrom(args, out);
+  check_file_count(args, out.files);
+  return out;
+}
+
+Flag jobs_flag() {
+  return Flag{"--jobs", "N", "Use N processes (default: all cores)"}.with_short("-j");
+}
+
+std::uint32_t read_jobs(Args& args) {
+  constexpr std::uint64_t kJobsMax = 1'024;
+  const auto jobs = args.number<std::uint32_t>("--jobs", 1, kJobsMax);
+  return jobs != 0 ? jobs
+                   : static_cast<std::uint32_t>(std::max(::sysconf(_SC_NPROCESSORS_ONLN), 1L));
+}
+
+Flag verbose_flag() {
+  return Flag{"--verbose", "", "Print the full report"}.with_short("-v");
+}
+
+Flag format_flag() {
+  return Flag{"--format", "FORMAT", "Print text or json", "text"}.with_choices({"text", "json"});
+}
+
+Flags search_flags(std::string max_time_help, std::string save_dir_help) {
+  return {jobs_flag(),
+          Flag{"--exitfirst", "", "Stop at the first failure"}.with_short("-x"),
+          {"--max-failures", "N", "Stop after N failures"},
+          {"--max-time", "TIME", std::move(max_time_help)},
+          Flag{"--save-dir", "DIR", std::move(save_dir_help)}.completed_by(complete_directories),
+          {"--no-shrink", "", "Save failures without shrinking them"}};
+}
+
+SearchCommand read_search(Args& args) {
+  SearchCommand out{.selection = read_selection(args, args.all("FILE")),
+                    .jobs = read_jobs(args),
+                    .failures_max = args.number("--max-failures", 1),
+                    .save_dir = args.text("--save-dir"),
+                    .shrinks = !args.has("--no-shrink")};
+  if (args.has("--exitfirst")) {
+    if (out.failures_max != 0) args.fail("-x means --max-failures 1", "use only one of them");
+    out.failures_max = 1;
+  }
+  if (const Duration time = args.duration("--max-time"); time > 0ns) {
+    out.time_max = std::chrono::ceil<std::chrono::milliseconds>(time);
+  }
+  return out;
+}
+
+}  // namespace rejoin::app

@@ -1,0 +1,44 @@
+// Turns the flags of `rejoin compare` into a scenario for each strategy and cell.
+#pragma once
+
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "model/records/comparison_record.hpp"
+#include "sim/app/outputs/outputs.hpp"
+
+namespace rejoin::app::compare_command {
+
+// A path of the scenario and the values to try for it.
+struct Vary {
+  std::string path;
+  Words values;
+};
+
+struct CompareCommand {
+  Selection selection{};        // one file; no sync, no seed
+  Words strategies{};           // A, or A+B; or systems
+  std::string flag = "--sync";  // as ComparisonRecord has it
+  std::vector<Vary> vary{};
+  sim::SeedRange seeds{};
+  std::uint32_t jobs = 1;
+  std::string reference{};      // empty: the first strategy
+  Words metrics{};              // to be shown; empty: the usual ones
+  std::string save_baseline{};  // a name; empty: none is saved
+  std::string baseline{};       // a name; empty: none is compared with
+  OutRequests outputs{};
+  bool verbose = false;
+};
+
+using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and cell
+
+struct ComparisonPlan {
+  ComparisonRecord record;  // as far as it is known before the first run
+  Scenarios scenarios;
+};
+// The error is text for standard error.
+[[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(
+    const CompareCommand& command);
+
+}  // namespace rejoin::app::compare_command

@@ -1,0 +1,33 @@
+// A file that a report is written to. All descriptor handling of --out is here.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace rejoin::app {
+
+class OutputFile {
+ public:
+  enum class Mode : std::uint8_t { replace_on_write, truncate, append };
+
+  // Creates the file if necessary. `-` is standard output.
+  explicit OutputFile(std::string path, Mode mode = Mode::replace_on_write);
+  ~OutputFile();
+  OutputFile(const OutputFile&) = delete;
+  OutputFile& operator=(const OutputFile&) = delete;
+
+  // Adds the text, with control characters escaped. Does nothing after an error.
+  void write(std::string_view text);
+  // The errno of the first failure, or 0.
+  [[nodiscard]] int error() const { return error_; }
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+  int descriptor_ = -1;
+  int error_ = 0;
+  bool has_old_content_ = false;
+};
+
+}  // namespace rejoin::app

@@ -1,0 +1,87 @@
+#include "sim/app/outputs/run_formats.hpp"
+
+#include "reports/export/pictures.hpp"
+#include "reports/history.hpp"
+#include "reports/html.hpp"
+#include "reports/run/report.hpp"
+#include "reports/run/run_page.hpp"
+#include "reports/run/tables.hpp"
+#include "sim/app/outputs/run_sarif.hpp"
+
+namespace rejoin::app {
+
+namespace {
+
+std::vector<std::vector<RunRecord>> records_of(const FinishedFiles& all) {
+  std::vector<std::vector<RunRecord>> out;
+  for (const Finished& each : all) out.push_back(each.trials);
+  return out;
+}
+
+std::string full_reports(const FinishedFiles& all) {
+  std::string out;
+  for (const Finished& each : all) out += (out.empty() ? "" : "\n") + each.text;
+  return out;
+}
+
+std::string page_of_run(const SingleRun& run) {
+  const std::string title = run.record.scenario + ", seed " + std::to_string(run.record.seed);
+  const std::string data =
+      reports::run_page_json(run.record, RunEvents(run.events),
+                             {.version = std::string(kVersion), .command = run.command});
+  return run.setup.empty() ? reports::html_page(title, data)
+                           : reports::live_page(title, run.setup, data);
+}
+
+}  // namespace
+
+std::string json_of(const FinishedFiles& all) {
+  return all.size() == 1 ? reports::json_report(all.front().trials)
+                         : reports::json_report_of_files(records_of(all));
+}
+
+const Formats<FinishedFiles>& summary_formats() {
+  static const Formats<FinishedFiles> rows = {
+      {{"text", "report.txt", "The full report"}, full_reports},
+      {{"json", "report.json", "The same as --format json"}, json_of},
+      {{"csv", "metrics.csv", "Metrics, one row for each run"},
+       [](auto& all) { return reports::metrics_csv(records_of(all)); }},
+      {{"csv", "steps.csv", "Steps"}, [](auto& all) { return reports::steps_csv(all[0].trials); }},
+      {{"csv", "reads.csv", "Reads"}, [](auto& all) { return reports::reads_csv(all[0].trials); }},
+      {{"markdown", "report.md", "Tables for a pull request"},
+       [](auto& all) { return reports::markdown_report(records_of(all)); }},
+      {{"sarif", "report.sarif", "Failures, for code scanning"}, run_sarif}};
+  return rows;
+}
+
+const Formats<SingleRun>& history_formats() {
+  using reports::EdnTerms;
+  static const Formats<SingleRun> rows = {
+      {{"schedule", "schedule.yaml", "The run as a scenario file with all picks resolved"},
+       [](auto& run) { return sim::to_yaml(run.job.schedule(run.record.seed)); }},
+      {{"edn", "history.edn", "The client history, for Knossos"},
+       [](auto& run) { return reports::history_edn(run.record); }},
+      {{"edn-elle", "history-elle.edn", "The client history, for Elle"},
+       [](auto& run) { return reports::history_edn(run.record, EdnTerms::transactions); }},
+      {{"edn-all", "history-all.edn", "The client history with every kind of operation"},
+       [](auto& run) { return reports::history_edn(run.record, EdnTerms::all); }},
+      {{"jsonl", "history.jsonl", "The client history, one operation on each line"},
+       [](auto& run) { return reports::history_jsonl(run.record); }}};
+  return rows;
+}
+
+const Formats<SingleRun>& picture_formats() {
+  static const Formats<SingleRun> rows = {
+      {{"html", "page.html", "A self-contained page"}, page_of_run},
+      {{"perfetto", "trace.json", "A trace for ui.perfetto.dev"},
+       [](auto& run) { return reports::perfetto_json(run.record, run.events); }},
+      {{"shiviz", "shiviz.log", "A log with vector clocks, for ShiViz"},
+       [](auto& run) { return reports::shiviz_log(run.record, run.events); }},
+      {{"mermaid", "causes.mmd", "A sequence diagram of the first violation"},
+       [](auto& run) { return reports::mermaid_diagram(run.record, run.events); }},
+      {{"svg", "staleness.svg", "The staleness of each node over time"},
+       [](auto& run) { return reports::staleness_svg(run.record, run.events); }}};
+  return rows;
+}
+
+}  // namespace rejoin::app
