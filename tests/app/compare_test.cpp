@@ -150,7 +150,7 @@ TEST_CASE("compare: wrong words are said, with what is allowed" * doctest::test_
                 {"there is no mechanism `merkel`"});
   check_refused({"--sync", "none,rejoin-sync", "--set", "sync.merkle.period=5s"},
                 {"no strategy that is compared has the mechanism `merkle`", "rejoin_sync"});
-  check_refused({"--sync", "none,,merkle"}, {"has an empty name"});
+  check_refused({"--sync", "none,,merkle"}, {"has an empty item"});
   check_refused({"--sync", "merkle,merkle"}, {"`merkle` twice"});
   check_refused({"--sync", "none", "--seeds", "0"}, {"--seeds: `0`", "A..B"});
   check_refused({"--sync", "none", "--seeds", "9..3"}, {"is empty"});
@@ -168,14 +168,14 @@ TEST_CASE("compare: wrong words are said, with what is allowed" * doctest::test_
   check_refused({"--sync", "none", "--vary", "cluster.nodes=3,1"},
                 {"with cluster.nodes=1:", "there is no node-3"});
   check_refused({"--sync", "none", "--vary", "sync=none,merkle"}, {"--sync A,B"});
-  check_refused({"--sync", "none", "--out", "pdf"}, {"no kind `pdf`", "csv, markdown, svg"});
+  check_refused({"--sync", "none", "--out", "pdf"}, {"no format `pdf`", "csv, markdown, svg"});
   check_refused({"--sync", "none", "--out", "json=/nowhere/x"}, {"cannot write `/nowhere/x`"});
   check_refused({"--sync", "none", "--out", "json=" + kFile}, {"is the scenario"});
-  check_refused({"--sync", "none", "--baseline", "../x"}, {"is no name of a baseline"});
+  check_refused({"--sync", "none", "--baseline", "../x"}, {"is not a valid baseline name"});
   check_refused({"--sync", "none", "--baseline", "never"}, {"there is no baseline `never`"});
   const Finished two = rejoin({"compare", kFile, kFile, "--sync", "none"});
   CHECK(two.status == 2);
-  CHECK(has(two.err, "one file at a time"));
+  CHECK(has(two.err, "one scenario file at a time"));
 }
 
 TEST_CASE("compare: what there is to note of a file is told once, not once a strategy") {

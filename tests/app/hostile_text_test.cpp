@@ -8,11 +8,7 @@
 
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
-#include "sim/app/flags/campaign_words.hpp"
-#include "sim/app/flags/compare_words.hpp"
-#include "sim/app/flags/explain_words.hpp"
-#include "sim/app/flags/explore_words.hpp"
-#include "sim/app/outputs/outputs.hpp"
+#include "sim/app/cli/command_spec.hpp"
 #include "tests/app/workspace.hpp"
 
 namespace rejoin::app::hostile_text_test {
@@ -72,14 +68,23 @@ struct Writer {
   int status = 0;
 };
 
+Words formats_of(const std::string& command) {
+  Completion line;
+  find_flag(Commands::find(command)->flags(), "--out")->completer(line);
+  Words out;
+  for (const auto& [name, help] : line.candidates) out.push_back(name);
+  REQUIRE(out.size() >= 3);
+  return out;
+}
+
 std::vector<Writer> writers(const std::string& file) {
-  return {{{"run", file}, out_kinds(), 1},
-          {{"fuzz", file, "--runs", "1", "-j", "1"}, campaign_out_kinds(), 1},
+  return {{{"run", file}, formats_of("run"), 1},
+          {{"fuzz", file, "--runs", "1", "-j", "1"}, formats_of("fuzz"), 1},
           {{"compare", file, "--sync", "none,merkle", "--seeds", "1", "-j", "1"},
-           compare_out_kinds(),
+           formats_of("compare"),
            0},
-          {{"explain", file, "--weathers", "0", "-j", "1"}, explain_out_kinds(), 0},
-          {{"campaign", "report"}, history_out_kinds(), 0}};
+          {{"explain", file, "--weathers", "0", "-j", "1"}, formats_of("explain"), 0},
+          {{"campaign", "report"}, formats_of("campaign"), 0}};
 }
 
 void check_streams(const test::Finished& finished, int status, const std::string& where) {

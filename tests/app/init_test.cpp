@@ -60,7 +60,7 @@ TEST_CASE("init takes an empty folder and a new repository, and no other") {
   scratch.write("mine/README.md", "mine");
   const std::string mine = scratch.path("mine");
   check_refused(test::rejoin({"init", mine}),
-                "error: the folder `" + mine +
+                "error: the directory `" + mine +
                     "` is not empty\n  hint: name a new one: rejoin init my-store\n",
                 mine, 1);
   CHECK(text_of(mine + "/README.md") == "mine");
@@ -89,12 +89,12 @@ TEST_CASE("init says what it needs, and which languages there are") {
                 "  hint: did you mean `python`? languages: python, go, rust, typescript, c, c++\n",
                 scratch.path(""), 0);
   check_refused(test::rejoin({"init"}),
-                "error: `rejoin init` needs the name of a new folder\n"
+                "error: `rejoin init` needs the name of a new directory\n"
                 "  hint: rejoin init my-store\n",
                 scratch.path(""), 0);
   check_refused(test::rejoin({"init", "--lang", "go", "--program", "./server", scratch.path("s")}),
-                "error: --lang is for a new store, and --program for a program at hand\n"
-                "  hint: take one of them\n",
+                "error: --lang is for a new store, and --program for an existing server\n"
+                "  hint: leave out --lang\n",
                 scratch.path(""), 0);
 }
 

@@ -227,7 +227,7 @@ TEST_CASE("a space that is too large, and bounds that mean nothing, are refused"
   desk.refuses("one-write --crashes 0", "allow no fault");
   desk.refuses("one-write --crashes 1 --depth 2", "--depth would have no effect");
   desk.refuses("one-write --down 5", "--down: `5` is not valid");
-  desk.refuses("one-write t0-t5", "one file at a time");
+  desk.refuses("one-write t0-t5", "one scenario file at a time");
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 #include "model/wire.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
-#include "sim/app/outputs/campaign_outputs.hpp"
+#include "sim/app/outputs/seed_line.hpp"
 #include "sim/app/search/fingerprint.hpp"
 
 namespace rejoin::app {
@@ -32,7 +32,7 @@ std::string planted_words() {
 }
 
 bool wants_lines(const FuzzCommand& command) {
-  return std::ranges::count(command.outputs, CampaignOutKind::jsonl, &CampaignOut::kind) != 0;
+  return command.outputs.find("jsonl") != nullptr;
 }
 
 // What a node must be told besides the file and its seeds.

@@ -5,8 +5,8 @@
 #include <string>
 #include <tl/expected.hpp>
 
-#include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/load.hpp"
+#include "sim/app/commands/fuzz.hpp"
 #include "sim/explore/campaign/master.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 

@@ -93,12 +93,6 @@ void Comparer::on_drop(MonotonicTime at, std::uint64_t event, Address from, Addr
 }
 
 // The second process: what it does goes to standard output, which is the pipe.
-ExitStatus execute(const ReplayCommand& command) {
-  const bool done = sim::replay_steps(
-      stdin, stdout, {.expectations = command.expectations, .dispatch = guarded_dispatch()});
-  return done ? ExitStatus::as_expected : ExitStatus::bad_input;
-}
-
 Verification run_verified(const Schedule& schedule, const sim::RunOptions& options,
                           const std::string& program) {
   std::vector<std::string> words = {"replay-steps"};
