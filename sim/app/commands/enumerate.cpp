@@ -14,6 +14,7 @@
 #include "sim/app/outputs/enumerate_report.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/explore/fuzz/beside.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::app::enumerate_command {
 namespace {

@@ -10,6 +10,7 @@
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/explore/fuzz/findings.hpp"
+#include "sim/os/file.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 

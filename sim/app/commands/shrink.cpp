@@ -11,6 +11,7 @@
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/app/sound.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::app::shrink_command {
 namespace {
