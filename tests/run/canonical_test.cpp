@@ -172,34 +172,34 @@ TEST_CASE("bytes of a program whose schedules have other fields are refused") {
   CHECK(has(error_of(bytes), "other fields"));
 }
 
-TEST_CASE("a schedule whose steps name no client has the bytes that it had before they could") {
+TEST_CASE("clients of steps and the system are encoded under the same fingerprint") {
   Schedule schedule = full_schedule();
-  const Bytes named = encode_schedule(schedule);
   std::get<action::Operate>(schedule.timeline[8].action).client = {};
   const Bytes plain = encode_schedule(schedule);
-  // The client stands behind everything else, and changes the fingerprint.
-  constexpr std::size_t kBodyAt = kShapeAt + 16;
-  CHECK(named.size() == plain.size() + 3);
-  CHECK(std::equal(plain.begin() + kBodyAt, plain.end(), named.begin() + kBodyAt));
-  CHECK_FALSE(
-      std::equal(plain.begin() + kShapeAt, plain.begin() + kShapeAt + 8, named.begin() + kShapeAt));
-  CHECK(has(schedule_shape(), " settings: map of text to text value: text }\n"));
+  schedule = full_schedule();
+  schedule.cluster.system = {.name = "handler", .params = {}, .settings = {{"acks", "2"}}};
+  const Bytes named = encode_schedule(schedule);
+  CHECK(std::equal(plain.begin(), plain.begin() + kChecksumAt, named.begin()));
+  const auto decoded = decode_schedule(named);
+  REQUIRE(decoded.has_value());
+  CHECK(decoded->cluster.system.name == "handler");
+  CHECK(decoded->cluster.system.settings == schedule.cluster.system.settings);
 }
 
-TEST_CASE("the shape tells every struct, its members in order, and how many values an enum has") {
+TEST_CASE("the shape lists the member types of every struct, and the size of every enum") {
   const std::string shape = schedule_shape();
-  CHECK(has(shape, "\nDurationRange { min: signed 64 max: signed 64 }\n"));
-  CHECK(has(shape, "parts: list of LatencyOptions::Part"));
-  CHECK(has(shape, "shortage: enum of 2"));
-  CHECK(has(shape, "\nSchedule { name: text file: text about: text seed: unsigned 64"));
+  CHECK(shape.starts_with("struct 1 { text; text; text; unsigned 64; text; flag; struct 2 {"));
+  CHECK(has(shape, " { signed 64; signed 64; }"));  // DurationRange
+  CHECK(has(shape, "list of struct "));
+  CHECK(has(shape, "text; signed 64; enum of 2; flag;"));  // around `shortage`
 }
 
 TEST_CASE("what is damaged, cut short or no schedule at all is refused, and says so" *
           doctest::test_suite("extended")) {
   const Bytes bytes = encode_schedule(test::seed_schedule());
-  CHECK(has(error_of({}), "does not begin as one"));
+  CHECK(has(error_of({}), "the header is missing"));
   CHECK(has(error_of(as_bytes("name: t0-t5\nformat: 1\n.......................")),
-            "does not begin as one"));
+            "the header is missing"));
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     Bytes flipped = bytes;
     flipped[at] ^= 0x10U;
@@ -234,7 +234,7 @@ TEST_CASE("a body that decodes is the one encoding of what it says, whatever byt
 TEST_CASE("an enumerator that there is not, and purposes without their entries, are refused") {
   Schedule schedule = test::seed_schedule();
   schedule.node.store.versions = static_cast<VersionScheme>(9);
-  CHECK(has(error_of(encode_schedule(schedule)), "`versions` cannot be read"));
+  CHECK(has(error_of(encode_schedule(schedule)), "a value cannot be read"));
   schedule = test::seed_schedule();
   schedule.network.latency_by_purpose.resize(1);
   CHECK(has(error_of(encode_schedule(schedule)), "latency_by_purpose"));

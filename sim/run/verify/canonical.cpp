@@ -1,7 +1,7 @@
 #include "sim/run/verify/canonical.hpp"
 
 #include <concepts>
-#include <set>
+#include <map>
 #include <string_view>
 #include <type_traits>
 
@@ -12,95 +12,55 @@ namespace rejoin::sim {
 
 namespace {
 
-// ---- What there is -------------------------------------------------------------------------
+// ---- Members of aggregates -----------------------------------------------------------------
 
-// CANONICAL(Type, member...): the members of a struct, all of them. Their names go into the
-// fingerprint. The binding is for its count alone: a struct with another number of members does not
-// compile here. CANONICAL_BUT(Type, skipped, member...) counts one more, and does not encode it.
-#define CANONICAL_AS(Type, ...)                                                  \
-  [[maybe_unused]] constexpr std::string_view struct_name(const Type* /*any*/) { \
-    return #Type;                                                                \
-  }                                                                              \
-  template <class Archive, class Self>                                           \
-    requires std::same_as<std::remove_const_t<Self>, Type>                       \
-  void members([[maybe_unused]] Archive& ar, [[maybe_unused]] Self& self) {      \
-    __VA_ARGS__;                                                                 \
+struct AnyMember {
+  template <class T>
+  operator T() const;  // NOLINT(google-explicit-constructor): never called
+};
+
+// The largest number of initializers that T accepts.
+template <class T, class... Members>
+constexpr std::size_t member_count() {
+  if constexpr (requires { T{Members{}..., AnyMember{}}; }) {
+    return member_count<T, Members..., AnyMember>();
+  } else {
+    return sizeof...(Members);
   }
-#define CANONICAL(Type, ...) \
-  CANONICAL_AS(Type, [[maybe_unused]] auto& [__VA_ARGS__] = self; ar REJOIN_EACH_FIELD(__VA_ARGS__))
-#define CANONICAL_BUT(Type, skipped, ...)                                  \
-  CANONICAL_AS(Type, [[maybe_unused]] auto& [__VA_ARGS__, skipped] = self; \
-               ar REJOIN_EACH_FIELD(__VA_ARGS__))
-#define CANONICAL_EMPTY(Type) CANONICAL_AS(Type, static_assert(std::is_empty_v<Type>))
+}
 
-CANONICAL(DurationRange, min, max)
-CANONICAL(Share, ppm)
-CANONICAL(Size, bytes)
-CANONICAL(Rate, ppm)
-CANONICAL(Selector, kind, node, client, argument, count)
-
-CANONICAL(RaftOptions, heartbeat, election, pre_vote, check_quorum, entries_per_append,
-          appends_in_flight, snapshot_entries, trailing_entries, snapshot_chunk_bytes, learners,
-          voters_max, append_backoff, append_backoff_max)
-CANONICAL(MembershipOptions, detector, every_member_checks, interval, timeout, failures,
-          join_timeout, join_backoff, join_backoff_max, join_attempts, join_through_founder,
-          orphan_timeout, rejoin_when_removed, ready_needs_map_members)
-CANONICAL(PartitioningOptions, partitions, replication, placement, rebalance_delay, shortage,
-          founded_with_map, rebalance_on_leadership, skip_promoted_source, hooks_on_role_change)
-CANONICAL(StoreOptions, versions, conflict, tombstones, tombstone_grace, tombstone_repair_delay,
-          tombstone_ack_delay, snapshot_log_bytes)
-CANONICAL(CoordinatorOptions, timeout, sloppy)
-CANONICAL(SyncOptions::Mechanism, name, params)
-CANONICAL(SyncOptions, gate, mechanisms, fetches_in_flight, fetch_chunk_bytes, fetch_timeout,
-          fetch_attempts, retry_backoff)
-// All but `changes_are_refused`, which no file says.
-CANONICAL_BUT(ClientOptions, changes_are_refused, write, read, try_timeout, timeout, avoid_silent,
-              tries, cached_map, map_refresh, read_first, conflict)
-CANONICAL(NodeOptions, raft, membership, partitioning, store, coordinator, sync)
-
-CANONICAL(LatencyOptions::Bucket, range, weight)
-CANONICAL(LatencyOptions::Part, weight, latency)
-CANONICAL(LatencyOptions, distribution, params, floor, cap, parts, buckets)
-CANONICAL(WeatherOptions, slot, rough, extra, loss)
-CANONICAL(StreamOptions, rto_min, rto_max, reset_after, handshake)
-CANONICAL(NetworkOptions::End, host, site)
-CANONICAL(NetworkOptions::Link, from, to, purpose, latency)
-CANONICAL(NetworkOptions, latency, latency_by_purpose, links, loss, duplicate, reorder, reorder_by,
-          corrupt, mtu_bytes, bandwidth_bytes_per_s, receive_bandwidth_bytes_per_s,
-          link_bandwidth_bytes_per_s, queue_bytes, weather, stream)
-CANONICAL(TopologyOptions::Site, name, kind, within, hosts)
-CANONICAL(TopologyOptions::Link, name, a, b, latency, back, bandwidth_bytes_per_s, loss)
-CANONICAL(TopologyOptions, sites, links)
-CANONICAL(HostOptions, service, bytes_per_s)
-CANONICAL(DiskOptions, append, sync, read, bandwidth_bytes_per_s, capacity_bytes)
-
-CANONICAL_EMPTY(trigger::Next)
-CANONICAL(trigger::At, time)
-CANONICAL(trigger::After, delay)
-CANONICAL(trigger::When, what, node, text, count, who)
-CANONICAL(trigger::Quiet, length)
-// All but `client`, which stands behind the schedule (StepClients): a schedule that names none has
-// the bytes that it had before steps could.
-CANONICAL_BUT(action::Operate, client, kind, keys, level, via, direct, clients, every, background,
-              expect, settings, value)
-CANONICAL(action::Inject, fault, params, lasts, may_miss, if_tolerated)
-CANONICAL(action::End, label)
-CANONICAL_EMPTY(action::Wait)
-CANONICAL(action::Workload::Popularity, kind, exponent_ppm, share, of)
-CANONICAL(action::Workload::SizeRange, min, max)
-CANONICAL(action::Workload::Range, client, first, last)
-CANONICAL(action::Workload, keys, operations, lasts, clients, mix, popularity, value_size, elements,
-          rate_per_hour, arrivals, think, read_level, write_level, via, background, keep)
-CANONICAL(Step, label, trigger, action, where)
-
-CANONICAL(MetricBound, at_least, at_most, equals, where)
-CANONICAL(Expectation, violates, vacuous, nothing, metrics)
-CANONICAL(Limits, virtual_time, events, settle, heal, core, promises, settle_quiet, patience)
-CANONICAL(SystemOptions, name, params, settings)
-// All but `system`, which stands behind the schedule for the same reason.
-CANONICAL_BUT(ClusterOptions, system, nodes, founders, clients)
-CANONICAL(Schedule, name, file, about, seed, profile, fifo, cluster, node, client, network,
-          topology, host, disk, timeline, check, check_params, expect, limits)
+// Calls `visit` with all members of `value`, in order of declaration.
+template <class T, class Visit>
+void visit_members([[maybe_unused]] T& value, [[maybe_unused]] Visit visit) {
+  constexpr std::size_t count = member_count<std::remove_const_t<T>>();
+  static_assert(count <= 20, "add a line below");
+#define BIND(number, ...)            \
+  if constexpr (count == (number)) { \
+    auto& [__VA_ARGS__] = value;     \
+    visit(__VA_ARGS__);              \
+  }
+  BIND(1, a)
+  BIND(2, a, b)
+  BIND(3, a, b, c)
+  BIND(4, a, b, c, d)
+  BIND(5, a, b, c, d, e)
+  BIND(6, a, b, c, d, e, f)
+  BIND(7, a, b, c, d, e, f, g)
+  BIND(8, a, b, c, d, e, f, g, h)
+  BIND(9, a, b, c, d, e, f, g, h, i)
+  BIND(10, a, b, c, d, e, f, g, h, i, j)
+  BIND(11, a, b, c, d, e, f, g, h, i, j, k)
+  BIND(12, a, b, c, d, e, f, g, h, i, j, k, l)
+  BIND(13, a, b, c, d, e, f, g, h, i, j, k, l, m)
+  BIND(14, a, b, c, d, e, f, g, h, i, j, k, l, m, n)
+  BIND(15, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o)
+  BIND(16, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p)
+  BIND(17, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q)
+  BIND(18, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r)
+  BIND(19, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s)
+  BIND(20, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t)
+#undef BIND
+}
 
 // How many enumerators an enum has that counts from 0 without a gap. Compilers print a value that
 // no enumerator names as `(Type)7`.
@@ -129,18 +89,12 @@ concept Map = wire_detail::IsMap<T>::value;
 template <class T>
 concept Variant = wire_detail::IsVariant<T>::value;
 template <class T>
-concept Struct = requires(const T* any) { struct_name(any); };
+concept Struct = std::is_aggregate_v<T>;
 
 // ---- Out -----------------------------------------------------------------------------------
 
 class Encoder {
  public:
-  template <class T>
-  Encoder& operator()(std::string_view /*name*/, const T& value) {
-    put(value);
-    return *this;
-  }
-
   template <class T>
   void put(const T& value) {
     if constexpr (std::same_as<T, Params>) {
@@ -148,7 +102,7 @@ class Encoder {
     } else if constexpr (std::same_as<T, Delay>) {
       put(value.options());
     } else if constexpr (Struct<T>) {
-      members(*this, value);
+      visit_members(value, [this](const auto&... members) { (this->put(members), ...); });
     } else if constexpr (Optional<T>) {
       out_.put(value.has_value());
       if (value) put(*value);
@@ -185,15 +139,6 @@ class Decoder {
   explicit Decoder(ByteView bytes) : in_(bytes) {}
 
   template <class T>
-  Decoder& operator()(std::string_view name, T& value) {
-    if (!in_.ok()) return *this;
-    get(value);
-    // The innermost member that could not be read.
-    if (!in_.ok() && wrong_.empty()) wrong_ = name;
-    return *this;
-  }
-
-  template <class T>
   void get(T& value) {
     if constexpr (std::same_as<T, Params>) {
       get_params(value);
@@ -203,7 +148,7 @@ class Decoder {
       value = Delay(std::move(options));
     } else if constexpr (Struct<T>) {
       if (++nesting_ > kNestingMax) return in_.fail();
-      members(*this, value);
+      visit_members(value, [this](auto&... members) { (this->get(members), ...); });
       --nesting_;
     } else if constexpr (Optional<T>) {
       bool present = false;
@@ -229,9 +174,7 @@ class Decoder {
     }
   }
 
-  // Nothing failed and nothing is left.
-  [[nodiscard]] bool whole() const { return in_.ok() && in_.at_end(); }
-  [[nodiscard]] const std::string& wrong() const { return wrong_; }
+  [[nodiscard]] const Reader& in() const { return in_; }
 
  private:
   template <class M>
@@ -263,21 +206,14 @@ class Decoder {
 
   Reader in_;
   std::uint32_t nesting_ = 0;
-  std::string wrong_;
 };
 
 // ---- The shape -----------------------------------------------------------------------------
 
 class Shape {
  public:
-  template <class T>
-  Shape& operator()(std::string_view name, const T& /*value*/) {
-    line_ += " " + std::string(name) + ": " + type<T>();
-    return *this;
-  }
-
-  // The type in words; structs and enums are told on lines of their own, before those that use
-  // them.
+  // Describes a type. Structs are numbered in order of first use, because compilers disagree on
+  // how to print their names.
   template <class T>
   std::string type() {
     if constexpr (std::same_as<T, Params>) {
@@ -285,7 +221,7 @@ class Shape {
     } else if constexpr (std::same_as<T, Delay>) {
       return type<LatencyOptions>();
     } else if constexpr (Struct<T>) {
-      return tell<T>();
+      return members<T>();
     } else if constexpr (Optional<T> || List<T>) {
       return (Optional<T> ? "optional " : "list of ") + type<typename T::value_type>();
     } else if constexpr (Map<T>) {
@@ -307,20 +243,17 @@ class Shape {
     }
   }
 
-  [[nodiscard]] std::string take() { return std::move(out_); }
-
  private:
   template <class T>
-  std::string tell() {
-    const std::string name(struct_name(static_cast<const T*>(nullptr)));
-    if (!told_.insert(name).second) return name;
-    const std::string outer = std::move(line_);
-    line_ = name + " {";
-    const T any{};
-    members(*this, any);
-    out_ += line_ + " }\n";
-    line_ = outer;
-    return name;
+  std::string members() {
+    static const T any{};
+    const auto [at, is_new] = numbers_.emplace(&any, numbers_.size() + 1);
+    std::string out = "struct " + std::to_string(at->second);
+    if (!is_new) return out;
+    out += " {";
+    visit_members(any,
+                  [&]<class... M>(const M&...) { ((out += " " + this->type<M>() + ";"), ...); });
+    return out + " }";
   }
   template <class V, std::size_t... I>
   std::string alternatives(std::index_sequence<I...> /*alternatives*/) {
@@ -329,53 +262,8 @@ class Shape {
     return "(" + out + ")";
   }
 
-  std::string out_;
-  std::string line_;
-  std::set<std::string> told_;
+  std::map<const void*, std::size_t> numbers_;
 };
-
-// ---- Clients of steps ----------------------------------------------------------------------
-
-// Of the steps that name their client, by their places in the timeline.
-using StepClients = std::map<std::uint64_t, ClientId>;
-
-StepClients clients_of(const Schedule& schedule) {
-  StepClients out;
-  for (std::size_t i = 0; i < schedule.timeline.size(); ++i) {
-    const auto* const operate = std::get_if<action::Operate>(&schedule.timeline[i].action);
-    if (operate != nullptr && !operate->client.is_none()) out.emplace(i, operate->client);
-  }
-  return out;
-}
-
-// False when they are not as clients_of() gives them.
-bool set_clients(const StepClients& clients, Schedule& schedule) {
-  for (const auto& [step, client] : clients) {
-    if (step >= schedule.timeline.size() || client.is_none()) return false;
-    auto* const operate = std::get_if<action::Operate>(&schedule.timeline[step].action);
-    if (operate == nullptr) return false;
-    operate->client = client;
-  }
-  return !clients.empty();
-}
-
-// What stands behind a schedule that has it.
-struct Behind {
-  bool clients = false;
-  bool system = false;
-};
-
-std::uint64_t fingerprint(const Behind& behind) {
-  return hash64(schedule_shape() + (behind.clients ? "clients of steps\n" : "") +
-                (behind.system ? "system\n" : ""));
-}
-
-std::optional<Behind> behind_of(std::uint64_t shape) {
-  for (const Behind each : {Behind{false, false}, {true, false}, {false, true}, {true, true}}) {
-    if (fingerprint(each) == shape) return each;
-  }
-  return std::nullopt;
-}
 
 // ---- The header ----------------------------------------------------------------------------
 
@@ -384,6 +272,11 @@ constexpr std::string_view kMagic = "rejoin!\n";
 void put64(Writer& out, std::uint64_t value) {
   out.fixed32(static_cast<std::uint32_t>(value));
   out.fixed32(static_cast<std::uint32_t>(value >> 32U));
+}
+
+std::uint64_t fingerprint() {
+  static const std::uint64_t hash = hash64(schedule_shape());
+  return hash;
 }
 
 std::string to_hex64(std::uint64_t value) {
@@ -398,23 +291,17 @@ std::uint64_t get64(Reader& in) {
 }  // namespace
 
 std::string schedule_shape() {
-  Shape shape;
-  (void)shape.type<Schedule>();
-  return shape.take();
+  return Shape().type<Schedule>();
 }
 
 Bytes encode_schedule(const Schedule& schedule) {
   Encoder encoder;
   encoder.put(schedule);
-  const StepClients clients = clients_of(schedule);
-  const Behind behind{.clients = !clients.empty(), .system = !schedule.cluster.system.name.empty()};
-  if (behind.clients) encoder.put(clients);
-  if (behind.system) encoder.put(schedule.cluster.system);
   const Bytes body = encoder.take();
   Writer out;
   for (const std::uint8_t letter : as_bytes(kMagic)) out.varint(letter);  // ASCII: a byte each
   out.fixed32(kCanonicalFormat);
-  put64(out, fingerprint(behind));
+  put64(out, fingerprint());
   put64(out, hash64(body));
   out.raw(body);
   return out.take();
@@ -426,50 +313,31 @@ tl::expected<Schedule, std::string> decode_schedule(ByteView bytes) {
   const std::uint32_t format = in.fixed32();
   const std::uint64_t shape = get64(in);
   const std::uint64_t checksum = get64(in);
+  const auto error = [](const std::string& why) {
+    return tl::unexpected("this canonical schedule " + why);
+  };
   if (!in.ok() || !std::equal(magic.begin(), magic.end(), as_bytes(kMagic).begin())) {
-    return tl::unexpected(std::string("this is no canonical schedule: it does not begin as one"));
+    return tl::unexpected(std::string("not a canonical schedule: the header is missing"));
   }
   if (format != kCanonicalFormat) {
-    return tl::unexpected("this is a canonical schedule of format " + std::to_string(format) +
-                          "; this program reads format " + std::to_string(kCanonicalFormat) +
-                          " alone: write it again from its scenario");
+    return error("has format " + std::to_string(format) + "; this program reads format " +
+                 std::to_string(kCanonicalFormat) + ". Generate it again from its scenario");
   }
-  const std::optional<Behind> behind = behind_of(shape);
-  if (!behind) {
-    return tl::unexpected(
-        "this canonical schedule was written by a program whose schedules have other fields than "
-        "this one's (shape " +
-        to_hex64(shape) + ", here " + to_hex64(fingerprint({})) +
-        "): write it again from its scenario, or build both programs from one source");
+  if (shape != fingerprint()) {
+    return error(
+        "was written by a build with other fields (shape " + to_hex64(shape) + ", expected " +
+        to_hex64(fingerprint()) +
+        "). Generate it again from its scenario, or build both programs from the same source");
   }
   const ByteView body = in.raw(in.left());
-  if (checksum != hash64(body)) {
-    return tl::unexpected(std::string("this canonical schedule is damaged: its checksum is wrong"));
-  }
+  if (checksum != hash64(body)) return error("is damaged: its checksum is wrong");
   Decoder decoder(body);
   Schedule schedule;
   decoder.get(schedule);
-  StepClients clients;
-  if (behind->clients) decoder("clients of steps", clients);
-  if (behind->system) decoder("system", schedule.cluster.system);
-  if (!decoder.whole()) {
-    return tl::unexpected("this canonical schedule is malformed" +
-                          (decoder.wrong().empty() ? ": bytes are left over"
-                                                   : ": `" + decoder.wrong() + "` cannot be read"));
-  }
-  if (behind->system && schedule.cluster.system.name.empty()) {
-    return tl::unexpected(
-        std::string("this canonical schedule is malformed: its system has no name"));
-  }
-  if (behind->clients && !set_clients(clients, schedule)) {
-    return tl::unexpected(std::string(
-        "this canonical schedule is malformed: it names clients of steps that ask for nothing"));
-  }
+  if (!decoder.in().ok()) return error("is malformed: a value cannot be read");
+  if (!decoder.in().at_end()) return error("is malformed: bytes are left over");
   if (schedule.network.latency_by_purpose.size() != kPurposeCount) {
-    return tl::unexpected(
-        "this canonical schedule is malformed: `latency_by_purpose` has not one entry for each "
-        "of " +
-        std::to_string(kPurposeCount) + " purposes");
+    return error("is malformed: `latency_by_purpose` must have one entry for each purpose");
   }
   return schedule;
 }
