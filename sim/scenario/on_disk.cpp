@@ -116,7 +116,7 @@ std::string hint_for_folder(const std::string& folder) {
   if (files.empty()) return {};
   const std::string& first = files.begin()->second;
   if (files.size() == 1) return which_of({first});
-  return "a file of it, such as `" + first +
+  return "name one of its files, such as `" + first +
          "`, or all: " + (fs::path(folder) / ("*" + fs::path(first).extension().string())).string();
 }
 
@@ -143,7 +143,7 @@ tl::expected<std::string, Unreadable> read_from_disk(const std::string& file, bo
   std::error_code ignored;
   if (fs::is_directory(file, ignored)) {
     return tl::unexpected(
-        Unreadable{"`" + file + "` is a folder, not a scenario", hint_for_folder(file)});
+        Unreadable{"`" + file + "` is a directory, not a scenario", hint_for_folder(file)});
   }
   errno = 0;
   std::ifstream in(file, std::ios::binary);

@@ -86,9 +86,9 @@ void change_brought(std::vector<Item>& items, Problems& problems) {
       set_params(preset->mechanism.entries[0].value, own->value);
     } else {
       problems.add(own->mark,
-                   "the mechanism `" + own->key + "` twice: `" + preset->brought + "` brings it",
-                   "leave it out; [" + preset->brought + ", " + own->key +
-                       ": { PARAMETER: VALUE }] changes a parameter of it");
+                   "duplicate mechanism `" + own->key + "`: `" + preset->brought + "` includes it",
+                   "remove it, or use [" + preset->brought + ", " + own->key +
+                       ": { PARAMETER: VALUE }] to change a parameter");
     }
     items.erase(items.begin() + static_cast<std::ptrdiff_t>(i));
   }
@@ -114,8 +114,9 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
     const bool alone = entry.value.kind == Tree::Kind::null ||
                        (entry.value.is_map() && entry.value.entries.empty());
     if (!alone) {
-      problems.add(entry.mark, "the preset `" + preset->name + "` takes no parameters",
-                   "its mechanisms do: [" + preset->name + ", MECHANISM: { PARAMETER: VALUE }]");
+      problems.add(
+          entry.mark, "the preset `" + preset->name + "` takes no parameters",
+          "set them on its mechanisms: [" + preset->name + ", MECHANISM: { PARAMETER: VALUE }]");
     }
     std::optional<Tree> settings = parse_yaml("preset " + preset->name, preset->settings, problems);
     if (!settings) continue;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/on_disk.hpp"
@@ -65,8 +66,8 @@ void check_format(Tree& file, Problems& problems, std::vector<std::string>& note
   const Tree* const format = file.find("format");
   if (format == nullptr) {
     const std::string name = file.mark.source != nullptr ? file.mark.source->file : "";
-    notes.push_back(name + " has no `format`, and is read as `format: " + known +
-                    "`: make that its first line");
+    notes.push_back(name + " has no `format`; assuming `format: " + known +
+                    "`. Add that as its first line");
     file.set("format", make_scalar(known, file.mark));
     return;
   }
@@ -75,10 +76,9 @@ void check_format(Tree& file, Problems& problems, std::vector<std::string>& note
     problems.add(format->mark, "`format` takes " + known + ", not " + found(*format));
   } else if (*number != kFormat) {
     const bool newer = *number > kFormat;
-    problems.add(
-        format->mark,
-        "the file has format " + format->text + ", and this rejoin reads format " + known,
-        newer ? "a newer rejoin reads it; nothing of it was read here" : "formats begin with 1");
+    problems.add(format->mark,
+                 "the file has format " + format->text + ", and this rejoin reads format " + known,
+                 newer ? "upgrade rejoin to read this file" : "the first format is 1");
   }
 }
 
@@ -107,12 +107,13 @@ class Loader {
     std::optional<Tree> tree = parse_yaml(file, text, problems_);
     if (!tree) return;
     if (!tree->is_map()) {
-      problems_.add(tree->mark, "a scenario is a map of keys, not " + found(*tree),
-                    tree->is_list() ? "steps stand below `timeline:`"
-                                    : "it begins with `format: 1`, and each line is `key: value`");
+      problems_.add(tree->mark, "a scenario must be a map, not " + found(*tree),
+                    tree->is_list() ? "put steps under `timeline:`"
+                                    : "start with `format: 1`; each line is `key: value`");
       return;
     }
     check_format(*tree, problems_, notes_);
+    use_stored_names(*tree, problems_);
     files_.push_back(*std::move(tree));
     const Tree* const extends = files_.back().find("extends");
     if (extends == nullptr) return;
@@ -130,7 +131,7 @@ class Loader {
       if (identity(chain_[i]) != identity(next)) continue;
       std::string cycle;
       for (std::size_t j = i; j < chain_.size(); ++j) cycle += chain_[j] + " -> ";
-      problems_.add(asked_by, "`extends` makes a cycle: " + cycle + next);
+      problems_.add(asked_by, "`extends` forms a cycle: " + cycle + next);
       return;
     }
     if (chain_.size() == kExtendsMax) {
@@ -294,8 +295,8 @@ void note_params_left(const Tree& was, const Tree& is, std::vector<std::string>&
     again += (again.empty() ? "" : " ") + ("--set " + each);
   }
   if (again.empty()) return;
-  notes.push_back("`sync` starts from the defaults of its mechanisms here: `" + again +
-                  "` keeps what the file sets");
+  notes.push_back("`sync` resets its mechanisms to their defaults: `" + again +
+                  "` keeps the file's values");
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ TEST_CASE("an unknown key is pointed at, with the nearest name and all that are 
         R"(t.yaml:2:9: error: unknown key `heartbeet` in `raft`
   2 | raft: { heartbeet: 50ms }
     |         ^
-  hint: did you mean `heartbeat`? known here: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
+  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
 )");
 }
 
@@ -20,7 +20,7 @@ TEST_CASE("an unknown key of the file itself is") {
         R"(t.yaml:2:1: error: unknown key `membrship` in a scenario
   2 | membrship: {}
     | ^
-  hint: did you mean `membership`? known here: about, check, client, cluster, conflict, coordinator, disk, expect, extends, fetch, fifo, format, found, gate, host, limits, membership, name, nemesis, network, profile, raft, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
+  hint: did you mean `membership`? expected one of: about, check, client, cluster, conflict, coordinator, disk, expect, extends, fetch, fifo, format, found, host, limits, membership, name, nemesis, network, profile, raft, read-fence, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
 )");
 }
 
@@ -29,11 +29,11 @@ TEST_CASE("a key in the wrong place is told where it belongs") {
         "t.yaml:2:1: error: unknown key `nodes` in a scenario\n"
         "  2 | nodes: 5\n"
         "    | ^\n"
-        "  hint: it belongs to `cluster`: `cluster.nodes`\n");
+        "  hint: this key belongs in `cluster`: `cluster.nodes`\n");
   CHECK(complaints(with_timeline("client: { heartbeat: 5s }"))
-            .find("hint: it belongs to `raft`: `raft.heartbeat`") != std::string::npos);
+            .find("hint: this key belongs in `raft`: `raft.heartbeat`") != std::string::npos);
   // Several sections have a `timeout`.
-  CHECK(complaints(with_timeline("timeout: 5s")).find("known here: ") != std::string::npos);
+  CHECK(complaints(with_timeline("timeout: 5s")).find("expected one of: ") != std::string::npos);
 }
 
 TEST_CASE("a number where a duration is due is told which units there are") {
@@ -53,13 +53,13 @@ TEST_CASE("a range the wrong way round is refused") {
     |                   ^
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-9..key-1 }
-)")) == R"(t.yaml:3:25: error: the range `key-9..key-1` is the wrong way round
+)")) == R"(t.yaml:3:25: error: the range `key-9..key-1` is reversed
   3 |   - { label: T0, write: key-9..key-1 }
     |                         ^
   hint: write the smaller number first
 )");
   CHECK(complaints(with_timeline(R"(client: { timeout: { pick: 9s..3s } })")) ==
-        R"(t.yaml:2:28: error: the range `9s..3s` is the wrong way round
+        R"(t.yaml:2:28: error: the range `9s..3s` is reversed
   2 | client: { timeout: { pick: 9s..3s } }
     |                            ^
   hint: write the smaller value first
@@ -68,7 +68,7 @@ TEST_CASE("a range the wrong way round is refused") {
 
 TEST_CASE("numbers have bounds and no leading zeros") {
   CHECK(complaints(with_timeline(R"(cluster: { nodes: 1000001 })")) ==
-        R"(t.yaml:2:19: error: `nodes` is at most 1000000, not `1000001`
+        R"(t.yaml:2:19: error: `nodes` must be at most 1000000, not `1000001`
   2 | cluster: { nodes: 1000001 }
     |                   ^
 )");
@@ -80,12 +80,12 @@ TEST_CASE("numbers have bounds and no leading zeros") {
   hint: did you mean `10`?
 )");
   CHECK(complaints(with_timeline(R"(raft: { heartbeat: 0s })")) ==
-        R"(t.yaml:2:20: error: `heartbeat` is at least 1ms, not `0s`
+        R"(t.yaml:2:20: error: `heartbeat` must be at least 1ms, not `0s`
   2 | raft: { heartbeat: 0s }
     |                    ^
 )");
   CHECK(complaints(with_timeline(R"(cluster: { nodes: 3, founders: 4 })")) ==
-        R"(t.yaml:2:32: error: more founders than nodes: 4 of 3
+        R"(t.yaml:2:32: error: more initial members than nodes: 4 of 3
   2 | cluster: { nodes: 3, founders: 4 }
     |                                ^
 )");
@@ -101,7 +101,7 @@ TEST_CASE("a value of the wrong kind is named") {
         R"(t.yaml:2:20: error: `heartbeat` takes a duration such as 20s, 1h30m or 250us, not a list
   2 | raft: { heartbeat: [50ms] }
     |                    ^
-  hint: did you mean `50ms`? one value has no brackets
+  hint: did you mean `50ms`? a single value takes no brackets
 )");
   CHECK(complaints(with_timeline(R"(raft: { pre-vote: off })")) ==
         R"(t.yaml:2:19: error: `pre-vote` takes true or false, not `off`
@@ -131,7 +131,7 @@ TEST_CASE("a value of the wrong kind is named") {
         R"(t.yaml:2:23: error: unknown key `exponental` in `latency`
   2 | network: { latency: { exponental: 1ms } }
     |                       ^
-  hint: did you mean `exponential`? known here: cap, constant, exponential, floor, histogram, log-normal, mixture, normal, pareto, uniform
+  hint: did you mean `exponential`? expected one of: cap, constant, exponential, floor, histogram, log-normal, mixture, normal, pareto, uniform
 )");
   CHECK(
       complaints(with_timeline(R"(seed:)")) ==
@@ -146,14 +146,14 @@ TEST_CASE("duplicate keys are refused, however they are spelled") {
 seed: 2)")) == R"(t.yaml:3:1: error: duplicate key `seed`
   3 | seed: 2
     | ^
-  hint: `-` and `_` are alike; keep one of them
+  hint: `-` and `_` are equivalent; remove one of the keys
 )");
   CHECK(
       complaints(with_timeline(R"(network: { latency-by-purpose: {}, latency_by_purpose: {} })")) ==
       R"(t.yaml:2:36: error: duplicate key `latency_by_purpose`
   2 | network: { latency-by-purpose: {}, latency_by_purpose: {} }
     |                                    ^
-  hint: `-` and `_` are alike; keep one of them
+  hint: `-` and `_` are equivalent; remove one of the keys
 )");
 }
 
@@ -171,10 +171,10 @@ TEST_CASE("an unknown mechanism is told all that are known") {
         R"(t.yaml:2:7: error: unknown mechanism `rejon-sync`
   2 | sync: rejon-sync
     |       ^
-  hint: did you mean `rejoin-sync`? known here: hook-copy, none, rejoin-sync
+  hint: did you mean `rejoin-sync`? expected one of: hook-copy, none, rejoin-sync
 )");
   CHECK(complaints(with_timeline(R"(sync: hook-copy+none)")) ==
-        R"(t.yaml:2:7: error: `none` is no mechanism at all, so it stands alone
+        R"(t.yaml:2:7: error: `none` cannot be combined with other mechanisms
   2 | sync: hook-copy+none
     |       ^
 )");
@@ -182,7 +182,7 @@ TEST_CASE("an unknown mechanism is told all that are known") {
         R"(t.yaml:2:24: error: unknown key `sorce` in `rejoin-sync`
   2 | sync: { rejoin-sync: { sorce: all } }
     |                        ^
-  hint: did you mean `source`? known here: source, delay
+  hint: did you mean `source`? expected one of: source, delay
 )");
   CHECK(complaints(with_timeline(R"(sync: { rejoin-sync: { source: freshst } })")) ==
         R"(t.yaml:2:32: error: `source` takes freshest, one or all, not `freshst`
@@ -197,25 +197,25 @@ TEST_CASE("names of plugins and metrics are checked") {
         R"(t.yaml:2:9: error: unknown invariant `no-stale-reed`
   2 | check: [no-stale-reed]
     |         ^
-  hint: did you mean `no-stale-read`? known here: bounded-staleness, no-stale-read, replicas-converge
+  hint: did you mean `no-stale-read`? expected one of: bounded-staleness, no-stale-read, replicas-converge
 )");
   CHECK(complaints(with_timeline(R"(expect: { metrics: { missing-read: 1 } })")) ==
         R"(t.yaml:2:22: error: unknown metric `missing-read`
   2 | expect: { metrics: { missing-read: 1 } }
     |                      ^
-  hint: did you mean `missing_reads`? known here: missing_reads, repair_bytes
+  hint: did you mean `missing_reads`? expected one of: missing_reads, repair_bytes
 )");
   CHECK(complaints(with_timeline(R"(cluster: { placement: ring })")) ==
         R"(t.yaml:2:23: error: unknown placement `ring`
   2 | cluster: { placement: ring }
     |                       ^
-  hint: known here: rendezvous
+  hint: expected one of: rendezvous
 )");
   CHECK(complaints(with_timeline(R"(expect: { violates: [x] })")) ==
         R"(t.yaml:2:22: error: unknown invariant `x`
   2 | expect: { violates: [x] }
     |                      ^
-  hint: known here: bounded-staleness, no-stale-read, replicas-converge
+  hint: expected one of: bounded-staleness, no-stale-read, replicas-converge
 )");
 }
 
@@ -258,52 +258,52 @@ TEST_CASE("a key that no step writes is refused") {
 
 TEST_CASE("steps are checked") {
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: node-1, at: 1s, after: 2s }
-)")) == R"(t.yaml:3:41: error: a second trigger: `at` and `after` in one step
+)")) == R"(t.yaml:3:41: error: two triggers: `at` and `after` in one step
   3 |   - { label: T0, crash: node-1, at: 1s, after: 2s }
     |                                         ^
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: node-1, heal: true }
-)")) == R"(t.yaml:3:33: error: a second action: `crash` and `heal` in one step
+)")) == R"(t.yaml:3:33: error: two actions: `crash` and `heal` in one step
   3 |   - { label: T0, crash: node-1, heal: true }
     |                                 ^
-  hint: write a step for each
+  hint: write a separate step for each
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0 }
-)")) == R"(t.yaml:3:5: error: a step without anything to do or to wait for
+)")) == R"(t.yaml:3:5: error: a step needs an action or a trigger
   3 |   - { label: T0 }
     |     ^
   hint: write an action, or `at`, `after` or `when`
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, heal: true }
   - { label: t0, heal: true }
-)")) == R"(t.yaml:4:14: error: a second step with the label `t0`
+)")) == R"(t.yaml:4:14: error: duplicate step label `t0`
   4 |   - { label: t0, heal: true }
     |              ^
-  hint: labels are unique; `-`, `_` and case do not tell them apart
+  hint: labels must be unique; case is ignored, and `-` equals `_`
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crsh: node-1 }
 )")) == R"(t.yaml:3:18: error: unknown action or key `crsh` in a step
   3 |   - { label: T0, crsh: node-1 }
     |                  ^
-  hint: did you mean `crash`? known here: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, if-tolerated, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
+  hint: did you mean `crash`? expected one of: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, if-tolerated, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1, via: node-3 }
 )")) == R"(t.yaml:3:32: error: unknown action or key `via` in a step
   3 |   - { label: T0, write: key-1, via: node-3 }
     |                                ^
-  hint: it belongs to the operation: write: { keys: key-1, via: node-3 }
+  hint: put it inside the operation: write: { keys: key-1, via: node-3 }
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, when: { started: T7 }, heal: true }
 )")) == R"(t.yaml:3:35: error: no step has the label `T7`
   3 |   - { label: T0, when: { started: T7 }, heal: true }
     |                                   ^
-  hint: did you mean `T0`? known here: T0
+  hint: did you mean `T0`? expected one of: T0
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, when: { quite: 5s } }
 )")) == R"(t.yaml:3:26: error: unknown key `quite` in `when`
   3 |   - { label: T0, when: { quite: 5s } }
     |                          ^
-  hint: did you mean `quiet`? known here: committed, crashed, ended, gate-opened, halted, hook-fired, joined, leader, logged, quiet, rebalanced, removed, repair-completed, repair-started, started, storage-corrupt, sync-completed, sync-requested, upgraded
+  hint: did you mean `quiet`? expected one of: committed, crashed, ended, halted, hook-fired, joined, leader, logged, quiet, read-fence-opened, rebalanced, removed, repair-completed, repair-started, started, storage-corrupt, sync-completed, sync-requested, upgraded
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1, expect: value }
 )")) == R"(t.yaml:3:40: error: `expect` takes ok, not `value`
@@ -311,15 +311,15 @@ TEST_CASE("steps are checked") {
     |                                        ^
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: { keys: key-1, direct: true } }
-)")) == R"(t.yaml:3:18: error: `direct` is for reads: a write goes through a coordinator
+)")) == R"(t.yaml:3:18: error: `direct` applies only to reads: a write goes through a coordinator
   3 |   - { label: T0, write: { keys: key-1, direct: true } }
     |                  ^
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: { keys: key-1, clients: 2 } }
-)")) == R"(t.yaml:3:49: error: `clients` is a number from 1 to 1, not `2`
+)")) == R"(t.yaml:3:49: error: `clients` must be a number from 1 to 1, not `2`
   3 |   - { label: T0, write: { keys: key-1, clients: 2 } }
     |                                                 ^
-  hint: cluster.clients says how many there are
+  hint: cluster.clients sets the number of clients
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: { wipe: true } }
 )")) == R"(t.yaml:3:18: error: `crash` needs `target`: for tests
@@ -328,7 +328,7 @@ TEST_CASE("steps are checked") {
 t.yaml:3:27: error: unknown key `wipe` in `crash`
   3 |   - { label: T0, crash: { wipe: true } }
     |                           ^
-  hint: known here: target
+  hint: expected one of: target
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, remove: true }
 )")) == R"(t.yaml:3:18: error: there is no inherited step to remove
@@ -336,7 +336,7 @@ t.yaml:3:27: error: unknown key `wipe` in `crash`
     |                  ^
 )");
   CHECK(complaints(with_steps(R"(  - { label: a.b, heal: true }
-)")) == R"(t.yaml:3:14: error: a label is a name of letters, digits and `-`, not `a.b`
+)")) == R"(t.yaml:3:14: error: a label must consist of letters, digits and `-`, not `a.b`
   3 |   - { label: a.b, heal: true }
     |              ^
 )");
@@ -347,14 +347,14 @@ TEST_CASE("a file that does not say its format is read as one of today, and that
   REQUIRE(scenario.has_value());
   CHECK(scenario->notes() ==
         std::vector<std::string>{
-            "t.yaml has no `format`, and is read as `format: 1`: make that its first line"});
+            "t.yaml has no `format`; assuming `format: 1`. Add that as its first line"});
   CHECK(scenario->resolved().starts_with("format: 1\n"));
   CHECK(read("format: 1\ntimeline: [{ label: T0, write: key-1 }]\n")->notes().empty());
 }
 
 TEST_CASE("a text that is no scenario is not told of its indentation") {
   const std::string told = complaints("Some words, of a page\n\nthat goes on: with more\n");
-  CHECK(told.find("t.yaml:3:13: error: this line goes on with the text above, which has no `:`") !=
+  CHECK(told.find("t.yaml:3:13: error: this line continues the text above, which has no `:`") !=
         std::string::npos);
   CHECK(told.find("indented") == std::string::npos);
 }
@@ -365,14 +365,14 @@ timeline: [{ label: T0, write: key-1 }]
 )") == R"(t.yaml:1:9: error: the file has format 2, and this rejoin reads format 1
   1 | format: 2
     |         ^
-  hint: a newer rejoin reads it; nothing of it was read here
+  hint: upgrade rejoin to read this file
 )");
   CHECK(complaints(R"(format: 0
 tmeline: [1]
 )") == R"(t.yaml:1:9: error: the file has format 0, and this rejoin reads format 1
   1 | format: 0
     |         ^
-  hint: formats begin with 1
+  hint: the first format is 1
 )");
   CHECK(complaints(R"(format: one
 )") == R"(t.yaml:1:9: error: `format` takes 1, not `one`
@@ -391,10 +391,10 @@ TEST_CASE("what is no scenario is refused") {
   hint: a scenario begins with `format: 1`
 )");
   CHECK(complaints(R"(- 1
-)") == R"(t.yaml:1:1: error: a scenario is a map of keys, not a list
+)") == R"(t.yaml:1:1: error: a scenario must be a map, not a list
   1 | - 1
     | ^
-  hint: steps stand below `timeline:`
+  hint: put steps under `timeline:`
 )");
   CHECK(complaints(R"(format: 1
 )") == R"(t.yaml:1:1: error: a scenario needs a `timeline`
@@ -422,7 +422,7 @@ raft: { heartbeat: 1s
   hint: indent with spaces
 )");
   CHECK(complaints(R"(format: !!int 1
-)") == R"(t.yaml:1:9: error: the tag `tag:yaml.org,2002:int` has no meaning here
+)") == R"(t.yaml:1:9: error: the tag `tag:yaml.org,2002:int` is not supported
   1 | format: !!int 1
     |         ^
   hint: remove it
@@ -439,7 +439,7 @@ seed: *nobody
 )") == R"(t.yaml:2:3: error: a list or map as a key
   2 | ? [a]
     |   ^
-  hint: several lists stand in brackets themselves: [[node-1], [others]]
+  hint: put a list of lists in outer brackets: [[node-1], [others]]
 )");
 }
 
@@ -470,19 +470,19 @@ TEST_CASE("each alternative of a pick is checked, not only that of the seed") {
 TEST_CASE("overrides are checked like files") {
   CHECK(complaints(with_timeline("seed: 1"), {{"raft.heartbeet", "1s"}}) ==
         R"(--set raft.heartbeet=1s: error: unknown key `heartbeet` in `raft`
-  hint: did you mean `heartbeat`? known here: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
+  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"timeline.T9.at", "3s"}}) ==
         R"(--set timeline.T9.at=3s: error: no step has the label `T9`
-  hint: did you mean `T0`? known here: T0
+  hint: did you mean `T0`? expected one of: T0
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"timeline.T0.wrte", "key-1"}}) ==
         R"(--set timeline.T0.wrte=key-1: error: unknown action or key `wrte` in a step
-  hint: did you mean `write`? known here: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, if-tolerated, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
+  hint: did you mean `write`? expected one of: add, after, at, background, client, clock, crash, delete, discard, end, expect, for, heal, if-tolerated, increment, label, may-miss, overwrite, partition, read, remove, restart, rot, set, wait, when, workload, write
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"sync", "rejon-sync"}}) ==
         R"(--set sync=rejon-sync: error: unknown mechanism `rejon-sync`
-  hint: did you mean `rejoin-sync`? known here: hook-copy, none, rejoin-sync
+  hint: did you mean `rejoin-sync`? expected one of: hook-copy, none, rejoin-sync
 )");
   CHECK(
       complaints(with_timeline("seed: 1"), {{"sync.rejoin-sync.source", "one"}}) ==
@@ -490,7 +490,7 @@ TEST_CASE("overrides are checked like files") {
   hint: it has sync: none
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"raft..x", "1"}}) ==
-        R"(--set raft..x=1: error: `raft..x` is no path
+        R"(--set raft..x=1: error: `raft..x` is not a valid path
   hint: a path is keys joined by dots, such as timeline.T4.after
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"raft.heartbeat", "{"}}) ==
@@ -518,7 +518,7 @@ TEST_CASE("hosts that are not there are refused, each at its own place") {
   hint: did you mean `leader`?
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: random(4) }
-)")) == R"(t.yaml:3:25: error: `random(4)` of 3 nodes
+)")) == R"(t.yaml:3:25: error: `random(4)` exceeds the cluster's 3 nodes
   3 |   - { label: T0, crash: random(4) }
     |                         ^
 )");
@@ -536,7 +536,7 @@ TEST_CASE("hosts that are not there are refused, each at its own place") {
   hint: steps write key-1
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: others }
-)")) == R"(t.yaml:3:25: error: `others` are those that no other set names: it needs sets
+)")) == R"(t.yaml:3:25: error: `others` is only allowed in a list of sets
   3 |   - { label: T0, crash: others }
     |                         ^
   hint: such as partition: [[node-1], [others]]
@@ -560,19 +560,19 @@ TEST_CASE("a fault of disks is refused on clients, which have none") {
 
 TEST_CASE("what does not last takes no duration and has no end") {
   CHECK(complaints(with_steps(R"(  - { label: T0, heal: true, for: 5s }
-)")) == R"(t.yaml:3:30: error: `heal` does not last, so it takes no `for`
+)")) == R"(t.yaml:3:30: error: `heal` is instantaneous, so it takes no `for`
   3 |   - { label: T0, heal: true, for: 5s }
     |                              ^
-  hint: faults that last: clock, crash, partition
+  hint: faults with a duration: clock, crash, partition
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1, for: 5s }
-)")) == R"(t.yaml:3:37: error: `for` is for faults only
+)")) == R"(t.yaml:3:37: error: `for` applies only to faults
   3 |   - { label: T0, write: key-1, for: 5s }
     |                                     ^
   hint: to wait after an operation, give the next step an `after`
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1, may-miss: true }
-)")) == R"(t.yaml:3:42: error: `may-miss` is for faults only
+)")) == R"(t.yaml:3:42: error: `may-miss` applies only to faults
   3 |   - { label: T0, write: key-1, may-miss: true }
     |                                          ^
 )");
@@ -584,24 +584,24 @@ TEST_CASE("what does not last takes no duration and has no end") {
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, restart: node-1 }
   - { label: T1, end: T0 }
-)")) == R"(t.yaml:4:23: error: `restart` of step `T0` does not last: it has no end
+)")) == R"(t.yaml:4:23: error: `restart` of step `T0` is instantaneous, so it has no end
   4 |   - { label: T1, end: T0 }
     |                       ^
-  hint: faults that last: clock, crash, partition
+  hint: faults with a duration: clock, crash, partition
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1 }
   - { label: T1, end: t0 }
 )")) == R"(t.yaml:4:23: error: step `T0` has no fault to end
   4 |   - { label: T1, end: t0 }
     |                       ^
-  hint: faults that last: clock, crash, partition
+  hint: faults with a duration: clock, crash, partition
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: node-1 }
   - { label: T1, end: T9 }
 )")) == R"(t.yaml:4:23: error: no step has the label `T9`
   4 |   - { label: T1, end: T9 }
     |                       ^
-  hint: did you mean `T0`? known here: T0, T1
+  hint: did you mean `T0`? expected one of: T0, T1
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, crash: node-1 }
   - { label: T1, when: { ended: T0 } }
@@ -641,7 +641,7 @@ TEST_CASE("parameters of invariants are checked like those of mechanisms") {
         R"(t.yaml:2:32: error: unknown key `version` in `bounded-staleness`
   2 | check: [{ bounded-staleness: { version: 2 } }]
     |                                ^
-  hint: did you mean `versions`? known here: versions, time
+  hint: did you mean `versions`? expected one of: versions, time
 )");
   CHECK(complaints(with_timeline("check: [{ bounded-staleness: { time: 2 } }]"))
             .find("t.yaml:2:38: error: `time` takes a duration") == 0);
@@ -652,11 +652,11 @@ TEST_CASE("parameters of invariants are checked like those of mechanisms") {
   CHECK(complaints(with_timeline("check: [{ bounded-stalenes: { versions: 2 } }]"))
             .find("unknown invariant `bounded-stalenes`") != std::string::npos);
   CHECK(complaints(with_timeline("check: [{ bounded-staleness: {} }, { bounded-staleness: {} }]"))
-            .find("the invariant `bounded-staleness` twice") != std::string::npos);
+            .find("duplicate invariant `bounded-staleness`") != std::string::npos);
   CHECK(
       complaints(with_timeline("check: no-stale-read"), {{"check.bounded-staleness.time", "1s"}}) ==
       R"(--set check.bounded-staleness.time=1s: error: the scenario does not check the invariant `bounded-staleness`
-  hint: known here: no-stale-read
+  hint: expected one of: no-stale-read
 )");
   CHECK(complaints(with_timeline("expect: { violates: [{ bounded-staleness: {} }] }")) != "");
 }

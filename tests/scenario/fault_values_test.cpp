@@ -46,7 +46,7 @@ TEST_CASE("a value that its fault does not take is pointed at") {
 
 TEST_CASE("a host in two sets is pointed at where it stands a second time") {
   CHECK(refused("partition: [[node-1], [node-2, node-1]]") ==
-        R"(t.yaml:3:46: error: `node-1` is in two sets of `groups`: each host is in one
+        R"(t.yaml:3:46: error: `node-1` is in two sets of `groups`: a host can be in only one
   3 |   - { at: 3s, partition: [[node-1], [node-2, node-1]] }
     |                                              ^
 )");
@@ -55,14 +55,14 @@ TEST_CASE("a host in two sets is pointed at where it stands a second time") {
 TEST_CASE("parameters are called as files write them") {
   const std::string text = refused("duplicate: { one-wya: true }");
   INFO(text);
-  CHECK(text.find("did you mean `one-way`? known here: share, from, to, one-way") !=
+  CHECK(text.find("did you mean `one-way`? expected one of: share, from, to, one-way") !=
         std::string::npos);
 }
 
 TEST_CASE("a quiet of no time is refused: it would be looked for without end") {
   const std::string text = complaints(with_steps("  - { label: Q, when: { quiet: 0s } }\n"));
   INFO(text);
-  CHECK(text.starts_with("t.yaml:3:32: error: `quiet` is at least 1ms, not `0s`"));
+  CHECK(text.starts_with("t.yaml:3:32: error: `quiet` must be at least 1ms, not `0s`"));
 }
 
 TEST_CASE("a share that is too large and too fine is told that it is too large") {
@@ -75,7 +75,7 @@ TEST_CASE("a share that is too large and too fine is told that it is too large")
 
 TEST_CASE("a time below a bound is told the bound") {
   CHECK(complaints(with_timeline("membership: { interval: 1ns }"))
-            .starts_with("t.yaml:2:25: error: `interval` is at least 1ms, not `1ns`"));
+            .starts_with("t.yaml:2:25: error: `interval` must be at least 1ms, not `1ns`"));
 }
 
 }  // namespace fault_values_test

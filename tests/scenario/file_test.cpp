@@ -57,7 +57,7 @@ TEST_CASE("files that extend each other in a cycle are refused, and the cycle is
   folder.write("a.yaml", "format: 1\nextends: b.yaml\n");
   folder.write("b.yaml", "format: 1\nextends: ./a.yaml\n");
   CHECK(folder.complaints_of("a.yaml") ==
-        "b.yaml:2:10: error: `extends` makes a cycle: a.yaml -> b.yaml -> a.yaml\n"
+        "b.yaml:2:10: error: `extends` forms a cycle: a.yaml -> b.yaml -> a.yaml\n"
         "  2 | extends: ./a.yaml\n"
         "    |          ^\n");
 }
@@ -78,12 +78,12 @@ TEST_CASE("a file that is not there is told with the one that was meant") {
 
 TEST_CASE("a folder is no scenario, and is told with what is in it") {
   const Folder folder("folder");
-  CHECK(folder.complaints_of("").find("is a folder, not a scenario\n") != std::string::npos);
+  CHECK(folder.complaints_of("").find("is a directory, not a scenario\n") != std::string::npos);
   folder.write("one.yaml", "format: 1\n" + std::string(kStep));
   CHECK(folder.complaints_of("").find("did you mean `one.yaml`?") != std::string::npos);
   folder.write("two.yaml", "format: 1\n" + std::string(kStep));
-  CHECK(folder.complaints_of("").find("a file of it, such as `one.yaml`, or all: *.yaml") !=
-        std::string::npos);
+  CHECK(folder.complaints_of("").find(
+            "name one of its files, such as `one.yaml`, or all: *.yaml") != std::string::npos);
 }
 
 TEST_CASE("a file that cannot be read is complained about where it is named") {
@@ -124,8 +124,7 @@ TEST_CASE("nesting is bounded") {
 }
 
 TEST_CASE("bytes that are not text are refused") {
-  CHECK(complaints("format: 1\nname: \xff\n").find("t.yaml:2:7: error: a byte that is not text") ==
-        0);
+  CHECK(complaints("format: 1\nname: \xff\n").find("t.yaml:2:7: error: invalid byte") == 0);
   CHECK(complaints(std::string("format: 1\nname: \0x\n", 19)).find("t.yaml:2:7: error: a byte") ==
         0);
 }
@@ -136,10 +135,10 @@ TEST_CASE("steps of files that extend or are extended need labels") {
   folder.write("a.yaml", "format: 1\nextends: base.yaml\n");
   CHECK(folder.complaints_of("base.yaml").empty());
   CHECK(folder.complaints_of("a.yaml") ==
-        "base.yaml:2:12: error: a step without a label\n"
+        "base.yaml:2:12: error: this step needs a label\n"
         "  2 | timeline: [{ write: key-1 }]\n"
         "    |            ^\n"
-        "  hint: steps of files that extend or are extended merge by label\n");
+        "  hint: with `extends`, steps are merged by label\n");
 }
 
 TEST_CASE("a file is named by its stem, not by what it extends") {

@@ -57,7 +57,8 @@ TEST_CASE("what looks like several keys is no single one: it is refused with the
   for (const auto& [typed, right] : all) {
     CAPTURE(typed);
     const std::string told = complaints(writes(typed));
-    CHECK(told.find("did you mean `" + right + "`? In quotes it is one key") != std::string::npos);
+    CHECK(told.find("did you mean `" + right + "`? Quote it to use it as a single key") !=
+          std::string::npos);
     CHECK(complaints(writes(right)).empty());
   }
   CHECK(
@@ -66,22 +67,22 @@ TEST_CASE("what looks like several keys is no single one: it is refused with the
       "list, not `key-1–key-200`\n"
       "  4 |     write: key-1–key-200\n"
       "    |            ^\n"
-      "  hint: column 17 has an en dash (U+2013); did you mean `key-1..key-200`? In quotes it is "
-      "one key\n");
+      "  hint: column 17 has an en dash (U+2013); did you mean `key-1..key-200`? Quote it to use "
+      "it as a single key\n");
 }
 
 TEST_CASE("a pattern of keys is refused with the range that was written") {
   CHECK(complaints(with_steps("  - { label: T0, write: key-3..key-9 }\n"
                               "  - { label: T1, read: key-* }\n"))
-            .find("keys have no patterns: write a range, such as `key-3..key-9`") !=
+            .find("wildcards are not supported: write a range, such as `key-3..key-9`") !=
         std::string::npos);
 }
 
 TEST_CASE("keys after a comma within braces are told apart from actions") {
   CHECK(complaints(with_steps("  - { label: T0, write: key-1, key-2 }\n"))
-            .find("several values stand in brackets: `[key-1, key-2]`") != std::string::npos);
+            .find("put several values in brackets: `[key-1, key-2]`") != std::string::npos);
   CHECK(complaints(with_steps("  - { label: T0, write: { keys: key-1, key-2 } }\n"))
-            .find("several values stand in brackets: `[key-1, key-2]`") != std::string::npos);
+            .find("put several values in brackets: `[key-1, key-2]`") != std::string::npos);
 }
 
 TEST_CASE("in quotes a key is what it says, and a range is one with quotes and without") {
@@ -142,7 +143,8 @@ TEST_CASE("one key that may have been meant as many is taken with a note") {
     REQUIRE(scenario.has_value());
     REQUIRE(scenario->notes().size() == 1);
     CHECK(scenario->notes()[0].starts_with("t.yaml:4:"));
-    CHECK(scenario->notes()[0].ends_with(" is one key. Several are written `" + many + "`"));
+    CHECK(
+        scenario->notes()[0].ends_with(" is a single key. For several keys, write `" + many + "`"));
     // What is written of it was not typed.
     CHECK(read(to_yaml(schedule_of(writes(typed))))->notes().empty());
   }

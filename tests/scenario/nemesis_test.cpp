@@ -272,7 +272,7 @@ TEST_CASE("an unknown fault, preset or key is pointed at, with the nearest name"
         R"(t.yaml:6:20: error: unknown preset `disk-s`
   6 | nemesis: { preset: disk-s }
     |                    ^
-  hint: did you mean `disks`? known here: all, clocks, disks, hosts, mild, network
+  hint: did you mean `disks`? expected one of: all, clocks, disks, hosts, mild, network
 )");
   CHECK(refused("nemesis: { untl: 5s }\n").find("did you mean `until`?") != std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { targt: random } } }\n")
@@ -281,11 +281,11 @@ TEST_CASE("an unknown fault, preset or key is pointed at, with the nearest name"
 
 TEST_CASE("a fault's own name has to make a label") {
   CHECK(refused("nemesis: { faults: { m)nd: { fault: heal, every: 5s } } }\n")
-            .starts_with("t.yaml:6:22: error: a fault's own name has letters, digits and `-`, at "
-                         "most 48 of them, not `m)nd`\n"));
+            .starts_with("t.yaml:6:22: error: a custom fault name must be at most 48 letters, "
+                         "digits or `-`, not `m)nd`\n"));
   CHECK(
       refused("nemesis: { faults: { " + std::string(49, 'x') + ": { fault: heal, every: 5s } } }\n")
-          .find("at most 48 of them") != std::string::npos);
+          .find("at most 48 letters") != std::string::npos);
 }
 
 TEST_CASE("from after until is refused") {
@@ -302,27 +302,27 @@ TEST_CASE("mode bounded needs a duration of each fault that lasts, and few enoug
         std::string::npos);
   CHECK(refused("nemesis: { mode: unbounded, faults: { crash: { for: none } } }\n").empty());
   CHECK(refused("nemesis: { faults: { crash: { target: [node-1, node-2, node-3] } } }\n")
-            .find("can take 2 nodes out of action at once, and `target` names more") !=
+            .find("can take 2 nodes unavailable at once, but `target` names more") !=
         std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { target: majority } } }\n")
             .find("mode: unbounded has no such limit") != std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: true } }\n",
                 "format: 1\ncluster: { replication: 2 }\ntimeline: [{ label: end, at: 9s }]\n")
-            .find("a bounded nemesis can spare none here") != std::string::npos);
+            .find("cannot lose any under a bounded nemesis") != std::string::npos);
 }
 
 TEST_CASE("ranges that are none, and nodes that are not there, are found whatever the seed") {
   CHECK(refused("nemesis: { faults: { crash: { every: 9s..3s } } }\n").find("t.yaml:6:38: error") !=
         std::string::npos);
   CHECK(
-      refused("nemesis: { faults: { loss: { share: 50%..10% } } }\n").find("the wrong way round") !=
+      refused("nemesis: { faults: { loss: { share: 50%..10% } } }\n").find("is reversed") !=
       std::string::npos);
   CHECK(refused("nemesis: { faults: { loss: { share: { pick: [10%, 400%] } } } }\n").find("400%") !=
         std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { target: { pick: [node-1, node-9] } } } }\n")
             .find("there is no node-9") != std::string::npos);
   CHECK(refused("nemesis: { faults: { restart: { for: 3s } } }\n")
-            .find("`restart` happens at once: it takes no `for`") != std::string::npos);
+            .find("`restart` is instantaneous, so it takes no `for`") != std::string::npos);
 }
 
 TEST_CASE(
@@ -352,8 +352,7 @@ TEST_CASE(
   CHECK(all_down);
   CHECK(refused(
             "nemesis: { mode: outages, faults: { restart: { wipe: { pick: [false, data] } } } }\n")
-            .find("every disk keeps what it has synced, and `restart` destroys some of it") !=
-        std::string::npos);
+            .find("never loses synced data, but `restart` destroys some") != std::string::npos);
   CHECK(refused("nemesis: { mode: outages, faults: { restart: { wipe: false } } }\n").empty());
   CHECK(refused("nemesis: { mode: outages, faults: { crash: { for: none } } }\n")
             .find("in mode outages every fault has to end") != std::string::npos);
@@ -386,7 +385,7 @@ TEST_CASE("a fault of a nemesis waits for what it is to meet, from its time on")
     CHECK(std::ranges::any_of(schedule.timeline, is_end));
   }
   CHECK(kills > 3);
-  CHECK(refused("nemesis: { " + section).find("has to know when `kill` strikes") !=
+  CHECK(refused("nemesis: { " + section).find("needs a fixed time for `kill`") !=
         std::string::npos);
   CHECK(refused("nemesis: { mode: outages, faults: { crash: { when: { rebalansed: any } } } }\n")
             .find("did you mean `rebalanced`?") != std::string::npos);
@@ -394,7 +393,7 @@ TEST_CASE("a fault of a nemesis waits for what it is to meet, from its time on")
 
 TEST_CASE("an unbounded nemesis that shall keep promises contradicts itself") {
   CHECK(refused("nemesis: { mode: unbounded }\nlimits: { promises: true }\n")
-            .find("does more than any mechanism promises to survive") != std::string::npos);
+            .find("no guarantee of a mechanism holds") != std::string::npos);
 }
 
 TEST_CASE("a label that the nemesis would give is refused in the timeline") {
@@ -414,7 +413,7 @@ TEST_CASE("until is within the run, and a seed draws no more steps than a file m
         R"(t.yaml:6:19: error: `until` is 10000d, and the run ends after 1d (limits.virtual-time)
   6 | nemesis: { until: 10000d }
     |                   ^
-  hint: end it earlier, or let the run last longer
+  hint: reduce `until`, or increase limits.virtual-time
 )");
   CHECK(refused("limits: { virtual-time: 30s }\nnemesis: all\n").starts_with("t.yaml:7:10: error"));
   CHECK(refused("limits: { virtual-time: 10000d }\nnemesis: { until: 10000d }\n").empty());
@@ -428,10 +427,10 @@ TEST_CASE("until is within the run, and a seed draws no more steps than a file m
     return to_text(schedule.error().front());
   };
   CHECK(too_many("nemesis: { until: 10000d }\n") ==
-        R"(t.yaml:7:19: error: seed 1 draws more than 10000 steps
+        R"(t.yaml:7:19: error: seed 1 generates more than 10000 steps
   7 | nemesis: { until: 10000d }
     |                   ^
-  hint: let `every` be longer, name fewer faults, or let `until` be earlier
+  hint: increase `every`, list fewer faults, or reduce `until`
 )");
   CHECK(too_many("nemesis: { mode: unbounded, faults: { loss: { every: 0s..10ms, for: 200ms } }, "
                  "until: 2h }\n")
@@ -444,10 +443,10 @@ TEST_CASE("until is within the run, and a seed draws no more steps than a file m
 
 TEST_CASE("what is too fast, or over at once, is pointed at") {
   CHECK(refused("nemesis: { faults: { loss: { every: 1ns } } }\n")
-            .starts_with("t.yaml:6:37: error: `every` is at least 10ms"));
-  CHECK(
-      refused("nemesis: { faults: { loss: { for: 1ms..10ms } } }\n")
-          .starts_with("t.yaml:6:35: error: `for` is at least 200ms: shorter faults are skipped"));
+            .starts_with("t.yaml:6:37: error: `every` must be at least 10ms"));
+  CHECK(refused("nemesis: { faults: { loss: { for: 1ms..10ms } } }\n")
+            .starts_with(
+                "t.yaml:6:35: error: `for` must be at least 200ms: shorter faults are skipped"));
   CHECK(
       refused("nemesis: { faults: { crash-loop: { down: 1ns } } }\n")
           .starts_with("t.yaml:6:42: error: `crash-loop`: `down` of a crash loop is at least 1ms"));
@@ -465,10 +464,10 @@ TEST_CASE("a nemesis that is inherited can be switched off") {
 TEST_CASE("mode bounded refuses what leaves nobody in action, on every link or disk") {
   CHECK(
       refused("nemesis: { faults: { loss: { share: 100% } } }\n") ==
-      R"(t.yaml:6:37: error: a bounded nemesis draws `share` of `loss` up to 30%, not 100%: with more, every node may be out of action
+      R"(t.yaml:6:37: error: a bounded nemesis allows `share` of `loss` up to 30%, not 100%: more could make every node unavailable
   6 | nemesis: { faults: { loss: { share: 100% } } }
     |                                     ^
-  hint: `isolate` and `partition` cut off as many as can be spared; mode: unbounded has no such limit
+  hint: use `isolate` or `partition` to cut off a minority; mode: unbounded has no such limit
 )");
   CHECK(
       refused("nemesis: { faults: { loss: { share: 1%..31% } } }\n").starts_with("t.yaml:6:37: "));

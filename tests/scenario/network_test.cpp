@@ -130,7 +130,8 @@ TEST_CASE("an end of a link that is nowhere, and ends that contradict each other
   check_says(wrong("to: node-61"), "there is no node-61");
   check_says(wrong("to: [node-1]"), "the hosts of a site: zone(eu)");
   check_says(wrong("between: [zone(eu)]"), "two ends such as");
-  check_says(wrong("between: [zone(eu), zone(us)], to: node-1"), "keep either");
+  check_says(wrong("between: [zone(eu), zone(us)], to: node-1"),
+             "`between` covers both directions; `from` and `to` cover one");
   check_says(complaints(with_timeline("network: { links: [{ from: zone(a), latency: 1ms }] }")),
              "the scenario has no `topology`");
 }
@@ -201,10 +202,10 @@ TEST_CASE("what is wrong with a latency is said where it is written") {
 t.yaml:2:44: error: unknown key `deviaton` in `normal`
   2 | network: { latency: { normal: { mean: 1ms, deviaton: 1ms } } }
     |                                            ^
-  hint: did you mean `deviation`? known here: mean, deviation
+  hint: did you mean `deviation`? expected one of: mean, deviation
 )");
   check_says(wrong("{ parto: 1ms }"), "2:23: error: unknown key `parto` in `latency`");
-  check_says(wrong("{ parto: 1ms }"), "did you mean `pareto`? known here: cap, constant");
+  check_says(wrong("{ parto: 1ms }"), "did you mean `pareto`? expected one of: cap, constant");
   check_says(wrong("{ pareto: { minimum: 1ms, shape: steep } }"),
              "2:54: error: `shape` is a number such as 1.5, from 0.01 to 1000, not steep");
   check_says(wrong("{ exponential: 0s }"), "2:36: error: `mean` is from 1ns to 365d, not 0s");
@@ -239,13 +240,13 @@ TEST_CASE("impossible networks are refused, with what is allowed") {
   }
   check_says(wrong("weather: { slot: 1s, rough: 200% }"), "2:40: error: `rough` takes a share");
   check_says(wrong("reorder-by: 5ms..1ms"), "2:24: error: `reorder-by` takes");
-  check_says(wrong("weather: { rough: 10% }"), "2:21: error: weather needs a `slot`");
+  check_says(wrong("weather: { rough: 10% }"), "2:21: error: bursts need a `slot`");
   check_says(wrong("weather: { slott: 1s }"),
-             "did you mean `slot`? known here: extra, loss, rough");
+             "did you mean `slot`? expected one of: extra, loss, rough");
   check_says(wrong("wether: { slot: 1s }"), "did you mean `weather`?");
   check_says(wrong("stream: { rto-min: 2s, rto-max: 1s }"),
-             "2:20: error: `rto-min` is at most `rto-max`: 2s is more than 1s");
-  check_says(wrong("stream: { rto-min: 0s }"), "2:31: error: `rto-min` is at least 1ms");
+             "2:20: error: `rto-min` must not exceed `rto-max`: 2s is more than 1s");
+  check_says(wrong("stream: { rto-min: 0s }"), "2:31: error: `rto-min` must be at least 1ms");
   check_says(wrong("links: [{ from: node-1 }]"), "2:20: error: a link needs `latency`");
   check_says(wrong("links: [{ from: node-9, latency: 1ms }]"), "2:28: error: there is no node-9");
   check_says(wrong("links: [{ purpose: gossip, latency: 1ms }]"),
@@ -277,11 +278,11 @@ TEST_CASE("a topology that cannot be is refused where it is written") {
         R"(t.yaml:4:48: error: there is no site `ue`
   4 |   sites: { eu: [node-1, node-2], us: { within: ue, nodes: node-2 } }
     |                                                ^
-  hint: did you mean `eu`? known here: eu, us
-t.yaml:4:59: error: node-2 is in `eu` already
+  hint: did you mean `eu`? expected one of: eu, us
+t.yaml:4:59: error: node-2 is already in `eu`
   4 |   sites: { eu: [node-1, node-2], us: { within: ue, nodes: node-2 } }
     |                                                           ^
-  hint: a host is in one site at most, and so in all that hold it
+  hint: list a host in its innermost site only
 )");
   check_says(in_topology("  sites: { eu: node-6 }"), "4:16: error: there is no node-6");
   check_says(in_topology("  sites: { eu: node-1..node-6 }"), "4:16: error: there is no node-6");
@@ -314,18 +315,17 @@ TEST_CASE("links that cannot be, or would never be used, are refused") {
   check_says(links("{ between: [eu], latency: 1ms }"), "`between` takes two sites");
   check_says(links("{ between: [eu, us] }"), "5:11: error: a link of the topology needs `latency`");
   check_says(links(good + ", { between: [us, eu], latency: 1ms }"),
-             "error: `us` and `eu` are linked already, by `eu--us`");
+             "error: `us` and `eu` are already linked by `eu--us`");
   check_says(links("{ between: [eu, us], latency: 1ms, name: x }, "
                    "{ between: [a, us], latency: 1ms, name: x }"),
              "two links are called `x`");
   check_says(links(good + ", { between: [a, b], latency: 1ms }"),
-             "this link would never be used: `a` and `b` are joined without delay");
+             "this link would never be used: `a` and `b` are already connected without delay");
   CHECK(links(good + ", { between: [a, eu], latency: 1ms }, { between: [a, b], latency: 1ms }")
             .empty());
   check_says(links("{ between: [a, eu], latency: 1ms }"), "`us` cannot reach `eu`");
-  check_says(
-      links("{ between: [eu, us], latency: { pareto: { minimum: 1ms, shape: 1 } } }"),
-      "5:11: error: the latency of a link needs a mean, by which ways are chosen: this pareto");
+  check_says(links("{ between: [eu, us], latency: { pareto: { minimum: 1ms, shape: 1 } } }"),
+             "5:11: error: routing needs the mean latency of each link, and this pareto");
   check_says(links("{ between: [eu, us], latency: 1ms, "
                    "back: { mixture: [{ latency: { pareto: { minimum: 1ms, shape: 0.5 } } }] } }"),
              "this mixture has none");

@@ -64,7 +64,7 @@ TEST_CASE("a preset is named alone, in a list, in a sum and in a map") {
     CHECK(mechanisms_of(schedule) == Names{"rejoin-sync", "hook-copy"});
   }
   CHECK(complaint("format: 1\ntimeline: []\nsync: known-system+hook-copy\n")
-            .find("the mechanism `hook-copy` twice") != std::string::npos);
+            .find("duplicate mechanism `hook-copy`") != std::string::npos);
 }
 
 TEST_CASE("a mechanism with parameters beside a preset changes these and nothing else") {
@@ -85,9 +85,9 @@ TEST_CASE("a mechanism with parameters beside a preset changes these and nothing
   const std::string wrong = told("[known-system, rejoin-sync: { dely: 3s }]");
   CHECK(wrong.find("t.yaml:3:37: error: unknown key `dely` in `rejoin-sync`") == 0);
   CHECK(told("[known-system, rejoin-sync: { delay: 3s }, rejoin-sync: { delay: 4s }]")
-            .find("the mechanism `rejoin-sync` twice") != std::string::npos);
+            .find("duplicate mechanism `rejoin-sync`") != std::string::npos);
   CHECK(told("[known-system, hook-copy]")
-            .find("hint: leave it out; [known-system, hook-copy: { PARAMETER: VALUE }]") !=
+            .find("hint: remove it, or use [known-system, hook-copy: { PARAMETER: VALUE }]") !=
         std::string::npos);
 }
 

@@ -61,13 +61,12 @@ TEST_CASE("characters beyond the first plane survive UTF-16") {
   CHECK(schedule.about == "𝄞");
   CHECK(schedule.name == "ö");
   wide.pop_back();
-  CHECK(told_first(wide) ==
-        "t.yaml: error: the file begins as UTF-16 or UTF-32 and is not all of it");
+  CHECK(told_first(wide) == "t.yaml: error: the file is damaged UTF-16 or UTF-32");
 }
 
 TEST_CASE("a byte of an old code page is named, with its line and what it was") {
   CHECK(complaints("format: 1\nname: caf\xE9\n") ==
-        "t.yaml:2:10: error: a byte that is not text: 0xE9 is no UTF-8\n"
+        "t.yaml:2:10: error: invalid byte: 0xE9 is not UTF-8\n"
         "  2 | name: caf?\n"
         "    |          ^\n"
         "  hint: in Windows-1252 it is `é`: save the file as UTF-8\n");
@@ -93,31 +92,31 @@ TEST_CASE("what is not closed is pointed at where it was opened") {
 
 TEST_CASE("a slip of the keyboard is named instead of what YAML makes of it") {
   const auto told = [](const std::string& text) { return told_first(with_timeline(text)); };
-  CHECK(told("seed:5") == "t.yaml:2:5: error: a space is missing behind this `:`");
-  CHECK(told("seed:\u00a05") == "t.yaml:2:5: error: a space is missing behind this `:`");
-  CHECK(told("seed： 5") == "t.yaml:2:5: error: this is no `:`");
+  CHECK(told("seed:5") == "t.yaml:2:5: error: a space is missing after this `:`");
+  CHECK(told("seed:\u00a05") == "t.yaml:2:5: error: a space is missing after this `:`");
+  CHECK(told("seed： 5") == "t.yaml:2:5: error: this character is not `:`");
   CHECK(told("about: it: works") == "t.yaml:2:10: error: a second `:` in one value");
-  CHECK(told("name: “a: b”") == "t.yaml:2:7: error: this is no quote");
-  CHECK(told("name: 'it's'") == "t.yaml:2:11: error: text behind the end of a value in quotes");
-  CHECK(told("name: @home") == "t.yaml:2:7: error: no value begins with `@`");
+  CHECK(told("name: “a: b”") == "t.yaml:2:7: error: this character is not an ASCII quote");
+  CHECK(told("name: 'it's'") == "t.yaml:2:11: error: unexpected text after a quoted value");
+  CHECK(told("name: @home") == "t.yaml:2:7: error: a value cannot start with `@`");
   CHECK(told("raft:\n  heartbeat: 50ms\n pre-vote: true") ==
-        "t.yaml:4:2: error: this line is indented like none that it could belong to");
+        "t.yaml:4:2: error: the indentation of this line matches no enclosing level");
   CHECK(told_first("```yaml\nformat: 1\n```\n") ==
-        "t.yaml:1:1: error: a fence of Markdown is no part of a scenario");
+        "t.yaml:1:1: error: a Markdown code fence is not part of a scenario");
   CHECK(told("name:") == "t.yaml:2:1: error: `name` takes a text, not nothing");
-  CHECK(told("raft: {} }") == "t.yaml:2:10: error: this `}` closes nothing");
+  CHECK(told("raft: {} }") == "t.yaml:2:10: error: this `}` has no opening bracket");
   CHECK(told_first(with_steps("  – label: T0\n    heal: true\n")) ==
-        "t.yaml:3:3: error: this is no `-`");
+        "t.yaml:3:3: error: this character is not `-`");
   CHECK(told_first(with_steps("  * label: T0\n    heal: true\n")) ==
-        "t.yaml:3:4: error: this `*` is no `-`");
+        "t.yaml:3:4: error: expected `-`, not `*`");
   CHECK(told_first(with_steps("  -label: T0\n    heal: true\n")) ==
-        "t.yaml:3:3: error: a space is missing behind this `-`");
+        "t.yaml:3:3: error: a space is missing after this `-`");
   CHECK(told("seed = 5\nname: x") == "t.yaml:2:1: error: this line has no `:`");
   CHECK(told("about: It goes\n  on here\nseed: 1: 2") ==
         "t.yaml:4:8: error: a second `:` in one value");
   CHECK(complaints(with_steps("  - { crash: node-3 for: 5s }\n"))
             .find("a comma is missing before `for`") != std::string::npos);
-  CHECK(told("// five\nname: x") == "t.yaml:2:1: error: a comment begins with `#`, not with `//`");
+  CHECK(told("// five\nname: x") == "t.yaml:2:1: error: comments start with `#`, not with `//`");
   CHECK(told("raft: heartbeat: 50ms }") ==
         "t.yaml:2:16: error: a `{` is missing before the `}` of this line");
   CHECK(told("raft: { heartbeat: 50ms,, }") == "t.yaml:2:25: error: a key without a name");
@@ -127,10 +126,9 @@ TEST_CASE("a file that is no plain text is called what it is") {
   CHECK(complaints("{\\rtf1\\ansi format: 1}") ==
         "t.yaml: error: the file is rich text (RTF), not plain text\n"
         "  hint: save the text of the scenario as plain text, in UTF-8\n");
-  CHECK(told_first("PK\x03\x04...").find("a word processor or spreadsheet") != std::string::npos);
+  CHECK(told_first("PK\x03\x04...").find("an office document") != std::string::npos);
   CHECK(complaints("label,at,action\nT0,0s,write\n")
-            .find("hint: it begins with `format: 1`, and each line is `key: value`") !=
-        std::string::npos);
+            .find("hint: start with `format: 1`; each line is `key: value`") != std::string::npos);
 }
 
 }  // namespace saved_files_test

@@ -224,9 +224,9 @@ TEST_CASE("a fact is of those who can bring it about") {
     return complaints(
         with_steps("  - { label: T0, write: key-7 }\n  - { label: T1, when: { " + fact + " } }\n"));
   };
-  CHECK(wrong("crashed: client-1").find("takes nodes, and `client-1` has clients") !=
+  CHECK(wrong("crashed: client-1").find("takes nodes, and `client-1` includes clients") !=
         std::string::npos);
-  CHECK(wrong("leader: twin(node-2)").find("a twin is not one itself") != std::string::npos);
+  CHECK(wrong("leader: twin(node-2)").find("a twin is not a member") != std::string::npos);
   CHECK(wrong("halted: node-9").find("there is no node-9") != std::string::npos);
   CHECK(wrong("halted: twin(node-9)").find("there is no node-9") != std::string::npos);
   CHECK(wrong("halted: leadr").find("did you mean `leader`?") != std::string::npos);
@@ -307,8 +307,8 @@ TEST_CASE("parameters of a mechanism that an override names without them are not
   CHECK(notes({{"seed", "2"}}).empty());
   CHECK(notes({{"sync", "rejoin-sync"}, {"sync.rejoin-sync.delay", "3s"}}).empty());
   CHECK(notes({{"sync", "rejoin-sync"}}) ==
-        std::vector<std::string>{"`sync` starts from the defaults of its mechanisms here: `--set "
-                                 "sync.rejoin-sync.delay=2s` keeps what the file sets"});
+        std::vector<std::string>{"`sync` resets its mechanisms to their defaults: `--set "
+                                 "sync.rejoin-sync.delay=2s` keeps the file's values"});
 }
 
 TEST_CASE("a profile sets defaults, and the file overrides them") {

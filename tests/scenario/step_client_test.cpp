@@ -21,14 +21,14 @@ TEST_CASE("a step's client is one of the cluster's, by its name, and alone") {
         "  hint: the cluster has client-1 to client-3 (cluster.clients)\n");
   CHECK(complaint("write: key-1, client: client-2", "1") ==
         "t.yaml:4:40: error: there is no client-2\n"
-        "  hint: the cluster has client-1 alone (cluster.clients)\n");
+        "  hint: the cluster has only client-1 (cluster.clients)\n");
   CHECK(complaint("write: { keys: key-1, client: client-0 }") ==
         "t.yaml:4:48: error: there is no client-0\n"
         "  hint: the cluster has client-1 to client-3 (cluster.clients)\n");
   CHECK(complaint("write: key-1, client: node-2") ==
         "t.yaml:4:40: error: `client` takes a client, not `node-2`\n"
-        "  hint: the cluster has client-1 to client-3 (cluster.clients); `via` names the node that "
-        "is asked\n");
+        "  hint: the cluster has client-1 to client-3 (cluster.clients); use `via` to choose a "
+        "node\n");
   CHECK(complaint("write: key-1, client: 2") ==
         "t.yaml:4:40: error: `client` takes one client by name, not `2`\n"
         "  hint: did you mean `client-2`?\n");
@@ -38,10 +38,10 @@ TEST_CASE("a step's client is one of the cluster's, by its name, and alone") {
   CHECK(complaint("write: { keys: key-1, client: client-1, clients: 2 }") ==
         "t.yaml:4:18: error: `client` and `clients` in one step\n  hint: keep one of them\n");
   CHECK(complaint("write: { keys: key-1, clients: 2 }, client: client-1") ==
-        "t.yaml:4:54: error: the operation has its `client` or `clients` already");
+        "t.yaml:4:54: error: the operation already has `client` or `clients`");
   CHECK(complaint("crash: node-1, client: client-1") ==
-        "t.yaml:4:41: error: `client` is for operations of clients only\n"
-        "  hint: a workload has `clients`: client-1 to that one\n");
+        "t.yaml:4:41: error: `client` applies only to client operations\n"
+        "  hint: a workload takes `clients: N` for client-1 to client-N\n");
 }
 
 }  // namespace step_client_test

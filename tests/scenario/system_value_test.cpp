@@ -60,10 +60,12 @@ TEST_CASE("what is about the built-in node is refused beside another system") {
   };
   CHECK(refused("", "network: { loss: 1% }\ndisk: { sync: 1ms }\nclient: { timeout: 2s }\n") == "");
   CHECK(refused("", "sync: none\n") == "");
-  CHECK(refused("", "sync: merkle\nversions: timestamp\n") == "`sync` is for the built-in node");
-  CHECK(refused("", "raft: { heartbeat: 10ms }\n") == "`raft` is for the built-in node");
-  CHECK(refused("", "client: { write: quorum }\n") == "`client.write` is for the built-in node");
-  CHECK(refused(", partitions: 8", "") == "`cluster.partitions` is for the built-in node");
+  CHECK(refused("", "sync: merkle\nversions: timestamp\n") ==
+        "`sync` applies only to the built-in node");
+  CHECK(refused("", "raft: { heartbeat: 10ms }\n") == "`raft` applies only to the built-in node");
+  CHECK(refused("", "client: { write: quorum }\n") ==
+        "`client.write` applies only to the built-in node");
+  CHECK(refused(", partitions: 8", "") == "`cluster.partitions` applies only to the built-in node");
 }
 
 TEST_CASE("a schedule that is written reads back as the same system") {

@@ -100,23 +100,23 @@ TEST_CASE("selectors, lists and sets of hosts are told with their right spelling
   CHECK(complaints(with_steps("  - { label: T0, crash: random[2] }\n"))
             .find("write random(...), with round brackets") != std::string::npos);
   CHECK(complaints(with_steps("  - { label: T0, crash: (node-1, node-2) }\n"))
-            .find("several values stand in brackets: `[node-1, node-2]`") != std::string::npos);
+            .find("put several values in brackets: `[node-1, node-2]`") != std::string::npos);
 }
 
 TEST_CASE("a mistyped key of a step is no second action") {
   const std::string told = complaints(with_steps("  - { label: T0, att: 3s, crash: node-1 }\n"));
   CHECK(told.find("unknown action or key `att` in a step") != std::string::npos);
   CHECK(told.find("did you mean `at`?") != std::string::npos);
-  CHECK(told.find("a second action") == std::string::npos);
+  CHECK(told.find("two actions") == std::string::npos);
   CHECK(complaints(with_steps("  - label: T0\n    write:\n    keys: key-1\n"))
-            .find("what belongs to `write` is indented more than it") != std::string::npos);
+            .find("indent the parameters of `write` further than that key") != std::string::npos);
   for (const std::string typed : {"crash node-1", "{ crash = node-1 }"}) {
     CAPTURE(typed);
     CHECK(complaints(with_steps("  - " + typed + "\n")).find("did you mean `crash: node-1`?") !=
           std::string::npos);
   }
   CHECK(complaints(with_steps("  - { label: T0, heal: true, crash: node-1 }\n"))
-            .find("a second action: `heal` and `crash` in one step") != std::string::npos);
+            .find("two actions: `heal` and `crash` in one step") != std::string::npos);
 }
 
 TEST_CASE("a list without brackets is told as a list") {
@@ -164,7 +164,7 @@ TEST_CASE("a pick that is none says why") {
   CHECK(complaints(with_timeline("seed: { “pick”: 1..5 }")).find("a typographic quote (U+201C)") !=
         std::string::npos);
   CHECK(complaints(with_timeline("seed: { pick: 3, 5 }"))
-            .find("what is picked from stands in brackets: { pick: [3, 5] }") != std::string::npos);
+            .find("put the alternatives in brackets: { pick: [3, 5] }") != std::string::npos);
 }
 
 }  // namespace typed_values_test

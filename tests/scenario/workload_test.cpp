@@ -81,27 +81,26 @@ TEST_CASE("a workload is written as it was read") {
 
 TEST_CASE("shares that are not all of it are told what is missing") {
   CHECK(wrong("keys: k, operations: 1, mix: { read: 50%, write: 45% }") ==
-        R"(t.yaml:3:59: error: the shares of `mix` are 100% together, not 95%
+        R"(t.yaml:3:59: error: the shares of `mix` must add up to 100%, not 95%
   3 |   - { label: T0, workload: { keys: k, operations: 1, mix: { read: 50%, write: 45% } } }
     |                                                           ^
-  hint: 5% of the operations are of no kind
+  hint: 5% of the operations are unassigned
 )");
 }
 
 TEST_CASE("a rate of nothing, a size the wrong way round and an unknown kind are refused") {
-  CHECK(
-      wrong("keys: k, operations: 1, rate: 0/s").find("`rate` is 1 to 1000000 a time, not `0/s`") !=
-      std::string::npos);
+  CHECK(wrong("keys: k, operations: 1, rate: 0/s")
+            .find("`rate` must be 1 to 1000000 per unit of time, not `0/s`") != std::string::npos);
   CHECK(wrong("keys: k, operations: 1, rate: 200").find("such as 200/s, 30/m or 5/h") !=
         std::string::npos);
   CHECK(wrong("keys: k, operations: 1, value-size: 4KiB..1KiB")
-            .find("the range `4KiB..1KiB` is the wrong way round") != std::string::npos);
+            .find("the range `4KiB..1KiB` is reversed") != std::string::npos);
   CHECK(wrong("keys: k, operations: 1, mix: { raed: 100% }").find("did you mean `read`?") !=
         std::string::npos);
   CHECK(wrong("keys: k, operations: 1, popularity: { zipf: 11 }").find("from 0 to 10") !=
         std::string::npos);
   CHECK(wrong("keys: k, operations: 1, keep: [client-1/3, client-1/2]")
-            .find("ascending and each once") != std::string::npos);
+            .find("in ascending order without repeats") != std::string::npos);
   CHECK(wrong("keys: k, operations: 1, level: all, read-level: one")
             .find("`level` and `read-level` in one workload") != std::string::npos);
   CHECK(wrong("operations: 1").find("`workload` needs `keys`") != std::string::npos);
@@ -118,7 +117,7 @@ TEST_CASE("keys that no step and no workload writes are a typing error") {
 
 TEST_CASE("operations of a workload are those that its values take") {
   const std::string adds = "keys: k, operations: 1, mix: { add: 50%, read: 50% }";
-  CHECK(wrong(adds).find("`add` changes no value of `conflict: ") != std::string::npos);
+  CHECK(wrong(adds).find("`add` is not supported with `conflict: ") != std::string::npos);
 }
 
 TEST_CASE("`background` goes with a workload, `expect` does not") {

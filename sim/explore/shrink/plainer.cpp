@@ -92,11 +92,24 @@ class Plainer {
     offer([&](Schedule& candidate) { change(candidate.timeline[step]); });
   }
 
+  // Offers another value for one member of a step's action.
+  template <class Action, class T, class Value>
+  void offer_member(std::size_t step, T Action::*member, const Value& value) {
+    offer_step(step, [&](Step& changed) { std::get<Action>(changed.action).*member = value; });
+  }
+  // Offers the default for each member that has another value.
+  template <class Action, class... T>
+  void offer_defaults(std::size_t step, T Action::*... members) {
+    const Action defaults{};
+    const Action& action = std::get<Action>(schedule_.timeline[step].action);
+    ((action.*members != defaults.*members ? offer_member(step, members, defaults.*members)
+                                           : void()),
+     ...);
+  }
+
   // What has no list of its own.
   void structures() {
-    Schedule defaults;
-    defaults.profile = schedule_.profile;
-    apply_profile(defaults);
+    const Schedule defaults = profile_defaults(schedule_.profile);
     if (schedule_.topology != defaults.topology) {
       offer([&](Schedule& candidate) { candidate.topology = {}; });
     }
@@ -199,106 +212,57 @@ class Plainer {
   }
 
   void operate(std::size_t i) {
-    const auto& operate = std::get<action::Operate>(schedule_.timeline[i].action);
-    const auto offer_operate = [&](const auto& change) {
-      offer_step(i, [&](Step& step) { change(std::get<action::Operate>(step.action)); });
-    };
-    if (operate.background) {
-      offer_operate([](action::Operate& candidate) { candidate.background = false; });
-    }
-    if (operate.clients > 1) {
-      offer_operate([](action::Operate& candidate) { candidate.clients = 1; });
-    }
-    if (!operate.client.is_none()) {
-      offer_operate([](action::Operate& candidate) { candidate.client = {}; });
-    }
-    if (operate.every != 0ns) {
-      offer_operate([](action::Operate& candidate) { candidate.every = {}; });
-    }
-    if (operate.level) offer_operate([](action::Operate& candidate) { candidate.level.reset(); });
-    if (!operate.via.is_none() && !operate.direct) {
-      offer_operate([](action::Operate& candidate) { candidate.via = {}; });
-    }
-    if (operate.expect) offer_operate([](action::Operate& candidate) { candidate.expect.reset(); });
+    using action::Operate;
+    offer_defaults(i, &Operate::background, &Operate::clients, &Operate::client, &Operate::every,
+                   &Operate::level);
+    if (!std::get<Operate>(schedule_.timeline[i].action).direct) offer_defaults(i, &Operate::via);
+    offer_defaults(i, &Operate::expect);
   }
 
   void workload(std::size_t i) {
     if (auto plain = with_plain_operations(schedule_, i)) out_.push_back(*std::move(plain));
-    const auto& workload = std::get<action::Workload>(schedule_.timeline[i].action);
-    const action::Workload defaults;
-    const auto offer_workload = [&](const auto& change) {
-      offer_step(i, [&](Step& step) { change(std::get<action::Workload>(step.action)); });
-    };
+    using action::Workload;
+    const auto& workload = std::get<Workload>(schedule_.timeline[i].action);
     // What comes after the last that is kept takes time, and nothing else.
     std::uint64_t needed = 0;
     for (const auto& each : workload.keep.value_or(std::vector<action::Workload::Range>{})) {
       needed = std::max(needed, (each.last - 1) * workload.clients + each.client.value);
     }
     if (needed != 0 && workload.operations && needed < *workload.operations) {
-      offer_workload([needed](action::Workload& candidate) { candidate.operations = needed; });
+      offer_member(i, &Workload::operations, needed);
     }
     for (const Duration lasts : shorter(workload.lasts.value_or(0ns))) {
-      if (lasts == 0ns) continue;
-      offer_workload([lasts](action::Workload& candidate) { candidate.lasts = lasts; });
+      if (lasts != 0ns) offer_member(i, &Workload::lasts, lasts);
     }
-    if (workload.background) {
-      offer_workload([](action::Workload& candidate) { candidate.background = false; });
-    }
-    if (workload.value_size != defaults.value_size) {
-      offer_workload([](action::Workload& candidate) { candidate.value_size = {}; });
-    }
-    if (workload.popularity != defaults.popularity) {
-      offer_workload([](action::Workload& candidate) { candidate.popularity = {}; });
-    }
-    if (workload.read_level) {
-      offer_workload([](action::Workload& candidate) { candidate.read_level.reset(); });
-    }
-    if (workload.write_level) {
-      offer_workload([](action::Workload& candidate) { candidate.write_level.reset(); });
-    }
-    if (!workload.via.is_none()) {
-      offer_workload([](action::Workload& candidate) { candidate.via = {}; });
-    }
+    offer_defaults(i, &Workload::background, &Workload::value_size, &Workload::popularity,
+                   &Workload::read_level, &Workload::write_level, &Workload::via);
   }
 
   void inject(std::size_t i) {
-    const auto& inject = std::get<action::Inject>(schedule_.timeline[i].action);
-    const auto offer_inject = [&](const auto& change) {
-      offer_step(i, [&](Step& step) { change(std::get<action::Inject>(step.action)); });
+    using action::Inject;
+    const auto& inject = std::get<Inject>(schedule_.timeline[i].action);
+    const auto offer_param = [&](const std::string& name, const ParamValue& value) {
+      offer_step(i, [&](Step& step) { std::get<Inject>(step.action).params.set(name, value); });
     };
-    if (inject.may_miss) {
-      offer_inject([](action::Inject& candidate) { candidate.may_miss = false; });
-    }
-    if (inject.if_tolerated) {
-      offer_inject([](action::Inject& candidate) { candidate.if_tolerated = false; });
-    }
+    offer_defaults(i, &Inject::may_miss, &Inject::if_tolerated, &Inject::lasts);
     if (inject.lasts) {
-      offer_inject([](action::Inject& candidate) { candidate.lasts.reset(); });
       for (const Duration lasts : shorter(*inject.lasts)) {
-        if (lasts == 0ns) continue;
-        offer_inject([lasts](action::Inject& candidate) { candidate.lasts = lasts; });
+        if (lasts != 0ns) offer_member(i, &Inject::lasts, lasts);
       }
-      for (const Duration lasts : rounder(*inject.lasts)) {
-        offer_inject([lasts](action::Inject& candidate) { candidate.lasts = lasts; });
-      }
+      for (const Duration lasts : rounder(*inject.lasts)) offer_member(i, &Inject::lasts, lasts);
     }
     replace(i, inject);
     const FaultSpec* const spec = Faults::find(inject.fault);
     const Params defaults = spec == nullptr ? Params{} : default_params(spec->params);
     for (const auto& [name, value] : inject.params.all()) {
       const auto* const share = std::get_if<Share>(&value);
-      if (share != nullptr && *share != kAll) {
-        offer_inject(
-            [&name = name](action::Inject& candidate) { candidate.params.set(name, kAll); });
-      }
+      if (share != nullptr && *share != kAll) offer_param(name, kAll);
       const auto* duration = std::get_if<Duration>(&value);
       if (duration == nullptr) continue;
       // A default is as plain as can be: a removal would bring it back, without end.
       if (defaults.has(name) && defaults.get<Duration>(name) == *duration) continue;
       for (const Duration each : shorter(*duration)) {
-        if (each == 0ns) continue;
-        offer_inject(
-            [&name = name, each](action::Inject& candidate) { candidate.params.set(name, each); });
+        if (each != 0ns) offer_param(name, each);
       }
     }
   }

@@ -214,23 +214,11 @@ std::optional<Schedule> drop_named_hosts(const Schedule& schedule, std::size_t f
 
 // ---- Options: whatever differs from the default of its profile ----------------------------------
 
-Schedule defaults_of(const Schedule& schedule) {
-  Schedule out;
-  out.profile = schedule.profile;
-  apply_profile(out);
-  return out;
-}
-
 std::vector<const Field*> chosen_fields(const Schedule& schedule) {
-  const Schedule defaults = defaults_of(schedule);
+  const Schedule defaults = profile_defaults(schedule.profile);
   std::vector<const Field*> out;
   for (const Field& field : fields()) {
-    const bool is_identity =
-        field.section.empty() && (field.key == "profile" || field.key == "seed");
-    // The list of nodes has its own way; promises decide what is asked for at all.
-    const bool is_size = field.section == "cluster" && field.key == "nodes";
-    const bool is_asked = field.section == "limits" && field.key == "promises";
-    if (is_identity || is_size || is_asked || is_subject(field)) continue;
+    if (field.is(Field::kNeverReset)) continue;
     if (field.get(schedule, field) != field.get(defaults, field)) out.push_back(&field);
   }
   return out;
@@ -240,7 +228,7 @@ std::size_t option_count(const Schedule& schedule) {
 }
 std::optional<Schedule> default_options(const Schedule& schedule, std::size_t from,
                                         std::size_t count) {
-  const Schedule defaults = defaults_of(schedule);
+  const Schedule defaults = profile_defaults(schedule.profile);
   const std::vector<const Field*> chosen = chosen_fields(schedule);
   Schedule out = schedule;
   for (std::size_t i = from; i < from + count; ++i) {
@@ -321,15 +309,6 @@ std::optional<Schedule> default_params_of(const Schedule& schedule, std::size_t 
 }
 
 }  // namespace
-
-bool is_subject(const Field& field) {
-  if (field.section.empty()) {
-    return field.key == "versions" || field.key == "conflict" || field.key == "gate";
-  }
-  if (field.section == "client") return field.key == "read" || field.key == "write";
-  if (field.section == "coordinator") return field.key == "sloppy";
-  return field.section == "tombstones";
-}
 
 Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked) {
   std::set<std::string> gone;

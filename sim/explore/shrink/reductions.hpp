@@ -81,9 +81,4 @@ struct ScheduleSize {
 // who waited for them follows the step before.
 [[nodiscard]] Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked);
 
-struct Field;
-// What the question is about, with the mechanisms of `sync`: how versions are told apart, replaced
-// and forgotten, and how many replicas must agree. Without it something else would be shown.
-[[nodiscard]] bool is_subject(const Field& field);
-
 }  // namespace rejoin::sim

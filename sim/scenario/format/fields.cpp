@@ -39,294 +39,272 @@ void from_value(const ParamValue& value, T& out, const Field& field) {
   }
 }
 
-template <class Member>
-Field field(std::string_view section, std::string_view key, ParamType type, Member /*member*/,
-            std::string_view help, Bounds bounds = {}, std::vector<std::string_view> choices = {}) {
-  Field out{section, key, type, help, bounds, std::move(choices), nullptr, nullptr};
-  out.get = [](const Schedule& s, const Field& f) { return to_value(Member{}(s), f); };
-  out.set = [](Schedule& s, const ParamValue& v, const Field& f) { from_value(v, Member{}(s), f); };
+// `member` is the C++ name. A raw integer carries its unit in its name, and `node` holds the
+// options of the built-in node.
+template <class Access>
+Field field(Access /*access*/, std::string_view member, std::string_view path,
+            std::string_view help, Field::Rules rules = {},
+            std::vector<std::string_view> choices = {}) {
+  ParamType type = param_type_of<std::remove_cvref_t<std::invoke_result_t<Access, Schedule&>>>();
+  if (member.find("bytes") != std::string_view::npos) type = ParamType::size;
+  if (!choices.empty()) type = ParamType::choice;
+  if (member.starts_with("node.")) rules.traits |= Field::kBuiltinNode;
+  const std::size_t key = path.rfind('.') + 1;  // 0 without a dot
+  const std::string_view section = path.substr(0, key == 0 ? 0 : key - 1);
+  Field out{section, path.substr(key), type, help, rules, std::move(choices)};
+  out.get = [](const Schedule& s, const Field& f) { return to_value(Access{}(s), f); };
+  out.set = [](Schedule& s, const ParamValue& v, const Field& f) { from_value(v, Access{}(s), f); };
   return out;
 }
 
-// A stateless accessor for both const and mutable schedules.
-#define MEMBER(path) [](auto& s) -> auto& { return s.path; }
+// FIELD(path in a file, member of Schedule, help[, rules[, choices]])
+#define FIELD(path, member, ...) \
+  field([](auto& s) -> auto& { return s.member; }, #member, path, __VA_ARGS__)
 
-constexpr Bounds kPositive{.least = 1};
-// Nothing in Raft is worth doing more often: a simulated second would cost a real one.
-constexpr Bounds kMillisecond{.least = 1'000'000};
-constexpr Bounds kCount{.least = 1, .most = std::numeric_limits<std::uint32_t>::max()};
 constexpr std::int64_t kNodesMax = 1'000'000;
+constexpr std::int64_t kUint32Max = std::numeric_limits<std::uint32_t>::max();
+constexpr Field::Rules kPositive{.least = 1};
+// With shorter periods, a simulated second would cost a real one.
+constexpr Field::Rules kMillisecond{.least = 1'000'000};
+constexpr Field::Rules kCount{.least = 1, .most = kUint32Max};
+constexpr Field::Rules kSubject{.traits = Field::kNeverReset};
+constexpr Field::Rules kLoad{.traits = Field::kOfWorkload};
+constexpr Field::Rules kBuiltin{.traits = Field::kBuiltinNode};
+constexpr Field::Rules kLevel{.traits = Field::kBuiltinNode | Field::kNeverReset};
+constexpr unsigned kIdentity = Field::kAlwaysWritten | Field::kNeverReset;
 
-using List = std::vector<Field>;
-using enum ParamType;
-
-List of_file() {
-  return {
-      field("", "seed", integer, MEMBER(seed), "of every draw of the run"),
-      field("", "profile", choice, MEMBER(profile),
-            "documented: what ClusterKit's manual promises; clusterkit: what its code does", {},
-            {"documented", "clusterkit"}),
-      field("cluster", "nodes", integer, MEMBER(cluster.nodes), "node-1 to node-N",
-            {.least = 1, .most = kNodesMax}),
-      field("cluster", "founders", integer, MEMBER(cluster.founders),
-            "node-1 to node-N form the cluster; the others start down, with empty disks; 0: all "
-            "form it",
-            {.most = kNodesMax}),
-      field("cluster", "clients", integer, MEMBER(cluster.clients), "client-1 to client-N",
-            {.least = 1, .most = 100'000}),
-      field("cluster", "partitions", integer, MEMBER(node.partitioning.partitions),
-            "more partitions spread load and repair more evenly, and cost more to track",
-            {.least = 1, .most = kPartitionsMax}),
-      field("cluster", "replication", integer, MEMBER(node.partitioning.replication),
-            "copies of each partition", {.least = 1, .most = 1'000}),
-      field("cluster", "placement", text, MEMBER(node.partitioning.placement),
-            "which nodes own which partition"),
-      field("cluster", "shortage", choice, MEMBER(node.partitioning.shortage),
-            "with fewer nodes than copies: make as many copies as there are nodes, or leave the "
-            "map as it is",
-            {}, {"as-many-as-nodes", "refuse"}),
-      field("cluster", "founded-with-map", flag, MEMBER(node.partitioning.founded_with_map),
-            "founders begin with the first map; false: the first leader proposes it, and a "
-            "restarted node has none until it hears from a leader"),
-      field("cluster", "rebalance-delay", duration, MEMBER(node.partitioning.rebalance_delay),
-            "time from a change of members to the new map"),
-      field("cluster", "rebalance-on-leadership", flag,
-            MEMBER(node.partitioning.rebalance_on_leadership),
-            "a new leader proposes the map that its predecessor still had to propose; false: that "
-            "map is lost"),
-      field("cluster", "skip-promoted-source", flag, MEMBER(node.partitioning.skip_promoted_source),
-            "an old replica that becomes primary is not offered as a source"),
-      field("cluster", "hooks-on-role-change", flag, MEMBER(node.partitioning.hooks_on_role_change),
-            "OnPartitionChange runs for an owner that changes between primary and replica, too"),
-  };
-}
-
-List of_membership() {
-  return {
-      field("membership", "detector", text, MEMBER(node.membership.detector),
-            "how the leader notices that a member is dead"),
-      field(
-          "membership", "every-member-checks", flag, MEMBER(node.membership.every_member_checks),
-          "every member counts failed checks from its own start; only the leader removes members"),
-      field("membership", "interval", duration, MEMBER(node.membership.interval),
-            "time between two rounds of health checks", kMillisecond),
-      field("membership", "timeout", duration, MEMBER(node.membership.timeout),
-            "timeout of one health check", kMillisecond),
-      field("membership", "failures", integer, MEMBER(node.membership.failures),
-            "failed checks in a row before a node is removed", kCount),
-      field("membership", "join-timeout", duration, MEMBER(node.membership.join_timeout),
-            "timeout of one attempt to join", kMillisecond),
-      field("membership", "join-backoff", duration, MEMBER(node.membership.join_backoff),
-            "wait before the second attempt; doubles each time", kMillisecond),
-      field("membership", "join-backoff-max", duration, MEMBER(node.membership.join_backoff_max),
-            "at most", kMillisecond),
-      field("membership", "join-attempts", integer, MEMBER(node.membership.join_attempts),
-            "a node gives up after this many attempts in a row without an answer; 0: never",
-            {.most = std::numeric_limits<std::uint32_t>::max()}),
-      field("membership", "join-through-founder", flag,
-            MEMBER(node.membership.join_through_founder),
-            "all ask node-1 to join, which itself asks nobody"),
-      field("membership", "orphan-timeout", duration, MEMBER(node.membership.orphan_timeout),
-            "a member without a leader for this long asks its seeds whether it was removed",
-            kMillisecond),
-      field("membership", "rejoin-when-removed", flag, MEMBER(node.membership.rejoin_when_removed),
-            "a removed node that is alive joins again"),
-      field("membership", "ready-needs-map-members", flag,
-            MEMBER(node.membership.ready_needs_map_members),
-            "a node without a map, or with one that names a node that is no member, answers that "
-            "it is not ready"),
-  };
-}
-
-List of_raft() {
-  return {
-      field("raft", "heartbeat", duration, MEMBER(node.raft.heartbeat),
-            "time between two heartbeats of the leader; well below the election timeout",
-            kMillisecond),
-      field("raft", "election", duration_range, MEMBER(node.raft.election),
-            "a follower without a leader for this long campaigns; drawn anew each time",
-            kMillisecond),
-      field("raft", "pre-vote", flag, MEMBER(node.raft.pre_vote),
-            "candidates first ask whether they could win, and only then raise the term"),
-      field("raft", "check-quorum", flag, MEMBER(node.raft.check_quorum),
-            "a leader that hears no quorum steps down"),
-      field("raft", "entries-per-append", integer, MEMBER(node.raft.entries_per_append),
-            "entries in one message, at most", kCount),
-      field("raft", "appends-in-flight", integer, MEMBER(node.raft.appends_in_flight),
-            "unanswered messages to one follower, at most", kCount),
-      field("raft", "snapshot-entries", integer, MEMBER(node.raft.snapshot_entries),
-            "applied entries between two snapshots", kPositive),
-      field("raft", "trailing-entries", integer, MEMBER(node.raft.trailing_entries),
-            "entries that stay in the log after a snapshot, for slow followers"),
-      field("raft", "snapshot-chunk", size, MEMBER(node.raft.snapshot_chunk_bytes),
-            "size of one message of a snapshot", kPositive),
-      field("raft", "learners", flag, MEMBER(node.raft.learners),
-            "new servers catch up before they vote"),
-      field("raft", "voters-max", integer, MEMBER(node.raft.voters_max),
-            "members beyond this many never vote", kCount),
-      field("raft", "append-backoff", duration, MEMBER(node.raft.append_backoff),
-            "wait before entries are sent again to a follower that did not answer, even if it is "
-            "back; doubles each time; 0s: no wait"),
-      field("raft", "append-backoff-max", duration, MEMBER(node.raft.append_backoff_max), "at most",
-            kMillisecond),
-  };
-}
-
-List of_network() {
-  return {
-      field("network", "loss", share, MEMBER(network.loss),
-            "of datagrams; of segments of a stream, which it stalls"),
-      field("network", "duplicate", share, MEMBER(network.duplicate),
-            "of datagrams: a second copy arrives, by a delay of its own"),
-      field("network", "reorder", share, MEMBER(network.reorder),
-            "of datagrams: held back for a draw from reorder-by"),
-      field("network", "reorder-by", duration_range, MEMBER(network.reorder_by),
-            "how long a datagram is held back"),
-      field("network", "corrupt", share, MEMBER(network.corrupt),
-            "of datagrams: one bit is flipped"),
-      field("network", "mtu", size, MEMBER(network.mtu_bytes),
-            "a larger datagram is dropped; 0B: none is too large"),
-      field("network", "bandwidth", size, MEMBER(network.bandwidth_bytes_per_s),
-            "a second, of each sender's port; 0B: unlimited"),
-      field("network", "receive-bandwidth", size, MEMBER(network.receive_bandwidth_bytes_per_s),
-            "a second, of each receiver's port; 0B: unlimited"),
-      field("network", "link-bandwidth", size, MEMBER(network.link_bandwidth_bytes_per_s),
-            "a second, from each host to each other; 0B: unlimited"),
-      field("network", "queue", size, MEMBER(network.queue_bytes),
-            "what may wait for a port or link before datagrams are dropped; 0B: unlimited"),
-      field("network.weather", "slot", duration, MEMBER(network.weather.slot),
-            "a link's weather holds so long; 0s: there is none"),
-      field("network.weather", "rough", share, MEMBER(network.weather.rough), "of slots"),
-      field("network.weather", "extra", duration_range, MEMBER(network.weather.extra),
-            "added to each message's delay in a rough slot"),
-      field("network.weather", "loss", share, MEMBER(network.weather.loss),
-            "of datagrams in a rough slot, besides the usual"),
-      field("network.stream", "rto-min", duration, MEMBER(network.stream.rto_min),
-            "a lost segment is sent again after this, doubled each time", kMillisecond),
-      field("network.stream", "rto-max", duration, MEMBER(network.stream.rto_max),
-            "doubled up to this", kMillisecond),
-      field("network.stream", "reset-after", duration, MEMBER(network.stream.reset_after),
-            "a connection whose oldest segment is unanswered for so long breaks, and loses all "
-            "that it held",
-            kPositive),
-      field("network.stream", "handshake", flag, MEMBER(network.stream.handshake),
-            "the first message of a connection waits for a round trip"),
-  };
-}
-
-List of_machines() {
-  return {
-      field("disk", "append", duration_range, MEMBER(disk.append),
-            "added to the sync that follows"),
-      field("disk", "sync", duration_range, MEMBER(disk.sync), "until written data is durable"),
-      field("disk", "read", duration_range, MEMBER(disk.read), "of one file"),
-      field("host", "service", duration, MEMBER(host.service),
-            "of each message, by a queue with one server: what a busy process takes"),
-      field("host", "bytes-per-s", size, MEMBER(host.bytes_per_s),
-            "that a process reads messages at, besides; 0B: no matter"),
-      field("disk", "bandwidth", size, MEMBER(disk.bandwidth_bytes_per_s),
-            "a second; 0B: unlimited"),
-      field("disk", "capacity", size, MEMBER(disk.capacity_bytes),
-            "of all files of a disk; 0B: unlimited"),
-  };
-}
-
-List of_data() {
-  const std::vector<std::string_view> levels(kConsistencyNames.begin(), kConsistencyNames.end());
-  return {
-      field(
-          "", "versions", choice, MEMBER(node.store.versions),
-          "none: the write that arrives last stays; timestamp, hlc: the one with the later clock; "
-          "version-vector, dvv: concurrent ones are told apart",
-          {}, {"none", "timestamp", "hlc", "version-vector", "dvv"}),
-      field("", "conflict", text, MEMBER(node.store.conflict),
-            "what becomes of concurrent values; `natural`: what the versions allow"),
-      field("tombstones", "rule", choice, MEMBER(node.store.tombstones),
-            "when a replica may forget that a key was deleted", {},
-            {"keep", "none", "grace", "after-repair", "all-ack"}),
-      field("tombstones", "grace", duration, MEMBER(node.store.tombstone_grace),
-            "rule grace: time since the delete"),
-      field("tombstones", "repair-delay", duration, MEMBER(node.store.tombstone_repair_delay),
-            "rule after-repair: time since the start of a repair with every owner"),
-      field("tombstones", "ack-delay", duration, MEMBER(node.store.tombstone_ack_delay),
-            "rule all-ack: time since the last owner confirmed"),
-      field("store", "snapshot-log", size, MEMBER(node.store.snapshot_log_bytes),
-            "size of the log that triggers a snapshot", kPositive),
-      field("coordinator", "timeout", duration, MEMBER(node.coordinator.timeout),
-            "how long a coordinator waits for replicas", kMillisecond),
-      field("coordinator", "sloppy", flag, MEMBER(node.coordinator.sloppy),
-            "another member stands in for an owner that is down, keeps the write for it as a hint, "
-            "and counts; takes hinted-handoff"),
-      field("", "gate", choice, MEMBER(node.sync.gate),
-            "open: a node answers reads while it is repaired; fence: it refuses them until then; "
-            "redirect: and sends who asks it directly on to another replica",
-            {}, {"open", "fence", "redirect"}),
-      field("fetch", "in-flight", integer, MEMBER(node.sync.fetches_in_flight),
-            "partitions that a node repairs at once", kCount),
-      field("fetch", "chunk", size, MEMBER(node.sync.fetch_chunk_bytes), "of one answer",
-            kPositive),
-      field("fetch", "timeout", duration, MEMBER(node.sync.fetch_timeout), "of one answer",
-            kMillisecond),
-      field("fetch", "attempts", integer, MEMBER(node.sync.fetch_attempts),
-            "attempts at each source before the next one is asked", kCount),
-      field("fetch", "backoff", duration, MEMBER(node.sync.retry_backoff),
-            "wait between two attempts", kMillisecond),
-      field("client", "write", choice, MEMBER(client.write),
-            "replicas that answer before a write is acknowledged", {}, levels),
-      field("client", "read", choice, MEMBER(client.read),
-            "replicas that answer before a read returns", {}, levels),
-      field("client", "try-timeout", duration, MEMBER(client.try_timeout),
-            "after this, the client asks another coordinator with the same request", kMillisecond),
-      field("client", "timeout", duration, MEMBER(client.timeout),
-            "after this, the client gives up and the outcome stays unknown", kMillisecond),
-      field("client", "avoid-silent", duration, MEMBER(client.avoid_silent),
-            "a coordinator that did not answer in time is asked last for this long"),
-      field("client", "tries", integer, MEMBER(client.tries),
-            "tries of one operation before the client gives up; 0: as many as fit into the timeout",
-            {.most = std::numeric_limits<std::uint32_t>::max()}),
-      field("client", "cached-map", flag, MEMBER(client.cached_map),
-            "a client keeps a copy of the partition map and asks an owner of the key first"),
-      field("client", "map-refresh", duration, MEMBER(client.map_refresh),
-            "time between two requests for the map", kMillisecond),
-      field(
-          "client", "read-first", flag, MEMBER(client.read_first),
-          "reads a key before it changes it, in one operation, so that it replaces what is there; "
-          "for versions that track causality"),
-      field("", "fifo", flag, MEMBER(fifo),
-            "events at one instant happen in order of arrival, not of a hash"),
-      field("limits", "heal", flag, MEMBER(limits.heal),
-            "end all faults after the last step, except crashes without `for`; false: they go on, "
-            "and only safety is judged"),
-      field("limits", "core", hosts, MEMBER(limits.core),
-            "hosts that are started then if they are down; liveness is judged on them"),
-      field("limits", "promises", flag, MEMBER(limits.promises),
-            "judge what mechanisms promise, and liveness; false: only safety"),
-      field("limits", "virtual-time", duration, MEMBER(limits.virtual_time), "of a run", kPositive),
-      field("limits", "events", integer, MEMBER(limits.events), "of a run", kPositive),
-      field("limits", "settle", duration, MEMBER(limits.settle),
-            "how long to wait after the last step until all is quiet", kPositive),
-      field("limits", "settle-quiet", duration, MEMBER(limits.settle_quiet),
-            "how long nothing may change to count as quiet", kPositive),
-      field("limits", "patience", duration, MEMBER(limits.patience),
-            "how long a step waits for a fact", kPositive),
-  };
-}
-
-#undef MEMBER
+constexpr Section kSections[] = {
+    {"", "cluster", "Size of the cluster, and placement of its data"},
+    {"", "membership", "Failure detection, joining and rejoining"},
+    {"", "raft", "Consensus on members, the partition map and settings"},
+    {"", "network", "Latency, loss and bandwidth"},
+    {"network", "weather", "Bursts of loss and delay: each link is good or bad in each time slot"},
+    {"network", "stream", "Retransmission and resets of connections, as in TCP"},
+    {"", "disk", "Speed and size of each disk"},
+    {"", "host", "Processing time, modelled as a single-server queue in front of each process"},
+    {"", "tombstones", "Garbage collection of deleted keys"},
+    {"", "store", "Storage engine of each node"},
+    {"", "coordinator", "The node that forwards a client's request to the replicas"},
+    {"", "fetch", "Data transfer during repair"},
+    {"", "client", "Consistency levels, timeouts and retries of clients"},
+    {"", "limits", "Limits of a run, and its recovery phase"},
+};
 
 }  // namespace
 
 const std::vector<Field>& fields() {
-  static const List all = [] {
-    List out;
-    for (List part :
-         {of_file(), of_membership(), of_raft(), of_network(), of_machines(), of_data()}) {
-      out.insert(out.end(), part.begin(), part.end());
-    }
-    return out;
-  }();
+  static const std::vector<std::string_view> levels(kConsistencyNames.begin(),
+                                                    kConsistencyNames.end());
+  static const std::vector<Field> all = {
+      FIELD("seed", seed, "Seed of all random choices in the run",
+            {.traits = kIdentity | Field::kOfWorkload}),
+      FIELD("profile", profile,
+            "Set of defaults: `documented` follows ClusterKit's manual, `clusterkit` its code",
+            {.traits = kIdentity}, {"documented", "clusterkit"}),
+      FIELD("cluster.nodes", cluster.nodes, "Number of nodes, named node-1 to node-N",
+            {.least = 1, .most = kNodesMax, .traits = Field::kNeverReset}),
+      FIELD("cluster.founders", cluster.founders,
+            "node-1 to node-N form the cluster; the rest start down with empty disks (0: all)",
+            {.most = kNodesMax}),
+      FIELD("cluster.clients", cluster.clients, "Number of clients, named client-1 to client-N",
+            {.least = 1, .most = 100'000, .traits = Field::kOfWorkload}),
+      FIELD("cluster.partitions", node.partitioning.partitions,
+            "Number of partitions; more spread load and repair evenly but cost more to track",
+            {.least = 1, .most = kPartitionsMax}),
+      FIELD("cluster.replication", node.partitioning.replication, "Replicas of each partition",
+            {.least = 1, .most = 1'000}),
+      FIELD("cluster.placement", node.partitioning.placement,
+            "Algorithm that assigns partitions to nodes", {.plugins = &Vocabulary::placements}),
+      FIELD("cluster.shortage", node.partitioning.shortage,
+            "With fewer nodes than replicas: keep one replica per node, or leave the map unchanged",
+            {}, {"as-many-as-nodes", "refuse"}),
+      FIELD("cluster.founded-with-map", node.partitioning.founded_with_map,
+            "Initial members start with a partition map. If false, the first leader proposes it, "
+            "and a restarted node has none until it hears from a leader"),
+      FIELD("cluster.rebalance-delay", node.partitioning.rebalance_delay,
+            "Delay between a membership change and the new partition map"),
+      FIELD("cluster.rebalance-on-leadership", node.partitioning.rebalance_on_leadership,
+            "A new leader proposes a map that its predecessor left pending. If false, it is lost"),
+      FIELD("cluster.skip-promoted-source", node.partitioning.skip_promoted_source,
+            "Do not offer a replica that is promoted to primary as a source for hooks"),
+      FIELD("cluster.hooks-on-role-change", node.partitioning.hooks_on_role_change,
+            "Also run OnPartitionChange when an owner switches between primary and replica"),
+
+      FIELD("membership.detector", node.membership.detector, "Failure detector",
+            {.plugins = &Vocabulary::detectors}),
+      FIELD("membership.every-member-checks", node.membership.every_member_checks,
+            "All members run health checks from their start; only the leader removes members"),
+      FIELD("membership.interval", node.membership.interval, "Time between rounds of health checks",
+            kMillisecond),
+      FIELD("membership.timeout", node.membership.timeout, "Timeout of a health check",
+            kMillisecond),
+      FIELD("membership.failures", node.membership.failures,
+            "Consecutive failed health checks before a node is removed", kCount),
+      FIELD("membership.join-timeout", node.membership.join_timeout, "Timeout of one join attempt",
+            kMillisecond),
+      FIELD("membership.join-backoff", node.membership.join_backoff,
+            "Delay before the second join attempt; doubles with each attempt", kMillisecond),
+      FIELD("membership.join-backoff-max", node.membership.join_backoff_max,
+            "Upper limit of `join-backoff`", kMillisecond),
+      FIELD("membership.join-attempts", node.membership.join_attempts,
+            "Consecutive unanswered join attempts before a node gives up (0: never)",
+            {.most = kUint32Max}),
+      FIELD("membership.join-through-founder", node.membership.join_through_founder,
+            "All nodes join through node-1, which never asks to join"),
+      FIELD("membership.orphan-timeout", node.membership.orphan_timeout,
+            "Time without a leader before a member asks its seeds if it was removed", kMillisecond),
+      FIELD("membership.rejoin-when-removed", node.membership.rejoin_when_removed,
+            "A live node that was removed joins again"),
+      FIELD("membership.ready-needs-map-members", node.membership.ready_needs_map_members,
+            "A node fails health checks while it has no map, or its map names a non-member"),
+
+      FIELD("raft.heartbeat", node.raft.heartbeat,
+            "Heartbeat interval; keep it well below the election timeout", kMillisecond),
+      FIELD("raft.election", node.raft.election, "Range of the random election timeout",
+            kMillisecond),
+      FIELD("raft.pre-vote", node.raft.pre_vote,
+            "Candidates check that they can win before they raise the term"),
+      FIELD("raft.check-quorum", node.raft.check_quorum, "A leader without a quorum steps down"),
+      FIELD("raft.entries-per-append", node.raft.entries_per_append,
+            "Maximum log entries per message", kCount),
+      FIELD("raft.appends-in-flight", node.raft.appends_in_flight,
+            "Maximum unanswered messages per follower", kCount),
+      FIELD("raft.snapshot-entries", node.raft.snapshot_entries,
+            "Applied entries between snapshots", kPositive),
+      FIELD("raft.trailing-entries", node.raft.trailing_entries,
+            "Entries kept in the log after a snapshot, for slow followers"),
+      FIELD("raft.snapshot-chunk", node.raft.snapshot_chunk_bytes, "Size of one snapshot message",
+            kPositive),
+      FIELD("raft.learners", node.raft.learners, "New servers catch up before they vote"),
+      FIELD("raft.voters-max", node.raft.voters_max, "Maximum number of voting members", kCount),
+      FIELD("raft.append-backoff", node.raft.append_backoff,
+            "Delay before resending entries to a follower that did not answer, even if it is back; "
+            "doubles each time (0s: none)"),
+      FIELD("raft.append-backoff-max", node.raft.append_backoff_max,
+            "Upper limit of `append-backoff`", kMillisecond),
+
+      FIELD(
+          "network.loss", network.loss,
+          "Share of datagrams and stream segments that are lost; a stream stalls and retransmits"),
+      FIELD("network.duplicate", network.duplicate, "Share of datagrams that arrive twice"),
+      FIELD("network.reorder", network.reorder, "Share of datagrams delayed by `reorder-by`"),
+      FIELD("network.reorder-by", network.reorder_by, "Extra delay of a reordered datagram"),
+      FIELD("network.corrupt", network.corrupt, "Share of datagrams with one bit flipped"),
+      FIELD("network.mtu", network.mtu_bytes, "Larger datagrams are dropped (0B: no limit)"),
+      FIELD("network.bandwidth", network.bandwidth_bytes_per_s,
+            "Bytes per second that a host can send (0B: unlimited)"),
+      FIELD("network.receive-bandwidth", network.receive_bandwidth_bytes_per_s,
+            "Bytes per second that a host can receive (0B: unlimited)"),
+      FIELD("network.link-bandwidth", network.link_bandwidth_bytes_per_s,
+            "Bytes per second from one host to another (0B: unlimited)"),
+      FIELD("network.queue", network.queue_bytes,
+            "Queue size of each port and link; a full queue drops datagrams (0B: unlimited)"),
+      FIELD("network.weather.slot", network.weather.slot, "Length of a time slot (0s: no bursts)"),
+      FIELD("network.weather.rough", network.weather.rough, "Share of slots that are bad"),
+      FIELD("network.weather.extra", network.weather.extra, "Extra message delay in a bad slot"),
+      FIELD("network.weather.loss", network.weather.loss, "Extra datagram loss in a bad slot"),
+      FIELD("network.stream.rto-min", network.stream.rto_min,
+            "First retransmission timeout; doubles each time, and later segments wait",
+            kMillisecond),
+      FIELD("network.stream.rto-max", network.stream.rto_max, "Maximum retransmission timeout",
+            kMillisecond),
+      FIELD("network.stream.reset-after", network.stream.reset_after,
+            "Reset a connection, losing its data, when a segment is unanswered this long",
+            kPositive),
+      FIELD("network.stream.handshake", network.stream.handshake,
+            "The first message of a connection waits for a round trip"),
+
+      FIELD("disk.append", disk.append, "Time that an append adds to the next sync"),
+      FIELD("disk.sync", disk.sync, "Time until written data is durable"),
+      FIELD("disk.read", disk.read, "Time to read one file"),
+      FIELD("host.service", host.service, "Time that a process needs for each message"),
+      FIELD("host.bytes-per-s", host.bytes_per_s,
+            "Bytes per second at which a process reads messages (0B: unlimited)"),
+      FIELD("disk.bandwidth", disk.bandwidth_bytes_per_s, "Bytes per second (0B: unlimited)"),
+      FIELD("disk.capacity", disk.capacity_bytes, "Total size of all files (0B: unlimited)"),
+
+      FIELD("versions", node.store.versions,
+            "How replicas order writes. none: the last to arrive wins; timestamp, hlc: the later "
+            "clock wins; version-vector, dvv: concurrent writes are detected",
+            kSubject, {"none", "timestamp", "hlc", "version-vector", "dvv"}),
+      FIELD("conflict", node.store.conflict,
+            "Resolver for concurrent values; `natural` picks the one that fits `versions`",
+            {.plugins = &Vocabulary::conflicts, .traits = Field::kNeverReset}),
+      FIELD(
+          "tombstones.rule", node.store.tombstones,
+          "When a replica drops a tombstone: never (keep), at once (none), or after a delay below",
+          kSubject, {"keep", "none", "grace", "after-repair", "all-ack"}),
+      FIELD("tombstones.grace", node.store.tombstone_grace,
+            "For rule `grace`: time since the delete", kSubject),
+      FIELD("tombstones.repair-delay", node.store.tombstone_repair_delay,
+            "For rule `after-repair`: time since the start of a repair with every owner", kSubject),
+      FIELD("tombstones.ack-delay", node.store.tombstone_ack_delay,
+            "For rule `all-ack`: time since the last owner acknowledged", kSubject),
+      FIELD("store.snapshot-log", node.store.snapshot_log_bytes,
+            "Log size that triggers a snapshot", kPositive),
+      FIELD("coordinator.timeout", node.coordinator.timeout, "How long to wait for replicas",
+            kMillisecond),
+      FIELD("coordinator.sloppy", node.coordinator.sloppy,
+            "Sloppy quorum: the next member stores a hint for an owner that is down, and counts "
+            "towards the level. Requires hinted-handoff",
+            kSubject),
+      FIELD("gate", node.sync.gate,
+            "Reads during repair. open: answer them; fence: reject them; redirect: also send "
+            "direct readers to another replica",
+            kSubject, {"open", "fence", "redirect"}),
+      FIELD("fetch.in-flight", node.sync.fetches_in_flight, "Partitions repaired at once", kCount),
+      FIELD("fetch.chunk", node.sync.fetch_chunk_bytes, "Size of one response", kPositive),
+      FIELD("fetch.timeout", node.sync.fetch_timeout, "Timeout of one request", kMillisecond),
+      FIELD("fetch.attempts", node.sync.fetch_attempts, "Attempts per source", kCount),
+      FIELD("fetch.backoff", node.sync.retry_backoff, "Delay between attempts", kMillisecond),
+
+      FIELD("client.write", client.write,
+            "Replicas that must acknowledge a write: W, out of `cluster.replication`", kLevel,
+            levels),
+      FIELD("client.read", client.read,
+            "Replicas that must answer a read: R, out of `cluster.replication`", kLevel, levels),
+      FIELD("client.try-timeout", client.try_timeout,
+            "Time before the request is retried with another coordinator", kMillisecond),
+      FIELD("client.timeout", client.timeout,
+            "Time before the client gives up, leaving the outcome unknown", kMillisecond),
+      FIELD("client.avoid-silent", client.avoid_silent,
+            "How long a coordinator that timed out is tried last"),
+      FIELD("client.tries", client.tries, "Maximum tries per operation (0: until `timeout`)",
+            {.most = kUint32Max}),
+      FIELD("client.cached-map", client.cached_map,
+            "Cache the partition map, and ask an owner of the key first", kBuiltin),
+      FIELD("client.map-refresh", client.map_refresh, "Refresh interval of the cached map",
+            {.least = kMillisecond.least, .traits = Field::kBuiltinNode}),
+      FIELD(
+          "client.read-first", client.read_first,
+          "Read a key before each change, so that it replaces all siblings (causal versions only)",
+          kBuiltin),
+
+      FIELD("fifo", fifo, "Order simultaneous events by arrival instead of by a hash", kLoad),
+      FIELD("limits.heal", limits.heal,
+            "End all faults after the last step, except crashes without `for`. If false, faults "
+            "stay active and only safety is checked",
+            kLoad),
+      FIELD("limits.core", limits.core,
+            "Nodes that are restarted in the recovery phase and checked for liveness (with a "
+            "nemesis: all nodes)",
+            kLoad),
+      FIELD("limits.promises", limits.promises,
+            "Check liveness and the guarantees of the mechanisms. If false, only safety is checked",
+            {.traits = Field::kOfWorkload | Field::kNeverReset}),
+      FIELD("limits.virtual-time", limits.virtual_time, "Maximum simulated time", kPositive),
+      FIELD("limits.events", limits.events, "Maximum number of events", kPositive),
+      FIELD("limits.settle", limits.settle,
+            "Maximum wait after the last step for the cluster to become quiet", kPositive),
+      FIELD("limits.settle-quiet", limits.settle_quiet,
+            "Time without changes after which the cluster counts as quiet", kPositive),
+      FIELD("limits.patience", limits.patience, "Maximum wait of a step for its `when` event",
+            kPositive),
+  };
   return all;
 }
+
+#undef FIELD
 
 const Field* find_field(std::string_view section, std::string_view key) {
   for (const Field& each : fields()) {
@@ -335,36 +313,27 @@ const Field* find_field(std::string_view section, std::string_view key) {
   return nullptr;
 }
 
-std::vector<std::string> keys_of_section(std::string_view section) {
-  std::vector<std::string> out;
-  for (const Field& each : fields()) {
-    if (each.section == section) out.emplace_back(each.key);
-  }
+std::vector<Section> sections_within(std::string_view parent) {
+  std::vector<Section> out(std::begin(kSections), std::end(kSections));
+  std::erase_if(out, [parent](const Section& each) { return each.parent != parent; });
   return out;
 }
 
-std::vector<std::string> sections() {
-  std::vector<std::string> out;
+bool is_of_builtin_node(std::string_view section, std::string_view key) {
+  if (const Field* const one = find_field(section, key)) return one->is(Field::kBuiltinNode);
+  bool is_section = false;
   for (const Field& each : fields()) {
-    const std::string name(each.section.substr(0, each.section.find('.')));
-    if (!name.empty() && std::find(out.begin(), out.end(), name) == out.end()) out.push_back(name);
+    if (!section.empty() || each.section.empty() || !same_name(each.section, key)) continue;
+    if (!each.is(Field::kBuiltinNode)) return false;
+    is_section = true;
   }
-  return out;
+  return is_section;
 }
 
-std::vector<std::string> sections_within(std::string_view section) {
-  std::vector<std::string> out;
-  const std::string prefix = std::string(section) + ".";
-  for (const Field& each : fields()) {
-    if (!each.section.starts_with(prefix)) continue;
-    const std::string name(each.section.substr(prefix.size()));
-    if (std::find(out.begin(), out.end(), name) == out.end()) out.push_back(name);
-  }
-  return out;
-}
-
-void apply_profile(Schedule& schedule) {
-  if (schedule.profile != "clusterkit") return;
+Schedule profile_defaults(const std::string& profile) {
+  Schedule schedule;
+  schedule.profile = profile;
+  if (profile != "clusterkit") return schedule;
   NodeOptions& node = schedule.node;
   node.raft.heartbeat = 1s;
   node.raft.election = {1s, 2s};
@@ -386,6 +355,7 @@ void apply_profile(Schedule& schedule) {
   node.partitioning.skip_promoted_source = true;
   node.partitioning.hooks_on_role_change = true;
   node.sync.fetches_in_flight = 50;  // its pool of hooks
+  return schedule;
 }
 
 }  // namespace rejoin::sim

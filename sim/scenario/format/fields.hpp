@@ -1,48 +1,77 @@
-// The scalar keys of a scenario file: one table, from which files are read and written, unknown
-// keys are explained, and a schema or manual can be made.
+// The scalar fields of a scenario file, one row each. Reading, writing, the schema, the manual and
+// the shrinker all work from these rows.
 //
-// Defaults are not repeated here: they are what `get` finds in a default Schedule.
+// Defaults are not repeated here: `get` reads them from a default Schedule.
 #pragma once
 
 #include <cstdint>
 #include <limits>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "model/params.hpp"
 #include "model/schedule.hpp"
+#include "sim/scenario/vocabulary.hpp"
 
 namespace rejoin::sim {
 
-struct Bounds {
-  std::int64_t least = 0;  // of integers, ns and bytes
-  std::int64_t most = std::numeric_limits<std::int64_t>::max();
-};
-
 struct Field {
-  // Empty: a key of the file itself. `network.weather`: the map `weather` in that of `network`.
-  std::string_view section;
-  std::string_view key;  // as files write it
+  enum Trait : std::uint8_t {
+    kBuiltinNode = 1,    // has no effect when `cluster.system` runs another system
+    kAlwaysWritten = 2,  // written even when it has its default value
+    kNeverReset = 4,     // defines what is being tested, so shrinking does not try its default
+    kOfWorkload = 8,     // describes the load or the faults, not the system under test
+  };
+  struct Rules {
+    std::int64_t least = 0;  // for integers, nanoseconds and bytes
+    std::int64_t most = std::numeric_limits<std::int64_t>::max();
+    std::vector<Vocabulary::Plugin> Vocabulary::*plugins = nullptr;  // it names one of these
+    unsigned traits = 0;
+  };
+
+  std::string_view section;  // such as `network.stream`; empty for a top-level key
+  std::string_view key;      // the stored name; see aliases.hpp
   ParamType type{};
-  std::string_view help;  // one line, with the trade-off where there is one
-  Bounds bounds;
-  std::vector<std::string_view> choices;  // of ParamType::choice, in the order of its enum
+  std::string_view help;
+  Rules rules;
+  std::vector<std::string_view> choices;  // for ParamType::choice, in the order of the enum
   ParamValue (*get)(const Schedule&, const Field&) = nullptr;
   void (*set)(Schedule&, const ParamValue&, const Field&) = nullptr;
+
+  [[nodiscard]] bool is(Trait trait) const { return (rules.traits & trait) != 0; }
 };
 
-// In the order in which files are written.
+// A map that holds fields.
+struct Section {
+  std::string_view parent;  // empty for a top-level map
+  std::string_view name;
+  std::string_view help;
+};
+
+// In the order in which they are written.
 [[nodiscard]] const std::vector<Field>& fields();
 [[nodiscard]] const Field* find_field(std::string_view section, std::string_view key);
-[[nodiscard]] std::vector<std::string> keys_of_section(std::string_view section);
-// Sections that the table has keys of, but for those within another.
-[[nodiscard]] std::vector<std::string> sections();
-// `weather` for `network`: the maps within a section.
-[[nodiscard]] std::vector<std::string> sections_within(std::string_view section);
+[[nodiscard]] std::vector<Section> sections_within(std::string_view parent);
 
-// Sets what a profile means: `documented` changes nothing, `clusterkit` is the library as its
-// source behaves.
-void apply_profile(Schedule& schedule);
+// Whether a field, or every field of a top-level section, applies only to the built-in node.
+[[nodiscard]] bool is_of_builtin_node(std::string_view section, std::string_view key);
+
+// How a file writes a member of type T.
+template <class T>
+constexpr ParamType param_type_of() {
+  if (std::is_same_v<T, bool>) return ParamType::flag;
+  if (std::is_same_v<T, Duration>) return ParamType::duration;
+  if (std::is_same_v<T, DurationRange>) return ParamType::duration_range;
+  if (std::is_same_v<T, Share>) return ParamType::share;
+  if (std::is_same_v<T, NodeId>) return ParamType::node;
+  if (std::is_same_v<T, Selectors>) return ParamType::hosts;
+  return std::is_integral_v<T> ? ParamType::integer : ParamType::text;
+}
+
+// The defaults of a profile: `documented` changes nothing, `clusterkit` follows that library's
+// code.
+[[nodiscard]] Schedule profile_defaults(const std::string& profile);
 
 }  // namespace rejoin::sim

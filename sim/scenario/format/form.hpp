@@ -1,10 +1,11 @@
-// Forms: the maps of a scenario file, as tables with one row for each key. The reader takes from a
-// row how to read the key and what to suggest for an unknown one; the schema takes type and help.
+// Forms: the structured maps of a scenario file, as tables with one row for each key. A row says
+// how to read the key, how to write it, and how the schema describes it.
 //
-// Not here: the scalar keys of sections (fields.hpp), and the parameters of plugins (ParamSpec).
+// Not here: the scalar fields of sections (fields.hpp), and the parameters of plugins (ParamSpec).
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,18 +16,23 @@ namespace rejoin::sim {
 
 class ScheduleReader;
 
+enum class Presence : std::uint8_t { optional, always_written, required };
+inline constexpr Presence kRequired = Presence::required;
+inline constexpr Presence kAlways = Presence::always_written;
+
 template <class T>
 struct FormKey {
   std::string_view name;
-  std::string_view takes;  // a type of the schema (schema.cpp)
-  // Null: whoever reads the map looks this key up itself.
+  std::string_view takes;  // a type in schema.cpp
+  std::string_view help;
+  // Null if the code that reads the map handles this key.
   void (*read)(ScheduleReader& reader, const Entry& entry, T& out) = nullptr;
-  std::string_view help{};
-  bool required = false;
+  // A null tree omits the key. So does, for an optional key, the tree that a default T gives.
+  Tree (*write)(const T& value) = nullptr;
+  Presence presence = Presence::optional;
 };
-inline constexpr bool kRequired = true;
 
-// In the order in which editors offer the keys.
+// In the order in which the keys are written.
 template <class T>
 using Form = std::vector<FormKey<T>>;
 
@@ -43,6 +49,7 @@ extern const std::vector<FactKey> kFactKeys;
 struct OperationKey {
   std::string_view name;
   OperationKind kind{};
+  std::string_view help;
 };
 extern const std::vector<OperationKey> kOperationKeys;
 extern const std::vector<OperationKey> kMixKeys;  // of a workload
@@ -53,9 +60,17 @@ struct PurposeKey {
 };
 [[nodiscard]] std::vector<PurposeKey> purpose_keys();
 
-// In the order of their enums.
-inline const std::vector<std::string_view> kSiteKinds = {"region", "zone", "rack"};
-inline const std::vector<std::string_view> kArrivals = {"poisson", "even"};
+// The names of an enum's values, in order.
+using Choices = std::vector<std::string_view>;
+inline Choices choices_of(TopologyOptions::Kind /*any*/) {
+  return {"region", "zone", "rack"};
+}
+inline Choices choices_of(action::Workload::Arrivals /*any*/) {
+  return {"poisson", "even"};
+}
+inline Choices choices_of(Consistency /*any*/) {
+  return {kConsistencyNames.begin(), kConsistencyNames.end()};
+}
 
 // The names of the rows, and `more`: sorted, and each once.
 template <class Row>

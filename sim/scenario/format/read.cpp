@@ -31,40 +31,63 @@ bool is_written_here(const Tree& file) {
 std::string_view only_section_with(std::string_view key) {
   std::string_view out;
   for (const Field& field : fields()) {
-    if (!same_name(field.key, key)) continue;
+    if (!same_name(field.key, key) && !same_name(standard_name(field.section, field.key), key))
+      continue;
     if (field.section.empty() || !out.empty()) return {};
     out = field.section;
   }
   return out;
 }
 
+template <auto Member>
+Tree names_tree(const Expectation& expect) {
+  Tree out = make_list({});
+  for (const std::string& name : expect.*Member) out.items.push_back(make_scalar(name));
+  return out;
+}
+
+Tree metrics_tree(const Expectation& expect) {
+  Tree out = make_map({});
+  for (const auto& [name, bound] : expect.metrics) {
+    out.set(written_name(name), write_form(ScheduleReader::kBound, bound));
+  }
+  return out;
+}
+
 }  // namespace
 
+// The top-level keys that are neither fields nor sections. Plugins are written by write.cpp.
 const Form<Schedule> ScheduleReader::kFile = {
-    {"format", "format", nullptr, "the version of the file format", kRequired},
-    {"name", "text", by<&Self::read_name>, "of the scenario; else the file's stem"},
-    {"about", "text", into<&Schedule::about>, "for reports; else the comment at the top"},
-    {"extends", "string", nullptr,
-     "a file to build on, relative to this one, or a built-in one: builtin:seed/t0-t5.yaml"},
-    {"trials", "count", by<&Self::read_trials>, "runs of one command, with seeds from `seed` on"},
-    {"found", "anything", nullptr, "what a saved failure showed"},
-    {"network", "network", by<&Self::read_network>, "what a message meets on its way"},
-    {"topology", "topology", by<&Self::read_topology>, "where hosts are, and the links between"},
-    {"sync", "sync", by<&Self::read_sync>, "how a node gets data that it missed"},
-    {"timeline", "steps", by<&Self::read_timeline>, "what happens, step by step"},
-    {"nemesis", "nemesis", nullptr, "faults that a seed draws"},  // after all else
-    {"check", "check", by<&Self::read_check>, "invariants to judge, besides what is promised"},
-    {"expect", "expect", by<&Self::read_expect>, "what must be seen"},
-    {"thresholds", "thresholds", nullptr, "what `rejoin compare` must find"},  // of no run
+    {"format", "format", "Version of the file format", nullptr, nullptr, kRequired},
+    {"name", "text", "Name of the scenario; it affects the digest (default: the file name)",
+     by<&Self::read_name>, from<&Schedule::name>, kAlways},
+    member<&Schedule::about>("about", "text", "Description for reports (default: the top comment)"),
+    {"extends", "string", "File to build on, relative to this one, or builtin:seed/t0-t5.yaml"},
+    {"trials", "count", "Number of runs, with consecutive seeds from `seed` (default: 1)",
+     [](Self& self, const Entry& entry, Schedule&) {
+       (void)self.read_count(entry.value, "trials");
+     }},
+    {"found", "anything", "Details of a saved failure, written by `rejoin fuzz`"},
+    {"topology", "topology", "Sites and the links between them (default: all hosts in one place)",
+     by<&Self::read_topology>},
+    {"sync", "sync", "Repair mechanisms by which a node gets data that it missed (default: none)",
+     by<&Self::read_sync>},
+    {"timeline", "steps", "The steps of the scenario, in order", by<&Self::read_timeline>},
+    {"nemesis", "nemesis", "Random faults, generated from the seed"},  // read last
+    {"check", "check", "Invariants to check in addition to the guarantees of the mechanisms",
+     by<&Self::read_check>},
+    {"expect", "expect", "Expected outcome of the run", by<&Self::read_expect>,
+     [](const Schedule& schedule) { return write_form(kExpect, schedule.expect); }},
+    {"thresholds", "thresholds", "Limits on metrics for `rejoin compare`; single runs ignore them"},
 };
 
 const Form<Schedule> ScheduleReader::kCluster = {
-    {"system", "system", by<&Self::read_system>, "what runs on the nodes"},
+    {"system", "system", "System under test (default: the built-in node)", by<&Self::read_system>},
 };
 
 Schedule ScheduleReader::read(const Tree& file) {
   if (!file.is_map()) {
-    problems_.add(file.mark, "a scenario is a map of keys, not " + found(file));
+    problems_.add(file.mark, "a scenario must be a map, not " + found(file));
     return {};
   }
   home_ = file.mark;
@@ -73,7 +96,7 @@ Schedule ScheduleReader::read(const Tree& file) {
   if (const Tree* const profile = file.find("profile")) {
     read_field(*profile, *find_field("", "profile"));
   }
-  apply_profile(schedule_);
+  schedule_ = profile_defaults(schedule_.profile);
   if (const Tree* const cluster = file.find("cluster")) read_section(*cluster, "cluster", kCluster);
   read_section(file, "", kFile);
   read_nemesis_section(file);
@@ -88,7 +111,7 @@ void ScheduleReader::read_section(const Tree& tree, const std::string& section,
   if (!want_map(tree, section)) return;
   const bool is_file = section.empty();
   const std::string called = is_file ? "a scenario" : "`" + section + "`";
-  const std::vector<std::string> within = is_file ? sections() : sections_within(section);
+  const std::vector<Section> within = sections_within(section);
   for (const Entry& entry : tree.entries) {
     const std::string name = written_name(normal_name(entry.key));
     if (is_ignored(entry.key) || (is_file && (name == "profile" || name == "cluster"))) continue;
@@ -96,15 +119,20 @@ void ScheduleReader::read_section(const Tree& tree, const std::string& section,
       if (key->read != nullptr) key->read(*this, entry, schedule_);
     } else if (const Field* const field = find_field(section, name)) {
       read_field(entry.value, *field);
-    } else if (std::find(within.begin(), within.end(), name) != within.end()) {
+    } else if (is_file && name == "network") {
+      read_section(entry.value, name, kNetwork);
+      check_network(entry.value);
+    } else if (find_named(within, name) != nullptr) {
       read_section(entry.value, is_file ? name : section + "." + name, {});
     } else if (const std::string home(only_section_with(name)); !home.empty()) {
       problems_.add(entry.mark, "unknown key `" + entry.key + "` in " + called,
-                    "it belongs to `" + home + "`: `" + home + "." + entry.key + "`");
+                    "this key belongs in `" + home + "`: `" + home + "." + entry.key + "`");
     } else {
-      std::vector<std::string> known = keys_of_section(section);
-      known.insert(known.end(), within.begin(), within.end());
-      unknown_key(entry, called, known_keys(form, std::move(known)));
+      std::vector<std::string> known = known_keys(within);
+      for (const Field& each : fields()) {
+        if (each.section == section) known.emplace_back(each.key);
+      }
+      unknown_key(entry, called, known_keys(form, std::move(known)), section);
     }
   }
 }
@@ -115,16 +143,13 @@ void ScheduleReader::read_name(const Tree& value) {
   schedule_.name = name.value_or("");
 }
 
-void ScheduleReader::read_trials(const Tree& value) {
-  (void)read_count(value, "trials");  // the scenario keeps it, not a schedule
-}
-
 void ScheduleReader::read_field(const Tree& value, const Field& field) {
   // No hosts is a value: a nemesis may have named some, where the file says nothing.
   const std::string_view fallback = field.type == ParamType::hosts ? "none" : "";
-  const auto read =
-      read_value(value, {field.key, field.type, {}, fallback, field.help, field.choices});
+  auto read = read_value(value, {field.key, field.type, {}, fallback, field.help, field.choices});
   if (read && check_bounds(value, field, *read)) {
+    if (field.rules.plugins != nullptr)
+      read_plugin_name(value, field, std::get<std::string>(*read));
     field.set(schedule_, *read, field);
   } else if (field.section == "cluster") {
     cluster_known_ = false;
@@ -147,7 +172,7 @@ void ScheduleReader::read_sync(const Tree& sync) {
     const Entry& entry = item.entries[0];
     if (normal_name(entry.key) == "none") {
       if (mechanisms.items.size() > 1) {
-        problems_.add(entry.mark, "`none` is no mechanism at all, so it stands alone");
+        problems_.add(entry.mark, "`none` cannot be combined with other mechanisms");
       }
       continue;
     }
@@ -160,7 +185,7 @@ void ScheduleReader::read_sync(const Tree& sync) {
       continue;
     }
     if (!seen.insert(plugin->name).second) {
-      problems_.add(entry.mark, "the mechanism `" + plugin->name + "` twice");
+      problems_.add(entry.mark, "duplicate mechanism `" + plugin->name + "`");
     }
     schedule_.node.sync.mechanisms.push_back(
         {plugin->name, read_params(entry.value, *plugin, entry.mark, false)});
@@ -185,7 +210,7 @@ void ScheduleReader::read_check(const Tree& list) {
     Params params = read_params(entry.value, *plugin, entry.mark, first_alone);
     if (plugin->params.empty()) continue;
     if (!schedule_.check_params.emplace(plugin->name, std::move(params)).second) {
-      problems_.add(entry.mark, "the invariant `" + plugin->name + "` twice");
+      problems_.add(entry.mark, "duplicate invariant `" + plugin->name + "`");
     }
   }
   const bool is_one = list.is_scalar() || list.is_list() || list.is_map();
@@ -218,7 +243,7 @@ std::vector<std::string> ScheduleReader::read_invariants(const Tree& list, std::
       out.push_back(item.text);
     } else if (item.is_scalar()) {
       problems_.add(item.mark, "unknown invariant `" + item.text + "`",
-                    known_hint(item.text, names_of(vocabulary_.invariants)));
+                    standard_hint("check", item.text, names_of(vocabulary_.invariants)));
     } else {
       wrong(item, key, "names of invariants");
     }
@@ -229,16 +254,19 @@ std::vector<std::string> ScheduleReader::read_invariants(const Tree& list, std::
 }
 
 const Form<Expectation> ScheduleReader::kExpect = {
-    {"violates", "invariants", by<&Self::read_expected>, "exactly these invariants break"},
-    {"vacuous", "invariants-or-faults", by<&Self::read_expected>,
-     "these may have judged, or touched, nothing"},
-    {"metrics", "metrics", by<&Self::read_metrics>},
+    {"violates", "invariants", "Exactly these invariants must be violated",
+     by<&Self::read_expected>, names_tree<&Expectation::violates>},
+    {"vacuous", "invariants-or-faults",
+     "Invariants that may check nothing, and faults that may have no effect",
+     by<&Self::read_expected>, names_tree<&Expectation::vacuous>},
+    {"metrics", "metrics", "Exact values or bounds, by metric", by<&Self::read_metrics>,
+     metrics_tree},
 };
 
 const Form<MetricBound> ScheduleReader::kBound = {
-    {"at-least", "figure", into<&MetricBound::at_least>},
-    {"at-most", "figure", into<&MetricBound::at_most>},
-    {"equals", "figure", into<&MetricBound::equals>},
+    member<&MetricBound::at_least>("at-least", "figure", "Lower bound, inclusive"),
+    member<&MetricBound::at_most>("at-most", "figure", "Upper bound, inclusive"),
+    member<&MetricBound::equals>("equals", "figure", "Exact value"),
 };
 
 void ScheduleReader::read_expect(const Tree& expect) {
@@ -298,28 +326,22 @@ void ScheduleReader::read_metric(const Entry& entry) {
   schedule_.expect.metrics.insert_or_assign(*known, bound);
 }
 
-void ScheduleReader::check_name(const Tree* section, std::string_view key,
-                                const std::vector<Vocabulary::Plugin>& among, std::string& name) {
-  const Tree* const value = section != nullptr ? section->find(key) : nullptr;
+void ScheduleReader::read_plugin_name(const Tree& value, const Field& field, std::string& name) {
+  const std::vector<Vocabulary::Plugin>& among = vocabulary_.*field.rules.plugins;
   if (const auto* plugin = find_plugin(among, name)) {
     name = plugin->name;
-  } else if (value != nullptr && value->is_scalar()) {
-    problems_.add(value->mark, "unknown " + std::string(key) + " `" + name + "`",
+  } else {
+    problems_.add(value.mark, "unknown " + std::string(field.key) + " `" + name + "`",
                   known_hint(name, names_of(among)));
   }
 }
 
 void ScheduleReader::check_whole(const Tree& file) {
-  const Tree* const cluster = file.find("cluster");
-  check_name(cluster, "placement", vocabulary_.placements, schedule_.node.partitioning.placement);
-  check_name(file.find("membership"), "detector", vocabulary_.detectors,
-             schedule_.node.membership.detector);
-  check_name(&file, "conflict", vocabulary_.conflicts, schedule_.node.store.conflict);
   check_compositions(file);
   check_system(file);
   if (cluster_known_ && schedule_.cluster.founders > schedule_.cluster.nodes) {
-    problems_.add(cluster->find("founders")->mark,
-                  "more founders than nodes: " + std::to_string(schedule_.cluster.founders) +
+    problems_.add(file.find("cluster")->find("founders")->mark,
+                  "more initial members than nodes: " + std::to_string(schedule_.cluster.founders) +
                       " of " + std::to_string(schedule_.cluster.nodes));
   }
   if (schedule_.timeline.empty() && file.find("timeline") == nullptr) {
@@ -339,21 +361,18 @@ void ScheduleReader::check_steps() {
 // What is right by itself and makes no sense together.
 void ScheduleReader::check_compositions(const Tree& file) {
   if (!problems_.empty()) return;
-  const auto mark_of = [&file](std::string_view key) {
-    const Tree* const value = file.find(key);
-    return value != nullptr ? value->mark : file.mark;
-  };
   const auto* const conflict = find_plugin(vocabulary_.conflicts, schedule_.node.store.conflict);
   if (conflict != nullptr && conflict->refuses) {
     const std::string why = conflict->refuses({}, schedule_);
-    const bool by_conflict = file.find("conflict") != nullptr;
-    if (!why.empty()) problems_.add(mark_of(by_conflict ? "conflict" : "versions"), why);
+    if (!why.empty())
+      problems_.add(mark_of(file, "conflict", mark_of(file, "versions", file.mark)), why);
   }
   for (const SyncOptions::Mechanism& each : schedule_.node.sync.mechanisms) {
     const auto* const mechanism = find_plugin(vocabulary_.mechanisms, each.name);
     if (mechanism == nullptr || !mechanism->refuses) continue;
     const std::string why = mechanism->refuses(each.params, schedule_);
-    if (!why.empty()) problems_.add(mark_of("sync"), "`" + each.name + "`: " + why);
+    if (!why.empty())
+      problems_.add(mark_of(file, "sync", file.mark), "`" + each.name + "`: " + why);
   }
   check_operations();
 }

@@ -13,8 +13,10 @@
 
 #include "model/records/comparison_record.hpp"
 #include "model/schedule.hpp"
+#include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/format/form.hpp"
+#include "sim/scenario/format/write.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/scenario/yaml/tree.hpp"
@@ -74,16 +76,36 @@ class ScheduleReader {
   static const Form<trigger::When> kNthSync;
   static const Form<trigger::When> kCommitted;
   static const Form<action::Operate> kOperate;
+  // Keys next to the action of a step.
+  static const Form<action::Operate> kOperateOptions;
+  static const Form<action::Workload> kWorkloadOptions;
+  static const Form<action::Inject> kFaultOptions;
+  static const Form<Nemesis> kNemesis;
   static constexpr std::uint32_t kCountMax = 1'000'000;
 
  private:
   using Self = ScheduleReader;
 
   // ---- Forms ----
-  // How a row reads its key: into a member, as that member's type says; or by a function.
+  template <class T, class M>
+  static T owner_of(M T::*member);
+  // A row for a member that is read and written as its type says.
+  template <auto Member, class T = decltype(owner_of(Member))>
+  static FormKey<T> member(std::string_view name, std::string_view takes, std::string_view help,
+                           Presence presence = Presence::optional) {
+    return {name, takes, help, into<Member, T>, from<Member, T>, presence};
+  }
   template <auto Member, class T>
   static void into(Self& self, const Entry& entry, T& out) {
     self.read_into(entry, out.*Member);
+  }
+  template <auto Member, class T>
+  static Tree from(const T& value) {
+    return member_tree(value.*Member);
+  }
+  template <auto Member, class T>
+  static void counted(Self& self, const Entry& entry, T& out) {
+    out.*Member = self.read_count(entry.value, normal_name(entry.key));
   }
   template <auto Read, class T>
   static void by(Self& self, const Entry& entry, T& out) {
@@ -99,15 +121,18 @@ class ScheduleReader {
   void read_into(const Entry& entry, T& out);
   // Null: the key is ignored, or was complained about. `called`: the map, as complaints name it.
   template <class Row>
-  const Row* known_row(const Entry& entry, std::string_view called, const std::vector<Row>& rows) {
+  const Row* known_row(const Entry& entry, std::string_view called, const std::vector<Row>& rows,
+                       std::string_view where = kNoAliases) {
     const Row* const row = find_named(rows, entry.key);
-    if (row == nullptr && !is_ignored(entry.key)) unknown_key(entry, called, known_keys(rows));
-    return row;
+    if (row != nullptr || is_ignored(entry.key)) return row;
+    unknown_key(entry, called, known_keys(rows), where);
+    return nullptr;
   }
   template <class T>
-  void read_entries(const Tree& map, std::string_view called, const Form<T>& form, T& out) {
+  void read_entries(const Tree& map, std::string_view called, const Form<T>& form, T& out,
+                    std::string_view where = kNoAliases) {
     for (const Entry& entry : map.entries) {
-      const FormKey<T>* const key = known_row(entry, called, form);
+      const FormKey<T>* const key = known_row(entry, called, form, where);
       if (key != nullptr && key->read != nullptr) key->read(*this, entry, out);
     }
   }
@@ -117,7 +142,7 @@ class ScheduleReader {
                  const Mark* at = nullptr) {
     read_entries(map, called, form, out);
     for (const FormKey<T>& key : form) {
-      if (!key.required || map.find(key.name) != nullptr) continue;
+      if (key.presence != kRequired || map.find(key.name) != nullptr) continue;
       problems_.add(at != nullptr ? *at : map.mark,
                     std::string(called) + " needs `" + std::string(key.name) + "`");
     }
@@ -126,7 +151,6 @@ class ScheduleReader {
   // ---- read.cpp: the file and its sections ----
   void read_section(const Tree& tree, const std::string& section, const Form<Schedule>& form);
   void read_name(const Tree& value);
-  void read_trials(const Tree& value);
   void read_expected(const Entry& entry, Expectation& out);
   void read_metrics(const Tree& metrics);
   void read_field(const Tree& value, const Field& field);
@@ -144,9 +168,7 @@ class ScheduleReader {
   void read_strategies(const Entry& entry, Threshold& out);
   void read_nemesis_section(const Tree& file);  // read_nemesis.cpp
   void read_drawn(const Nemesis& nemesis, const Tree& section);
-  // The plugin that a section names.
-  void check_name(const Tree* section, std::string_view key,
-                  const std::vector<Vocabulary::Plugin>& among, std::string& name);
+  void read_plugin_name(const Tree& value, const Field& field, std::string& name);
   void check_whole(const Tree& file);
   void check_compositions(const Tree& file);
   void check_operations();
@@ -159,9 +181,7 @@ class ScheduleReader {
   [[nodiscard]] std::string folder_at(const Mark& mark, const std::string& given) const;
   void check_system(const Tree& file);
 
-  // ---- read_network.cpp: what a message meets ----
-  void read_network(const Tree& network);
-  void read_usual_latency(const Tree& value);
+  // ---- network.cpp ----
   void read_latencies(const Entry& entry, Schedule& out);
   void read_links(const Tree& list);
   void read_between(const Tree& ends, NetworkOptions::Link& link);
@@ -170,24 +190,21 @@ class ScheduleReader {
   [[nodiscard]] NetworkOptions::End read_end(const Tree& value, std::string_view name);
   void check_network(const Tree& network);
   void read_latency(const Tree& value, LatencyOptions& out);
-  [[nodiscard]] static const Tree& blamed(const Tree& latency, const LatencyOptions& options,
-                                          const ValueProblem& problem);
   template <class T>
   [[nodiscard]] std::vector<T> read_list(const Tree& list, std::string_view name,
                                          const Form<T>& form, std::string_view item_called);
 
-  // ---- read_topology.cpp: where hosts are ----
+  // ---- topology.cpp ----
   void read_topology(const Tree& topology);
   void read_site(const Entry& entry);
   void read_site_hosts(const Entry& entry, TopologyOptions::Site& site);
-  void read_site_kind(const Tree& value, TopologyOptions::Site& site);
   void read_bandwidth(const Tree& value, TopologyOptions::Link& link);
   void read_site_link(const Tree& item);
   void read_ends(const Tree& ends, TopologyOptions::Link& link);
   void check_site_tree(const Tree& sites);
   void check_site_links(const Tree& sites, const Tree& links);
 
-  // ---- read_timeline.cpp: steps ----
+  // ---- timeline.cpp and operations.cpp ----
   void read_timeline(const Tree& timeline);
   [[nodiscard]] std::optional<Step> read_step(const Tree& tree);
   [[nodiscard]] Trigger read_trigger(const Entry& entry);
@@ -205,19 +222,17 @@ class ScheduleReader {
   void read_clients(const Tree& value, action::Operate& out);
   void check_change(const Entry& entry, const action::Operate& operate);
   [[nodiscard]] action::Operate read_configure(const Entry& entry);
+  void read_step_client(const Entry& entry, action::Operate& operate);
   void read_step_expect(const Tree& value, action::Operate& operate);
+  void read_for(const Entry& entry, action::Inject& inject);
   void read_step_option(const Entry& entry, Step& step);
   void check_keys();
   void check_ends();
 
-  // ---- read_workload.cpp: a step that generates operations ----
+  // ---- workload.cpp ----
   [[nodiscard]] action::Workload read_workload(const Entry& entry);
-  void read_operations(const Tree& value, action::Workload& out);
-  void read_elements(const Tree& value, action::Workload& out);
   void read_lasts(const Tree& value, action::Workload& out);
   void read_workload_clients(const Tree& value, action::Workload& out);
-  void read_arrivals(const Tree& value, action::Workload& out);
-  void read_workload_levels(const Tree& workload, action::Workload& out);
   void read_mix(const Tree& mix, action::Workload& out);
   void read_popularity(const Tree& value, action::Workload& workload);
   void read_value_size(const Tree& value, action::Workload& out);
@@ -239,18 +254,10 @@ class ScheduleReader {
     if (!read) return std::nullopt;
     return std::get<T>(*std::move(read));
   }
-  template <class Enum>
-  [[nodiscard]] std::optional<Enum> read_enum(const Tree& value, std::string_view name,
-                                              const std::vector<std::string_view>& names) {
-    const auto text = read_as<std::string>(value, name, ParamType::choice, names);
-    if (!text) return std::nullopt;
-    return static_cast<Enum>(std::find(names.begin(), names.end(), *text) - names.begin());
-  }
   // From 1 to `most`; 1 after a complaint.
   [[nodiscard]] std::uint32_t read_count(const Tree& value, std::string_view name,
                                          std::uint32_t most = kCountMax,
                                          const std::string& most_called = {});
-  [[nodiscard]] std::optional<Consistency> read_level(const Tree& value, std::string_view name);
   [[nodiscard]] Params read_params(const Tree& value, const Vocabulary::Plugin& plugin,
                                    const Mark& name, bool first_alone);
   // Where the parameters stand, by their names as the plugin has them.
@@ -266,8 +273,8 @@ class ScheduleReader {
   [[nodiscard]] static std::string hint_for(const Tree& value, const ParamSpec& spec);
   void wrong(const Tree& value, std::string_view name, std::string_view wanted,
              std::string hint = {});
-  void unknown_key(const Entry& entry, std::string_view where,
-                   const std::vector<std::string>& known);
+  void unknown_key(const Entry& entry, std::string_view called,
+                   const std::vector<std::string>& known, std::string_view where = kNoAliases);
   [[nodiscard]] bool want_map(const Tree& value, std::string_view name);
 
   const Vocabulary& vocabulary_;
@@ -315,34 +322,28 @@ template <class T>
 void ScheduleReader::read_into(const Entry& entry, T& out) {
   const Tree& value = entry.value;
   const std::string name = normal_name(entry.key);
-  if constexpr (std::is_same_v<T, bool>) {
-    out = read_as<T>(value, name, ParamType::flag).value_or(out);
-  } else if constexpr (std::is_same_v<T, Duration>) {
-    out = read_as<T>(value, name, ParamType::duration).value_or(out);
-  } else if constexpr (std::is_same_v<T, DurationRange>) {
-    out = read_as<T>(value, name, ParamType::duration_range).value_or(out);
-  } else if constexpr (std::is_same_v<T, Share>) {
-    out = read_as<T>(value, name, ParamType::share).value_or(out);
-  } else if constexpr (std::is_same_v<T, NodeId>) {
-    out = read_as<T>(value, name, ParamType::node).value_or(out);
-  } else if constexpr (std::is_same_v<T, std::string>) {
-    out = read_as<T>(value, name, ParamType::text).value_or(out);
+  if constexpr (std::is_same_v<T, std::optional<std::int64_t>>) {
+    out = read_figure(value, entry.key);
+  } else if constexpr (wire_detail::IsOptional<T>::value) {
+    read_into(entry, out.emplace());
+  } else if constexpr (std::is_enum_v<T>) {
+    const Choices names = choices_of(out);
+    const auto text = read_as<std::string>(value, name, ParamType::choice, names);
+    if (text) out = static_cast<T>(std::find(names.begin(), names.end(), *text) - names.begin());
   } else if constexpr (std::is_same_v<T, std::uint64_t>) {
     out = static_cast<T>(read_as<std::int64_t>(value, name, ParamType::integer).value_or(1));
+  } else if constexpr (std::is_same_v<T, MonotonicTime>) {
+    out = T(read_as<Duration>(value, name, ParamType::duration).value_or(out.time_since_epoch()));
   } else if constexpr (std::is_same_v<T, ClientId>) {
     out = read_client(value).value_or(out);
   } else if constexpr (std::is_same_v<T, std::vector<Key>>) {
     out = read_keys(value);
   } else if constexpr (std::is_same_v<T, NetworkOptions::End>) {
     out = read_end(value, name);
-  } else if constexpr (std::is_same_v<T, std::optional<Consistency>>) {
-    out = read_level(value, name);
-  } else if constexpr (std::is_same_v<T, std::optional<std::int64_t>>) {
-    out = read_figure(value, entry.key);
-  } else if constexpr (std::is_same_v<T, std::optional<LatencyOptions>>) {
-    read_latency(value, out.emplace());
-  } else {
+  } else if constexpr (std::is_same_v<T, LatencyOptions>) {
     read_latency(value, out);
+  } else {
+    out = read_as<T>(value, name, param_type_of<T>()).value_or(out);
   }
 }
 

@@ -193,9 +193,9 @@ std::set<std::string> notes_on_thousands(const std::vector<Tree>& items) {
       typed += "," + items[++at].text;
     }
     if (typed == head.text) continue;
-    out.insert(to_text(head.mark) + ": a comma ends an item of a list, so `" + items[at].text +
-               "` in `" + typed + "` is a key of its own. Did you mean `" +
-               without_thousands(typed) + "`? If not, put it in quotes");
+    out.insert(to_text(head.mark) + ": a comma ends a list item, so `" + items[at].text + "` in `" +
+               typed + "` is a separate key. Did you mean `" + without_thousands(typed) +
+               "`? If not, put it in quotes");
   }
   return out;
 }
@@ -242,7 +242,7 @@ void ScheduleReader::note_one_key(const Tree& keys, const Key& key) {
   }
   if (many.empty() || many == key) return;
   notes_.insert(rejoin::sim::to_text(keys.mark) + ": `" + key +
-                "` is one key. Several are written `" + many + "`");
+                "` is a single key. For several keys, write `" + many + "`");
 }
 
 void ScheduleReader::add_keys(const Tree& text, std::vector<Key>& out) {
@@ -262,7 +262,7 @@ void ScheduleReader::add_keys(const Tree& text, std::vector<Key>& out) {
   const std::int64_t first = range->first.number;
   const std::int64_t last = range->second;
   if (first > last) {
-    return problems_.add(text.mark, "the range " + found(text) + " is the wrong way round",
+    return problems_.add(text.mark, "the range " + found(text) + " is reversed",
                          "write the smaller number first");
   }
   if (static_cast<std::uint64_t>(last - first) >= kKeysMax - out.size()) {
@@ -275,7 +275,7 @@ void ScheduleReader::add_keys(const Tree& text, std::vector<Key>& out) {
 
 std::string ScheduleReader::hint_for_keys(const std::string& typed) const {
   constexpr std::size_t typed_max = 200;
-  const std::string or_one = " In quotes it is one key";
+  const std::string or_one = " Quote it to use it as a single key";
   if (typed.size() > typed_max) return or_one.substr(1);
   if (is_pattern(typed)) {
     // `key-*`: those that earlier steps have written, if any.
@@ -292,14 +292,14 @@ std::string ScheduleReader::hint_for_keys(const std::string& typed) const {
         most = std::max(most, number->number);
       }
     }
-    return "keys have no patterns: write a range, such as `" +
+    return "wildcards are not supported: write a range, such as `" +
            range_text(prefix.empty() ? "key-" : prefix, least, most == 0 ? 100 : most) + "`." +
            or_one;
   }
   const std::string meant = keys_meant(typed, false);
   const bool is_right = meant.starts_with('[') || !looks_like_several(meant);
   if (meant.empty() || meant == typed || !is_right) {
-    return "the ends of a range are one name with two numbers, without leading zeros." + or_one;
+    return "both ends of a range need the same prefix, and numbers without leading zeros." + or_one;
   }
   return "did you mean `" + meant + "`?" + or_one;
 }

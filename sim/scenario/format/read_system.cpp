@@ -116,25 +116,26 @@ std::string ScheduleReader::folder_at(const Mark& mark, const std::string& given
 // What is about the built-in node, where another system runs in its place: nobody would hear of it.
 void ScheduleReader::check_system(const Tree& file) {
   if (schedule_.cluster.system.name.empty()) return;
+  const auto typed = [](const Entry& entry) {
+    return entry.value.alias.empty() ? entry.key : std::string(entry.value.alias);
+  };
   const auto refuse = [this](const Entry& entry, const std::string& key) {
     problems_.add(entry.mark,
-                  "`" + key + "` is for the built-in node, and `cluster.system` runs " +
-                      schedule_.cluster.system.name + " in its place",
-                  "drop it");
+                  "`" + key + "` applies only to the built-in node, but `cluster.system` runs " +
+                      schedule_.cluster.system.name + " instead",
+                  "remove it");
   };
   for (const Entry& entry : file.entries) {
     const std::string key = normal_name(entry.key);
     const bool is_none = key == "sync" && entry.value.is_scalar() && entry.value.text == "none";
     if (is_none) continue;
-    if (key == "profile" && schedule_.profile == "clusterkit") refuse(entry, entry.key);
-    if (is_of_builtin_node("", key) || is_of_builtin_node(key, "")) {
-      const bool has_parts = key == "cluster" || key == "client";
-      if (!has_parts) refuse(entry, entry.key);
-      for (const Entry& part : entry.value.entries) {
-        if (has_parts && !is_ignored(part.key) && is_of_builtin_node(key, part.key)) {
-          refuse(part, entry.key + "." + part.key);
-        }
-      }
+    const bool is_profile = key == "profile" && schedule_.profile == "clusterkit";
+    if (is_profile || key == "sync" || is_of_builtin_node("", key)) {
+      refuse(entry, typed(entry));
+      continue;
+    }
+    for (const Entry& part : entry.value.entries) {
+      if (is_of_builtin_node(key, part.key)) refuse(part, entry.key + "." + typed(part));
     }
   }
 }

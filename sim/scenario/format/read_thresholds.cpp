@@ -4,12 +4,13 @@
 namespace rejoin::sim {
 
 const Form<Threshold> ScheduleReader::kThreshold = {
-    {"metric", "metric", by<&Self::read_threshold_metric>, "of each strategy and cell", kRequired},
-    {"of", "statistic", by<&Self::read_statistic>, "over the seeds; the median unless said"},
-    {"at-least", "figure", into<&Threshold::at_least>},
-    {"at-most", "figure", into<&Threshold::at_most>},
-    {"sync", "strings", by<&Self::read_strategies>,
-     "strategies as --sync names them; all unless said"},
+    {"metric", "metric", "Metric to check for each strategy and cell",
+     by<&Self::read_threshold_metric>, nullptr, kRequired},
+    {"of", "statistic", "Statistic over the seeds (default: median)", by<&Self::read_statistic>},
+    member<&Threshold::at_least>("at-least", "figure", "Lower bound, inclusive"),
+    member<&Threshold::at_most>("at-most", "figure", "Upper bound, inclusive"),
+    {"sync", "strings", "Strategies, named as in --sync (default: all)",
+     by<&Self::read_strategies>},
 };
 
 void ScheduleReader::read_threshold_metric(const Entry& entry, Threshold& out) {
@@ -49,9 +50,9 @@ std::vector<Threshold> ScheduleReader::read_thresholds(const Tree& list) {
     threshold.where = to_text(item.mark);
     read_entries(item, "a threshold", kThreshold, threshold);
     if (problems_.size() != before) continue;
-    if (threshold.metric.empty()) problems_.add(item.mark, "a threshold names its `metric`");
+    if (threshold.metric.empty()) problems_.add(item.mark, "a threshold needs `metric`");
     if (!threshold.at_least && !threshold.at_most) {
-      problems_.add(item.mark, "a threshold has `at-least` or `at-most`");
+      problems_.add(item.mark, "a threshold needs `at-least` or `at-most`");
     } else if (threshold.at_least && threshold.at_most &&
                *threshold.at_least > *threshold.at_most) {
       problems_.add(item.mark, "no value is both at least " + std::to_string(*threshold.at_least) +

@@ -94,7 +94,7 @@ std::string hint_for_map(const Tree& map) {
     if (const auto odd = find_lookalike(entry.key)) return "`" + entry.key + "` has " + odd->name;
   }
   const bool is_cut = map.entries.size() > 1 && normal_name(map.entries[0].key) == "pick";
-  return is_cut ? "what is picked from stands in brackets: { pick: [3, 5] }" : "";
+  return is_cut ? "put the alternatives in brackets: { pick: [3, 5] }" : "";
 }
 
 // `[node-3]` where one value stands, and `[node-1, others]` where sets do.
@@ -102,7 +102,8 @@ std::string hint_for_list(const Tree& list, const ParamSpec& spec) {
   if (spec.type != ParamType::host_sets) {
     const bool one = list.items.size() == 1 && list.items[0].is_scalar();
     const bool right = one && parse_param(spec, {list.items[0].text}).has_value();
-    return right ? "did you mean `" + list.items[0].text + "`? one value has no brackets" : "";
+    return right ? "did you mean `" + list.items[0].text + "`? a single value takes no brackets"
+                 : "";
   }
   Tree sets = list;
   std::string out;
@@ -114,7 +115,7 @@ std::string hint_for_list(const Tree& list, const ParamSpec& spec) {
   }
   const std::optional<ParamText> text = as_param_text(sets);
   if (sets.items.size() < 2 || !text || !parse_param(spec, *text)) return {};
-  return "did you mean `[" + out + "]`? each set has its own brackets";
+  return "did you mean `[" + out + "]`? each set needs its own brackets";
 }
 
 }  // namespace
@@ -154,17 +155,17 @@ void ScheduleReader::wrong(const Tree& value, std::string_view name, std::string
   // A pick that could not be resolved was complained about already.
   if (is_pick(value)) return;
   if (hint.empty() && value.is_map()) hint = hint_for_map(value);
-  problems_.add(
-      value.mark,
-      "`" + written_name(name) + "` takes " + std::string(wanted) + ", not " + found(value),
-      std::move(hint));
+  problems_.add(value.mark,
+                "`" + written_name(value.alias.empty() ? name : value.alias) + "` takes " +
+                    std::string(wanted) + ", not " + found(value),
+                std::move(hint));
 }
 
-void ScheduleReader::unknown_key(const Entry& entry, std::string_view where,
-                                 const std::vector<std::string>& known) {
+void ScheduleReader::unknown_key(const Entry& entry, std::string_view called,
+                                 const std::vector<std::string>& known, std::string_view where) {
   const std::string stray = hint_for_stray(entry);
-  problems_.add(entry.mark, "unknown key `" + entry.key + "` in " + std::string(where),
-                stray.empty() ? known_hint(entry.key, known) : stray);
+  problems_.add(entry.mark, "unknown key `" + entry.key + "` in " + std::string(called),
+                stray.empty() ? standard_hint(where, entry.key, known) : stray);
 }
 
 bool ScheduleReader::want_map(const Tree& value, std::string_view name) {
@@ -195,7 +196,7 @@ std::optional<ParamValue> ScheduleReader::read_value(const Tree& value, const Pa
   }
   if (const Tree* const twice = in_two_sets(value, spec)) {
     problems_.add(twice->mark, "`" + twice->text + "` is in two sets of `" +
-                                   written_name(spec.name) + "`: each host is in one");
+                                   written_name(spec.name) + "`: a host can be in only one");
     return std::nullopt;
   }
   if (const Tree* const item = no_host(value, spec.type)) {
@@ -205,10 +206,6 @@ std::optional<ParamValue> ScheduleReader::read_value(const Tree& value, const Pa
   }
   wrong(value, spec.name, read ? "one value" : read.error(), hint_for(value, spec));
   return std::nullopt;
-}
-
-std::optional<Consistency> ScheduleReader::read_level(const Tree& value, std::string_view name) {
-  return read_enum<Consistency>(value, name, {kConsistencyNames.begin(), kConsistencyNames.end()});
 }
 
 std::uint32_t ScheduleReader::read_count(const Tree& value, std::string_view name,
@@ -234,19 +231,19 @@ bool ScheduleReader::check_bounds(const Tree& value, const Field& field, const P
   }
   const bool is_integer = field.type == ParamType::integer;
   const bool is_time = field.type == ParamType::duration || field.type == ParamType::duration_range;
-  const std::string name = "`" + std::string(field.key) + "`";
-  if (number < field.bounds.least) {
+  const std::string name = "`" + std::string(value.alias.empty() ? field.key : value.alias) + "`";
+  if (number < field.rules.least) {
     std::string wanted = " must be above zero, not ";
-    if (is_integer) wanted = " is at least " + std::to_string(field.bounds.least) + ", not ";
-    if (is_time && field.bounds.least > 1) {
-      wanted = " is at least " + rejoin::to_text(Duration(field.bounds.least)) + ", not ";
+    if (is_integer) wanted = " must be at least " + std::to_string(field.rules.least) + ", not ";
+    if (is_time && field.rules.least > 1) {
+      wanted = " must be at least " + rejoin::to_text(Duration(field.rules.least)) + ", not ";
     }
     problems_.add(value.mark, name + wanted + found(value));
     return false;
   }
-  if (number > field.bounds.most) {
-    problems_.add(value.mark, name + " is at most " + std::to_string(field.bounds.most) + ", not " +
-                                  found(value));
+  if (number > field.rules.most) {
+    problems_.add(value.mark, name + " must be at most " + std::to_string(field.rules.most) +
+                                  ", not " + found(value));
     return false;
   }
   return true;
@@ -283,8 +280,8 @@ void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamTyp
                                " (cluster.clients)");
     case Kind::random:
       if (!cluster_known_ || host.count <= cluster.nodes) return;
-      return problems_.add(
-          mark, "`" + to_text(host) + "` of " + std::to_string(cluster.nodes) + " nodes");
+      return problems_.add(mark, "`" + to_text(host) + "` exceeds the cluster's " +
+                                     std::to_string(cluster.nodes) + " nodes");
     case Kind::owner:
     case Kind::owners:
       return asked_for_.push_back({mark, {host.argument}});
@@ -292,7 +289,7 @@ void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamTyp
       return sites_.push_back({mark, host.argument});
     case Kind::others:
       if (type == ParamType::host_sets) return;
-      return problems_.add(mark, "`others` are those that no other set names: it needs sets",
+      return problems_.add(mark, "`others` is only allowed in a list of sets",
                            "such as partition: [[node-1], [others]]");
     case Kind::twin:
       return check_host(mark, select(host.node), type);
@@ -332,14 +329,14 @@ std::optional<ClientId> ScheduleReader::read_client(const Tree& value) {
   const std::string text = value.is_scalar() ? value.text : "";
   const std::uint32_t count = schedule_.cluster.clients;
   const std::string there =
-      count == 1 ? "client-1 alone" : "client-1 to " + to_name(ClientId(count));
+      count == 1 ? "only client-1" : "client-1 to " + to_name(ClientId(count));
   const std::string known = "the cluster has " + there + " (cluster.clients)";
   if (const auto number = client_number(text)) {
     if (*number >= 1 && *number <= count) return ClientId(static_cast<std::uint32_t>(*number));
     // A wrong number of clients was complained about already.
     if (cluster_known_) problems_.add(value.mark, "there is no " + text, known);
   } else if (!node_from_name(text).is_none()) {
-    wrong(value, "client", "a client", known + "; `via` names the node that is asked");
+    wrong(value, "client", "a client", known + "; use `via` to choose a node");
   } else {
     const std::string typed = is_bare_number(text) ? "client " + text : text;
     const std::string meant = did_you_mean(typed, [count](const std::string& other) {
@@ -382,7 +379,7 @@ Params ScheduleReader::read_params(const Tree& value, const Vocabulary::Plugin& 
                          ? find_lookalike(text.text)
                          : std::nullopt;
     if (odd && !odd->of_script) {
-      wrong(text, spec.name, "plain text", "with such characters it stands in quotes");
+      wrong(text, spec.name, "plain text", "quote text that contains such characters");
       return out.set(spec.name, false);
     }
     if (auto parsed = read_value(text, spec)) {

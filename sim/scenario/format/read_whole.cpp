@@ -25,8 +25,8 @@ void ScheduleReader::check_operations() {
   for (const OperationUse& use : operations_) {
     if (std::find(taken.begin(), taken.end(), use.kind) != taken.end()) continue;
     problems_.add(use.mark, "`" + std::string(to_name(use.kind)) +
-                                "` changes no value of `conflict: " + conflict->name +
-                                "`: " + names + (taken.size() > 1 ? " do" : " does"));
+                                "` is not supported with `conflict: " + conflict->name + "`: use " +
+                                names);
   }
 }
 

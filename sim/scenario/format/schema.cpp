@@ -59,17 +59,38 @@ template <class Row>
 Properties with_rows(const std::vector<Row>& rows, const Types& types, Properties keys = {}) {
   for (const Row& row : rows) {
     keys.emplace_back(row.name, described(types.at(std::string(row.takes)), row.help));
+    if constexpr (requires { row.write; }) {
+      if (row.write == nullptr || row.presence == Presence::required) continue;
+      keys.back().second = schema::with_default(keys.back().second, row.write({}));
+    }
   }
   return keys;
 }
 
 template <class T>
-Json of_form(const Form<T>& form, const Types& types, Properties before = {}) {
+Json of_form(const Form<T>& form, const Types& types, std::string_view where = kNoAliases,
+             Properties before = {}) {
   std::vector<std::string> required;
   for (const FormKey<T>& key : form) {
-    if (key.required) required.emplace_back(key.name);
+    if (key.presence == Presence::required) required.emplace_back(key.name);
   }
-  return schema::map_of(with_rows(form, types, std::move(before)), required);
+  return schema::map_of(with_rows(form, types, std::move(before)), required, where);
+}
+
+template <class Enum>
+Json enum_type() {
+  const Choices names = choices_of(Enum{});
+  return one_of({names.begin(), names.end()});
+}
+
+// The names of the invariants in both spellings.
+std::vector<std::string> invariant_names(const Vocabulary& vocabulary) {
+  std::vector<std::string> out;
+  for (const auto& plugin : vocabulary.invariants) {
+    out.push_back(standard_name("check", plugin.name));
+    if (out.back() != plugin.name) out.push_back(plugin.name);
+  }
+  return out;
 }
 
 // Those that need no form and no plugin.
@@ -90,7 +111,7 @@ Types plain_types() {
       {"count", {{"type", "integer"}, {"minimum", 1}, {"maximum", ScheduleReader::kCountMax}}},
       {"signed", {{"type", {"integer", "string"}}, {"pattern", "^-?[0-9]+$"}}},
       {"figure", any_of({{{"type", "integer"}}, ref("duration"), ref("size")})},
-      {"level", one_of({kConsistencyNames.begin(), kConsistencyNames.end()})},
+      {"level", enum_type<Consistency>()},
       {"result", one_of({"ok", "value", "not-found", "unavailable"})},
   };
   for (const auto& [name, definition] : schema::definitions()) types[name] = schema::ref(name);
@@ -100,16 +121,19 @@ Types plain_types() {
 
 // ---- Sections ------------------------------------------------------------------------------
 
-// The keys of a section that the table of fields has, and of the maps within it.
-Properties fields_of(std::string_view section) {
+// The fields of a section, and the sections within it.
+Properties fields_of(const std::string& path, const Vocabulary& vocabulary, const Types& types) {
   Properties out;
   for (const Field& field : fields()) {
-    if (field.section == section) out.emplace_back(std::string(field.key), schema::of(field));
+    if (field.section == path) out.emplace_back(field.key, schema::of(field, vocabulary));
   }
-  for (const std::string& inner : sections_within(section)) {
-    if (!section.empty()) {
-      out.emplace_back(inner, schema::map_of(fields_of(std::string(section) + "." + inner)));
-    }
+  for (const Section& section : sections_within(path)) {
+    const std::string inner = (path.empty() ? "" : path + ".") + std::string(section.name);
+    Form<Schedule> form;
+    if (inner == "cluster") form = ScheduleReader::kCluster;
+    if (inner == "network") form = ScheduleReader::kNetwork;
+    const Json map = of_form(form, types, inner, fields_of(inner, vocabulary, types));
+    out.emplace_back(section.name, described(map, section.help));
   }
   return out;
 }
@@ -131,13 +155,13 @@ Json latency_type(const Types& types) {
   for (const DistributionSpec& spec : Distributions::all()) {
     keys.emplace_back(std::string(spec.name), described(of(spec, types), spec.help));
   }
-  keys.emplace_back("floor", described(ref("duration"), "added to each draw"));
-  keys.emplace_back("cap", described(ref("duration"), "at most, the floor included"));
+  keys.emplace_back("floor", described(ref("duration"), "Added to every sample"));
+  keys.emplace_back("cap", described(ref("duration"), "Upper limit, including the floor"));
   return described(any_of({ref("range"), schema::map_of(std::move(keys))}),
-                   "a duration, a range, or a distribution such as { exponential: 1ms }");
+                   "A duration, a range, or a distribution such as { exponential: 1ms }");
 }
 
-Json network(Types& types) {
+void add_network_types(Types& types) {
   std::vector<std::string> purposes;
   Properties latencies;
   for (const PurposeKey& key : purpose_keys()) {
@@ -149,11 +173,10 @@ Json network(Types& types) {
   types["end"] = matching_or_pick("^((node|client)-[1-9][0-9]*|zone\\([^)]+\\))$");
   types["two-ends"] = two_of(types.at("end"));
   types["links"] = list_of(of_form(ScheduleReader::kLink, types));
-  return of_form(ScheduleReader::kNetwork, types, fields_of("network"));
 }
 
 Json topology(Types& types) {
-  types["site-kind"] = one_of({kSiteKinds.begin(), kSiteKinds.end()});
+  types["site-kind"] = enum_type<TopologyOptions::Kind>();
   const Json site = any_of({types.at("strings"), of_form(ScheduleReader::kSite, types)});
   types["sites"] = {{"type", "object"}, {"additionalProperties", site}};
   types["two-sites"] = two_of(string_type());
@@ -192,7 +215,8 @@ Json system(const Vocabulary& vocabulary) {
     Json params = schema::of_params(plugin.params, false);
     if (plugin.takes_settings) {
       params["properties"]["settings"] = {{"type", "object"}};
-      keys.emplace_back("settings", described({{"type", "object"}}, "whatever its code wants"));
+      keys.emplace_back("settings",
+                        described({{"type", "object"}}, "Free-form settings passed to the system"));
     }
     std::vector<Json> ways = {nothing(), std::move(params)};
     if (!plugin.params.empty()) ways.push_back(schema::of(plugin.params.front()));
@@ -214,18 +238,18 @@ Json check(const Vocabulary& vocabulary) {
     if (needs) ways.push_back(schema::of(plugin.params.front()));
     invariants.emplace_back(plugin.name, described(any_of(std::move(ways)), plugin.help));
   }
-  return one_or_list(
-      any_of({one_of(names_of(vocabulary.invariants)), schema::map_of(std::move(invariants))}));
+  return one_or_list(any_of(
+      {one_of(invariant_names(vocabulary)), schema::map_of(std::move(invariants), {}, "check")}));
 }
 
 Json expect(const Vocabulary& vocabulary, Types& types) {
   const Json bound = any_of({types.at("figure"), of_form(ScheduleReader::kBound, types)});
   Properties metrics;
   for (const auto& name : vocabulary.metrics) metrics.emplace_back(written_name(name), bound);
-  std::vector<std::string> vacuous = names_of(vocabulary.invariants);
+  std::vector<std::string> vacuous = invariant_names(vocabulary);
   vacuous.insert(vacuous.end(), {"reads", "writes"});
   for (const auto& fault : vocabulary.faults) vacuous.push_back(fault.name);
-  types["invariants"] = one_or_list(one_of(names_of(vocabulary.invariants)));
+  types["invariants"] = one_or_list(one_of(invariant_names(vocabulary)));
   types["invariants-or-faults"] = one_or_list(one_of(std::move(vacuous)));
   types["metrics"] = schema::map_of(std::move(metrics));
   return of_form(ScheduleReader::kExpect, types);
@@ -246,8 +270,10 @@ Json when(Types& types) {
   types["nth-sync"] = of_form(ScheduleReader::kNthSync, types);
   types["committed"] = with_one_key(of_form(ScheduleReader::kCommitted, types));
   Properties keys = with_rows(kFactKeys, types);
-  keys.emplace_back("quiet", described(ref("duration"), "nothing has changed for so long"));
-  return with_one_key(schema::map_of(std::move(keys)));
+  keys.emplace_back("quiet", described(ref("duration"),
+                                       "No open operation, no change of leader, members or map, "
+                                       "and no data applied for this long"));
+  return with_one_key(schema::map_of(std::move(keys), {}, "timeline.when"));
 }
 
 Json operation(OperationKind kind, const Types& types) {
@@ -261,18 +287,19 @@ Json operation(OperationKind kind, const Types& types) {
 
 Json workload(Types& types) {
   Properties mix;
-  for (const OperationKey& key : kMixKeys) mix.emplace_back(key.name, ref("share"));
+  for (const OperationKey& key : kMixKeys)
+    mix.emplace_back(key.name, described(ref("share"), key.help));
   const Json exponent = {{"type", "number"}, {"minimum", 0}, {"maximum", 10}};
   const Json hot = of_form(ScheduleReader::kHot, types);
   const Json skewed =
-      schema::map_of({{"zipf", described(exponent, "the i-th key by 1 / i^this")},
-                      {"hot", described(hot, "the first keys get most operations")}});
+      schema::map_of({{"zipf", described(exponent, "Exponent s: the i-th key has weight 1 / i^s")},
+                      {"hot", described(hot, "The first keys get most operations")}});
   types["mix"] = schema::map_of(std::move(mix));
   types["popularity"] = any_of({{{"const", "uniform"}}, with_one_key(skewed)});
   types["count-or-pick"] = any_of({types.at("count"), ref("pick")});
   types["sizes"] = matching_or_pick("^[0-9.]+[kKMGT]?i?B([.][.][0-9.]+[kKMGT]?i?B)?$");
   types["frequency"] = matching_or_pick("^[1-9][0-9]*/[smh]$");
-  types["arrivals"] = one_of({kArrivals.begin(), kArrivals.end()});
+  types["arrivals"] = enum_type<action::Workload::Arrivals>();
   return of_form(ScheduleReader::kWorkload, types);
 }
 
@@ -282,38 +309,43 @@ Json of_fault(const Vocabulary::Plugin& fault) {
   // An extending file or an override may give some of them alone.
   const Json by_name = schema::of_params(fault.params, false);
   std::string help = fault.help;
-  if (fault.ends) help += "; lasts `for` so long, until `end`, or until the last phase";
+  if (fault.ends) help += " (lasts until `for` expires, an `end` step, or the recovery phase)";
   return described(any_of({alone, by_name}), help);
 }
 
 Json step(const Vocabulary& vocabulary, Types& types) {
   types["workload"] = workload(types);
   Properties keys = with_rows(ScheduleReader::kStep, types);
+  keys = with_rows(ScheduleReader::kOperateOptions, types, std::move(keys));
+  keys = with_rows(ScheduleReader::kFaultOptions, types, std::move(keys));
   std::vector<std::string> actions;
-  for (const auto& [name, kind] : kOperationKeys) {
-    keys.emplace_back(name, operation(kind, types));
+  for (const auto& [name, kind, help] : kOperationKeys) {
+    keys.emplace_back(name, described(operation(kind, types), help));
     actions.emplace_back(name);
   }
   actions.insert(actions.end(), {"set", "wait", "end", "workload"});
   std::vector<std::string> not_lasting = actions;
   std::vector<std::string> not_asking = {"wait", "end"};
-  std::vector<std::string> not_alike = {"wait", "end", "workload"};
   const std::vector<std::string> not_faults = actions;
   for (const auto& fault : vocabulary.faults) {
     keys.emplace_back(fault.name, of_fault(fault));
     actions.push_back(fault.name);
     not_asking.push_back(fault.name);
-    not_alike.push_back(fault.name);
     if (!fault.ends) not_lasting.push_back(fault.name);
   }
   Json out = schema::map_of(std::move(keys));
   out["allOf"] = {at_most_one(actions), at_most_one({"at", "after", "when"})};
-  out["dependencies"] = {{"for", {{"not", required_any(not_lasting)}}},
-                         {"may-miss", {{"not", required_any(not_faults)}}},
-                         {"if-tolerated", {{"not", required_any(not_faults)}}},
-                         {"expect", {{"not", required_any(not_alike)}}},
-                         {"client", {{"not", required_any(not_alike)}}},
-                         {"background", {{"not", required_any(not_asking)}}}};
+  const auto exclude = [&out](const auto& options, const std::vector<std::string>& others) {
+    for (const auto& key : options) {
+      out["dependencies"][std::string(key.name)] = {{"not", required_any(others)}};
+    }
+  };
+  std::vector<std::string> not_operations = not_asking;
+  not_operations.emplace_back("workload");
+  exclude(ScheduleReader::kOperateOptions, not_operations);
+  exclude(ScheduleReader::kWorkloadOptions, not_asking);
+  exclude(ScheduleReader::kFaultOptions, not_faults);
+  out["dependencies"]["for"] = {{"not", required_any(not_lasting)}};
   return out;
 }
 
@@ -329,14 +361,18 @@ Json drawn() {
 
 Json nemesis(const Vocabulary& vocabulary, Types& types) {
   const Json plain = {{"enum", {true, false, "none", nullptr}}};
-  const Json every = described(ref("range"), "from the end of one to the start of the next");
+  const Json every =
+      described(ref("range"), "Time from the end of one fault to the start of the next");
   const Json lasts =
-      described(any_of({ref("range"), {{"enum", {"none", false}}}}), "how long each lasts");
-  const Json occasion = described(ref("when"), "each waits for that from its time on");
+      described(any_of({ref("range"), {{"enum", {"none", false}}}}), "Duration of each fault");
+  const Json occasion = described(ref("when"), "Event that each fault waits for once it is due");
   Properties faults;
   for (const auto& fault : vocabulary.faults) {
     Properties keys = {
-        {"every", every}, {"for", lasts}, {"when", occasion}, {"fault", string_type()}};
+        {"every", every},
+        {"for", lasts},
+        {"when", occasion},
+        {"fault", described(string_type(), "The fault, if this entry has its own name")}};
     for (const ParamSpec& spec : fault.params) {
       keys.emplace_back(written_name(spec.name), any_of({schema::of(spec), ref("drawn")}));
     }
@@ -356,28 +392,10 @@ Json nemesis(const Vocabulary& vocabulary, Types& types) {
                {"required", {"fault"}}}});
   types["drawn-faults"] = std::move(drawn_faults);
   types["presets"] = one_or_list(one_of(kNemesisPresets));
-  types["mode"] = {{"enum", {"bounded", "outages", "unbounded"}}};
-  return any_of({types.at("presets"), {{"enum", {"none"}}}, of_form(kNemesisKeys, types)});
-}
-
-// ---- The file ------------------------------------------------------------------------------
-
-std::string_view about_section(std::string_view section) {
-  constexpr std::pair<std::string_view, std::string_view> kAbout[] = {
-      {"cluster", "who there is, and how data is spread"},
-      {"membership", "how deaths are noticed and nodes come back"},
-      {"raft", "consensus"},
-      {"host", "what a process takes to handle an event"},
-      {"disk", "how fast disks are, and how large"},
-      {"store", "where nodes keep data"},
-      {"coordinator", "who asks the replicas"},
-      {"fetch", "how repairs copy data"},
-      {"client", "levels and timeouts"},
-      {"limits", "bounds of a run, and its last phase"}};
-  for (const auto& [name, about] : kAbout) {
-    if (name == section) return about;
-  }
-  return {};
+  types["mode"] = enum_type<Nemesis::Mode>();
+  return any_of({types.at("presets"),
+                 {{"enum", {"none"}}},
+                 of_form(ScheduleReader::kNemesis, types, "nemesis")});
 }
 
 }  // namespace
@@ -385,36 +403,23 @@ std::string_view about_section(std::string_view section) {
 std::string json_schema(const Vocabulary& vocabulary) {
   Types types = plain_types();
   types["system"] = system(vocabulary);
-  types["network"] = network(types);
+  add_network_types(types);
   types["topology"] = topology(types);
   types["sync"] = sync(vocabulary);
   types["nemesis"] = nemesis(vocabulary, types);
   types["check"] = check(vocabulary);
   types["expect"] = expect(vocabulary, types);
   types["thresholds"] = thresholds(vocabulary, types);
-  Properties options = fields_of("");
-  for (const std::string& section : sections()) {
-    if (section == "network") continue;
-    const Form<Schedule> form = section == "cluster" ? ScheduleReader::kCluster : Form<Schedule>{};
-    options.emplace_back(
-        section, described(of_form(form, types, fields_of(section)), about_section(section)));
-  }
+  const Properties options = fields_of("", vocabulary, types);
   // They stand after the keys that say what the file is.
   Properties keys = with_rows(ScheduleReader::kFile, types);
-  const auto is_network = [](const auto& key) { return key.first == "network"; };
-  keys.insert(std::find_if(keys.begin(), keys.end(), is_network), options.begin(), options.end());
+  const auto is_topology = [](const auto& key) { return key.first == "topology"; };
+  keys.insert(std::find_if(keys.begin(), keys.end(), is_topology), options.begin(), options.end());
 
   Json out = {{"$schema", "http://json-schema.org/draft-07/schema#"},
-              {"title", "A scenario of rejoin"},
+              {"title", "rejoin scenario"},
               {"description", "Generated by `rejoin schema`."}};
-  out.update(schema::map_of(std::move(keys), {"format"}));
-  // Fields that name a plugin.
-  out["properties"]["cluster"]["properties"]["placement"] =
-      described(one_of(names_of(vocabulary.placements)), "which nodes own which partition");
-  out["properties"]["membership"]["properties"]["detector"] =
-      described(one_of(names_of(vocabulary.detectors)), "how the leader takes a member for dead");
-  out["properties"]["conflict"] =
-      described(one_of(names_of(vocabulary.conflicts)), "what becomes of concurrent values");
+  out.update(schema::map_of(std::move(keys), {"format"}, ""));
   Json& definitions = out["definitions"];
   for (auto& [name, value] : schema::definitions()) definitions[name] = value;
   definitions["latency"] = latency_type(types);

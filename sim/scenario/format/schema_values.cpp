@@ -1,7 +1,7 @@
 #include "sim/scenario/format/schema_values.hpp"
 
 #include "sim/scenario/format/selectors.hpp"
-#include "sim/scenario/yaml/tree.hpp"
+#include "sim/scenario/format/write.hpp"
 
 namespace rejoin::sim::schema {
 
@@ -102,14 +102,30 @@ Json list_of(Json item) {
 }
 
 Json map_of(std::vector<std::pair<std::string, Json>> keys,
-            const std::vector<std::string>& required) {
+            const std::vector<std::string>& required, std::string_view where) {
   Json properties = Json::object();
-  for (auto& [key, schema] : keys) properties[key] = std::move(schema);
+  for (auto& [key, schema] : keys) {
+    const std::string standard = standard_name(where, key);
+    properties[standard] = schema;
+    if (standard == key) continue;
+    properties[standard]["x-aliases"] = Json::array({key});
+    schema.update({{"description", "Old name of `" + standard + "`"}, {"x-alias-of", standard}});
+    properties[key] = std::move(schema);
+  }
   Json out = {{"type", "object"}, {"properties", std::move(properties)}};
   if (!required.empty()) out["required"] = required;
   out["patternProperties"] = {{"^x-", true}};
   out["additionalProperties"] = false;
   return out;
+}
+
+Json with_default(Json schema, const Tree& value) {
+  if (value.text.empty() && value.entries.empty()) return schema;
+  const std::string text = value.is_scalar() ? value.text : print_flow(value);
+  schema["default"] = text;
+  if (const auto number = parse_integer(text)) schema["default"] = *number;
+  if (text == "true" || text == "false") schema["default"] = text == "true";
+  return schema;
 }
 
 Json of(const ParamSpec& spec) {
@@ -125,18 +141,20 @@ Json of(const ParamSpec& spec) {
   return described(std::move(out), help);
 }
 
-Json of(const Field& field) {
+Json of(const Field& field, const Vocabulary& vocabulary) {
   Json out = ref(definition_of(field.type));
-  if (field.type == ParamType::choice) {
+  if (field.rules.plugins != nullptr) {
+    out = one_of(names_of(vocabulary.*field.rules.plugins));
+  } else if (field.type == ParamType::choice) {
     out = one_of({field.choices.begin(), field.choices.end()});
   } else if (field.type == ParamType::integer) {
-    Json number = {{"type", "integer"}, {"minimum", field.bounds.least}};
-    if (field.bounds.most != Bounds{}.most) number["maximum"] = field.bounds.most;
+    Json number = {{"type", "integer"}, {"minimum", field.rules.least}};
+    if (field.rules.most != Field::Rules{}.most) number["maximum"] = field.rules.most;
     out = or_pick({std::move(number)});
   } else if (field.type == ParamType::hosts) {
     out = any_of({std::move(out), {{"const", "none"}}});
   }
-  return described(std::move(out), field.help);
+  return with_default(described(std::move(out), field.help), tree_of(field.get({}, field)));
 }
 
 Json of_params(const std::vector<ParamSpec>& specs, bool complete) {
@@ -155,7 +173,7 @@ std::vector<std::pair<std::string, Json>> definitions() {
   const Json selector = text_matching(selector_pattern(), {"node-3", "leader", "owner(key-7)"});
   const Json chosen =
       any_of({{{"type", "string"}, {"pattern", "\\.\\."}}, {{"type", "array"}, {"minItems", 1}}});
-  Json pick = {{"description", "chosen once for a run, by the seed: a range, or one of a list"},
+  Json pick = {{"description", "A value that the seed picks once per run, from a range or a list"},
                {"type", "object"},
                {"properties", {{"pick", chosen}}},
                {"required", {"pick"}},

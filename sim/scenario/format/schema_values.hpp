@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "model/params.hpp"
+#include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/fields.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::sim::schema {
 
@@ -19,12 +21,16 @@ using Json = nlohmann::ordered_json;
 [[nodiscard]] Json described(Json schema, std::string_view help);
 [[nodiscard]] Json one_of(std::vector<std::string> values);  // or a pick among them
 [[nodiscard]] Json list_of(Json item);
-// A map of these keys and no others, but for x- keys.
+// A map of these keys and no others, except x- keys. A key with an alias at `where` appears under
+// both names: the standard one has `x-aliases`, the stored one `x-alias-of`.
 [[nodiscard]] Json map_of(std::vector<std::pair<std::string, Json>> keys,
-                          const std::vector<std::string>& required = {});
+                          const std::vector<std::string>& required = {},
+                          std::string_view where = kNoAliases);
+// Adds `default`, unless the value is absent or empty.
+[[nodiscard]] Json with_default(Json schema, const Tree& value);
 
 [[nodiscard]] Json of(const ParamSpec& spec);
-[[nodiscard]] Json of(const Field& field);
+[[nodiscard]] Json of(const Field& field, const Vocabulary& vocabulary);
 // The parameters of a plugin as a map; those without a default are required when `complete` (a file
 // that extends another may leave them out).
 [[nodiscard]] Json of_params(const std::vector<ParamSpec>& specs, bool complete);

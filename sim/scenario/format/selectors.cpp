@@ -6,9 +6,9 @@ const std::vector<SelectorForm>& selector_forms() {
   static const std::vector<SelectorForm> all = {
       {"node-3", "number", "that node"},
       {"client-1", "number", "that client"},
-      {"leader", "", "the leader; no host while there is none"},
-      {"follower", "", "a random member that does not lead"},
-      {"followers", "", "all members that do not lead"},
+      {"leader", "", "the leader, if there is one"},
+      {"follower", "", "a random member other than the leader"},
+      {"followers", "", "all members other than the leader"},
       {"member", "", "a random member of the cluster"},
       {"members", "", "all members of the cluster"},
       {"majority", "", "a random majority of all nodes, as small as possible"},

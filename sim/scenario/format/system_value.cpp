@@ -1,7 +1,6 @@
 #include "sim/scenario/format/system_value.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "model/params.hpp"
@@ -11,11 +10,6 @@
 namespace rejoin::sim {
 
 namespace {
-
-template <std::size_t N>
-bool is_among(const std::array<std::string_view, N>& names, std::string_view name) {
-  return std::find(names.begin(), names.end(), normal_name(name)) != names.end();
-}
 
 Tree nothing_at(const Mark& mark) {
   Tree out;
@@ -81,20 +75,6 @@ Tree merge_system(const Tree& base, const Tree& over, const Vocabulary& vocabula
     }
   }
   return was;
-}
-
-bool is_of_builtin_node(std::string_view section, std::string_view key) {
-  constexpr std::array<std::string_view, 7> kSections = {
-      "membership", "raft", "store", "coordinator", "tombstones", "fetch", "sync"};
-  constexpr std::array<std::string_view, 3> kFileKeys = {"versions", "conflict", "gate"};
-  constexpr std::array<std::string_view, 4> kOfAnyCluster = {"nodes", "founders", "clients",
-                                                             "system"};
-  constexpr std::array<std::string_view, 4> kOfAnyClient = {"try_timeout", "timeout",
-                                                            "avoid_silent", "tries"};
-  if (section.empty()) return is_among(kFileKeys, key);
-  if (normal_name(section) == "cluster") return !is_among(kOfAnyCluster, key);
-  if (normal_name(section) == "client") return !is_among(kOfAnyClient, key);
-  return is_among(kSections, section);
 }
 
 Tree system_tree(const SystemOptions& system, const Vocabulary* vocabulary) {

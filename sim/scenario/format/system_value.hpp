@@ -5,8 +5,6 @@
 //   system: { handler: "python3 node.py", retries: true, settings: { acks: 2 } }
 #pragma once
 
-#include <string_view>
-
 #include "model/schedule.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/scenario/yaml/tree.hpp"
@@ -19,10 +17,6 @@ namespace rejoin::sim {
 
 // `over` on top of `base`: parameters of the same system merge, another system replaces it.
 [[nodiscard]] Tree merge_system(const Tree& base, const Tree& over, const Vocabulary& vocabulary);
-
-// Of keys of a file: whether they are about the built-in node, which no other system listens to.
-// `section` is empty for a key of the file itself.
-[[nodiscard]] bool is_of_builtin_node(std::string_view section, std::string_view key);
 
 // As a file has it; with `vocabulary` without what it has anyway.
 [[nodiscard]] Tree system_tree(const SystemOptions& system, const Vocabulary* vocabulary);

@@ -1,33 +1,76 @@
-// The parts of writing that more than one section needs.
+// Converts the parts of a schedule to trees, which print.hpp turns into YAML.
+//
+// Saved searches and baselines are identified by hashes of this output, so it must stay the same.
 #pragma once
 
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "model/schedule.hpp"
+#include "model/wire.hpp"
+#include "sim/scenario/format/form.hpp"
+#include "sim/scenario/format/print.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::sim {
 
-// Of what a setting of a given size is made.
-inline constexpr char kSettingFill = '.';
-
 [[nodiscard]] Tree map_of(std::vector<std::pair<std::string, Tree>> entries);
 [[nodiscard]] Tree tree_of(Duration duration);
-[[nodiscard]] Tree tree_of(std::uint64_t number);
 [[nodiscard]] Tree tree_of(const ParamValue& value);
 [[nodiscard]] Tree tree_of(const Params& params);
 [[nodiscard]] Tree tree_of(const LatencyOptions& latency);
-// A plugin of `among` by its name, with the parameters that are not what it has anyway; of none,
-// with all.
+[[nodiscard]] Tree tree_of(const NetworkOptions::End& end);
+[[nodiscard]] Tree tree_of(const std::vector<Key>& keys);
+// Without `among`, all parameters are written; with it, only those that differ from their defaults.
 [[nodiscard]] Tree plugin_tree(const std::string& name, const Params& params,
                                const std::vector<Vocabulary::Plugin>* among);
+[[nodiscard]] Tree operation_tree(const action::Operate& operate);
+void add_trigger(const Trigger& trigger, Tree& step);
+// Adds `topology`, and the keys of `network` that are not scalar fields.
+void add_network(const Schedule& schedule, Tree& file);
 
-// ---- write_network.cpp ----
-// What of `network` is no field of the table, put into the file's; `topology`, where there is one.
-void add_network(const NetworkOptions& network, Tree& file);
-void add_topology(const TopologyOptions& topology, Tree& file);
+// A member of a form. An absent value gives a null tree.
+template <class T>
+[[nodiscard]] Tree member_tree(const T& value) {
+  if constexpr (wire_detail::IsOptional<T>::value) {
+    return value ? member_tree(*value) : Tree{};
+  } else if constexpr (std::is_same_v<T, NodeId> || std::is_same_v<T, ClientId>) {
+    return value.is_none() ? Tree{} : make_scalar(to_name(value));
+  } else if constexpr (requires { choices_of(value); }) {
+    return make_scalar(std::string(choices_of(value).at(static_cast<std::size_t>(value))));
+  } else if constexpr (std::is_enum_v<T>) {
+    return make_scalar(std::string(to_name(value)));
+  } else if constexpr (std::is_integral_v<T> && !std::is_same_v<T, bool>) {
+    return make_scalar(std::to_string(value));
+  } else if constexpr (std::is_same_v<T, MonotonicTime>) {
+    return tree_of(value.time_since_epoch());
+  } else {
+    return tree_of(value);
+  }
+}
+
+// Adds the keys of `form` to the map `out`.
+template <class T>
+[[nodiscard]] Tree write_form(const Form<T>& form, const T& value, Tree out = make_map({})) {
+  static const T defaults{};
+  for (const FormKey<T>& key : form) {
+    Tree tree = key.write != nullptr ? key.write(value) : Tree{};
+    if (tree.kind == Tree::Kind::null) continue;
+    if (key.presence != Presence::optional || print_flow(tree) != print_flow(key.write(defaults))) {
+      out.set(key.name, std::move(tree));
+    }
+  }
+  return out;
+}
+
+template <class T>
+[[nodiscard]] Tree write_list(const Form<T>& form, const std::vector<T>& values) {
+  Tree out = make_list({});
+  for (const T& value : values) out.items.push_back(write_form(form, value));
+  return out;
+}
 
 }  // namespace rejoin::sim

@@ -45,7 +45,7 @@ std::optional<OwnReport> own_report(std::string_view text) {
     const std::string command = value_of(json, "kind") == "run" ? value_of(json, "command") : "";
     return OwnReport{
         .what = "a page that rejoin wrote",
-        .hint = command.empty() ? "open it in a browser" : "what it shows again: " + command};
+        .hint = command.empty() ? "open it in a browser" : "to repeat the run: " + command};
   }
   // As every JSON report begins, of one file or of several.
   const std::size_t first = text.find_first_not_of("[{ \n");
@@ -55,7 +55,7 @@ std::optional<OwnReport> own_report(std::string_view text) {
   }
   const std::string file = value_of(text, "file");
   return OwnReport{.what = "a report that rejoin wrote",
-                   .hint = file.empty() ? "" : "the scenario that it is of: " + file};
+                   .hint = file.empty() ? "" : "its scenario is " + file};
 }
 
 }  // namespace rejoin::sim

@@ -377,7 +377,7 @@ std::string split_by_comma(const Tree& value) {
 std::string hint_for_stray(const Entry& entry) {
   std::string_view before = line_of(entry.mark);
   if (entry.value.kind != Tree::Kind::null || before.empty()) return {};
-  if (entry.key.find(':') != std::string::npos) return "a space is missing behind its `:`";
+  if (entry.key.find(':') != std::string::npos) return "a space is missing after its `:`";
   if (const std::size_t equals = entry.key.find('='); equals != std::string::npos) {
     return "did you mean `" + plain(entry.key.substr(0, equals)) + ": " +
            plain(entry.key.substr(equals + 1)) + "`?";
@@ -394,14 +394,14 @@ std::string hint_for_stray(const Entry& entry) {
     return "did you mean `" + whole + "`? a comma ends a value here";
   }
   if (letters_of(value).empty() || letters_of(value) != letters_of(key)) return {};
-  return "several values stand in brackets: `[" + value + ", " + key + "]`";
+  return "put several values in brackets: `[" + value + ", " + key + "]`";
 }
 
 std::string hint_for_operation_key(const Entry& entry, const Tree& step) {
-  for (const auto& [name, kind] : kOperationKeys) {
+  for (const auto& [name, kind, help] : kOperationKeys) {
     const Tree* const operated = step.find(name);
     if (operated == nullptr || !operated->is_scalar() || !entry.value.is_scalar()) continue;
-    return "it belongs to the operation: " + std::string(name) + ": { keys: " + operated->text +
+    return "put it inside the operation: " + std::string(name) + ": { keys: " + operated->text +
            ", " + entry.key + ": " + entry.value.text + " }";
   }
   return {};

@@ -154,7 +154,7 @@ std::optional<Cause> unclosed(const std::shared_ptr<const Source>& source, std::
   }
   const Place& by = *found->closed_by;
   if (is_quote) {
-    return Cause{mark(by), "text behind the end of a value in quotes",
+    return Cause{mark(by), "unexpected text after a quoted value",
                  open == '\'' ? "within '...' an apostrophe is written twice: ''"
                               : "within \"...\" a quote is written \\\""};
   }
@@ -189,7 +189,7 @@ std::optional<std::size_t> words_alone(std::string_view line) {
 
 // What a line of words should have been.
 Cause no_key(const Mark& mark, std::string_view words) {
-  if (words.starts_with("//")) return {mark, "a comment begins with `#`, not with `//`", {}};
+  if (words.starts_with("//")) return {mark, "comments start with `#`, not with `//`", {}};
   const std::size_t equals = words.find('=');
   if (equals == std::string_view::npos) return {mark, "this line has no `:`", "write `key: value`"};
   const std::string_view key = words.substr(0, words.find_last_not_of(" =", equals) + 1);
@@ -217,10 +217,10 @@ std::optional<Cause> no_structure(const std::shared_ptr<const Source>& source, s
   };
   for (std::size_t n = std::min(at + 1, lines.size()); n-- > 0 && n + 3 > at;) {
     if (const auto colon = colon_without_space(lines[n])) {
-      return Cause{mark(n, *colon), "a space is missing behind this `:`", {}};
+      return Cause{mark(n, *colon), "a space is missing after this `:`", {}};
     }
     if (const auto dash = dash_without_space(lines[n])) {
-      return Cause{mark(n, *dash), "a space is missing behind this `-`", {}};
+      return Cause{mark(n, *dash), "a space is missing after this `-`", {}};
     }
     const auto odd = find_lookalike(lines[n]);
     if (!odd) {
@@ -231,13 +231,14 @@ std::optional<Cause> no_structure(const std::shared_ptr<const Source>& source, s
       continue;
     }
     const bool begins = lines[n].find_first_not_of(' ') == odd->at;
-    if (odd->plain == ":") return Cause{mark(n, odd->at), "this is no `:`", {}};
-    if (odd->plain == "-" && begins) return Cause{mark(n, odd->at), "this is no `-`", {}};
+    if (odd->plain == ":") return Cause{mark(n, odd->at), "this character is not `:`", {}};
+    if (odd->plain == "-" && begins)
+      return Cause{mark(n, odd->at), "this character is not `-`", {}};
     if (odd->plain == " " && begins) {
-      return Cause{mark(n, odd->at), "this is no space", "indent with spaces"};
+      return Cause{mark(n, odd->at), "this character is not a space", "indent with spaces"};
     }
     if (odd->plain == "\"" || odd->plain == "'") {
-      return Cause{mark(n, odd->at), "this is no quote", "write \" or '"};
+      return Cause{mark(n, odd->at), "this character is not an ASCII quote", "write \" or '"};
     }
   }
   return std::nullopt;
@@ -245,14 +246,14 @@ std::optional<Cause> no_structure(const std::shared_ptr<const Source>& source, s
 
 // What is missing before the second `:` of a value: `{ crash: node-3 for: 5s }`.
 std::string second_colon(std::string_view before) {
-  const std::string quotes = "a text with `: ` in it stands in quotes";
+  const std::string quotes = "quote text that contains `: `";
   const auto count = [&](char c) { return std::count(before.begin(), before.end(), c); };
   const std::size_t begin = before.find_last_of(" {,") + 1;
   const std::string key(before.substr(begin));
   if (count('{') <= count('}') || !is_label(key)) return quotes;
   const std::size_t last = before.find_last_not_of(' ', begin - 1);
   const bool no_value = last != std::string_view::npos && before[last] == ':';
-  return no_value ? "write `{ " + key + ": ... }`, in braces of its own"
+  return no_value ? "write `{ " + key + ": ... }`, with its own braces"
                   : "a comma is missing before `" + key + "`";
 }
 
@@ -276,47 +277,48 @@ std::optional<Cause> at_character(const Mark& gave_up, std::string_view line) {
       return Cause{gave_up, "a `{` is missing before the `}` of this line", {}};
     }
     if (!line.starts_with(' ') && line.substr(0, column).find(": ") == std::string_view::npos) {
-      return Cause{gave_up, "this line goes on with the text above, which has no `:`",
+      return Cause{gave_up, "this line continues the text above, which has no `:`",
                    "a scenario begins with `format: 1`, and each line is `key: value`"};
     }
     if (line.substr(0, column).find(": ") == std::string_view::npos) {
-      return Cause{gave_up, "this line goes on with the value above: it is indented more",
-                   "keys of one map begin in one column"};
+      return Cause{gave_up, "this line continues the value above, because it is indented further",
+                   "align all keys of a map in the same column"};
     }
     return Cause{gave_up, "a second `:` in one value", second_colon(line.substr(0, column))};
   }
   const std::string_view word = line.substr(0, column);
   const std::size_t begin = word.find_last_of(" [{") + 1;
   if (c == '[' && is_call(word.substr(begin))) {
-    return Cause{gave_up, "this is no `(`",
+    return Cause{gave_up, "this character is not `(`",
                  "write " + std::string(word.substr(begin)) + "(...), with round brackets"};
   }
   if ((c == '{' || c == '[') && before + 1 == column) {
     return Cause{gave_up, "a " + what + " within a value",
-                 "a text with brackets in it stands in quotes; a range is written key-1..key-9"};
+                 "quote text that contains brackets; write a range as key-1..key-9"};
   }
-  if (c == '}' || c == ']') return Cause{gave_up, "this " + what + " closes nothing", {}};
+  if (c == '}' || c == ']') return Cause{gave_up, "this " + what + " has no opening bracket", {}};
   if (before != std::string::npos && (line[before] == ']' || line[before] == '}')) {
-    return Cause{gave_up, "text behind the end of a list or map",
-                 "several lists stand in brackets themselves: [[node-1], [others]]"};
+    return Cause{gave_up, "unexpected text after a list or map",
+                 "put a list of lists in outer brackets: [[node-1], [others]]"};
   }
   if (line.substr(column).starts_with("```")) {
-    return Cause{gave_up, "a fence of Markdown is no part of a scenario", "remove its two lines"};
+    return Cause{gave_up, "a Markdown code fence is not part of a scenario",
+                 "remove its two lines"};
   }
   if (column > 0 && line[column - 1] == '*') {
     const bool begins = line.find_first_not_of(' ') + 1 == column;
-    return Cause{gave_up, begins ? "this `*` is no `-`" : "no value is `*`",
+    return Cause{gave_up, begins ? "expected `-`, not `*`" : "`*` is not a valid value",
                  begins ? "each step and each item of a list begins with `- `"
-                        : "there are no patterns: `nodes` is every node, key-1..key-9 a range"};
+                        : "wildcards are not supported: use `nodes` for every node, or a range "
+                          "such as key-1..key-9"};
   }
   if (c == '-') {
-    return Cause{
-        gave_up, "a `- ` within a line",
-        "a list stands in brackets here: [key-1, key-2]; a number follows its `-` at once"};
+    return Cause{gave_up, "a `- ` within a line",
+                 "write an inline list as [key-1, key-2], and a negative number without a space"};
   }
-  if (c == '?') return Cause{gave_up, "a `?` at the end of a value", "write such a text in quotes"};
+  if (c == '?') return Cause{gave_up, "a `?` at the end of a value", "put the text in quotes"};
   if (std::string_view("@`%>|").find(c) != std::string_view::npos) {
-    return Cause{gave_up, "no value begins with " + what, "write a text that does in quotes"};
+    return Cause{gave_up, "a value cannot start with " + what, "put the text in quotes"};
   }
   return std::nullopt;
 }
@@ -335,8 +337,8 @@ std::optional<Cause> find_cause(const Mark& gave_up) {
   if (at >= lines.size()) return std::nullopt;
   const std::size_t indent = std::min(lines[at].find_first_not_of(' '), lines[at].size());
   if (static_cast<std::size_t>(gave_up.column - 1) == indent && indent > 0) {
-    return Cause{gave_up, "this line is indented like none that it could belong to",
-                 "keys of one map begin in one column"};
+    return Cause{gave_up, "the indentation of this line matches no enclosing level",
+                 "align all keys of a map in the same column"};
   }
   return at_character(gave_up, lines[at]);
 }

@@ -18,25 +18,9 @@ namespace rejoin::sim {
 const std::vector<std::string> kNemesisPresets = {"all",   "clocks", "disks",
                                                   "hosts", "mild",   "network"};
 
-const Form<Nemesis> kNemesisKeys = {
-    {"preset", "presets", nullptr, "classes of faults to draw from"},
-    {"from", "duration", nullptr, "no fault begins before"},
-    {"until", "duration", nullptr, "or after; all are over by then, unless it is unbounded"},
-    {"mode", "mode", nullptr,
-     "bounded: a majority stays in action; outages: all may be down at once, and come back; "
-     "unbounded: only safety is judged"},
-    {"swarm", "flag", nullptr, "each seed switches whole classes on or off"},
-    {"epoch", "range", nullptr, "how long one set of victims is at risk"},
-    {"rest", "range", nullptr, "between epochs"},
-    {"repair", "duration", nullptr, "instead, after a disk was lost"},
-    {"faults", "drawn-faults", nullptr, "what is drawn, and how"},
-};
-
 namespace {
 
 using Mode = Nemesis::Mode;
-constexpr std::pair<std::string_view, Mode> kModes[] = {
-    {"bounded", Mode::bounded}, {"outages", Mode::outages}, {"unbounded", Mode::unbounded}};
 constexpr Duration kShortestPause = 10ms;
 
 // How bad a value is, of the types that have an order.
@@ -85,9 +69,10 @@ class Reader {
   Reader(const Vocabulary& vocabulary, const Schedule& schedule, Problems& problems)
       : vocabulary_(vocabulary), schedule_(schedule), problems_(problems) {}
 
-  std::optional<Nemesis> read(const Tree& section) {
+  std::optional<Nemesis> read(const Tree& section, Nemesis scalars) {
+    out_ = std::move(scalars);
+    failed_ = !problems_.empty();
     if (section.is_map() && !is_pick(section)) {
-      for (const Entry& entry : section.entries) read_key(entry);
       const Tree* const presets = section.find("preset");
       const Tree* const faults = section.find("faults");
       if (presets != nullptr) {
@@ -113,35 +98,6 @@ class Reader {
   }
   void wrong(const Tree& value, std::string_view name, const std::string& wanted) {
     complain(value.mark, "`" + std::string(name) + "` takes " + wanted + ", not " + found(value));
-  }
-
-  void read_key(const Entry& entry) {
-    const std::string key = normal_name(entry.key);
-    const Tree& value = entry.value;
-    const std::string text = value.is_scalar() ? value.text : "";
-    if (key == "from" || key == "until" || key == "repair") {
-      const auto time = parse_duration(text);
-      if (!time) return wrong(value, key, time.error());
-      if (key == "from") out_.from = MonotonicTime(*time);
-      if (key == "until") out_.until = MonotonicTime(*time);
-      if (key == "repair") out_.repair = *time;
-    } else if (key == "epoch" || key == "rest") {
-      if (const auto range = read_range(value, key)) {
-        (key == "epoch" ? out_.epoch : out_.rest) = *range;
-      }
-    } else if (key == "mode") {
-      const auto mode = std::find_if(std::begin(kModes), std::end(kModes),
-                                     [&](const auto& each) { return each.first == text; });
-      if (mode == std::end(kModes)) return wrong(value, key, "bounded, outages, unbounded");
-      out_.mode = mode->second;
-    } else if (key == "swarm") {
-      const auto flag = parse_flag(text);
-      if (!flag) return wrong(value, key, flag.error());
-      out_.swarm = *flag;
-    } else if (!is_ignored(entry.key) && key != "preset" && key != "faults") {
-      complain(entry.mark, "unknown key `" + entry.key + "` in `nemesis`",
-               known_hint(entry.key, known_keys(kNemesisKeys)));
-    }
   }
 
   std::optional<DurationRange> read_range(const Tree& value, std::string_view name) {
@@ -264,7 +220,7 @@ class Reader {
     if (!is_label(name) || name.size() > kNameMax) {
       return complain(
           entry.mark,
-          "a fault's own name has letters, digits and `-`, at most 48 of them, not `" + name + "`");
+          "a custom fault name must be at most 48 letters, digits or `-`, not `" + name + "`");
     }
     NemesisFault fault{.name = name, .mark = entry.mark, .plugin = plugin};
     const bool known = declared(fault);
@@ -275,7 +231,7 @@ class Reader {
     }
     for (const Entry& each : entry.value.entries) read_fault_key(each, fault);
     if (!known && entry.value.find("every") == nullptr) {
-      complain(entry.mark, "`" + name + "` needs `every`: the time between two of them",
+      complain(entry.mark, "`" + name + "` needs `every`: the time between two injections",
                plugin->nemesis.exempt.empty() ? "" : std::string(plugin->nemesis.exempt));
     }
     check_fault(fault, entry);
@@ -293,7 +249,7 @@ class Reader {
       fault.lasts.reset();
       if (!is_no(entry.value)) fault.lasts = read_range(entry.value, "for");
       if (!fault.plugin->ends) {
-        complain(entry.mark, "`" + fault.name + "` happens at once: it takes no `for`");
+        complain(entry.mark, "`" + fault.name + "` is instantaneous, so it takes no `for`");
       }
     } else {
       const auto& specs = fault.plugin->params;
@@ -359,21 +315,19 @@ class Reader {
         std::all_of(fault.values.begin(), fault.values.end(),
                     [](const NemesisFault::Value& value) { return value.draw.count != 0; });
     if (!placed) {
-      complain(entry.mark, "`" + fault.name +
-                               "` needs a `topology`, and in mode bounded a site "
-                               "that can be spared");
+      complain(
+          entry.mark,
+          "`" + fault.name +
+              "` needs a `topology` and, in mode bounded, a site whose loss leaves a majority");
     }
-    const auto mark_of = [&](std::string_view key) {
-      const Tree* const value = entry.value.find(key);
-      return value != nullptr ? value->mark : entry.mark;
-    };
     if (fault.every.max < kShortestPause &&
         (entry.value.find("every") != nullptr || !fault.plugin->nemesis.every.empty())) {
-      complain(mark_of("every"), "`every` is at least 10ms, so that a run can hold them");
+      complain(mark_of(entry.value, "every", entry.mark), "`every` must be at least 10ms");
     }
     if (fault.lasts && fault.lasts->max < kShortestStrike) {
-      complain(mark_of("for"), "`for` is at least " + rejoin::to_text(kShortestStrike) +
-                                   ": shorter faults are skipped");
+      complain(mark_of(entry.value, "for", entry.mark), "`for` must be at least " +
+                                                            rejoin::to_text(kShortestStrike) +
+                                                            ": shorter faults are skipped");
     }
     if (out_.mode == Mode::unbounded) return;
     if (fault.plugin->ends && !fault.lasts) {
@@ -383,8 +337,9 @@ class Reader {
     }
     if (out_.mode == Mode::outages) return check_disks(fault, entry);
     if (fault.when) {
-      complain(mark_of("when"), "a bounded nemesis has to know when `" + fault.name + "` strikes",
-               "mode: outages and mode: unbounded take a `when`");
+      complain(mark_of(entry.value, "when", entry.mark),
+               "a bounded nemesis needs a fixed time for `" + fault.name + "`",
+               "`when` requires mode: outages or mode: unbounded");
     }
     check_bearable(fault);
     check_victims(fault, entry);
@@ -408,9 +363,8 @@ class Reader {
     }
     if (!destroys) return;
     complain(entry.mark,
-             "in mode outages every disk keeps what it has synced, and `" + fault.name +
-                 "` destroys some of it",
-             "mode: bounded has a node lose its disk at times, and time to repair it");
+             "mode outages never loses synced data, but `" + fault.name + "` destroys some",
+             "use mode: bounded, which allows disk loss and leaves time for repair");
   }
 
   // What is worse for everyone at once must leave everyone in action.
@@ -428,10 +382,10 @@ class Reader {
           const auto read = text ? parse_param(*spec, *text) : limit;
           if (!read || badness(*read) <= badness(*limit)) continue;
           complain(drawn.mark,
-                   "a bounded nemesis draws `" + written_name(most.param) + "` of `" +
+                   "a bounded nemesis allows `" + written_name(most.param) + "` of `" +
                        fault.plugin->name + "` up to " + std::string(most.value) + ", not " +
-                       to_text(*read) + ": with more, every node may be out of action",
-                   "`isolate` and `partition` cut off as many as can be spared; mode: unbounded "
+                       to_text(*read) + ": more could make every node unavailable",
+                   "use `isolate` or `partition` to cut off a minority; mode: unbounded "
                    "has no such limit");
         }
       }
@@ -442,12 +396,12 @@ class Reader {
     const std::uint32_t most = expendable(schedule_);
     const std::string_view out = fault.plugin->nemesis.out;
     if (takes_out(*fault.plugin) && most == 0) {
-      return complain(entry.mark,
-                      "`" + fault.name +
-                          "` takes nodes out of action, and a bounded nemesis can "
-                          "spare none here",
-                      "a majority of every partition's owners stays in action: replication 3 on "
-                      "3 nodes or more spares one");
+      return complain(
+          entry.mark,
+          "`" + fault.name +
+              "` makes nodes unavailable, but this cluster cannot lose any under a bounded nemesis",
+          "a majority of each partition's owners must stay available; replication 3 on 3 or more "
+          "nodes tolerates one failure");
     }
     for (const auto& value : fault.values) {
       if (value.param != out || !value.draw.is_list) continue;
@@ -455,10 +409,11 @@ class Reader {
         const Tree alternative = value.draw.at(i);
         if (nodes_hit(alternative, schedule_).least <= most) continue;
         complain(alternative.mark,
-                 "a bounded nemesis can take " + std::to_string(most) +
-                     (most == 1 ? " node" : " nodes") + " out of action at once, and `" +
+                 "a bounded nemesis can make at most " + std::to_string(most) +
+                     (most == 1 ? " node" : " nodes") + " unavailable at once, but `" +
                      value.param + "` names more",
-                 "a majority of the voters and of every partition's owners stays; mode: unbounded "
+                 "a majority of the voters and of each partition's owners must stay available; "
+                 "mode: unbounded "
                  "has no such limit");
       }
     }
@@ -466,30 +421,24 @@ class Reader {
 
   void check(const Tree& section) {
     if (out_.from >= out_.until) {
-      const Tree* const until = section.find("until");
-      const Tree* const from = section.find("from");
-      complain(until != nullptr  ? until->mark
-               : from != nullptr ? from->mark
-                                 : section.mark,
+      complain(mark_of(section, "until", mark_of(section, "from", section.mark)),
                "`from` is " + rejoin::to_text(out_.from.time_since_epoch()) +
                    ", not before `until`, which is " +
                    rejoin::to_text(out_.until.time_since_epoch()));
     }
     if (out_.until > MonotonicTime(schedule_.limits.virtual_time)) {
-      const Tree* const until = section.find("until");
-      complain(until != nullptr ? until->mark : section.mark,
+      complain(mark_of(section, "until", section.mark),
                "`until` is " + rejoin::to_text(out_.until.time_since_epoch()) +
                    ", and the run ends after " + rejoin::to_text(schedule_.limits.virtual_time) +
                    " (limits.virtual-time)",
-               "end it earlier, or let the run last longer");
+               "reduce `until`, or increase limits.virtual-time");
     }
     if (out_.epoch.min < 4s) {
-      const Tree* const epoch = section.find("epoch");
-      complain(epoch != nullptr ? epoch->mark : section.mark, "an `epoch` is at least 4s");
+      complain(mark_of(section, "epoch", section.mark), "`fault-window` must be at least 4s");
     }
     if (out_.faults.empty() && !failed_) {
-      complain(section.mark, "a nemesis without faults",
-               "name a preset, or faults that this cluster has a place for");
+      complain(section.mark, "the nemesis has no faults",
+               "name a preset, or faults that apply to this cluster");
     }
   }
 
@@ -523,9 +472,10 @@ std::uint32_t expendable(const Schedule& schedule) {
   return least == 0 ? 0 : (least - 1) / 2;
 }
 
-std::optional<Nemesis> read_nemesis(const Tree& section, const Vocabulary& vocabulary,
-                                    const Schedule& schedule, Problems& problems) {
-  return Reader(vocabulary, schedule, problems).read(section);
+std::optional<Nemesis> read_nemesis(const Tree& section, Nemesis scalars,
+                                    const Vocabulary& vocabulary, const Schedule& schedule,
+                                    Problems& problems) {
+  return Reader(vocabulary, schedule, problems).read(section, std::move(scalars));
 }
 
 }  // namespace rejoin::sim

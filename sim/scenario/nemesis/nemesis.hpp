@@ -63,7 +63,9 @@ struct Nemesis {
   std::vector<NemesisFault> faults{};
 };
 
-extern const Form<Nemesis> kNemesisKeys;
+inline Choices choices_of(Nemesis::Mode /*any*/) {
+  return {"bounded", "outages", "unbounded"};
+}
 extern const std::vector<std::string> kNemesisPresets;
 
 // The most steps that it draws: as many as a file may have, so that what it drew can be written and
@@ -73,8 +75,9 @@ inline constexpr std::size_t kDrawnMax = 10'000;
 inline constexpr Duration kShortestStrike = 200ms;
 
 // None when something is wrong with it, which was complained about. `schedule`: the rest of the
-// file.
-[[nodiscard]] std::optional<Nemesis> read_nemesis(const Tree& section, const Vocabulary& vocabulary,
+// file. `scalars`: the keys of the section other than its faults.
+[[nodiscard]] std::optional<Nemesis> read_nemesis(const Tree& section, Nemesis scalars,
+                                                  const Vocabulary& vocabulary,
                                                   const Schedule& schedule, Problems& problems);
 
 // The steps of a seed, in order of time, and then of label; none when they are more than kDrawnMax.

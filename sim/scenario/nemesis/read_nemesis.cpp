@@ -7,12 +7,30 @@
 
 namespace rejoin::sim {
 
+const Form<Nemesis> ScheduleReader::kNemesis = {
+    {"preset", "presets", "Classes of faults to inject (default: all, unless `faults` is given)"},
+    member<&Nemesis::from>("from", "duration", "No fault starts before this time"),
+    member<&Nemesis::until>(
+        "until", "duration",
+        "No fault starts after this time; unless the mode is unbounded, all have ended by then"),
+    member<&Nemesis::mode>("mode", "mode",
+                           "bounded: a majority stays available; outages: all nodes may be down at "
+                           "once but recover; unbounded: only safety is checked"),
+    member<&Nemesis::swarm>("swarm", "flag", "Each seed enables a random subset of the faults"),
+    member<&Nemesis::epoch>("epoch", "range", "How long one set of nodes is the target of faults"),
+    member<&Nemesis::rest>("rest", "range", "Pause between fault windows"),
+    member<&Nemesis::repair>("repair", "duration", "Pause after a window in which a disk was lost"),
+    {"faults", "drawn-faults", "Faults to inject, with their frequency and parameters"},
+};
+
 void ScheduleReader::read_nemesis_section(const Tree& file) {
   const Tree* const section = file.find("nemesis");
   // A wrong timeline or cluster would be blamed on the nemesis.
   if (section == nullptr || section->text == "none" || !cluster_known_ || !problems_.empty())
     return;
-  nemesis_ = read_nemesis(*section, vocabulary_, schedule_, problems_);
+  Nemesis scalars;
+  read_entries(*section, "`nemesis`", kNemesis, scalars, "nemesis");
+  nemesis_ = read_nemesis(*section, std::move(scalars), vocabulary_, schedule_, problems_);
   if (!nemesis_) return;
   const Tree* const limits = file.find("limits");
   const auto given = [&](std::string_view key) {
@@ -23,8 +41,8 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
   if (unbounded && !given("promises")) schedule_.limits.promises = false;
   if (unbounded && schedule_.limits.promises) {
     problems_.add(limits->find("promises")->mark,
-                  "an unbounded nemesis does more than any mechanism promises to survive",
-                  "leave `promises` out, or say `mode: bounded` or `mode: outages`");
+                  "no guarantee of a mechanism holds under an unbounded nemesis",
+                  "remove `limits.guarantees`, or set `mode: bounded` or `mode: outages`");
   }
   if (variation_ != nullptr) return read_drawn(*nemesis_, *section);
   // Whatever the seed: each alternative is read once, and thrown away.
@@ -44,11 +62,10 @@ Schedule ScheduleReader::complete(const Undrawn& undrawn, const Tree& file) {
 void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
   const auto drawn = draw_steps(nemesis, vocabulary_, schedule_, *variation_, windows_);
   if (!drawn) {
-    const Tree* const until = section.find("until");
-    problems_.add(until != nullptr ? until->mark : section.mark,
-                  "seed " + std::to_string(variation_->strikes) + " draws more than " +
+    problems_.add(mark_of(section, "until", section.mark),
+                  "seed " + std::to_string(variation_->strikes) + " generates more than " +
                       std::to_string(kDrawnMax) + " steps",
-                  "let `every` be longer, name fewer faults, or let `until` be earlier");
+                  "increase `every`, list fewer faults, or reduce `until`");
     return;
   }
   std::set<std::string> labels;
@@ -56,8 +73,8 @@ void ScheduleReader::read_drawn(const Nemesis& nemesis, const Tree& section) {
   for (const Tree& tree : *drawn) {
     const std::string& label = tree.find("label")->text;
     if (!labels.insert(normal_name(label)).second) {
-      problems_.add(section.mark, "a step of the timeline is labelled `" + label +
-                                      "`, as one of the nemesis would be");
+      problems_.add(section.mark, "the timeline uses the label `" + label +
+                                      "`, which the nemesis also generates");
       return;
     }
     labels_.push_back(label);  // what ends it comes later

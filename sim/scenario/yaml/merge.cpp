@@ -8,6 +8,8 @@
 
 #include "model/distribution.hpp"
 #include "model/params.hpp"
+#include "sim/scenario/format/aliases.hpp"
+#include "sim/scenario/format/read.hpp"
 #include "sim/scenario/format/system_value.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
@@ -78,14 +80,10 @@ void spell_out(Tree& step, const Vocabulary& vocabulary) {
     const Vocabulary::Plugin* const fault = find_plugin(vocabulary.faults, entry.key);
     std::string first;
     if (fault != nullptr && !fault->params.empty()) first = fault->params.front().name;
-    if (is_one_of(entry.key,
-                  {"write", "overwrite", "delete", "read", "increment", "add", "discard"}))
-      first = "keys";
+    if (find_named(kOperationKeys, entry.key) != nullptr) first = "keys";
     if (first.empty() || entry.value.kind == Tree::Kind::null) continue;
     const Mark mark = entry.value.mark;
-    std::vector<Entry> alone;
-    alone.push_back({first, mark, std::move(entry.value)});
-    entry.value = make_map(std::move(alone), mark);
+    entry.value = make_map(first, mark, std::move(entry.value));
   }
 }
 
@@ -167,9 +165,7 @@ std::vector<std::string> split(std::string_view text, char separator) {
 Tree nested(const std::vector<std::string>& path, std::size_t from, Tree value) {
   for (std::size_t i = path.size(); i > from; --i) {
     const Mark mark = value.mark;
-    std::vector<Entry> entries;
-    entries.push_back({path[i - 1], mark, std::move(value)});
-    value = make_map(std::move(entries), mark);
+    value = make_map(path[i - 1], mark, std::move(value));
   }
   return value;
 }
@@ -200,13 +196,8 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
 Tree normal_check(const Tree& check) {
   Tree out = make_list({}, check.mark);
   for (const Tree& item : one_or_many(check)) {
-    if (!item.is_scalar()) {
-      out.items.push_back(item);
-      continue;
-    }
-    std::vector<Entry> entries;
-    entries.push_back({item.text, item.mark, make_map({}, item.mark)});
-    out.items.push_back(make_map(std::move(entries), item.mark));
+    out.items.push_back(item.is_scalar() ? make_map(item.text, item.mark, make_map({}, item.mark))
+                                         : item);
   }
   return out;
 }
@@ -247,7 +238,8 @@ bool is_action(std::string_view key) {
 }
 
 bool is_option(std::string_view key) {
-  return is_one_of(key, {"for", "may_miss", "if_tolerated", "expect", "background", "client"});
+  return find_named(ScheduleReader::kOperateOptions, key) != nullptr ||
+         find_named(ScheduleReader::kFaultOptions, key) != nullptr;
 }
 
 Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Problems& problems) {
@@ -282,18 +274,19 @@ void settle_labels(Tree& file, bool may_number, Problems& problems) {
     if (!step.is_map() || step.find("remove") != nullptr) continue;
     if (step.find("label") == nullptr) {
       if (!may_number) {
-        problems.add(step.mark, "a step without a label",
-                     "steps of files that extend or are extended merge by label");
+        problems.add(step.mark, "this step needs a label",
+                     "with `extends`, steps are merged by label");
         continue;
       }
       step.set("label", make_scalar("step-" + std::to_string(number), step.mark));
     }
     const Tree& label = *step.find("label");
     if (!label.is_scalar() || !is_label(label.text)) {
-      problems.add(label.mark, "a label is a name of letters, digits and `-`, not " + found(label));
+      problems.add(label.mark,
+                   "a label must consist of letters, digits and `-`, not " + found(label));
     } else if (!seen.insert(normal_name(label.text)).second) {
-      problems.add(label.mark, "a second step with the label `" + label.text + "`",
-                   "labels are unique; `-`, `_` and case do not tell them apart");
+      problems.add(label.mark, "duplicate step label `" + label.text + "`",
+                   "labels must be unique; case is ignored, and `-` equals `_`");
     }
   }
 }
@@ -301,9 +294,7 @@ void settle_labels(Tree& file, bool may_number, Problems& problems) {
 Tree normal_sync(const Tree& sync) {
   Tree out = make_list({}, sync.mark);
   const auto mechanism = [&](std::string name, const Mark& mark, Tree params) {
-    std::vector<Entry> entries;
-    entries.push_back({std::move(name), mark, std::move(params)});
-    out.items.push_back(make_map(std::move(entries), mark));
+    out.items.push_back(make_map(std::move(name), mark, std::move(params)));
   };
   const auto by_name = [&](const Tree& names) {
     for (std::string& name : split(names.text, '+')) {
@@ -350,12 +341,13 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
                     Problems& problems) {
   std::optional<Tree> value = parse_override(change, problems);
   if (!value) return;
-  const std::vector<std::string> path = split(change.path, '.');
+  std::vector<std::string> path = split(change.path, '.');
   if (std::find(path.begin(), path.end(), "") != path.end() || path.size() > kDepthMax) {
-    problems.add(value->mark, "`" + change.path + "` is no path",
+    problems.add(value->mark, "`" + change.path + "` is not a valid path",
                  "a path is keys joined by dots, such as timeline.T4.after");
     return;
   }
+  use_stored_names(path, *value, problems);
   if (path.size() >= 2 && is_one_of(path[0], {"timeline"})) {
     override_step(file, path, *std::move(value), vocabulary, problems);
   } else if (path.size() >= 3 && is_one_of(path[0], {"sync", "check"})) {

@@ -151,7 +151,7 @@ std::optional<Alternatives> alternatives_of(const Tree& what, bool lists, Proble
     return std::nullopt;
   }
   if (range->count == 0) {
-    problems.add(what.mark, "the range " + found(what) + " is the wrong way round",
+    problems.add(what.mark, "the range " + found(what) + " is reversed",
                  "write the smaller value first");
     return std::nullopt;
   }

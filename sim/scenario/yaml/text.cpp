@@ -92,13 +92,13 @@ std::string hex(std::uint8_t byte) {
 void complain_of_byte(const Mark& mark, std::uint8_t byte, Problems& problems) {
   const char32_t meant = byte < 0x80 ? 0 : windows_1252(byte);
   if (meant == 0) {
-    return problems.add(mark, "a byte that is not text: " + hex(byte),
+    return problems.add(mark, "invalid byte: " + hex(byte),
                         byte < 0x80 ? "scenario files are UTF-8 without control characters"
-                                    : "it is no UTF-8: save the file as UTF-8");
+                                    : "this is not UTF-8: save the file as UTF-8");
   }
   std::string character;
   append(character, meant);
-  problems.add(mark, "a byte that is not text: " + hex(byte) + " is no UTF-8",
+  problems.add(mark, "invalid byte: " + hex(byte) + " is not UTF-8",
                "in Windows-1252 it is `" + character + "`: save the file as UTF-8");
 }
 
@@ -107,15 +107,15 @@ void complain_of_byte(const Mark& mark, std::uint8_t byte, Problems& problems) {
 std::string_view other_kind_of(std::string_view bytes) {
   using namespace std::string_view_literals;
   constexpr std::array<std::pair<std::string_view, std::string_view>, 10> kBegins = {
-      {{"PK\x03\x04"sv, "a document of a word processor or spreadsheet, or a ZIP archive"},
+      {{"PK\x03\x04"sv, "an office document or a ZIP archive"},
        {"{\\rtf"sv, "rich text (RTF)"},
        {"%PDF-"sv, "a PDF document"},
        {"\x1F\x8B"sv, "compressed"},
-       {"\xD0\xCF\x11\xE0"sv, "a document of an older word processor or spreadsheet"},
+       {"\xD0\xCF\x11\xE0"sv, "a legacy office document"},
        {"<!DOCTYPE"sv, "a web page"},
        {"<!doctype"sv, "a web page"},
        {"<html"sv, "a web page"},
-       {"<svg"sv, "a picture (SVG)"},
+       {"<svg"sv, "an SVG image"},
        {"<?xml"sv, "XML"}}};
   for (const auto& [begin, kind] : kBegins) {
     if (bytes.starts_with(begin)) return kind;

@@ -66,6 +66,17 @@ Tree make_map(std::vector<Entry> entries, Mark mark) {
   return out;
 }
 
+Tree make_map(std::string key, Mark mark, Tree value) {
+  Tree out = make_map({}, mark);
+  out.entries.push_back({std::move(key), std::move(mark), std::move(value)});
+  return out;
+}
+
+Mark mark_of(const Tree& map, std::string_view key, const Mark& fallback) {
+  const Tree* const value = map.find(key);
+  return value != nullptr ? value->mark : fallback;
+}
+
 std::span<const Tree> one_or_many(const Tree& tree) {
   if (tree.is_list()) return tree.items;
   return {&tree, 1};
@@ -230,14 +241,14 @@ std::string known_hint(std::string_view name, const std::vector<std::string>& kn
   std::string near = list_of_known(name, known);
   if (near.empty()) near = nearest_name(name, known);
   std::string out = near.empty() ? "" : "did you mean `" + near + "`? ";
-  out += "known here: ";
+  out += "expected one of: ";
   bool first = true;
   for (const std::string& each : known) {
     if (!first) out += ", ";
     first = false;
     out += each;
   }
-  return known.empty() ? "nothing is known here" : out;
+  return known.empty() ? "none are defined" : out;
 }
 
 }  // namespace rejoin::sim

@@ -44,6 +44,7 @@ struct Tree {
   std::vector<Tree> items;     // of a list
   std::vector<Entry> entries;  // of a map, in the order written
   Mark mark;
+  std::string_view alias;  // the alias under which the file gave this value, if any
 
   [[nodiscard]] bool is_scalar() const { return kind == Kind::scalar; }
   [[nodiscard]] bool is_list() const { return kind == Kind::list; }
@@ -64,6 +65,10 @@ struct Entry {
 [[nodiscard]] Tree make_scalar(std::string text, Mark mark = {});
 [[nodiscard]] Tree make_list(std::vector<Tree> items, Mark mark = {});
 [[nodiscard]] Tree make_map(std::vector<Entry> entries, Mark mark = {});
+// A map with one key, both at `mark`.
+[[nodiscard]] Tree make_map(std::string key, Mark mark, Tree value);
+// The position of a key's value, or `fallback` if the map does not have the key.
+[[nodiscard]] Mark mark_of(const Tree& map, std::string_view key, const Mark& fallback);
 
 // The items of a list; anything else stands for a list of one.
 [[nodiscard]] std::span<const Tree> one_or_many(const Tree& tree);

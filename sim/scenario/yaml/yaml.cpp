@@ -55,7 +55,7 @@ class Builder final : public YAML::EventHandler {
   void OnNull(const YAML::Mark& at, YAML::anchor_t anchor) override {
     Tree null;
     null.mark = mark(at);
-    if (is_key_next()) refuse(null.mark, "a key without a name", "is there a comma too many?");
+    if (is_key_next()) refuse(null.mark, "a key without a name", "is there an extra comma?");
     add(std::move(null), anchor);
   }
   void OnAlias(const YAML::Mark& at, YAML::anchor_t anchor) override {
@@ -63,7 +63,7 @@ class Builder final : public YAML::EventHandler {
     if (is_key_next()) refuse(place, "an alias as a key");
     const auto known = anchors_.find(anchor);
     if (known == anchors_.end()) {
-      refuse(place, "an alias inside the very value that it names");
+      refuse(place, "an alias refers to the value that contains it");
     }
     check_copy(place, known->second.first, frames_.size());
     Tree copy = known->second.first;
@@ -116,7 +116,7 @@ class Builder final : public YAML::EventHandler {
   }
   void check_tag(const Mark& at, const std::string& tag) {
     if (tag.empty() || tag == "?" || tag == "!") return;
-    refuse(at, "the tag `" + tag + "` has no meaning here", "remove it");
+    refuse(at, "the tag `" + tag + "` is not supported", "remove it");
   }
   void count(const Mark& at, std::size_t values) {
     values_ += values;
@@ -147,14 +147,15 @@ class Builder final : public YAML::EventHandler {
       problems_.add(at, "merge keys (`<<`) are not supported",
                     "write `extends: FILE` to build on another file");
     } else if (frame.skip) {
-      problems_.add(at, "duplicate key `" + key + "`", "`-` and `_` are alike; keep one of them");
+      problems_.add(at, "duplicate key `" + key + "`",
+                    "`-` and `_` are equivalent; remove one of the keys");
     }
   }
   void open(Tree tree, const std::string& tag, YAML::anchor_t anchor) {
     check_tag(tree.mark, tag);
     if (is_key_next()) {
       refuse(tree.mark, "a list or map as a key",
-             "several lists stand in brackets themselves: [[node-1], [others]]");
+             "put a list of lists in outer brackets: [[node-1], [others]]");
     }
     if (frames_.size() == kDepthMax) {
       refuse(tree.mark, "nested more than " + std::to_string(kDepthMax) + " deep");
@@ -267,8 +268,7 @@ std::optional<Tree> parse_yaml(const std::string& file, const std::string& text,
   }
   const std::optional<std::string> clean = decoded(text);
   if (!clean) {
-    problems.add({source, 0, 0}, "the file begins as UTF-16 or UTF-32 and is not all of it",
-                 "save it as UTF-8");
+    problems.add({source, 0, 0}, "the file is damaged UTF-16 or UTF-32", "save it as UTF-8");
     return std::nullopt;
   }
   source->lines = split_lines(*clean);

@@ -1,4 +1,4 @@
-// Steps that generate operations: `workload: { keys, operations, mix, ... }`.
+// Reads and writes steps that generate operations: `workload: { keys, operations, mix, ... }`.
 #include <limits>
 #include <utility>
 
@@ -10,6 +10,8 @@ namespace rejoin::sim {
 
 namespace {
 
+using action::Workload;
+
 constexpr std::uint32_t kPpm = 1'000'000;
 constexpr std::int64_t kExponentMaxPpm = 10'000'000;
 constexpr std::uint64_t kRateMax = 1'000'000;  // a second
@@ -19,7 +21,7 @@ std::string share_text(std::uint64_t ppm) {
 }
 
 // `client-1/3..9`, or one: `client-1/3`.
-std::optional<action::Workload::Range> kept_range_of(std::string_view text) {
+std::optional<Workload::Range> kept_range_of(std::string_view text) {
   constexpr std::string_view prefix = "client-";
   const std::size_t slash = text.find('/');
   if (!text.starts_with(prefix) || slash == std::string_view::npos) return std::nullopt;
@@ -33,9 +35,9 @@ std::optional<action::Workload::Range> kept_range_of(std::string_view text) {
       *client > std::numeric_limits<std::uint32_t>::max() || *first < 1 || *last < *first) {
     return std::nullopt;
   }
-  return action::Workload::Range{.client = ClientId(static_cast<std::uint32_t>(*client)),
-                                 .first = static_cast<std::uint64_t>(*first),
-                                 .last = static_cast<std::uint64_t>(*last)};
+  return Workload::Range{.client = ClientId(static_cast<std::uint32_t>(*client)),
+                         .first = static_cast<std::uint64_t>(*first),
+                         .last = static_cast<std::uint64_t>(*last)};
 }
 
 // `1KiB..4KiB`, or one.
@@ -57,51 +59,109 @@ std::optional<std::pair<std::uint64_t, std::uint64_t>> rate_of(std::string_view 
   return std::pair(static_cast<std::uint64_t>(*number), an_hour);
 }
 
+Tree rate_tree(const Workload& workload) {
+  const std::uint64_t per_hour = workload.rate_per_hour;
+  if (per_hour == 0) return {};
+  if (per_hour % 3'600 == 0) return make_scalar(std::to_string(per_hour / 3'600) + "/s");
+  if (per_hour % 60 == 0) return make_scalar(std::to_string(per_hour / 60) + "/m");
+  return make_scalar(std::to_string(per_hour) + "/h");
+}
+
+Tree mix_tree(const Workload& workload) {
+  Tree out = make_map({});
+  for (const auto& [kind, share] : workload.mix) out.set(to_name(kind), tree_of(share));
+  return out;
+}
+
+Tree popularity_tree(const Workload& workload) {
+  const Workload::Popularity& popularity = workload.popularity;
+  if (popularity.kind == Workload::Popularity::Kind::uniform) return make_scalar("uniform");
+  if (popularity.kind == Workload::Popularity::Kind::hot) {
+    return map_of({{"hot", write_form(ScheduleReader::kHot, popularity)}});
+  }
+  std::string digits = std::to_string(kPpm + popularity.exponent_ppm % kPpm).substr(1);
+  while (digits.ends_with('0')) digits.pop_back();
+  const std::string whole = std::to_string(popularity.exponent_ppm / kPpm);
+  return map_of({{"zipf", make_scalar(digits.empty() ? whole : whole + "." + digits)}});
+}
+
+Tree value_size_tree(const Workload& workload) {
+  const auto [min, max] = workload.value_size;
+  Tree out = tree_of(Size{min});
+  if (max != min) out.text += ".." + tree_of(Size{max}).text;
+  return out;
+}
+
+Tree keep_tree(const Workload& workload) {
+  if (!workload.keep) return {};
+  Tree out = make_list({});
+  for (const Workload::Range& range : *workload.keep) {
+    std::string text = to_name(range.client) + "/" + std::to_string(range.first);
+    if (range.last != range.first) text += ".." + std::to_string(range.last);
+    out.items.push_back(make_scalar(std::move(text)));
+  }
+  return out;
+}
+
 }  // namespace
 
-const std::vector<OperationKey> kMixKeys = {
-    {"read", OperationKind::read},     {"write", OperationKind::write},
-    {"delete", OperationKind::remove}, {"increment", OperationKind::increment},
-    {"add", OperationKind::add},       {"discard", OperationKind::discard},
+const Form<Workload> ScheduleReader::kWorkload = {
+    member<&Workload::keys>("keys", "keys", "key-1..key-100 or a list, most popular first",
+                            kRequired),
+    {"operations", "count-or-pick", "Total number of operations; give either this or `for`",
+     counted<&Workload::operations>, from<&Workload::operations>},
+    {"for", "duration", "Start operations for this long, instead of `operations`",
+     by<&Self::read_lasts>, from<&Workload::lasts>},
+    {"clients", "integer", "client-1 to client-N take turns, each with one operation at a time",
+     by<&Self::read_workload_clients>, from<&Workload::clients>},
+    {"mix", "mix", "Share of each operation, 100% in total (default: half reads, half writes)",
+     by<&Self::read_mix>, mix_tree, kAlways},
+    {"popularity", "popularity", "Distribution of operations over keys", by<&Self::read_popularity>,
+     popularity_tree},
+    {"value-size", "sizes", "Pad each unique value to this size, such as 16B or 1KiB..4KiB",
+     by<&Self::read_value_size>, value_size_tree},
+    {"elements", "count", "`add` and `discard` use element-1 to element-N",
+     counted<&Workload::elements>, from<&Workload::elements>},
+    {"rate", "frequency",
+     "Open loop: total rate, such as 200/s, 30/m or 5/h; operations queue at a busy client",
+     by<&Self::read_rate>, rate_tree},
+    member<&Workload::arrivals>("arrivals", "arrivals", "Open loop: exponential or equal gaps"),
+    member<&Workload::think>(
+        "think", "range", "Closed loop: pause after each response; must be above zero with `for`"),
+    {"level", "level", "Sets both `read-level` and `write-level`", into<&Workload::read_level>},
+    member<&Workload::read_level>("read-level", "level", "Level of reads (default: client.read)"),
+    member<&Workload::write_level>("write-level", "level",
+                                   "Level of all changes (default: client.write)"),
+    member<&Workload::via>("via", "node", "Coordinator (default: the client chooses)"),
+    {"keep", "strings",
+     "Run only these operations, such as client-1/3..9; written by `rejoin shrink`",
+     by<&Self::read_keep>, keep_tree},
 };
 
-const Form<action::Workload> ScheduleReader::kWorkload = {
-    {"keys", "keys", into<&action::Workload::keys>,
-     "key-1..key-100, or a list; the most popular first", kRequired},
-    {"operations", "count-or-pick", by<&Self::read_operations>, "of all clients together"},
-    {"for", "duration", by<&Self::read_lasts>, "instead: as many as begin within it"},
-    {"clients", "integer", by<&Self::read_workload_clients>, "that take turns"},
-    {"mix", "mix", by<&Self::read_mix>, "shares, together 100%; read and write 50% each"},
-    {"popularity", "popularity", by<&Self::read_popularity>, "of keys"},
-    {"value-size", "sizes", by<&Self::read_value_size>, "16B, or 1KiB..4KiB"},
-    {"elements", "count", by<&Self::read_elements>,
-     "of add and discard: element-1 to element-N; 8"},
-    {"rate", "frequency", by<&Self::read_rate>,
-     "open loop: so many begin, 200/s, of all clients together"},
-    {"arrivals", "arrivals", by<&Self::read_arrivals>, "of an open loop"},
-    {"think", "range", into<&action::Workload::think>,
-     "closed loop: from an answer to the next operation"},
-    {"level", "level", nullptr, "of reads and writes"},
-    {"read-level", "level", nullptr},
-    {"write-level", "level", nullptr, "of all that changes a key"},
-    {"via", "node", into<&action::Workload::via>, "coordinator"},
-    {"keep", "strings", by<&Self::read_keep>,
-     "what is left of it: client-1/7, client-1/3..9; written by shrink"},
+const Form<Workload> ScheduleReader::kWorkloadOptions = {
+    member<&Workload::background>("background", "flag", "The next step does not wait for this one"),
 };
 
-const Form<action::Workload::Popularity> ScheduleReader::kHot = {
-    {"share", "share", into<&action::Workload::Popularity::share>,
-     "of the operations; 90% unless said"},
-    {"of", "share", into<&action::Workload::Popularity::of>, "of the keys; 10% unless said"},
+const Form<Workload::Popularity> ScheduleReader::kHot = {
+    member<&Workload::Popularity::share>("share", "share", "Share of operations that use hot keys",
+                                         kAlways),
+    member<&Workload::Popularity::of>("of", "share", "Share of keys that are hot", kAlways),
 };
 
-action::Workload ScheduleReader::read_workload(const Entry& entry) {
-  action::Workload out;
+Workload ScheduleReader::read_workload(const Entry& entry) {
+  Workload out;
   if (!want_map(entry.value, entry.key)) return out;
   out.mix = {{OperationKind::read, Share{.ppm = kPpm / 2}},
              {OperationKind::write, Share{.ppm = kPpm / 2}}};
   read_entries(entry.value, "`workload`", kWorkload, out);
-  read_workload_levels(entry.value, out);
+  if (entry.value.find("level") != nullptr) {
+    out.write_level = out.read_level;
+    for (const std::string one : {"read-level", "write-level"}) {
+      if (const Tree* const also = entry.value.find(one)) {
+        problems_.add(also->mark, "`level` and `" + one + "` in one workload", "`level` sets both");
+      }
+    }
+  }
   const Tree* const keys = entry.value.find("keys");
   if (keys == nullptr) {
     problems_.add(entry.mark, "`workload` needs `keys`, such as key-1..key-100");
@@ -117,51 +177,18 @@ action::Workload ScheduleReader::read_workload(const Entry& entry) {
   return out;
 }
 
-void ScheduleReader::read_operations(const Tree& value, action::Workload& out) {
-  out.operations = read_count(value, "operations");
-}
-
-void ScheduleReader::read_elements(const Tree& value, action::Workload& out) {
-  out.elements = read_count(value, "elements");
-}
-
-void ScheduleReader::read_lasts(const Tree& value, action::Workload& out) {
+void ScheduleReader::read_lasts(const Tree& value, Workload& out) {
   out.lasts = read_as<Duration>(value, "for", ParamType::duration);
   if (out.lasts == 0ns) problems_.add(value.mark, "`for` must be above zero, not " + found(value));
 }
 
-void ScheduleReader::read_workload_clients(const Tree& value, action::Workload& out) {
+void ScheduleReader::read_workload_clients(const Tree& value, Workload& out) {
   const std::uint32_t most =
       cluster_known_ ? schedule_.cluster.clients : std::numeric_limits<std::uint32_t>::max();
   out.clients = read_count(value, "clients", most, "cluster.clients, ");
 }
 
-void ScheduleReader::read_arrivals(const Tree& value, action::Workload& out) {
-  using Arrivals = action::Workload::Arrivals;
-  out.arrivals = read_enum<Arrivals>(value, "arrivals", kArrivals).value_or(Arrivals::poisson);
-}
-
-// `level` is both.
-void ScheduleReader::read_workload_levels(const Tree& workload, action::Workload& out) {
-  if (const Tree* const both = workload.find("level")) {
-    out.read_level = out.write_level = read_level(*both, "level");
-    for (const std::string_view one : {"read-level", "write-level"}) {
-      if (const Tree* const also = workload.find(one)) {
-        problems_.add(also->mark, "`level` and `" + std::string(one) + "` in one workload",
-                      "`level` is both");
-      }
-    }
-    return;
-  }
-  if (const Tree* const level = workload.find("read-level")) {
-    out.read_level = read_level(*level, "read-level");
-  }
-  if (const Tree* const level = workload.find("write-level")) {
-    out.write_level = read_level(*level, "write-level");
-  }
-}
-
-void ScheduleReader::read_mix(const Tree& mix, action::Workload& out) {
+void ScheduleReader::read_mix(const Tree& mix, Workload& out) {
   if (!want_map(mix, "mix")) return;
   out.mix.clear();
   std::uint64_t sum = 0;
@@ -177,13 +204,13 @@ void ScheduleReader::read_mix(const Tree& mix, action::Workload& out) {
     sum += share->ppm;
   }
   if (!whole || sum == kPpm) return;
-  problems_.add(mix.mark, "the shares of `mix` are 100% together, not " + share_text(sum),
-                sum < kPpm ? share_text(kPpm - sum) + " of the operations are of no kind" : "");
+  problems_.add(mix.mark, "the shares of `mix` must add up to 100%, not " + share_text(sum),
+                sum < kPpm ? share_text(kPpm - sum) + " of the operations are unassigned" : "");
 }
 
-void ScheduleReader::read_popularity(const Tree& value, action::Workload& workload) {
-  action::Workload::Popularity& out = workload.popularity;
-  using Kind = action::Workload::Popularity::Kind;
+void ScheduleReader::read_popularity(const Tree& value, Workload& workload) {
+  Workload::Popularity& out = workload.popularity;
+  using Kind = Workload::Popularity::Kind;
   constexpr std::string_view wanted = "uniform, { zipf: 0.99 } or { hot: { share: 90%, of: 10% } }";
   if (value.is_scalar() && value.text == "uniform") return;
   if (!value.is_map() || value.entries.size() != 1) return wrong(value, "popularity", wanted);
@@ -210,7 +237,7 @@ void ScheduleReader::read_popularity(const Tree& value, action::Workload& worklo
   }
 }
 
-void ScheduleReader::read_value_size(const Tree& value, action::Workload& out) {
+void ScheduleReader::read_value_size(const Tree& value, Workload& out) {
   constexpr std::string_view wanted = "a size such as 16B, or a range such as 1KiB..4KiB";
   if (!value.is_scalar()) return wrong(value, "value-size", wanted);
   const auto sizes = sizes_of(value.text);
@@ -220,15 +247,15 @@ void ScheduleReader::read_value_size(const Tree& value, action::Workload& out) {
   }
   const auto [first, last] = *sizes;
   if (first > last) {
-    problems_.add(value.mark, "the range " + found(value) + " is the wrong way round",
+    problems_.add(value.mark, "the range " + found(value) + " is reversed",
                   "write the smaller size first");
     return;
   }
   out.value_size = {.min = first, .max = last};
 }
 
-void ScheduleReader::read_rate(const Tree& value, action::Workload& out) {
-  constexpr std::string_view wanted = "operations a time, such as 200/s, 30/m or 5/h";
+void ScheduleReader::read_rate(const Tree& value, Workload& out) {
+  constexpr std::string_view wanted = "a rate such as 200/s, 30/m or 5/h";
   if (!value.is_scalar()) return wrong(value, "rate", wanted);
   const auto rate = rate_of(value.text);
   if (!rate) {
@@ -238,16 +265,17 @@ void ScheduleReader::read_rate(const Tree& value, action::Workload& out) {
   const auto [number, an_hour] = *rate;
   if (number < 1 || number > kRateMax) {
     problems_.add(value.mark,
-                  "`rate` is 1 to " + std::to_string(kRateMax) + " a time, not " + found(value),
-                  number == 0 ? "a workload that never begins anything is no workload" : "");
+                  "`rate` must be 1 to " + std::to_string(kRateMax) + " per unit of time, not " +
+                      found(value),
+                  number == 0 ? "a rate of 0 would never start an operation" : "");
     return;
   }
   out.rate_per_hour = number * an_hour;
 }
 
-void ScheduleReader::read_keep(const Tree& value, action::Workload& out) {
+void ScheduleReader::read_keep(const Tree& value, Workload& out) {
   constexpr std::string_view wanted =
-      "operations of clients such as client-1/7 or client-1/3..9, ascending and each once";
+      "operations such as client-1/7 or client-1/3..9, in ascending order without repeats";
   out.keep.emplace();
   for (const Tree& item : one_or_many(value)) {
     const auto range = item.is_scalar() ? kept_range_of(item.text) : std::nullopt;

@@ -1,4 +1,4 @@
-// Where hosts are: sites, what holds them, the links between them.
+// Reads and writes the `topology` section: nested sites, and the links between them.
 #include <algorithm>
 #include <numeric>
 
@@ -61,15 +61,41 @@ Groups joined_for_free(const TopologyOptions& topology) {
 }
 
 std::string name_of(TopologyOptions::Kind kind) {
-  return std::string(kSiteKinds.at(static_cast<std::size_t>(kind)));
+  return member_tree(kind).text;
+}
+
+// Consecutive hosts are written as ranges: `node-1..node-50`.
+template <bool Clients>
+Tree hosts_tree(const Site& site) {
+  std::vector<Address> hosts = site.hosts;
+  std::erase_if(hosts, [](Address host) { return is_client(host) != Clients; });
+  Tree out = make_list({});
+  for (std::size_t i = 0; i < hosts.size();) {
+    std::size_t last = i;
+    while (last + 1 < hosts.size() && hosts[last + 1].value == hosts[last].value + 1) ++last;
+    const std::string first = to_name(hosts[i]);
+    out.items.push_back(make_scalar(last == i ? first : first + ".." + to_name(hosts[last])));
+    i = last + 1;
+  }
+  return out;
+}
+
+Tree sites_tree(const TopologyOptions& topology) {
+  Tree out = make_map({});
+  for (const Site& site : topology.sites) {
+    out.entries.push_back({site.name, {}, write_form(ScheduleReader::kSite, site)});
+  }
+  return out;
 }
 
 }  // namespace
 
 // Links name sites, so the sites are read first.
 const Form<TopologyOptions> ScheduleReader::kTopology = {
-    {"sites", "sites", nullptr},
-    {"links", "site-links", nullptr},
+    {"sites", "sites", "Sites by name, each a map or a list of hosts", nullptr, sites_tree},
+    {"links", "site-links", "Links between sites; messages take the path of least mean latency",
+     nullptr,
+     [](const TopologyOptions& topology) { return write_list(kSiteLink, topology.links); }},
 };
 
 void ScheduleReader::read_topology(const Tree& topology) {
@@ -92,15 +118,14 @@ void ScheduleReader::read_topology(const Tree& topology) {
 // ---- Sites ---------------------------------------------------------------------------------
 
 const Form<TopologyOptions::Site> ScheduleReader::kSite = {
-    {"kind", "site-kind", by<&Self::read_site_kind>},
-    {"within", "string", into<&Site::within>, "the site that holds it"},
-    {"nodes", "strings", by<&Self::read_site_hosts>, "node-1, or node-1..node-50, or a list"},
-    {"clients", "strings", by<&Self::read_site_hosts>, "client-1, or client-1..client-5"},
+    member<&Site::kind>("kind", "site-kind", "Regions contain zones and racks; zones contain racks",
+                        kAlways),
+    member<&Site::within>("within", "string", "The site that contains this one"),
+    {"nodes", "strings", "Its nodes: node-1, node-1..node-50, or a list",
+     by<&Self::read_site_hosts>, hosts_tree<false>},
+    {"clients", "strings", "Its clients: client-1, client-1..client-5, or a list",
+     by<&Self::read_site_hosts>, hosts_tree<true>},
 };
-
-void ScheduleReader::read_site_kind(const Tree& value, TopologyOptions::Site& site) {
-  site.kind = read_enum<TopologyOptions::Kind>(value, "kind", kSiteKinds).value_or(site.kind);
-}
 
 void ScheduleReader::read_site(const Entry& entry) {
   Site site{.name = entry.key};
@@ -148,8 +173,8 @@ void ScheduleReader::read_site_hosts(const Entry& entry, Site& site) {
       if (is_new) {
         site.hosts.push_back(host);
       } else {
-        problems_.add(item.mark, to_name(host) + " is in `" + at->second + "` already",
-                      "a host is in one site at most, and so in all that hold it");
+        problems_.add(item.mark, to_name(host) + " is already in `" + at->second + "`",
+                      "list a host in its innermost site only");
       }
     }
   }
@@ -180,7 +205,7 @@ void ScheduleReader::check_site_tree(const Tree& sites) {
       problems_.add(mark,
                     "a " + name_of(site.kind) + " cannot be within the " +
                         name_of(all[*holder].kind) + " `" + site.within + "`",
-                    "a region holds zones and racks, a zone holds racks");
+                    "a region contains zones and racks; a zone contains racks");
     }
   }
 }
@@ -188,12 +213,22 @@ void ScheduleReader::check_site_tree(const Tree& sites) {
 // ---- Links ---------------------------------------------------------------------------------
 
 const Form<TopologyOptions::Link> ScheduleReader::kSiteLink = {
-    {"between", "two-sites", by<&Self::read_ends>, "two sites", kRequired},
-    {"name", "string", into<&Link::name>, "for cuts; `a--b` unless it has one"},
-    {"latency", "latency", into<&Link::latency>, "", kRequired},
-    {"back", "latency", into<&Link::back>, "the other way, where it differs"},
-    {"bandwidth", "size", by<&Self::read_bandwidth>, "a second, each way"},
-    {"loss", "share", into<&Link::loss>},
+    {"between", "two-sites", "The two sites", by<&Self::read_ends>,
+     [](const Link& link) {
+       return make_list({make_scalar(link.a), make_scalar(link.b)});
+     },
+     kRequired},
+    member<&Link::latency>("latency", "latency", "One-way delay, added to `network.latency`",
+                           kRequired),
+    member<&Link::back>("back", "latency", "Delay in the other direction (default: `latency`)"),
+    {"bandwidth", "size", "Bytes per second in each direction (0B: unlimited)",
+     by<&Self::read_bandwidth>,
+     [](const Link& link) { return tree_of(Size{link.bandwidth_bytes_per_s}); }},
+    member<&Link::loss>("loss", "share", "Share of datagrams and stream segments that are lost"),
+    {"name", "string", "Name by which faults refer to the link (default: A--B)", into<&Link::name>,
+     [](const Link& link) {
+       return link.name == link.a + "--" + link.b ? Tree{} : make_scalar(link.name);
+     }},
 };
 
 void ScheduleReader::read_bandwidth(const Tree& value, TopologyOptions::Link& link) {
@@ -224,7 +259,7 @@ void ScheduleReader::read_ends(const Tree& ends, Link& link) {
   }
   if (link.a == link.b && !link.a.empty()) {
     problems_.add(ends.mark, "a link from `" + link.a + "` to itself",
-                  "hosts of one site are next to each other");
+                  "hosts in the same site need no link");
   }
 }
 
@@ -239,7 +274,7 @@ void ScheduleReader::check_site_links(const Tree& sites, const Tree& links) {
     for (std::size_t before = 0; before < l; ++before) {
       const Link& other = topology.links[before];
       if (joins(other, link.a, link.b)) {
-        problems_.add(mark, "`" + link.a + "` and `" + link.b + "` are linked already, by `" +
+        problems_.add(mark, "`" + link.a + "` and `" + link.b + "` are already linked by `" +
                                 other.name + "`");
       } else if (other.name == link.name) {
         problems_.add(mark, "two links are called `" + link.name + "`");
@@ -250,18 +285,18 @@ void ScheduleReader::check_site_links(const Tree& sites, const Tree& links) {
     if (free.find(a) == free.find(b)) {
       problems_.add(mark,
                     "this link would never be used: `" + link.a + "` and `" + link.b +
-                        "` are joined without delay by what holds them",
-                    "link a site to its holder, such as between: [" + link.a + ", " +
+                        "` are already connected without delay through their parent sites",
+                    "link a site to its parent, such as between: [" + link.a + ", " +
                         (topology.sites[a].within.empty() ? link.b : topology.sites[a].within) +
-                        "], to give that way a delay");
+                        "], to add a delay to that path");
     }
     for (const LatencyOptions* const latency :
          {&link.latency, link.back ? &*link.back : &link.latency}) {
       if (make_distribution(*latency)->mean()) continue;
       problems_.add(mark,
-                    "the latency of a link needs a mean, by which ways are chosen: this " +
+                    "routing needs the mean latency of each link, and this " +
                         latency->distribution + " has none",
-                    "a pareto has one when its shape is above 1");
+                    "a pareto distribution has a mean only if its shape is above 1");
       break;
     }
     joined.join(a, b);

@@ -1,4 +1,4 @@
-// What a message meets: latencies, links, troubles.
+// Reads and writes the `network` section and latency distributions.
 #include <utility>
 
 #include "model/distribution.hpp"
@@ -7,18 +7,58 @@
 
 namespace rejoin::sim {
 
+namespace {
+
+Tree latencies_tree(const Schedule& schedule) {
+  Tree out = make_map({});
+  for (std::size_t i = 0; i < schedule.network.latency_by_purpose.size(); ++i) {
+    const auto& latency = schedule.network.latency_by_purpose[i];
+    if (latency) out.set(to_name(static_cast<Purpose>(i)), tree_of(*latency));
+  }
+  return out;
+}
+
+// The position of the value that caused the problem, or of the whole latency.
+Mark blamed(const Tree& latency, const LatencyOptions& options, const ValueProblem& problem) {
+  const Tree* const bound = latency.find(problem.value);
+  if (bound != nullptr && (problem.value == "floor" || problem.value == "cap")) return bound->mark;
+  const Tree* inner = latency.find(options.distribution);
+  if (inner == nullptr) return latency.mark;
+  if (problem.item && *problem.item < inner->items.size()) inner = &inner->items[*problem.item];
+  return mark_of(*inner, problem.value, inner->mark);
+}
+
+Tree distribution_tree(const LatencyOptions& latency) {
+  const DistributionSpec* const spec = Distributions::find(latency.distribution);
+  if (spec == nullptr) return tree_of(latency.params);
+  if (spec->has_parts) return write_list(ScheduleReader::kPart, latency.parts);
+  if (spec->has_buckets) return write_list(ScheduleReader::kBucket, latency.buckets);
+  if (spec->params.size() == 1) return tree_of(latency.params.all().begin()->second);
+  return tree_of(latency.params);
+}
+
+}  // namespace
+
 const Form<Schedule> ScheduleReader::kNetwork = {
-    {"latency", "latency", by<&Self::read_usual_latency>},
-    {"latency-by-purpose", "latencies", by<&Self::read_latencies>},
-    {"links", "links", by<&Self::read_links>},
+    {"latency", "latency", "One-way delay of a message",
+     [](Self& self, const Entry& entry, Schedule& out) {
+       self.read_into(entry, out.network.latency);
+     },
+     [](const Schedule& schedule) { return tree_of(schedule.network.latency); }},
+    {"latency-by-purpose", "latencies", "Replaces `latency` for each kind of traffic",
+     by<&Self::read_latencies>, latencies_tree},
+    {"links", "links", "Latencies of particular links; the first match overrides all others",
+     by<&Self::read_links>,
+     [](const Schedule& schedule) { return write_list(kLink, schedule.network.links); }},
 };
 
 const Form<NetworkOptions::Link> ScheduleReader::kLink = {
-    {"from", "end", into<&NetworkOptions::Link::from>, "a host, or the hosts of zone(SITE)"},
-    {"to", "end", into<&NetworkOptions::Link::to>, "a host, or the hosts of zone(SITE)"},
-    {"between", "two-ends", by<&Self::read_between>, "two ends, both ways"},
-    {"purpose", "purpose", by<&Self::read_purpose>},
-    {"latency", "latency", into<&NetworkOptions::Link::latency>, "", kRequired},
+    member<&NetworkOptions::Link::from>("from", "end", "Sender or zone(SITE) (default: any)"),
+    member<&NetworkOptions::Link::to>("to", "end", "Receiver or zone(SITE) (default: any)"),
+    {"between", "two-ends", "Both directions, instead of `from` and `to`", by<&Self::read_between>},
+    {"purpose", "purpose", "Kind of traffic (default: any)", by<&Self::read_purpose>,
+     from<&NetworkOptions::Link::purpose>},
+    member<&NetworkOptions::Link::latency>("latency", "latency", "One-way delay", kRequired),
 };
 
 std::vector<PurposeKey> purpose_keys() {
@@ -29,13 +69,25 @@ std::vector<PurposeKey> purpose_keys() {
   return out;
 }
 
-void ScheduleReader::read_network(const Tree& network) {
-  read_section(network, "network", kNetwork);
-  check_network(network);
+Tree tree_of(const NetworkOptions::End& end) {
+  if (end.is_any()) return {};
+  return make_scalar(end.site.empty() ? to_name(end.host) : "zone(" + end.site + ")");
 }
 
-void ScheduleReader::read_usual_latency(const Tree& value) {
-  read_latency(value, schedule_.network.latency);
+Tree tree_of(const LatencyOptions& latency) {
+  Tree out = map_of({{latency.distribution, distribution_tree(latency)}});
+  if (latency.floor != 0ns) out.set("floor", tree_of(latency.floor));
+  if (latency.cap != kNoCap) out.set("cap", tree_of(latency.cap));
+  return out;
+}
+
+void add_network(const Schedule& schedule, Tree& file) {
+  const Tree* const scalars = file.find("network");
+  Tree network =
+      write_form(ScheduleReader::kNetwork, schedule, scalars != nullptr ? *scalars : make_map({}));
+  if (!network.entries.empty()) file.set("network", std::move(network));
+  if (schedule.topology.sites.empty()) return;
+  file.set("topology", write_form(ScheduleReader::kTopology, schedule.topology));
 }
 
 void ScheduleReader::read_latencies(const Entry& entry, Schedule& out) {
@@ -73,8 +125,8 @@ void ScheduleReader::read_link(const Tree& item) {
   read_form(item, "a link", kLink, link);
   const bool both_ways = item.find("between") != nullptr;
   if (both_ways && (item.find("from") != nullptr || item.find("to") != nullptr)) {
-    problems_.add(item.find("between")->mark, "`between` is for both ways, `from` and `to` for one",
-                  "keep either");
+    problems_.add(item.find("between")->mark, "`between` cannot be combined with `from` or `to`",
+                  "`between` covers both directions; `from` and `to` cover one");
   }
   NetworkOptions::Link back = link;
   std::swap(back.from, back.to);
@@ -108,12 +160,13 @@ void ScheduleReader::check_network(const Tree& network) {
   const WeatherOptions& weather = schedule_.network.weather;
   const StreamOptions& stream = schedule_.network.stream;
   if (weather.slot == 0ns && !(weather == WeatherOptions{})) {
-    problems_.add(network.find("weather")->mark, "weather needs a `slot`: how long it holds",
+    problems_.add(network.find("weather")->mark,
+                  "bursts need a `slot`: the length of each time slot",
                   "such as { slot: 10s, rough: 20%, extra: 50ms..200ms }");
   }
   if (stream.rto_min > stream.rto_max) {
     problems_.add(network.find("stream")->mark,
-                  "`rto-min` is at most `rto-max`: " + rejoin::to_text(stream.rto_min) +
+                  "`rto-min` must not exceed `rto-max`: " + rejoin::to_text(stream.rto_min) +
                       " is more than " + rejoin::to_text(stream.rto_max));
   }
 }
@@ -121,13 +174,14 @@ void ScheduleReader::check_network(const Tree& network) {
 // ---- Latencies -----------------------------------------------------------------------------
 
 const Form<LatencyOptions::Part> ScheduleReader::kPart = {
-    {"weight", "positive", into<&LatencyOptions::Part::weight>, "relative to the others'"},
-    {"latency", "latency", into<&LatencyOptions::Part::latency>, "", kRequired},
+    member<&LatencyOptions::Part::weight>("weight", "positive", "Relative weight", kAlways),
+    member<&LatencyOptions::Part::latency>("latency", "latency", "Delay of this part", kRequired),
 };
 
 const Form<LatencyOptions::Bucket> ScheduleReader::kBucket = {
-    {"range", "range", into<&LatencyOptions::Bucket::range>, "", kRequired},
-    {"weight", "positive", into<&LatencyOptions::Bucket::weight>, "relative to the others'"},
+    member<&LatencyOptions::Bucket::range>("range", "range", "Uniform delay; ranges must ascend",
+                                           kRequired),
+    member<&LatencyOptions::Bucket::weight>("weight", "positive", "Relative weight", kAlways),
 };
 
 template <class T>
@@ -190,24 +244,8 @@ void ScheduleReader::read_latency(const Tree& value, LatencyOptions& out) {
   if (out.distribution.empty()) return wrong(value, "latency", wanted);
   if (!problems_.empty()) return;  // perhaps of these values
   if (const auto problem = problem_of(out)) {
-    problems_.add(blamed(value, out, *problem).mark, problem->says);
+    problems_.add(blamed(value, out, *problem), problem->says);
   }
-}
-
-// The value that the problem is of; the whole latency when it is of no single one.
-const Tree& ScheduleReader::blamed(const Tree& latency, const LatencyOptions& options,
-                                   const ValueProblem& problem) {
-  const Tree* const bound = latency.find(problem.value);
-  if (bound != nullptr && (problem.value == "floor" || problem.value == "cap")) return *bound;
-  const Tree* const inner = latency.find(options.distribution);
-  if (inner == nullptr) return latency;
-  if (problem.item && inner->is_list() && *problem.item < inner->items.size()) {
-    const Tree& item = inner->items[*problem.item];
-    const Tree* const value = item.find(problem.value);
-    return value != nullptr ? *value : item;
-  }
-  const Tree* const value = inner->is_map() ? inner->find(problem.value) : nullptr;
-  return value != nullptr ? *value : *inner;
 }
 
 }  // namespace rejoin::sim

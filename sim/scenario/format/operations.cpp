@@ -1,0 +1,217 @@
+// Reads and writes steps in which clients operate on keys or change settings.
+#include <utility>
+
+#include "model/text/lookalikes.hpp"
+#include "sim/scenario/format/read.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+using action::Operate;
+
+constexpr char kSettingFill = '.';
+
+// `{ size: 20KiB }`: filler text of that size.
+std::optional<std::string> filled(const Tree& value) {
+  constexpr std::uint64_t kMost = 1024 * 1024;
+  const Tree* const size = value.find("size");
+  if (size == nullptr || !size->is_scalar() || value.entries.size() != 1) return std::nullopt;
+  const auto bytes = parse_size(size->text);
+  if (!bytes || *bytes < 1 || *bytes > kMost) return std::nullopt;
+  return std::string(*bytes, kSettingFill);
+}
+
+Tree of_setting(const std::string& value) {
+  constexpr std::size_t kReadable = 40;
+  const bool is_filled =
+      value.size() > kReadable && value.find_first_not_of(kSettingFill) == std::string::npos;
+  if (!is_filled) return make_scalar(value);
+  return map_of({{"size", make_scalar(to_text(ParamValue(Size{value.size()})))}});
+}
+
+// `by` and `element` share one member.
+template <bool OfCounter>
+Tree operand_tree(const Operate& operate) {
+  const bool is_meant = (operate.kind == OperationKind::increment) == OfCounter;
+  return is_meant && !operate.value.empty() ? make_scalar(operate.value) : Tree{};
+}
+
+}  // namespace
+
+const std::vector<OperationKey> kOperationKeys = {
+    {"write", OperationKind::write, "Write a new value"},
+    {"delete", OperationKind::remove, "Delete a key"},
+    {"read", OperationKind::read, "Read a key"},
+    {"increment", OperationKind::increment, "Increment a counter"},
+    {"add", OperationKind::add, "Add an element to a set"},
+    {"discard", OperationKind::discard, "Remove an element from a set"},
+    {"overwrite", OperationKind::write, "Same as `write`"},
+};
+
+// All but the last, which is a synonym.
+const std::vector<OperationKey> kMixKeys(kOperationKeys.begin(), kOperationKeys.end() - 1);
+
+const Form<Operate> ScheduleReader::kOperate = {
+    {"key", "keys", "Same as `keys`", into<&Operate::keys>},
+    member<&Operate::keys>("keys", "keys", "key-1, key-1..key-100, or a list", kAlways),
+    member<&Operate::level>("level", "level", "Consistency level (default: the client's)"),
+    member<&Operate::via>("via", "node", "Coordinator, or the node to read directly"),
+    member<&Operate::direct>("direct", "flag", "Read the local store of `via` only"),
+    {"client", "client", "The client that performs all operations", into<&Operate::client>},
+    {"clients", "integer", "Divide the keys among client-1 to client-N", by<&Self::read_clients>,
+     from<&Operate::clients>},
+    member<&Operate::every>("every", "duration", "Pause between two operations of a client"),
+    {"by", "signed", "Amount to add, may be negative (default: 1)", by<&Self::read_by>,
+     operand_tree<true>},
+    {"element", "string", "Set element; required by `discard`", by<&Self::read_element>,
+     operand_tree<false>},
+};
+
+const Form<Operate> ScheduleReader::kOperateOptions = {
+    {"client", "client", "The client that performs the operations (default: client-1)",
+     by<&Self::read_step_client>, from<&Operate::client>},
+    member<&Operate::background>("background", "flag", "The next step does not wait for this one"),
+    {"expect", "result", "Expected result of every operation of the step",
+     by<&Self::read_step_expect>, from<&Operate::expect>},
+};
+
+Tree operation_tree(const Operate& operate) {
+  if (operate.kind != OperationKind::configure)
+    return write_form(ScheduleReader::kOperate, operate);
+  Tree settings = make_map({});
+  for (const Key& name : operate.keys) {
+    const auto at = operate.settings.find(name);
+    if (at != operate.settings.end()) settings.set(name, of_setting(at->second));
+  }
+  return settings;
+}
+
+Operate ScheduleReader::read_operate(const Entry& entry, OperationKind kind) {
+  Operate out;
+  out.kind = kind;
+  if (!entry.value.is_map() || is_pick(entry.value)) {
+    out.keys = read_keys(entry.value);  // `write: key-1..key-9`
+    if (!makes_keys(kind)) asked_for_.push_back({entry.value.mark, out.keys});
+    check_change(entry, out);
+    return out;
+  }
+  for (const auto& [one, other] : {std::pair("key", "keys"), std::pair("client", "clients")}) {
+    if (entry.value.find(one) == nullptr || entry.value.find(other) == nullptr) continue;
+    problems_.add(entry.mark, "`" + std::string(one) + "` and `" + other + "` in one step",
+                  "keep one of them");
+  }
+  read_form(entry.value, "an operation", kOperate, out);
+  const Tree* const plural = entry.value.find("keys");
+  const Tree* const keys = plural != nullptr ? plural : entry.value.find("key");
+  if (keys != nullptr && !makes_keys(kind)) {
+    asked_for_.push_back({keys->mark, out.keys});
+  }
+  if (keys == nullptr) {
+    problems_.add(entry.mark, "`" + entry.key + "` needs `keys`, such as key-1..key-100");
+  }
+  if (out.direct && kind != OperationKind::read) {
+    problems_.add(entry.mark, "`direct` applies only to reads: a write goes through a coordinator");
+  } else if (out.direct && entry.value.find("via") == nullptr) {
+    problems_.add(entry.mark, "a direct read needs `via`: the node to read from");
+  } else if (out.direct && out.level) {
+    problems_.add(entry.mark, "a direct read has no `level`: one node answers it");
+  }
+  check_change(entry, out);
+  return out;
+}
+
+// What a counter is counted by, and what a set is given, are said where they are meant.
+void ScheduleReader::check_change(const Entry& entry, const Operate& operate) {
+  if (changes_key(operate.kind)) operations_.push_back({entry.mark, operate.kind});
+  const bool map = entry.value.is_map();
+  if (operate.kind == OperationKind::discard && operate.value.empty()) {
+    problems_.add(entry.mark, "`discard` needs `element`: the element to remove from the set");
+  }
+  const Tree* const by = map ? entry.value.find("by") : nullptr;
+  if (by != nullptr && operate.kind != OperationKind::increment) {
+    problems_.add(by->mark, "`by` applies only to `increment`");
+  }
+  const Tree* const element = map ? entry.value.find("element") : nullptr;
+  if (element != nullptr && operate.kind != OperationKind::add &&
+      operate.kind != OperationKind::discard) {
+    problems_.add(element->mark, "`element` applies only to `add` and `discard`");
+  }
+}
+
+void ScheduleReader::read_by(const Tree& value, Operate& out) {
+  const std::string text = value.is_scalar() ? value.text : "";
+  if (!parse_integer(text.substr(text.starts_with('-') ? 1 : 0))) {
+    return wrong(value, "by", "a number such as 1 or -5");
+  }
+  out.value = text;
+}
+
+void ScheduleReader::read_element(const Tree& value, Operate& out) {
+  // As with keys: `apple, pear` would be one element.
+  if (value.is_scalar() && !value.quoted &&
+      (value.text.find_first_of(",;") != std::string::npos || find_lookalike(value.text))) {
+    return wrong(value, "element", "one element", "quote a name that contains such characters");
+  }
+  out.value = read_as<std::string>(value, "element", ParamType::text).value_or("");
+}
+
+void ScheduleReader::read_clients(const Tree& value, Operate& out) {
+  const auto clients = read_as<std::int64_t>(value, "clients", ParamType::integer);
+  if (!clients) return;
+  if (cluster_known_ && (*clients < 1 || *clients > schedule_.cluster.clients)) {
+    problems_.add(value.mark,
+                  "`clients` must be a number from 1 to " +
+                      std::to_string(schedule_.cluster.clients) + ", not " + found(value),
+                  "cluster.clients sets the number of clients");
+    return;
+  }
+  out.clients = static_cast<std::uint32_t>(*clients);
+}
+
+Operate ScheduleReader::read_configure(const Entry& entry) {
+  Operate out;
+  out.kind = OperationKind::configure;
+  if (!want_map(entry.value, entry.key)) return out;
+  for (const Entry& each : entry.value.entries) {
+    if (is_ignored(each.key)) continue;
+    const auto text = each.value.is_map()
+                          ? filled(each.value)
+                          : read_as<std::string>(each.value, each.key, ParamType::text);
+    if (!text && each.value.is_map()) {
+      wrong(each.value, each.key, "a text, or { size: 20KiB }, at most 1MiB");
+    }
+    if (!text) continue;
+    const bool is_quoted = each.value.quoted;
+    const auto odd = find_lookalike(each.key + (is_quoted ? "" : *text));
+    if (odd && !odd->of_script && !written_here_) {
+      notes_.insert(to_text(each.mark) + ": the setting `" + each.key + "` has " + odd->name);
+    }
+    out.keys.push_back(each.key);
+    out.settings.insert_or_assign(each.key, *text);
+  }
+  if (entry.value.entries.empty()) wrong(entry.value, entry.key, "at least one setting");
+  return out;
+}
+
+void ScheduleReader::read_step_expect(const Tree& value, Operate& operate) {
+  const bool reads = operate.kind == OperationKind::read;
+  std::vector<std::string_view> allowed = {"ok"};
+  if (reads) allowed = {"value", "not-found"};
+  if (reads || !schedule_.cluster.system.name.empty()) allowed.emplace_back("unavailable");
+  const auto text = read_as<std::string>(value, "expect", ParamType::choice, allowed);
+  if (!text) return;
+  for (const ResultKind kind :
+       {ResultKind::ok, ResultKind::value, ResultKind::not_found, ResultKind::unavailable}) {
+    if (to_name(kind) == *text) operate.expect = kind;
+  }
+}
+
+void ScheduleReader::read_step_client(const Entry& entry, Operate& operate) {
+  if (!operate.client.is_none() || operate.clients != 1) {
+    problems_.add(entry.mark, "the operation already has `client` or `clients`");
+  }
+  read_into(entry, operate.client);
+}
+
+}  // namespace rejoin::sim
