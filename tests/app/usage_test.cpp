@@ -182,7 +182,8 @@ TEST_CASE("a mechanism that is not known stops everything before the first run")
   const test::Finished by_set = test::rejoin({"run", kSeed, "--set", "sync=rejoin-snc"});
   CHECK(by_set.err ==
         "--set sync=rejoin-snc: error: unknown mechanism `rejoin-snc`\n"
-        "  hint: did you mean `rejoin-sync`? known here: cassandra, digest-list, hinted-handoff, "
+        "  hint: did you mean `rejoin-sync`? expected one of: cassandra, digest-list, "
+        "hinted-handoff, "
         "hook-copy, merkle, none, read-repair, rejoin-sync, riak, versioned-merge\n");
   CHECK(by_set.status == 2);
   CHECK(by_set.out.empty());
@@ -229,11 +230,11 @@ TEST_CASE("a name without its folder is told where the file is, a folder what is
         "t0-t5.yaml: error: cannot read `t0-t5.yaml`: No such file or directory\n"
         "  hint: did you mean `scenarios/seed/t0-t5.yaml`?\n");
   CHECK(test::rejoin({"run", "scenarios/nemesis/"}).err ==
-        "scenarios/nemesis/: error: `scenarios/nemesis/` is a folder, not a scenario\n"
-        "  hint: a file of it, such as `scenarios/nemesis/base.yaml`, or all: "
+        "scenarios/nemesis/: error: `scenarios/nemesis/` is a directory, not a scenario\n"
+        "  hint: name one of its files, such as `scenarios/nemesis/base.yaml`, or all: "
         "scenarios/nemesis/*.yaml\n");
   CHECK(test::rejoin({"run", "/proc/self/fd"}).err ==
-        "/proc/self/fd: error: `/proc/self/fd` is a folder, not a scenario\n");
+        "/proc/self/fd: error: `/proc/self/fd` is a directory, not a scenario\n");
 }
 
 TEST_CASE("a page or report that rejoin wrote is no scenario, and says how to get its run again") {
@@ -244,11 +245,11 @@ TEST_CASE("a page or report that rejoin wrote is no scenario, and says how to ge
   CHECK(test::rejoin({"run", page}).err ==
         page +
             ": error: this is a page that rejoin wrote, not a scenario\n"
-            "  hint: what it shows again: rejoin run scenarios/seed/t0-t5.yaml --seed 1\n");
+            "  hint: to repeat the run: rejoin run scenarios/seed/t0-t5.yaml --seed 1\n");
   CHECK(test::rejoin({"run", report}).err ==
         report +
             ": error: this is a report that rejoin wrote, not a scenario\n"
-            "  hint: the scenario that it is of: scenarios/seed/t0-t5.yaml\n");
+            "  hint: its scenario is scenarios/seed/t0-t5.yaml\n");
 }
 
 TEST_CASE("a file that is missing or wrong keeps the others from running") {

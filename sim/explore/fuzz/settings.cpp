@@ -70,12 +70,8 @@ void add_leaves(const std::string& path, const Tree& tree, Values& out) {
 Values values_of(const Schedule& schedule) {
   Values out;
   for (const Field& field : fields()) {
+    if (field.is(Field::kOfWorkload)) continue;
     out[path_of(field)] = rejoin::to_text(field.get(schedule, field));
-  }
-  // These describe the workload and the faults, as the timeline does.
-  for (const char* path :
-       {"seed", "fifo", "cluster.clients", "limits.core", "limits.heal", "limits.promises"}) {
-    out.erase(path);
   }
   const SystemOptions& system = schedule.cluster.system;
   out[kSystem] = system.name.empty() ? "built-in" : system.name;
@@ -97,8 +93,7 @@ Values values_of(const Schedule& schedule) {
                spec.params, out);
   }
   Tree structures = make_map({});
-  add_network(schedule.network, structures);
-  add_topology(schedule.topology, structures);
+  add_network(schedule, structures);
   add_leaves("", structures, out);
   return out;
 }
@@ -134,10 +129,8 @@ bool may_be_shrunk(const std::string& path, const std::string& value, const Sche
   if (is_below(path, {"cluster.nodes", "cluster.founders"})) return true;
   const auto field = std::ranges::find(fields(), path, path_of);
   if (field == fields().end()) return true;  // latencies, links and sites
-  Schedule defaults;
-  defaults.profile = schedule.profile;
-  apply_profile(defaults);
-  return !is_subject(*field) && value == rejoin::to_text(field->get(defaults, *field));
+  const Schedule defaults = profile_defaults(schedule.profile);
+  return !field->is(Field::kNeverReset) && value == rejoin::to_text(field->get(defaults, *field));
 }
 
 // Saved files hold presets expanded, so a corrected preset would look like a change by the user.
