@@ -4,8 +4,8 @@
 
 namespace rejoin::sim {
 
-ParamSpec param(std::string_view name, ParamType type, std::string_view fallback,
-                std::vector<std::string_view> choices) {
+ParamSpec test_param(std::string_view name, ParamType type, std::string_view fallback,
+                     std::vector<std::string_view> choices) {
   return {.name = name,
           .type = type,
           .unit = "",
@@ -18,31 +18,34 @@ Vocabulary test_vocabulary() {
   Vocabulary out;
   out.faults = {
       {.name = "clock",
-       .params = {param("target", ParamType::hosts, ""), param("offset", ParamType::offset, "0s"),
-                  param("rate", ParamType::rate, "0")},
+       .params = {test_param("target", ParamType::hosts, ""),
+                  test_param("offset", ParamType::offset, "0s"),
+                  test_param("rate", ParamType::rate, "0")},
        .ends = true,
        .problem = [](const Params& params, const Schedule& schedule) -> std::optional<std::string> {
          if (params.get<Duration>("offset") <= 1h + 0s * schedule.cluster.nodes) return {};
          return "an offset of at most 1h";
        }},
-      {.name = "crash", .params = {param("target", ParamType::hosts, "")}, .ends = true},
+      {.name = "crash", .params = {test_param("target", ParamType::hosts, "")}, .ends = true},
       {.name = "heal"},
-      {.name = "partition", .params = {param("groups", ParamType::host_sets, "")}, .ends = true},
+      {.name = "partition",
+       .params = {test_param("groups", ParamType::host_sets, "")},
+       .ends = true},
       {.name = "restart",
-       .params = {param("target", ParamType::hosts, ""),
-                  param("wipe", ParamType::choice, "false", {"false", "true", "consensus"})}},
-      {.name = "rot", .params = {param("target", ParamType::hosts, "")}, .needs_disk = true},
+       .params = {test_param("target", ParamType::hosts, ""),
+                  test_param("wipe", ParamType::choice, "false", {"false", "true", "consensus"})}},
+      {.name = "rot", .params = {test_param("target", ParamType::hosts, "")}, .needs_disk = true},
   };
   out.mechanisms = {
       {.name = "hook-copy"},
       {.name = "none"},
       {.name = "rejoin-sync",
-       .params = {param("source", ParamType::choice, "freshest", {"freshest", "one", "all"}),
-                  param("delay", ParamType::duration, "1s")}},
+       .params = {test_param("source", ParamType::choice, "freshest", {"freshest", "one", "all"}),
+                  test_param("delay", ParamType::duration, "1s")}},
   };
   out.invariants = {{.name = "bounded-staleness",
-                     .params = {param("versions", ParamType::integer, "1"),
-                                param("time", ParamType::duration, "5s")}},
+                     .params = {test_param("versions", ParamType::integer, "1"),
+                                test_param("time", ParamType::duration, "5s")}},
                     {.name = "no-stale-read"},
                     {.name = "replicas-converge"}};
   out.placements = {{.name = "rendezvous"}};

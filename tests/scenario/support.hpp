@@ -10,8 +10,8 @@
 
 namespace rejoin::sim {
 
-ParamSpec param(std::string_view name, ParamType type, std::string_view fallback,
-                std::vector<std::string_view> choices = {});
+ParamSpec test_param(std::string_view name, ParamType type, std::string_view fallback,
+                     std::vector<std::string_view> choices = {});
 
 Vocabulary test_vocabulary();
 
