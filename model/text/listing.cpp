@@ -1,6 +1,7 @@
 #include "model/text/listing.hpp"
 
 #include <algorithm>
+#include <span>
 #include <charconv>
 
 namespace rejoin {
@@ -70,6 +71,16 @@ std::string name_ranges(const std::vector<std::string>& names, std::size_t shown
     i = last + 1;
   }
   return out;
+}
+
+void append_item(std::string& text, std::string_view item, std::string_view separator) {
+  text.append(text.empty() ? "" : separator).append(item);
+}
+
+std::string join_words(const std::vector<std::string>& items, std::string_view conjunction) {
+  if (items.size() < 2) return join(items);
+  const std::string head = join(std::span(items).first(items.size() - 1));
+  return head + " " + std::string(conjunction) + " " + items.back();
 }
 
 }  // namespace rejoin

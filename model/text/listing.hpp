@@ -3,7 +3,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace rejoin {
@@ -11,6 +13,26 @@ namespace rejoin {
 // `1,234,567`.
 [[nodiscard]] std::string grouped(std::uint64_t number);
 [[nodiscard]] std::string grouped(std::int64_t number);
+
+// Adds `item` to a list in `text`, after `separator` unless it is the first.
+void append_item(std::string& text, std::string_view item, std::string_view separator = ", ");
+
+// `a, b, c`. `to_text` turns each item into text.
+template <class Range, class ToText = std::identity>
+[[nodiscard]] std::string join(const Range& items, std::string_view separator = ", ",
+                               ToText to_text = {}) {
+  std::string out;
+  std::string_view before;
+  for (const auto& item : items) {
+    out.append(before).append(std::invoke(to_text, item));
+    before = separator;
+  }
+  return out;
+}
+
+// `a, b and c`, or `a, b or c`.
+[[nodiscard]] std::string join_words(const std::vector<std::string>& items,
+                                     std::string_view conjunction = "and");
 
 // `key-1..key-24, key-26, other`: sorted by name and number, runs of three or more joined. At most
 // `shown_max` items, then how many there are besides.

@@ -16,6 +16,8 @@
 namespace rejoin::app::check_command {
 namespace {
 
+using Json = nlohmann::ordered_json;
+
 struct CheckCommand {
   Words files{};
   Words invariants{};                    // empty: those that fit the history
@@ -154,7 +156,6 @@ std::string past_text(const CheckedFile& checked) {
 
 // As `run --format json` has them.
 nlohmann::ordered_json past_json(const CheckedFile& checked) {
-  using Json = nlohmann::ordered_json;
   Json violations = Json::array();
   for (const Violation& each : checked.found.violations) {
     violations.push_back({{"invariant", each.invariant},

@@ -28,25 +28,6 @@ namespace {
 
 using reports::Paint;
 
-// One thing that can be listed, whatever its registry.
-struct Entry {
-  std::string name;
-  std::string help = {};
-  std::string details = {};
-  std::vector<ParamSpec> params = {};
-  std::vector<std::pair<std::string, std::string>> notes = {};  // promises, conditions, ...
-};
-
-struct Kind {
-  std::string name;
-  std::string about;
-  std::vector<Entry> (*entries)();
-  void (*overview)(reports::Page& page) = nullptr;  // before the entries
-  // Instead of entries: prints all or one, and names them.
-  ExitStatus (*show)(const std::string& name) = nullptr;
-  Names (*names)() = nullptr;
-};
-
 constexpr std::array kSchemes = {VersionScheme::none, VersionScheme::timestamp, VersionScheme::hlc,
                                  VersionScheme::version_vector, VersionScheme::dvv};
 
@@ -60,15 +41,15 @@ std::string joined(const std::vector<std::string_view>& names) {
 }
 
 template <class Spec>
-Entry entry_of(const Spec& spec) {
-  Entry entry{.name = std::string(spec.name), .help = std::string(spec.help)};
+ListEntry entry_of(const Spec& spec) {
+  ListEntry entry{.name = std::string(spec.name), .help = std::string(spec.help)};
   if constexpr (requires { spec.details; }) entry.details = spec.details;
   if constexpr (requires { spec.params; }) entry.params = spec.params;
   return entry;
 }
 
 // With which versions it is refused, all else being at its defaults, and with which company.
-void put_refusals(const MechanismSpec& spec, Entry& entry) {
+void put_refusals(const MechanismSpec& spec, ListEntry& entry) {
   if (spec.exclusive) entry.notes.emplace_back("rejected", "together with any other mechanism");
   if (spec.refuses == nullptr) return;
   std::vector<std::pair<std::string, std::string>> refused;  // versions by reason
@@ -90,10 +71,10 @@ void put_refusals(const MechanismSpec& spec, Entry& entry) {
   }
 }
 
-std::vector<Entry> mechanisms() {
-  std::vector<Entry> out;
+std::vector<ListEntry> mechanisms() {
+  std::vector<ListEntry> out;
   for (const MechanismSpec& spec : Mechanisms::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     entry.notes.emplace_back("guarantees",
                              spec.promises.empty() ? "nothing" : joined(spec.promises));
     for (const auto& [promises, conditions] : conditions_text(spec)) {
@@ -106,11 +87,11 @@ std::vector<Entry> mechanisms() {
 }
 
 // Its settings, line by line: mechanisms in their order, and what else it says.
-std::vector<Entry> presets() {
+std::vector<ListEntry> presets() {
   constexpr std::string_view kItem = "  - ";
-  std::vector<Entry> out;
+  std::vector<ListEntry> out;
   for (const PresetSpec& spec : Presets::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     std::string_view rest = spec.settings;
     while (!rest.empty()) {
       const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -149,10 +130,10 @@ std::string nemesis_text(const sim::FaultSpec& spec) {
   return out;
 }
 
-std::vector<Entry> faults() {
-  std::vector<Entry> out;
+std::vector<ListEntry> faults() {
+  std::vector<ListEntry> out;
   for (const sim::FaultSpec& spec : sim::Faults::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     entry.notes.emplace_back("class", sim::to_name(spec.kind));
     entry.notes.emplace_back(
         "lasts", !spec.ends ? "instantaneous: it accepts neither `for` nor `end`"
@@ -178,10 +159,10 @@ std::vector<Entry> faults() {
   return out;
 }
 
-std::vector<Entry> distributions() {
-  std::vector<Entry> out;
+std::vector<ListEntry> distributions() {
+  std::vector<ListEntry> out;
   for (const DistributionSpec& spec : Distributions::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     if (spec.has_parts) entry.notes.emplace_back("takes", "a list of { weight, latency }");
     if (spec.has_buckets) entry.notes.emplace_back("takes", "a list of { range, weight }");
     out.push_back(std::move(entry));
@@ -189,28 +170,28 @@ std::vector<Entry> distributions() {
   return out;
 }
 
-std::vector<Entry> selectors() {
-  std::vector<Entry> out;
+std::vector<ListEntry> selectors() {
+  std::vector<ListEntry> out;
   for (const sim::SelectorForm& form : sim::selector_forms()) {
     out.push_back({.name = std::string(form.text), .help = std::string(form.help)});
   }
   return out;
 }
 
-std::vector<Entry> invariants() {
-  std::vector<Entry> out;
+std::vector<ListEntry> invariants() {
+  std::vector<ListEntry> out;
   for (const sim::InvariantSpec& spec : sim::Invariants::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     entry.notes.emplace_back("checked", spec.liveness ? "when the run has settled" : "always");
     out.push_back(std::move(entry));
   }
   return out;
 }
 
-std::vector<Entry> systems() {
-  std::vector<Entry> out;
+std::vector<ListEntry> systems() {
+  std::vector<ListEntry> out;
   for (const SystemSpec& spec : Systems::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     std::string operations = "read, write";
     for (const OperationKind kind : spec.operations) {
       operations += ", " + std::string(to_name(kind));
@@ -222,22 +203,22 @@ std::vector<Entry> systems() {
   return out;
 }
 
-std::vector<Entry> placements() {
-  std::vector<Entry> out;
+std::vector<ListEntry> placements() {
+  std::vector<ListEntry> out;
   for (const PlacementSpec& spec : Placements::all()) out.push_back(entry_of(spec));
   return out;
 }
 
-std::vector<Entry> detectors() {
-  std::vector<Entry> out;
+std::vector<ListEntry> detectors() {
+  std::vector<ListEntry> out;
   for (const DetectorSpec& spec : Detectors::all()) out.push_back(entry_of(spec));
   return out;
 }
 
-std::vector<Entry> conflicts() {
-  std::vector<Entry> out;
+std::vector<ListEntry> conflicts() {
+  std::vector<ListEntry> out;
   for (const ConflictSpec& spec : Conflicts::all()) {
-    Entry entry = entry_of(spec);
+    ListEntry entry = entry_of(spec);
     std::string schemes;
     for (const VersionScheme scheme : kSchemes) {
       if (fits(spec, scheme))
@@ -254,57 +235,19 @@ std::vector<Entry> conflicts() {
   return out;
 }
 
-std::vector<Entry> planted_bugs() {
-  std::vector<Entry> out;
+std::vector<ListEntry> planted_bugs() {
+  std::vector<ListEntry> out;
   for (const MutantSpec& spec : mutants()) {
-    Entry entry{.name = std::string(spec.name), .help = std::string(spec.bug)};
+    ListEntry entry{.name = std::string(spec.name), .help = std::string(spec.bug)};
     entry.notes.emplace_back("caught by", spec.invariant);
     out.push_back(std::move(entry));
   }
   return out;
 }
 
-std::vector<Entry> metrics() {
-  std::vector<Entry> out;
+std::vector<ListEntry> metrics() {
+  std::vector<ListEntry> out;
   for (const sim::MetricSpec& metric : sim::metric_specs()) out.push_back(entry_of(metric));
-  return out;
-}
-
-void put_promises(reports::Page& page);
-
-const std::vector<Kind>& kinds() {
-  static const std::vector<Kind> all = {
-      {"mechanisms", "How a node repairs the data that it missed (`sync:` in a file, or --sync).",
-       &mechanisms, &put_promises},
-      {"presets",
-       "The mechanisms of a well-known system under one name. Use a preset like a mechanism.",
-       &presets},
-      {"faults", "Failures of machines, disks, clocks and the network that a step can inject.",
-       &faults},
-      {"invariants", "Properties that a run is checked for (`check:` and `expect: { violates: }`).",
-       &invariants},
-      {"systems", "Systems that can run instead of the built-in node (`cluster: { system: }`).",
-       &systems},
-      {"distributions",
-       "Distributions of delays (`latency:`). Each also accepts `floor` and `cap`.",
-       &distributions},
-      {"selectors", "Ways to name the hosts that a fault targets.", &selectors},
-      {"placements", "Algorithms that assign partitions to nodes (`cluster: { placement: }`).",
-       &placements},
-      {"detectors", "Failure detectors (`membership: { detector: }`).", &detectors},
-      {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
-      {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
-      {"metrics", "Measurements of a run (`expect: { metrics: }`).", &metrics},
-      {"scenarios", "Built-in scenarios: `rejoin run t0-t5` works in any directory.", nullptr,
-       &put_scenario_folders, &list_scenarios, &scenario_names},
-  };
-  return all;
-}
-
-std::string type_text(const ParamSpec& param) {
-  std::string out = param.type == ParamType::choice ? "one of " + joined(param.choices)
-                                                    : std::string(to_name(param.type));
-  if (!param.unit.empty()) out += ", in " + std::string(param.unit);
   return out;
 }
 
@@ -314,14 +257,14 @@ void put_params(reports::Page& page, const std::vector<ParamSpec>& params) {
   table.columns = {{"  parameter"}, {"type"}, {"default"}, {"meaning"}};
   for (const ParamSpec& param : params) {
     table.rows.push_back({{std::string(param.name)},
-                          {type_text(param)},
+                          {param_type_text(param)},
                           {param.fallback.empty() ? "(required)" : std::string(param.fallback)},
                           {std::string(param.help)}});
   }
   page.table(table);
 }
 
-void put_entry(reports::Page& page, const Entry& entry) {
+void put_entry(reports::Page& page, const ListEntry& entry) {
   page.paragraph(entry.name + (entry.help.empty() ? "" : ": " + entry.help), 0, 2, Paint::strong);
   if (!entry.details.empty()) page.paragraph(entry.details, 2);
   for (const auto& [what, text] : entry.notes) page.paragraph(what + ": " + text, 2, 4);
@@ -362,20 +305,20 @@ void put_promises(reports::Page& page) {
       "checked for the guarantees whose conditions it meets.");
 }
 
-void put_whole(reports::Page& page, const Kind& kind) {
+void put_whole(reports::Page& page, const ListKind& kind) {
   page.section(kind.name);
   page.paragraph(kind.about, 0, 0, Paint::dim);
   if (kind.overview != nullptr) kind.overview(page);
-  for (const Entry& entry : kind.entries()) {
+  for (const ListEntry& entry : kind.entries()) {
     page.blank();
     put_entry(page, entry);
   }
 }
 
 // One of a kind.
-ExitStatus list_one(reports::Page& page, const Kind& kind, const std::string& name) {
+ExitStatus list_one(reports::Page& page, const ListKind& kind, const std::string& name) {
   std::vector<std::string> names;
-  for (const Entry& entry : kind.entries()) {
+  for (const ListEntry& entry : kind.entries()) {
     if (normal_name(entry.name) == normal_name(name)) {
       put_entry(page, entry);
       print(page.take());
@@ -388,13 +331,13 @@ ExitStatus list_one(reports::Page& page, const Kind& kind, const std::string& na
   return ExitStatus::bad_input;
 }
 
-void put_names(reports::Page& page, const Kind& kind) {
+void put_names(reports::Page& page, const ListKind& kind) {
   page.section(kind.name);
   page.paragraph(kind.about, 2, 2, Paint::dim);
   if (kind.entries == nullptr) return kind.overview(page);
   reports::Table table;
   table.columns = {{""}, {""}};
-  for (const Entry& entry : kind.entries()) {
+  for (const ListEntry& entry : kind.entries()) {
     table.rows.push_back({{entry.name, Paint::strong}, {entry.help}});
   }
   page.table(table);
@@ -402,18 +345,54 @@ void put_names(reports::Page& page, const Kind& kind) {
 
 }  // namespace
 
+const std::vector<ListKind>& list_kinds() {
+  static const std::vector<ListKind> all = {
+      {"mechanisms", "How a node repairs the data that it missed (`sync:` in a file, or --sync).",
+       &mechanisms, &put_promises},
+      {"presets",
+       "The mechanisms of a well-known system under one name. Use a preset like a mechanism.",
+       &presets},
+      {"faults", "Failures of machines, disks, clocks and the network that a step can inject.",
+       &faults},
+      {"invariants", "Properties that a run is checked for (`check:` and `expect: { violates: }`).",
+       &invariants},
+      {"systems", "Systems that can run instead of the built-in node (`cluster: { system: }`).",
+       &systems},
+      {"distributions",
+       "Distributions of delays (`latency:`). Each also accepts `floor` and `cap`.",
+       &distributions},
+      {"selectors", "Ways to name the hosts that a fault targets.", &selectors},
+      {"placements", "Algorithms that assign partitions to nodes (`cluster: { placement: }`).",
+       &placements},
+      {"detectors", "Failure detectors (`membership: { detector: }`).", &detectors},
+      {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
+      {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
+      {"metrics", "Measurements of a run (`expect: { metrics: }`).", &metrics},
+      {"scenarios", "Built-in scenarios: `rejoin run t0-t5` works in any directory.", nullptr,
+       &put_scenario_folders, &list_scenarios, &scenario_names},
+  };
+  return all;
+}
+
+std::string param_type_text(const ParamSpec& param) {
+  std::string out = param.type == ParamType::choice ? "one of " + joined(param.choices)
+                                                    : std::string(to_name(param.type));
+  if (!param.unit.empty()) out += ", in " + std::string(param.unit);
+  return out;
+}
+
 Names listed_kinds() {
   Names out;
-  for (const Kind& kind : kinds()) out.emplace_back(kind.name, kind.about);
+  for (const ListKind& kind : list_kinds()) out.emplace_back(kind.name, kind.about);
   return out;
 }
 
 Names listed_names(std::string_view name) {
   Names out;
-  for (const Kind& kind : kinds()) {
+  for (const ListKind& kind : list_kinds()) {
     if (kind.name != name && kind.name != std::string(name) + "s") continue;
     if (kind.names != nullptr) return kind.names();
-    for (Entry& entry : kind.entries()) {
+    for (ListEntry& entry : kind.entries()) {
       out.emplace_back(std::move(entry.name), std::move(entry.help));
     }
   }
@@ -423,9 +402,9 @@ Names listed_names(std::string_view name) {
 std::string meanings_of(std::string_view name) {
   constexpr std::size_t kWidth = 100;
   reports::Page page(kWidth, wants_colour());
-  for (const Kind& kind : kinds()) {
+  for (const ListKind& kind : list_kinds()) {
     if (kind.entries == nullptr) continue;
-    for (const Entry& entry : kind.entries()) {
+    for (const ListEntry& entry : kind.entries()) {
       if (normal_name(entry.name) != normal_name(name)) continue;
       page.section("One of the " + kind.name);
       page.paragraph(kind.about, 2, 2, Paint::dim);
@@ -443,7 +422,7 @@ ExitStatus list(const std::string& wanted, const std::string& name) {
   constexpr std::size_t kWidth = 100;
   reports::Page page(kWidth, wants_colour());
   std::vector<std::string> names;
-  for (const Kind& kind : kinds()) {
+  for (const ListKind& kind : list_kinds()) {
     names.push_back(kind.name);
     if (wanted.empty()) {
       put_names(page, kind);
@@ -467,7 +446,7 @@ ExitStatus list(const std::string& wanted, const std::string& name) {
 
 Flags declare_flags() {
   Words names;
-  for (const Kind& kind : kinds()) names.push_back(kind.name);
+  for (const ListKind& kind : list_kinds()) names.push_back(kind.name);
   return {
       Flag{"KIND", "", one_of(names)}.completed_by([](auto& line) { line.add(listed_kinds()); }),
       Flag{"NAME", "", "Show only this one"}.completed_by(

@@ -10,6 +10,27 @@
 
 namespace rejoin::app {
 
+// One thing that can be listed, whatever its registry.
+struct ListEntry {
+  std::string name;
+  std::string help = {};
+  std::string details = {};
+  std::vector<ParamSpec> params = {};
+  std::vector<std::pair<std::string, std::string>> notes = {};  // promises, conditions, ...
+};
+
+struct ListKind {
+  std::string name;
+  std::string about;
+  std::vector<ListEntry> (*entries)();
+  void (*overview)(reports::Page& page) = nullptr;  // before the entries
+  // Instead of entries: prints all or one, and names them.
+  ExitStatus (*show)(const std::string& name) = nullptr;
+  Names (*names)() = nullptr;
+};
+
+[[nodiscard]] const std::vector<ListKind>& list_kinds();
+[[nodiscard]] std::string param_type_text(const ParamSpec& param);
 [[nodiscard]] Names listed_kinds();
 // Of that kind, `fault` or `faults`; none where there is no such kind.
 [[nodiscard]] Names listed_names(std::string_view kind);
