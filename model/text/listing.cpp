@@ -1,8 +1,8 @@
 #include "model/text/listing.hpp"
 
 #include <algorithm>
-#include <span>
 #include <charconv>
+#include <span>
 
 namespace rejoin {
 
