@@ -125,8 +125,8 @@ TEST_CASE("nesting is bounded") {
 
 TEST_CASE("bytes that are not text are refused") {
   CHECK(complaints("format: 1\nname: \xff\n").find("t.yaml:2:7: error: invalid byte") == 0);
-  CHECK(complaints(std::string("format: 1\nname: \0x\n", 19)).find("t.yaml:2:7: error: a byte") ==
-        0);
+  CHECK(complaints(std::string("format: 1\nname: \0x\n", 19))
+            .find("t.yaml:2:7: error: invalid byte") == 0);
 }
 
 TEST_CASE("steps of files that extend or are extended need labels") {

@@ -302,7 +302,7 @@ TEST_CASE("mode bounded needs a duration of each fault that lasts, and few enoug
         std::string::npos);
   CHECK(refused("nemesis: { mode: unbounded, faults: { crash: { for: none } } }\n").empty());
   CHECK(refused("nemesis: { faults: { crash: { target: [node-1, node-2, node-3] } } }\n")
-            .find("can take 2 nodes unavailable at once, but `target` names more") !=
+            .find("can make at most 2 nodes unavailable at once, but `target` names more") !=
         std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { target: majority } } }\n")
             .find("mode: unbounded has no such limit") != std::string::npos);
@@ -314,9 +314,8 @@ TEST_CASE("mode bounded needs a duration of each fault that lasts, and few enoug
 TEST_CASE("ranges that are none, and nodes that are not there, are found whatever the seed") {
   CHECK(refused("nemesis: { faults: { crash: { every: 9s..3s } } }\n").find("t.yaml:6:38: error") !=
         std::string::npos);
-  CHECK(
-      refused("nemesis: { faults: { loss: { share: 50%..10% } } }\n").find("is reversed") !=
-      std::string::npos);
+  CHECK(refused("nemesis: { faults: { loss: { share: 50%..10% } } }\n").find("is reversed") !=
+        std::string::npos);
   CHECK(refused("nemesis: { faults: { loss: { share: { pick: [10%, 400%] } } } }\n").find("400%") !=
         std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { target: { pick: [node-1, node-9] } } } }\n")

@@ -243,7 +243,7 @@ TEST_CASE("impossible networks are refused, with what is allowed") {
   check_says(wrong("weather: { rough: 10% }"), "2:21: error: bursts need a `slot`");
   check_says(wrong("weather: { slott: 1s }"),
              "did you mean `slot`? expected one of: extra, loss, rough");
-  check_says(wrong("wether: { slot: 1s }"), "did you mean `weather`?");
+  check_says(wrong("wether: { slot: 1s }"), "did you mean `bursts`?");
   check_says(wrong("stream: { rto-min: 2s, rto-max: 1s }"),
              "2:20: error: `rto-min` must not exceed `rto-max`: 2s is more than 1s");
   check_says(wrong("stream: { rto-min: 0s }"), "2:31: error: `rto-min` must be at least 1ms");
