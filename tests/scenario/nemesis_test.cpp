@@ -302,7 +302,7 @@ TEST_CASE("mode bounded needs a duration of each fault that lasts, and few enoug
         std::string::npos);
   CHECK(refused("nemesis: { mode: unbounded, faults: { crash: { for: none } } }\n").empty());
   CHECK(refused("nemesis: { faults: { crash: { target: [node-1, node-2, node-3] } } }\n")
-            .find("can take 2 nodes unavailable at once, but `target` names more") !=
+            .find("can make at most 2 nodes unavailable at once, but `target` names more") !=
         std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { target: majority } } }\n")
             .find("mode: unbounded has no such limit") != std::string::npos);
