@@ -7,12 +7,6 @@
 
 namespace rejoin::sim::hosting {
 
-[[nodiscard]] inline ParamSpec param(std::string_view name, ParamType type,
-                                     std::string_view fallback, std::string_view help) {
-  return {
-      .name = name, .type = type, .unit = {}, .fallback = fallback, .help = help, .choices = {}};
-}
-
 [[nodiscard]] inline ParamSpec working_directory_param() {
   return param("folder", ParamType::folder, ".",
                "working directory, relative to the scenario file");

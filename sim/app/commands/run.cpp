@@ -6,8 +6,8 @@
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
 #include "reports/run/report.hpp"
-#include "reports/terminal/screen.hpp"
 #include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -201,7 +201,7 @@ std::size_t rows_for_summary(const RunCommand& command, const std::vector<Job>& 
   std::set<std::string> notes;
   for (const Job& job : jobs)
     notes.insert(job.scenario.notes().begin(), job.scenario.notes().end());
-  std::size_t taken = (command.verify ? 1U : 0U) + (command.outputs.empty() ? 0U : 2U);
+  std::size_t taken = (command.verify ? 1U : 0U) + (command.outputs.all.empty() ? 0U : 2U);
   if (jobs.size() > 1) taken += 2;
   if (command.bisect) taken += 1 + jobs.size();
   for (const std::string& note : notes) {
