@@ -60,7 +60,7 @@ std::optional<ValueProblem> problem_of(const LatencyOptions& options) {
 std::optional<ValueProblem> problem_of_delay(std::string_view name, Duration value, Duration min,
                                              std::optional<std::size_t> item) {
   if (value >= min && value <= kLongestDelay) return std::nullopt;
-  return ValueProblem("`" + std::string(name) + "` is from " + to_text(min) + " to " +
+  return ValueProblem("`" + std::string(name) + "` must be from " + to_text(min) + " to " +
                           to_text(kLongestDelay) + ", not " + to_text(value),
                       name, item);
 }

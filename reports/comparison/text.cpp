@@ -192,7 +192,7 @@ class ComparisonText {
       list.push_back(invariant +
                      (by_all ? " (all)" : fmt::format(" ({})", fmt::join(names, ", "))));
     }
-    if (!list.empty())
+    if (!list.empty() && !compares_systems(record_))
       say(fmt::format("Violated, but not guaranteed: {}.", fmt::join(list, ", ")), Paint::warn);
     say_some(skipped_thresholds(analysis_), Paint::warn);
     // The note on an older baseline is the last one, and the one that must not be cut.

@@ -4,8 +4,8 @@
 //
 //   rejoin_digests [--seeds A..B] [PATH...]
 //
-// A PATH is a canonical schedule (sim/run/verify/canonical.hpp) or a folder of them, by name and with
-// their own seeds unless others are given. Without any: T0 to T5 as built in, seeds 1..5.
+// A PATH is a canonical schedule (sim/run/verify/canonical.hpp) or a folder of them, by name and
+// with their own seeds unless others are given. Without any: T0 to T5 as built in, seeds 1..5.
 //
 //   rejoin_digests replay-steps [--no-expect]
 //

@@ -37,7 +37,7 @@ TEST_CASE("draws of a histogram are the same on every machine") {
   check_digest(measured(), 11095896325142662105ULL);
 }
 
-TEST_CASE("the ranges of a histogram must ascend without overlap, and each weighs something") {
+TEST_CASE("the ranges of a histogram ascend without overlap, and each weighs something") {
   CHECK(problem_of(histogram({{{1ms, 2ms}, 1}, {{2ms, 3ms}, 1}})) == std::nullopt);
   check_problem(histogram({}), "a histogram is a list of at least one");
   check_problem(histogram({{{1ms, 2ms}, 0}}), "`weight` must be from 1 to 1000000000, not 0");

@@ -41,7 +41,7 @@ TEST_CASE("two faults that hold one thing of one host at one time contradict eac
   CHECK(complaints(
             {step("a", at(5s), crash(NodeId(2), 10s)), step("b", at(8s), crash(NodeId(2), 1s))}) ==
         Texts{"file.yaml:2:1: crash of node-2 at 8.000s contradicts crash of step a: node-2 is "
-              "dead from 5.000s until 15.000s"});
+              "down from 5.000s until 15.000s"});
   // Whichever stands first in the file, the later one is at fault.
   CHECK(complaints(
             {step("b", at(8s), crash(NodeId(2), 1s)), step("a", at(5s), crash(NodeId(2), 10s))})
@@ -125,14 +125,14 @@ TEST_CASE("an end names a fault that lasts, and comes after it") {
         Texts{"file.yaml:2:1: step w injects no fault that could end"});
   CHECK(complaints({step("r", at(5s), inject("restart", NodeId(2))),
                     step("e", at(6s), action::End{"r"})}) ==
-        Texts{"file.yaml:2:1: restart of step r does not last: it has no end"});
+        Texts{"file.yaml:2:1: restart of step r is instantaneous, so it cannot be ended"});
   CHECK(complaints({fault, step("e", at(4s), action::End{"a"})}) ==
-        Texts{"file.yaml:2:1: the fault of step a begins only after this ends it"});
+        Texts{"file.yaml:2:1: the fault of step a starts after this step, which ends it"});
   CHECK(complaints({step("e", trigger::Next{}, action::End{"a"}),
                     step("a", trigger::Next{}, crash(NodeId(2)))})
             .size() == 1);
   CHECK(complaints({fault, step("e", at(9s), action::End{"a"})}) ==
-        Texts{"file.yaml:2:1: the fault of step a is over by then: it lasts 3s from 5.000s on"});
+        Texts{"file.yaml:2:1: the fault of step a has already ended: it lasts 3s from 5.000s on"});
   CHECK(complaints({fault, step("e", at(6s), action::End{"a"})}).empty());
 }
 
@@ -140,11 +140,12 @@ TEST_CASE("what has no end takes no duration, and what stops processes takes no 
   action::Inject restart = inject("restart", NodeId(2));
   restart.lasts = 3s;
   CHECK(complaints({step("r", at(5s), restart)}) ==
-        Texts{"file.yaml:1:1: restart does not last: it has no end to be given a duration to"});
+        Texts{"file.yaml:1:1: restart is instantaneous, so it takes no duration"});
   action::Inject client = crash(NodeId(1));
   client.params.set("target", Selectors{{.kind = Selector::Kind::client, .client = ClientId(1)}});
   CHECK(complaints({step("c", at(5s), client)}) ==
-        Texts{"file.yaml:1:1: crash is for nodes: a client that stops forgets what it was to do"});
+        Texts{"file.yaml:1:1: crash applies only to nodes, because a stopped client would forget "
+              "its operations"});
   action::Inject nothing{.fault = "loss", .params = default_params(Faults::find("loss")->params)};
   nothing.params.set("share", Share{0});
   CHECK(complaints({step("n", at(5s), nothing)}) ==
@@ -172,12 +173,12 @@ TEST_CASE("parameters of an invariant are those that it declares, of one that is
   right.set("time", Duration(1s));
   CHECK(complaints_with({"bounded-staleness"}, right).empty());
   CHECK(complaints_with({"no-stale-read"}, right) ==
-        Texts{"parameters of bounded-staleness, which is not to be checked"});
+        Texts{"parameters of bounded-staleness, which is not checked"});
   Params wrong;
   wrong.set("versions", std::string("many"));
   wrong.set("colour", true);
   CHECK(complaints_with({"bounded-staleness"}, wrong) ==
-        Texts{"bounded-staleness lacks its parameter time",
+        Texts{"bounded-staleness needs the parameter time",
               "the parameter versions of bounded-staleness has the wrong type",
               "bounded-staleness has no parameter colour"});
 }

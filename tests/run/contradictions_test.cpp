@@ -56,10 +56,10 @@ void check_fine(const std::vector<std::string>& steps) {
 
 TEST_CASE("hosts are known by name, by site and as all nodes") {
   check_refused({"label: A, at: 3s, crash: node-1, for: 10s", "label: B, at: 5s, crash: node-1"},
-                "t.yaml:9:5: crash of node-1 at 5.000s contradicts crash of step A: node-1 is dead "
+                "t.yaml:9:5: crash of node-1 at 5.000s contradicts crash of step A: node-1 is down "
                 "from 3.000s until 13.000s");
   check_refused({"label: A, at: 3s, crash: zone(a), for: 10s", "label: B, at: 5s, crash: node-2"},
-                "t.yaml:9:5: crash of node-2 at 5.000s contradicts crash of step A: node-2 is dead "
+                "t.yaml:9:5: crash of node-2 at 5.000s contradicts crash of step A: node-2 is down "
                 "from 3.000s until 13.000s");
   check_refused({"label: A, at: 3s, crash: node-3, for: 10s", "label: B, at: 5s, crash: zone(b)"});
   check_refused({"label: A, at: 3s, crash: node-3, for: 10s", "label: B, at: 5s, pause: nodes"});
@@ -71,7 +71,7 @@ TEST_CASE("a site that loses its power is a crash of each node in it") {
   const std::string dark = "label: B, at: 5s, site-down: b, for: 3s";
   check_refused({"label: A, at: 3s, crash: node-3, for: 10s", dark},
                 "t.yaml:9:5: site-down of node-3 at 5.000s contradicts crash of step A: node-3 is "
-                "dead from 3.000s until 13.000s");
+                "down from 3.000s until 13.000s");
   check_refused({dark, "label: A, at: 6s, crash: node-3"});
   check_fine({"label: A, at: 3s, crash: node-1, for: 10s", dark});
   check_fine({"label: A, at: 3s, crash: node-3, for: 10s",
@@ -118,9 +118,9 @@ TEST_CASE("a crash without a duration is in force until something starts the nod
   const std::string dead = "label: A, at: 3s, crash: node-1";
   check_refused({dead, "label: B, at: 100s, crash: node-1"},
                 "t.yaml:9:5: crash of node-1 at 100.000s contradicts crash of step A: node-1 is "
-                "dead from 3.000s to the end");
+                "down from 3.000s to the end");
   check_refused({dead, "label: B, at: 5s, crash: node-1", "label: C, at: 6s, restart: node-1"},
-                "t.yaml:9:5: crash of node-1 at 5.000s contradicts crash of step A: node-1 is dead "
+                "t.yaml:9:5: crash of node-1 at 5.000s contradicts crash of step A: node-1 is down "
                 "from 3.000s until step C");
   check_refused({dead, "label: B, at: 5s, pause: node-1"});
   for (const std::string fault : {"restart", "upgrade", "move"}) {
@@ -138,7 +138,7 @@ TEST_CASE("steps that follow one another are as far apart as they say, and in or
   const std::string gone = "label: G, when: { rebalanced: any }";
   check_refused({gone, "label: A, after: 1s, crash: node-1, for: 10s", "label: W, after: 5s",
                  "label: B, after: 4s, crash: node-1"},
-                "t.yaml:11:5: crash of node-1 (step B) contradicts crash of step A: node-1 is dead "
+                "t.yaml:11:5: crash of node-1 (step B) contradicts crash of step A: node-1 is down "
                 "from then on for 10s");
   check_fine({gone, "label: A, after: 1s, crash: node-1, for: 10s", "label: W, after: 5s",
               "label: B, after: 5s, crash: node-1"});
@@ -161,15 +161,15 @@ TEST_CASE("an upgrade reaches one node after the other") {
   const std::string roll = "label: U, at: 5s, upgrade: { target: nodes, every: 10s }";
   check_refused({roll, "label: A, at: 22s, crash: node-3, for: 10s"},
                 "t.yaml:8:5: upgrade of node-3 at 25.000s contradicts crash of step A: node-3 is "
-                "dead from 22.000s until 32.000s");
+                "down from 22.000s until 32.000s");
   check_fine({roll, "label: A, at: 12s, crash: node-3, for: 10s"});
   check_fine({roll, "label: A, at: 26s, crash: node-3, for: 10s"});
 }
 
 TEST_CASE("a node that founds nothing is dead until a step starts it") {
   check_refused({"label: A, at: 3s, crash: node-5"},
-                "t.yaml:8:5: crash of node-5 at 3.000s contradicts the cluster: node-5 is no "
-                "founder, and dead until a step starts it");
+                "t.yaml:8:5: crash of node-5 at 3.000s contradicts the cluster: node-5 is not an "
+                "initial member, and is down until a step starts it");
   check_fine({"label: S, at: 2s, restart: node-5", "label: A, at: 3s, crash: node-5"});
 }
 

@@ -71,7 +71,8 @@ TEST_CASE("a delay of another tombstone rule is told of") {
   CHECK(with("{ rule: all-ack, ack-delay: 5s }").empty());
   CHECK(with("{ rule: after-repair, repair-delay: 5s }").empty());
   CHECK(with("{ rule: keep, grace: 5s }") ==
-        std::vector<std::string>{"`tombstones.grace` is for rule grace, and another rule is set"});
+        std::vector<std::string>{
+            "`tombstones.grace` applies to the rule grace, but another rule is set"});
   CHECK(with("{ rule: grace, repair-delay: 5s, ack-delay: 5s }") ==
         std::vector<std::string>{
             "`tombstones.repair-delay` applies to the rule after-repair, but another rule is set",
@@ -83,8 +84,9 @@ TEST_CASE("a merge by versions without any, and a blind copy beside one, are tol
   REQUIRE(alone.size() == 1);
   CHECK(alone[0].find("`merkle` merges by version, but versions are off") == 0);
   CHECK(idle("versions: timestamp\nsync: merkle\n").empty());
-  CHECK(idle("versions: timestamp\nsync: hook-copy+merkle\n") ==
-        std::vector<std::string>{"`hook-copy` overwrites what `merkle` has merged by version"});
+  CHECK(
+      idle("versions: timestamp\nsync: hook-copy+merkle\n") ==
+      std::vector<std::string>{"`hook-copy` overwrites data that `merkle` has merged by version"});
   CHECK(idle("sync: hook-copy\n").empty());  // it says so itself
 }
 

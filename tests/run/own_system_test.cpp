@@ -208,9 +208,9 @@ TEST_CASE("what a system cannot do or does not show is refused before the run") 
   const std::string none = "timeline: []\n";
   CHECK(complaint(none + "check: [linearizable]\n").empty());
   CHECK(complaint(none + "check: [raft-log-matching]\n") ==
-        "raft-log-matching judges what test-store does not show");
+        "raft-log-matching checks state that test-store does not expose");
   CHECK(complaint(none + "check: [membership-agrees]\n") ==
-        "membership-agrees judges what test-store does not show");
+        "membership-agrees checks state that test-store does not expose");
   CHECK(complaint("timeline: [{ label: w, when: { removed: node-1 }, write: key-1 }]\n") ==
         "step w waits for an event that only the built-in node reports");
   CHECK(complaint("timeline: [{ label: s, set: { mode: fast } }]\n") ==
