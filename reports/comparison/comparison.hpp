@@ -203,10 +203,12 @@ struct ComparisonTextOptions {
 [[nodiscard]] std::string comparison_page(const ComparisonRecord& record, const Analysis& analysis);
 
 // What --save-baseline keeps, and reads again. The error says what is wrong with the text.
-[[nodiscard]] std::string baseline_json(const ComparisonRecord& record);
+[[nodiscard]] std::string baseline_json(const ComparisonRecord& record,
+                                        const std::string& settings_fingerprint = {});
 struct SavedBaseline {
   std::string scenario;
   std::string fingerprint;
+  std::string settings_fingerprint;  // ignores the description; empty in older files
   ComparisonBaseline baseline;
 };
 [[nodiscard]] tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text);

@@ -291,7 +291,7 @@ std::string comparison_page(const ComparisonRecord& record, const Analysis& anal
   return docs::dump(out, -1);
 }
 
-std::string baseline_json(const ComparisonRecord& record) {
+std::string baseline_json(const ComparisonRecord& record, const std::string& settings_fingerprint) {
   docs::Json runs = docs::each_of(record.runs, [](const ComparedRun& run) {
     return docs::Json{{"ended", run.end == RunEnd::whole},
                       {"digest", run.digest},
@@ -302,6 +302,7 @@ std::string baseline_json(const ComparisonRecord& record) {
                      {"metrics_version", docs::kMetricsVersion},
                      {"scenario", record.scenario},
                      {"fingerprint", record.fingerprint},
+                     {"settings_fingerprint", settings_fingerprint},
                      {"commit", record.commit},
                      {"first_seed", record.first_seed},
                      {"seeds", record.seeds},
@@ -326,6 +327,7 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
     baseline.older_metrics = file.value("metrics_version", 1) < docs::kMetricsVersion;
     file.at("scenario").get_to(out.scenario);
     file.at("fingerprint").get_to(out.fingerprint);
+    out.settings_fingerprint = file.value("settings_fingerprint", "");
     file.at("commit").get_to(baseline.commit);
     file.at("first_seed").get_to(baseline.first_seed);
     file.at("seeds").get_to(baseline.seeds);
