@@ -1,6 +1,7 @@
 #include "sim/os/file.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
@@ -57,11 +58,14 @@ std::optional<std::string> write_atomically(const std::string& path, std::string
   }
   const std::string temporary = temporary_for(path);
   Descriptor file = Descriptor::open(temporary, O_WRONLY | O_CREAT | O_TRUNC, 0644);
+  struct ::stat old {};
+  if (file && ::stat(path.c_str(), &old) == 0) ::fchmod(file.get(), old.st_mode & 0777U);
   if (!file || !file.write_all(as_bytes(content)) || ::fsync(file.get()) != 0 || !file.close() ||
       ::rename(temporary.c_str(), path.c_str()) != 0) {
-    std::string error = write_error(path);
+    const int error = errno;
     ::unlink(temporary.c_str());
-    return error;
+    errno = error;
+    return write_error(path);
   }
   // Makes the rename durable. Some file systems cannot sync a directory, which is not an error.
   ::fsync(Descriptor::open(fs::path(path).parent_path() / ".", O_RDONLY).get());

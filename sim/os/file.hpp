@@ -12,6 +12,7 @@ namespace rejoin::os {
 
 // After a kill, a full disk or a power failure, the file has either its old or its new content. A
 // kill may leave a file `PATH.*.part` behind. A device or a pipe is written to, never replaced.
+// A file keeps its permissions. After a failure, errno has the reason.
 [[nodiscard]] std::optional<std::string> write_atomically(const std::string& path,
                                                           std::string_view content);
 // The error that write_atomically would give at once. Changes nothing.

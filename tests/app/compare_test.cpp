@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
@@ -169,7 +170,7 @@ TEST_CASE("compare: wrong words are said, with what is allowed" * doctest::test_
   check_refused({"--sync", "merkel", "--set", "sync.merkle.period=5s"},
                 {"there is no mechanism `merkel`"});
   check_refused({"--sync", "none,rejoin-sync", "--set", "sync.merkle.period=5s"},
-                {"no strategy that is compared has the mechanism `merkle`", "rejoin_sync"});
+                {"none of the compared strategies has the mechanism `merkle`", "rejoin_sync"});
   check_refused({"--sync", "none,,merkle"}, {"has an empty item"});
   check_refused({"--sync", "merkle,merkle"}, {"`merkle` twice"});
   check_refused({"--sync", "none", "--seeds", "0"}, {"--seeds: `0`", "A..B"});
@@ -304,17 +305,72 @@ TEST_CASE("compare: a baseline is kept, compared with, and refused to other comp
   };
   refused({"--sync", "merkle", "--seeds", "6"}, "has none of these strategies");
   refused({"--sync", "none", "--seeds", "7..9"}, "has none of these seeds");
-  refused({"--sync", "none", "--seeds", "6", "--set", "client.read=one"}, "is of another scenario");
-  refused({"--sync", "none", "--vary", "timeline.back.after=1s,2s"}, "has none of these cells");
+  refused({"--sync", "none", "--seeds", "6", "--set", "client.read=one"},
+          "was saved with different settings");
+  refused({"--sync", "none", "--vary", "timeline.back.after=1s,2s"},
+          "has none of these configurations");
   json other = file;
   other["scenario"] = "another";
   keep(other);
-  refused({"--sync", "none"}, "is of the scenario `another`");
+  refused({"--sync", "none"}, "belongs to the scenario `another`");
   file["runs"].erase(0);
   keep(file);
   refused({"--sync", "none"}, "is damaged");
   const Finished unknown = own.run({"--sync", "none", "--baseline", "befor"});
   CHECK(has(unknown.err, "did you mean `before`?"));
+}
+
+// Runs a comparison of one seed with the scratch directory as the current one.
+Finished compare_in(const Scratch& scratch, const std::string& file, const std::string& flag) {
+  return run_program(
+      "/bin/sh", {"-c", R"(cd "$1" && exec "$2" compare "$3" --sync none --seeds 1 "$4" old)", "sh",
+                  scratch.path(""), REJOIN_PROGRAM, file, flag});
+}
+
+TEST_CASE("compare: a baseline survives a new description, but not new settings") {
+  const Scratch scratch;
+  const std::string settings = "format: 1\nextends: builtin:compare/rejoin.yaml\n";
+  const std::string file = scratch.write("own.yaml", "# Before.\n" + settings);
+  REQUIRE(compare_in(scratch, file, "--save-baseline").status == 0);
+  scratch.write("own.yaml", "# After.\n" + settings);
+  const Finished reworded = compare_in(scratch, file, "--baseline");
+  CHECK(reworded.status == 0);
+  CHECK_FALSE(has(reworded.err, "warning"));
+  scratch.write("own.yaml", "# Before.\n" + settings + "client: { read: one }\n");
+  const Finished changed = compare_in(scratch, file, "--baseline");
+  CHECK(changed.status == 2);
+  CHECK(has(changed.err, "was saved with different settings"));
+}
+
+TEST_CASE("compare: an older baseline with another fingerprint opens only for a shipped scenario" *
+          doctest::test_suite("extended")) {
+  const Scratch scratch;
+  const std::string shipped = REJOIN_SOURCE_DIR "/" + kFile;
+  const std::string own = scratch.write("rejoin.yaml", "format: 1\nextends: " + shipped + "\n");
+  REQUIRE(compare_in(scratch, shipped, "--save-baseline").status == 0);
+  const std::string path = scratch.path("results/baselines/rejoin/old.json");
+  json saved = json::parse(read_file(path));
+  const json fingerprint = saved["fingerprint"];
+  saved["fingerprint"] = saved["settings_fingerprint"] = "0123";
+  std::ofstream(path) << saved;
+  CHECK(compare_in(scratch, shipped, "--baseline").status == 2);
+
+  saved.erase("settings_fingerprint");
+  std::ofstream(path) << saved;
+  for (const std::string& file : {shipped, std::string("builtin:compare/rejoin.yaml")}) {
+    const Finished opened = compare_in(scratch, file, "--baseline");
+    CHECK(opened.status == 0);
+    CHECK(has(opened.err, "cannot verify that its settings are the same; save it again"));
+  }
+  const Finished rejected = compare_in(scratch, own, "--baseline");
+  CHECK(rejected.status == 2);
+  CHECK(has(rejected.err, "was saved with different settings"));
+
+  saved["fingerprint"] = fingerprint;
+  std::ofstream(path) << saved;
+  const Finished same = compare_in(scratch, shipped, "--baseline");
+  CHECK(same.status == 0);
+  CHECK_FALSE(has(same.err, "warning"));
 }
 
 TEST_CASE("compare: without a file outputs go below results/, with latest beside them") {

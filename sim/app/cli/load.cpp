@@ -5,6 +5,7 @@
 #include <set>
 
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/memory.hpp"
@@ -87,6 +88,11 @@ std::vector<sim::Override> overrides_of(const Selection& selection) {
   // Last: --set may say more of what the others name.
   out.insert(out.end(), selection.overrides.begin(), selection.overrides.end());
   return out;
+}
+
+std::string sync_of(const Schedule& schedule) {
+  const auto& all = schedule.node.sync.mechanisms;
+  return all.empty() ? "none" : join(all, "+", [](const auto& each) { return each.name; });
 }
 
 std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool in_worker) {

@@ -30,6 +30,9 @@ struct Job {
 // What --system, --sync and --set change, in the order in which it applies.
 [[nodiscard]] std::vector<sim::Override> overrides_of(const Selection& selection);
 
+// The mechanisms as --sync takes them: `none`, `rejoin-sync+read-repair`.
+[[nodiscard]] std::string sync_of(const Schedule& schedule);
+
 // The error is text for standard error: all that is wrong with all of them.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load(const Selection& selection);
 // The same for runs that will have the memory of a worker.

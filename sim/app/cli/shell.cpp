@@ -1,5 +1,6 @@
 #include "sim/app/cli/shell.hpp"
 
+#include "model/text/listing.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 
 namespace rejoin::app {
@@ -9,14 +10,20 @@ std::string set_flag(const sim::Override& set) {
   return " --set " + shell_word(set.path + "=" + set.value);
 }
 
-std::string flags_of(const Selection& selection) {
+std::string appended_flags(const Selection& selection) {
   std::string out;
   if (selection.sync) out += " --sync " + shell_word(*selection.sync);
   if (selection.system) out += " --system " + shell_word(*selection.system);
-  for (const sim::Override& set : selection.overrides) {
-    out += set_flag(set);
-  }
-  return out.empty() ? out : out.substr(1);
+  return out + join(selection.overrides, "", set_flag);
+}
+
+std::string flags_of(const Selection& selection) {
+  return appended_flags(selection).erase(0, 1);
+}
+
+std::string rerun_command(const std::string& file, std::uint64_t seed, const Selection& selection) {
+  return program_words() + " run " + shell_word(file) + " --seed " + std::to_string(seed) +
+         appended_flags(selection) + (selection.expectations ? "" : " --no-expect");
 }
 
 }  // namespace rejoin::app

@@ -17,5 +17,10 @@ using reports::shell_word;
 [[nodiscard]] std::string set_flag(const sim::Override& set);
 // The flags that change what is run: `--sync none --set client.write=one`; may be empty.
 [[nodiscard]] std::string flags_of(const Selection& selection);
+// The same with a leading space, unless there are none.
+[[nodiscard]] std::string appended_flags(const Selection& selection);
+// `rejoin run FILE --seed N`, with the flags that repeat the run.
+[[nodiscard]] std::string rerun_command(const std::string& file, std::uint64_t seed,
+                                        const Selection& selection);
 
 }  // namespace rejoin::app

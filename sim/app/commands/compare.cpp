@@ -48,7 +48,7 @@ ExitStatus execute(const CompareCommand& command) {
   if (!plan) return fail_with(plan.error());
   ComparisonRecord& record = plan->record;
   if (!command.baseline.empty()) {
-    auto baseline = load_baseline(record, command.baseline);
+    auto baseline = load_baseline(record, plan->identity, command.baseline);
     if (!baseline) return fail_with(baseline.error());
     record.baseline = *std::move(baseline);
   }
@@ -99,7 +99,7 @@ ExitStatus execute(const CompareCommand& command) {
     return ExitStatus::interrupted;
   }
   if (!command.save_baseline.empty()) {
-    const auto wrong = save_baseline(record, command.save_baseline);
+    const auto wrong = save_baseline(record, plan->identity, command.save_baseline);
     if (wrong) return fail_with(*wrong, ExitStatus::own_failure);
   }
   return analysis.failed ? ExitStatus::not_as_expected : ExitStatus::as_expected;
@@ -270,8 +270,9 @@ Action read_flags(Args& args) {
   std::uint64_t cells = 1;
   for (const Vary& each : command.vary) cells = std::min(cells * each.values.size(), kCellsMax + 1);
   if (cells > kCellsMax || cells * command.seeds.count() * command.strategies.size() > kRunsMax) {
-    args.fail(fmt::format("this takes more than {} runs, or {} cells", kRunsMax, kCellsMax),
-              "give --vary fewer values, or run fewer seeds");
+    args.fail(
+        fmt::format("this takes more than {} runs, or {} configurations", kRunsMax, kCellsMax),
+        "give --vary fewer values, or run fewer seeds");
   }
   const auto is_reference = [&](auto& name) { return same_name(name, command.reference); };
   if (!command.reference.empty() && std::ranges::none_of(command.strategies, is_reference)) {

@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <range/v3/view/zip.hpp>
 #include <set>
+
 #include "model/hash.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/os/file.hpp"
 #include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/doubts.hpp"
+#include "sim/scenario/builtin.hpp"
+#include "sim/scenario/format/print.hpp"
 
 namespace rejoin::app::compare_command {
 
@@ -100,8 +104,9 @@ class ComparedMechanisms {
     if (!wrong_.empty()) return wrong_;  // one that cannot be loaded may be meant
     std::set<std::string> known;
     for (const std::set<std::string>& names : of_) known.insert(names.begin(), names.end());
-    return error_text(std::string(flag) + " " + path + ": no strategy that is compared has the " +
-                          "mechanism `" + about(path) + "`",
+    return error_text(std::string(flag) + " " + path +
+                          ": none of the compared strategies has the mechanism `" + about(path) +
+                          "`",
                       hint_of(about(path), {known.begin(), known.end()}, "mechanisms"));
   }
 
@@ -147,9 +152,10 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
       }
       const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
       if (!problems.empty()) {
-        const std::string what =
-            (record.flag.empty() ? "The file" : record.flag + " " + record.strategies[s]) +
-            " cannot be run in this scenario:";
+        const std::string what = record.flag.empty()
+                                     ? "This scenario cannot be run:"
+                                     : "This scenario cannot be run with " + record.flag + " " +
+                                           record.strategies[s] + ":";
         wrong.add(what + "\n" + problems, command.vary, record.name_of(cell));
       }
       cells.push_back(std::move(jobs->front().scenario));
@@ -173,14 +179,23 @@ void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& recor
   }
 }
 
-// Of what the scenario says, apart from strategies and what is varied; what is set of mechanisms
-// belongs to it, though not every strategy has them.
-std::string fingerprint_of(const Job& job, const CompareCommand& command) {
-  std::string text = job.scenario.merged();
+// `text`: the scenario without the strategies and the varied values. Settings of mechanisms count,
+// although not every strategy has them.
+std::string fingerprint_of(std::string text, const CompareCommand& command) {
   for (const sim::Override& each : command.selection.overrides) {
     if (normal_name(each.path).starts_with("sync.")) text += each.path + "=" + each.value + "\n";
   }
   return to_hex(hash128(as_bytes(text)));
+}
+
+ScenarioIdentity identity_of(const Job& job, const CompareCommand& command) {
+  sim::Tree settings = sim::in_order(job.scenario.tree());
+  settings.erase("about");
+  const std::string text = os::read_or_empty(job.file);
+  return {
+      .settings_fingerprint = fingerprint_of(sim::print_yaml(settings), command),
+      .is_shipped = sim::is_builtin(job.file) ||
+                    std::ranges::count(sim::builtin_files(), text, &sim::BuiltinFile::text) != 0};
 }
 
 std::vector<VariedPath> vary_of(const CompareCommand& command,
@@ -198,46 +213,29 @@ std::vector<VariedPath> vary_of(const CompareCommand& command,
   return out;
 }
 
-bool runs_own_system(const Job& job, std::uint64_t seed) {
-  const auto schedule = job.scenario.materialise(seed);
-  return schedule && !schedule->cluster.system.name.empty();
-}
-
-// The file's own, without what each column has a value of.
-std::string strategy_of(const Job& job, std::uint64_t seed, const std::vector<Vary>& vary = {}) {
-  const auto schedule = job.scenario.materialise(seed);
-  if (!schedule) return "the file";
-  SystemOptions system = schedule->cluster.system;
+// The file's own strategy or system, without the settings that are varied.
+std::string strategy_of(const Schedule& schedule, const std::vector<Vary>& vary) {
+  SystemOptions system = schedule.cluster.system;
   std::erase_if(system.settings, [&vary](const auto& setting) {
-    return std::any_of(vary.begin(), vary.end(), [&setting](const Vary& each) {
+    return std::ranges::any_of(vary, [&setting](const Vary& each) {
       return each.path.ends_with(".settings." + setting.first);
     });
   });
-  std::string out = sim::words_of(system);
-  if (!out.empty()) return out;
-  for (const auto& each : schedule->node.sync.mechanisms) {
-    out += (out.empty() ? "" : "+") + each.name;
-  }
-  return out.empty() ? "none" : out;
+  const std::string words = sim::words_of(system);
+  return words.empty() ? sync_of(schedule) : words;
 }
 
-// Of one strategy at most: the file's own is told with it.
-std::string about_of(const Job& job, std::uint64_t seed) {
-  const auto schedule = job.scenario.materialise(seed);
-  const bool is_own = schedule && !schedule->cluster.system.name.empty();
-  if (!schedule || is_own || schedule->about.empty() || !job.scenario.is_as_described()) {
-    return schedule ? schedule->about : "";
-  }
-  return "With the file's own strategy (" + strategy_of(job, seed) + "): " + schedule->about;
+// A description is true of one strategy at most, so it names the file's own.
+std::string about_of(const Job& job, const Schedule& schedule) {
+  const bool is_built_in = schedule.cluster.system.name.empty();
+  if (!is_built_in || schedule.about.empty() || !job.scenario.is_as_described())
+    return schedule.about;
+  return "With the file's own strategy (" + sync_of(schedule) + "): " + schedule.about;
 }
 
-std::string with_space(const std::string& flags) {
-  return flags.empty() ? "" : " " + flags;
-}
-
-// All of the record that is known before the first run.
-tl::expected<ComparisonRecord, std::string> begin_record(const CompareCommand& command,
-                                                         const ComparedMechanisms& mechanisms) {
+// The plan without its scenarios.
+tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& command,
+                                                     const ComparedMechanisms& mechanisms) {
   Selection selection = command.selection;
   selection.expectations = false;
   std::string wrong;
@@ -255,30 +253,33 @@ tl::expected<ComparisonRecord, std::string> begin_record(const CompareCommand& c
   const auto jobs = load_open(selection);
   if (!jobs) return tl::unexpected(jobs.error());
   const Job& job = jobs->front();
-  if (command.flag == "--sync" && runs_own_system(job, command.seeds.first)) {
+  const auto schedule = job.scenario.materialise(command.seeds.first);
+  const bool runs_own_system = schedule && !schedule->cluster.system.name.empty();
+  if (command.flag == "--sync" && runs_own_system) {
     return tl::unexpected(error_text(
-        "--sync compares strategies of the built-in node, and " + job.file + " runs another system",
-        "--system A,B, or --vary cluster.system.settings.NAME=A,B"));
+        "--sync compares strategies of the built-in node, but " + job.file + " runs another system",
+        "use --system A,B, or --vary cluster.system.settings.NAME=A,B"));
   }
   ComparisonRecord out;
   out.rejoin = kVersion;
   out.commit = build_commit();
   out.scenario = job.scenario.name();
   out.file = job.file;
-  out.about = about_of(job, command.seeds.first);
-  out.fingerprint = fingerprint_of(job, command);
+  if (schedule) out.about = about_of(job, *schedule);
+  out.fingerprint = fingerprint_of(job.scenario.merged(), command);
   out.strategies = command.strategies;
   out.flag = command.flag;
-  if (out.flag.empty()) out.strategies = {strategy_of(job, command.seeds.first, command.vary)};
-  if (runs_own_system(job, command.seeds.first) || out.flag == "--system") out.subject = "system";
+  if (out.flag.empty())
+    out.strategies = {schedule ? strategy_of(*schedule, command.vary) : "the file"};
+  if (runs_own_system || out.flag == "--system") out.subject = "system";
   for (std::size_t i = 0; i < out.strategies.size(); ++i) {
-    if (normal_name(out.strategies[i]) == normal_name(command.reference)) out.reference = i;
+    if (same_name(out.strategies[i], command.reference)) out.reference = i;
     Selection of_strategy = selection_of(command, mechanisms, i);
     of_strategy.sync.reset();
     of_strategy.system.reset();
-    out.flags.push_back(with_space(flags_of(of_strategy)));
+    out.flags.push_back(appended_flags(of_strategy));
   }
-  out.all_flags = with_space(flags_of(command.selection));
+  out.all_flags = appended_flags(command.selection);
   out.vary = vary_of(command, mechanisms);
   out.first_seed = command.seeds.first;
   out.seeds_asked = command.seeds.count();
@@ -287,19 +288,20 @@ tl::expected<ComparisonRecord, std::string> begin_record(const CompareCommand& c
     out.help.emplace(spec.name, spec.help);
   }
   out.metrics = command.metrics;
-  return out;
+  return ComparisonPlan{.record = std::move(out), .identity = identity_of(job, command)};
 }
 
 }  // namespace
 
 tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& command) {
   const ComparedMechanisms mechanisms(command);
-  auto record = begin_record(command, mechanisms);
-  if (!record) return tl::unexpected(record.error());
-  auto scenarios = load_all(command, mechanisms, *record);
+  auto plan = begin_plan(command, mechanisms);
+  if (!plan) return plan;
+  auto scenarios = load_all(command, mechanisms, plan->record);
   if (!scenarios) return tl::unexpected(scenarios.error());
-  warn_of_placement(*scenarios, *record);
-  return ComparisonPlan{*std::move(record), *std::move(scenarios)};
+  warn_of_placement(*scenarios, plan->record);
+  plan->scenarios = *std::move(scenarios);
+  return plan;
 }
 
 }  // namespace rejoin::app::compare_command

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/records/comparison_record.hpp"
+#include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
 
 namespace rejoin::app::compare_command {
@@ -35,7 +36,8 @@ using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and c
 
 struct ComparisonPlan {
   ComparisonRecord record;  // as far as it is known before the first run
-  Scenarios scenarios;
+  ScenarioIdentity identity;
+  Scenarios scenarios{};
 };
 // The error is text for standard error.
 [[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(

@@ -1,16 +1,17 @@
 #include "sim/app/outputs/baselines.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 
 #include "model/params.hpp"
-#include "sim/app/outputs/output_file.hpp"
+#include "model/text/listing.hpp"
+#include "model/text/printable.hpp"
 #include "sim/app/outputs/results_folder.hpp"
+#include "sim/os/file.hpp"
 
 namespace rejoin::app {
 
@@ -26,50 +27,27 @@ std::string baseline_path(const std::string& scenario, const std::string& name) 
   return baselines_of(scenario) + "/" + name + ".json";
 }
 
-std::string listed(const std::vector<std::string>& names) {
-  std::string out;
-  for (const std::string& name : names) out += (out.empty() ? "" : ", ") + name;
-  return out;
-}
-
 bool shares(const std::vector<std::string>& a, const std::vector<std::string>& b) {
-  return std::any_of(a.begin(), a.end(), [&b](const std::string& one) {
-    return std::any_of(b.begin(), b.end(), [&one](const std::string& other) {
-      return normal_name(one) == normal_name(other);
-    });
-  });
+  return std::ranges::find_first_of(a, b, same_name) != a.end();
 }
 
-// What keeps the two from being compared; empty: nothing.
-std::string mismatch(const ComparisonRecord& record, const reports::SavedBaseline& saved,
-                     std::string* hint) {
-  const ComparisonBaseline& baseline = saved.baseline;
-  *hint = "--save-baseline saves one of this comparison";
-  if (saved.scenario != record.scenario) {
-    return "is of the scenario `" + saved.scenario + "`, and this is `" + record.scenario + "`";
-  }
-  if (saved.fingerprint != record.fingerprint) {
-    return "is of another scenario: the file, or what --set makes of it, has changed since";
-  }
+// Empty if the baseline has runs in common with the record; else text for standard error.
+std::string lack_of_overlap(const ComparisonRecord& record, const ComparisonBaseline& baseline,
+                            const std::string& subject) {
+  const auto lacks = [&subject](const std::string& what, const std::string& saved) {
+    return error_text(subject + " has none of these " + what,
+                      saved.empty() ? "it was saved without --vary" : "it has " + saved);
+  };
   if (!shares(record.strategies, baseline.strategies)) {
-    *hint = "strategies that it has: " + listed(baseline.strategies);
-    return "has none of these strategies";
+    return lacks("strategies", join(baseline.strategies));
   }
   std::vector<std::string> cells;
   for (std::size_t cell = 0; cell < record.cells(); ++cell) cells.push_back(record.name_of(cell));
-  if (!shares(cells, baseline.cells)) {
-    const std::string had = listed(baseline.cells);
-    *hint = had.empty() ? "nothing was varied in it" : "cells that it has: " + had;
-    return "has none of these cells";
-  }
+  if (!shares(cells, baseline.cells)) return lacks("configurations", join(baseline.cells, "; "));
   const std::uint64_t last = record.first_seed + (record.seeds_asked - 1);
-  const std::uint64_t last_there = baseline.first_seed + (baseline.seeds - 1);
-  if (last < baseline.first_seed || last_there < record.first_seed) {
-    *hint = "seeds that it has: " + std::to_string(baseline.first_seed) + ".." +
-            std::to_string(last_there);
-    return "has none of these seeds";
-  }
-  return {};
+  const std::uint64_t last_saved = baseline.first_seed + (baseline.seeds - 1);
+  if (last >= baseline.first_seed && last_saved >= record.first_seed) return {};
+  return lacks("seeds", fmt::format("seeds {}..{}", baseline.first_seed, last_saved));
 }
 
 }  // namespace
@@ -96,36 +74,54 @@ std::optional<std::string> prepare_baseline(const std::string& scenario, const s
   return std::nullopt;
 }
 
-std::optional<std::string> save_baseline(const ComparisonRecord& record, const std::string& name) {
+std::optional<std::string> save_baseline(const ComparisonRecord& record,
+                                         const ScenarioIdentity& identity,
+                                         const std::string& name) {
   const std::string path = baseline_path(record.scenario, name);
-  const std::string part = path + ".part";
-  OutputFile file(part);
-  file.write(reports::baseline_json(record));
-  if (file.error() != 0) return cannot_text("write", part, file.error(), "--save-baseline");
-  std::error_code error;
-  fs::rename(part, path, error);
-  if (error) return cannot_text("write", path, error.value());
-  print_error("the baseline is in " + path + "\n");
+  const std::string text = reports::baseline_json(record, identity.settings_fingerprint);
+  if (os::write_atomically(path, escape_controls(text))) {
+    return cannot_text("write", path, errno, "--save-baseline");
+  }
+  print_error("saved the baseline to " + path + "\n");
   return std::nullopt;
 }
 
 tl::expected<ComparisonBaseline, std::string> load_baseline(const ComparisonRecord& record,
+                                                            const ScenarioIdentity& identity,
                                                             const std::string& name) {
   const std::string path = baseline_path(record.scenario, name);
-  std::ifstream file(path, std::ios::binary);
-  if (!file) {
+  const std::string save = "--save-baseline " + name;
+  if (::access(path.c_str(), R_OK) != 0) {
     const std::vector<std::string> known = saved_baselines(record.scenario);
     return tl::unexpected(
-        error_text("--baseline: there is no baseline `" + name + "` of `" + record.scenario + "`",
-                   known.empty() ? "none is saved yet: --save-baseline " + name
-                                 : hint_of(name, known, "baselines")));
+        error_text("--baseline: there is no baseline `" + name + "` for `" + record.scenario + "`",
+                   known.empty() ? "save one with " + save : hint_of(name, known, "baselines")));
   }
-  const std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  auto saved = reports::read_baseline(text);
-  if (!saved) return tl::unexpected(error_text("--baseline: `" + path + "` " + saved.error()));
-  std::string hint;
-  const std::string why = mismatch(record, *saved, &hint);
-  if (!why.empty()) return tl::unexpected(error_text("--baseline: `" + path + "` " + why, hint));
+  const std::string subject = "--baseline: `" + path + "`";
+  auto saved = reports::read_baseline(os::read_or_empty(path));
+  if (!saved) return tl::unexpected(error_text(subject + " " + saved.error()));
+  const auto reject = [&](const std::string& why) {
+    return tl::unexpected(error_text(subject + " " + why, "replace it with " + save));
+  };
+  if (saved->scenario != record.scenario) {
+    return reject("belongs to the scenario `" + saved->scenario + "`, not `" + record.scenario +
+                  "`");
+  }
+  const bool is_same = saved->fingerprint == record.fingerprint ||
+                       saved->settings_fingerprint == identity.settings_fingerprint;
+  // Older baselines have only the fingerprint that includes the description.
+  const bool may_be_same = saved->settings_fingerprint.empty() && identity.is_shipped;
+  if (!is_same && !may_be_same) {
+    return reject("was saved with different settings: the file or a --set value has changed");
+  }
+  const std::string lack = lack_of_overlap(record, saved->baseline, subject);
+  if (!lack.empty()) return tl::unexpected(lack);
+  if (!is_same) {
+    print_error("warning: the baseline `" + name +
+                "` was saved before the description of this scenario changed, so rejoin cannot "
+                "verify that its settings are the same; save it again with " +
+                save + "\n");
+  }
   saved->baseline.name = name;
   return std::move(saved->baseline);
 }

@@ -14,15 +14,23 @@
 
 namespace rejoin::app {
 
+// Identifies the scenario of a baseline, in addition to ComparisonRecord::fingerprint.
+struct ScenarioIdentity {
+  std::string settings_fingerprint;  // does not depend on the scenario's description
+  bool is_shipped = false;           // an upgrade of rejoin may have changed its description
+};
+
 // The names of those that exist, sorted.
 [[nodiscard]] std::vector<std::string> saved_baselines(const std::string& scenario);
 // Makes the folder, and sees that it can be written to.
 [[nodiscard]] std::optional<std::string> prepare_baseline(const std::string& scenario,
                                                           const std::string& name);
 [[nodiscard]] std::optional<std::string> save_baseline(const ComparisonRecord& record,
+                                                       const ScenarioIdentity& identity,
                                                        const std::string& name);
-// Of the same scenario, with some of these strategies, seeds and cells.
+// Accepts a baseline of the same scenario that has some of the record's strategies, seeds and
+// configurations. Prints a warning if the scenario cannot be verified.
 [[nodiscard]] tl::expected<ComparisonBaseline, std::string> load_baseline(
-    const ComparisonRecord& record, const std::string& name);
+    const ComparisonRecord& record, const ScenarioIdentity& identity, const std::string& name);
 
 }  // namespace rejoin::app
