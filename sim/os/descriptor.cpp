@@ -43,6 +43,10 @@ Descriptor Descriptor::open(const std::string& path, int flags, ::mode_t mode) {
   return Descriptor(::open(path.c_str(), flags | O_CLOEXEC, mode));
 }
 
+Descriptor Descriptor::duplicate(int number) {
+  return Descriptor(::fcntl(number, F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
+}
+
 Descriptor Descriptor::in_memory() {
   return Descriptor(::memfd_create("rejoin", MFD_CLOEXEC));
 }

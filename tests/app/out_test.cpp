@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
@@ -60,6 +61,23 @@ TEST_CASE("reports go to the files that are named, besides the usual one") {
   CHECK(finished.err.empty());
   CHECK(test::read_file(text) == finished.out);
   CHECK(Json::parse(test::read_file(json))["verdict"] == "pass");
+}
+
+TEST_CASE("a report replaces a file atomically, keeps its permissions, and follows links") {
+  const test::Scratch scratch;
+  const std::string file = scratch.write("report.json", "old");
+  const std::string target = scratch.write("target.txt", "old");
+  const std::string link = scratch.path("link.txt");
+  const fs::perms owner_only = fs::perms::owner_read | fs::perms::owner_write;
+  fs::permissions(file, owner_only);
+  fs::create_symlink(target, link);
+  std::ifstream reader(file);
+  CHECK(test::rejoin({"run", kSeed, "--out", file, "--out", link}).status == 0);
+  CHECK(std::string(std::istreambuf_iterator<char>(reader), {}) == "old");
+  CHECK(Json::parse(test::read_file(file))["verdict"] == "pass");
+  CHECK(fs::status(file).permissions() == owner_only);
+  CHECK(fs::is_symlink(link));
+  CHECK(has(test::read_file(target), "PASS"));
 }
 
 TEST_CASE("a file says by its ending what is written to it") {

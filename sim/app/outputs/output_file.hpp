@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/os/descriptor.hpp"
+
 namespace rejoin::app {
 
 class OutputFile {
@@ -13,19 +15,19 @@ class OutputFile {
 
   // Creates the file if necessary. `-` is standard output.
   explicit OutputFile(std::string path, Mode mode = Mode::replace_on_write);
-  ~OutputFile();
-  OutputFile(const OutputFile&) = delete;
-  OutputFile& operator=(const OutputFile&) = delete;
 
   // Adds the text, with control characters escaped. Does nothing after an error.
   void write(std::string_view text);
+  // Writes the whole content at once: atomically, unless the path is a link, a device, another
+  // user's file, or in a directory that allows no renaming.
+  void replace(std::string_view text);
   // The errno of the first failure, or 0.
   [[nodiscard]] int error() const { return error_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
  private:
   std::string path_;
-  int descriptor_ = -1;
+  os::Descriptor descriptor_;
   int error_ = 0;
   bool has_old_content_ = false;
 };

@@ -143,8 +143,7 @@ bool Outputs::takes_standard_output() const {
   });
 }
 
-void Outputs::put(OutputFile& file, std::string_view text) {
-  file.write(text);
+void Outputs::note_error(const OutputFile& file) {
   if (file.error() == 0 || failed_errno_ != 0) return;
   failed_path_ = file.path();
   failed_errno_ = file.error();
@@ -156,21 +155,27 @@ void Outputs::put(Target& target, std::string_view name, const OutputPart& part,
   if (target.file == nullptr) {
     const std::string path = directories_.at(*part.job) + "/" + std::string(name);
     in_directory.emplace(std::string(path).insert(path.rfind('.'), part.suffix));
+    in_directory->write(text);  // the directory is new, and `latest` does not point to it yet
+  } else {
+    target.file->replace(text);
   }
-  OutputFile& file = in_directory ? *in_directory : *target.file;
-  put(file, text);
+  const OutputFile& file = in_directory ? *in_directory : *target.file;
+  note_error(file);
   if (target.format == "html" && page_.empty() && file.path() != "-") page_ = file.path();
 }
 
 void Outputs::stream(std::string_view format, std::string_view text) {
   for (Target& target : targets_) {
-    if (target.format == format) put(*target.file, text);
+    if (target.format != format) continue;
+    target.file->write(text);
+    note_error(*target.file);
   }
 }
 
 void Outputs::append_to(const std::string& path, std::string_view text) {
   OutputFile file(path, OutputFile::Mode::append);
-  put(file, text);
+  file.write(text);
+  note_error(file);
 }
 
 std::optional<std::string> Outputs::failure() const {

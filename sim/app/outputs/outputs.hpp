@@ -3,7 +3,8 @@
 // Invariants:
 // 1. A format is one row in the table of its record type.
 // 2. Files are opened and directories are made before anything runs, so that a bad path costs no
-//    work. A file keeps its content until there is something to write.
+//    work. A file keeps its content until there is something to write, and a report
+//    replaces it atomically where that is possible (OutputFile::replace).
 // 3. Control characters are escaped in everything that is written.
 #pragma once
 
@@ -33,7 +34,7 @@ using FormatInfos = std::vector<FormatInfo>;
 template <class Record>
 struct Format {
   FormatInfo info;
-  std::string (*render)(const Record& record);
+  std::string (*render)(const Record& record);  // null: written by Outputs::stream
 };
 template <class Record>
 using Formats = std::vector<Format<Record>>;
@@ -96,7 +97,7 @@ class Outputs {
     for (Target& target : targets_) {
       if (target.file != nullptr ? !part.to_named_files : !part.job) continue;
       for (const Format<Record>& format : formats) {
-        if (format.info.name != target.format) continue;
+        if (format.info.name != target.format || format.render == nullptr) continue;
         put(target, format.info.file, part, format.render(record));
         if (target.file != nullptr) break;
       }
@@ -119,7 +120,7 @@ class Outputs {
     std::unique_ptr<OutputFile> file{};  // null: in the directories below results/
   };
   void put(Target& target, std::string_view name, const OutputPart& part, std::string_view text);
-  void put(OutputFile& file, std::string_view text);
+  void note_error(const OutputFile& file);
 
   std::vector<Target> targets_;
   Words directories_;  // by job; empty if no target needs them
