@@ -112,8 +112,9 @@ tl::expected<TraceFilter, std::string> TraceFilter::parse(std::string_view text)
     const std::string_view term = text.substr(at, comma - at);
     at = comma + 1;
     if (term.empty()) {
-      return tl::unexpected(bad_term("an empty term in `" + std::string(text) + "`",
-                                     "terms are joined by one comma each: node=node-3,kind=timer"));
+      return tl::unexpected(
+          bad_term("there is an empty term in `" + std::string(text) + "`",
+                   "separate terms with single commas, as in node=node-3,kind=timer"));
     }
     if (auto problem = out.add(term)) return tl::unexpected(*std::move(problem));
   }
@@ -133,7 +134,7 @@ std::optional<std::string> TraceFilter::add(std::string_view term) {
     return bad_term("there is no filter `" + name + "`", hint_of(name, names, "filters"));
   }
   if (value.empty()) {
-    return bad_term("`" + name + "=` names nothing", "leave the term out to see all of them");
+    return bad_term("`" + name + "=` has no value", "add a value, or omit the term");
   }
   if (name == "node") {
     nodes_.push_back(value);
@@ -142,15 +143,13 @@ std::optional<std::string> TraceFilter::add(std::string_view term) {
   } else if (name == "group") {
     const auto number = parse_integer(value);
     if (!number || *number > std::numeric_limits<GroupId::rep>::max()) {
-      return bad_term("`" + value + "` is no group",
-                      "a group is a number; group=1 is the cluster's own");
+      return bad_term("`" + value + "` is not a valid group",
+                      "groups are numbers; group=1 is the cluster's Raft group");
     }
     groups_.emplace_back(static_cast<GroupId::rep>(*number));
   } else if (name == "kind") {
     const std::vector<std::string> known = kind_names();
-    const auto found = std::find_if(known.begin(), known.end(), [&value](const std::string& k) {
-      return folded(k) == folded(value);
-    });
+    const auto found = std::ranges::find(known, folded(value), folded);
     if (found == known.end()) {
       return bad_term("there is no kind `" + value + "`", hint_of(value, known, "kinds"));
     }
@@ -194,20 +193,21 @@ std::optional<std::string> TraceFilter::problem(const Known& known) const {
   };
   for (const std::string& name : nodes_) {
     if (is_known(name)) continue;
-    return bad_term("there is no `" + name + "`",
+    return bad_term("there is no host `" + name + "`",
                     "node-1 to " + to_name(NodeId(known.nodes)) + ", client-1 to " +
                         to_name(ClientId(known.clients)) +
                         ", world, or the address of a twin or of a node that moved: address-N");
   }
   for (const std::string& key : keys_) {
     if (known.keys.contains(key)) continue;
-    return bad_term("no step of the timeline names the key `" + key + "`",
-                    known.keys.empty() ? "none names any" : "such as " + *known.keys.begin());
+    return bad_term(
+        "no step of the timeline uses the key `" + key + "`",
+        known.keys.empty() ? "the timeline uses no keys" : "try key=" + *known.keys.begin());
   }
   for (const GroupId group : groups_) {
     if (group == kClusterGroup) continue;
     return bad_term("there is no group " + std::to_string(group.value),
-                    "group=1 is the cluster's own, and there is no other");
+                    "the only group is 1, the cluster's Raft group");
   }
   return std::nullopt;
 }
@@ -252,7 +252,7 @@ TraceLine line_of(const sim::TraceEvent& event) {
     const auto to = Address(static_cast<std::uint32_t>(event.id));
     line.host = name_of_host(from);
     line.other = name_of_host(to);
-    line.what = "network: the stream to " + line.other + " looks after what was not acknowledged";
+    line.what = "network: the connection to " + line.other + " checks for unacknowledged data";
   } else {
     line.what = line.kind + " " + name_of_id(event.id);
     if (!event.payload.empty()) line.what += fmt::format(", {} B", event.payload.size());
@@ -276,11 +276,7 @@ TraceLine line_of(MonotonicTime at, std::uint64_t event, const FactSource& sourc
 
 void TracePrinter::put(const TraceLine& line) const {
   if (!options_.filter.matches(line)) return;
-  if (options_.to_stderr) {
-    print_error(to_text(line) + "\n");
-  } else {
-    print(to_text(line) + "\n");
-  }
+  (options_.to_stderr ? print_error : print)(to_text(line) + "\n");
 }
 
 void TracePrinter::on_event(const sim::TraceEvent& event) {
