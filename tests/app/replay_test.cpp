@@ -220,11 +220,11 @@ TEST_CASE("a filter that names what no run has is refused, with what there is") 
     CHECK(problem(right) == "");
   }
   CHECK(problem("node=node-4")
-            .starts_with("error: --trace: there is no `node-4`\n"
+            .starts_with("error: --trace: there is no host `node-4`\n"
                          "  hint: node-1 to node-3, client-1 to client-2, "));
-  CHECK(has(problem("node=client-3"), "there is no `client-3`"));
-  CHECK(has(problem("node=node-3,node=nobody"), "there is no `nobody`"));
-  CHECK(has(problem("key=key-9999"), "no step of the timeline names the key `key-9999`"));
+  CHECK(has(problem("node=client-3"), "there is no host `client-3`"));
+  CHECK(has(problem("node=node-3,node=nobody"), "there is no host `nobody`"));
+  CHECK(has(problem("key=key-9999"), "no step of the timeline uses the key `key-9999`"));
   CHECK(has(problem("group=7"), "there is no group 7"));
 }
 
@@ -232,12 +232,12 @@ TEST_CASE("empty terms and empty names are refused") {
   for (const char* const wrong : {",", "node=node-1,", ",kind=timer", "a,,b"}) {
     const auto filter = TraceFilter::parse(wrong);
     REQUIRE_FALSE(filter.has_value());
-    CHECK(has(filter.error(), "an empty term in `" + std::string(wrong) + "`"));
+    CHECK(has(filter.error(), "there is an empty term in `" + std::string(wrong) + "`"));
   }
   for (const std::string name : {"node", "key", "group", "kind", "purpose"}) {
     const auto filter = TraceFilter::parse(name + "=");
     REQUIRE_FALSE(filter.has_value());
-    CHECK(has(filter.error(), "`" + name + "=` names nothing"));
+    CHECK(has(filter.error(), "`" + name + "=` has no value"));
   }
   CHECK(has(TraceFilter::parse("nodes=node-1").error(), "there is no filter `nodes`"));
 }

@@ -89,8 +89,8 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
        "error: --trace: there is no filter `nod`\n"
        "  hint: did you mean `node`? filters: node, kind, purpose, key, group\n"},
       {{"run", kSeed, "--trace", "group=raft"},
-       "error: --trace: `raft` is no group\n"
-       "  hint: a group is a number; group=1 is the cluster's own\n"},
+       "error: --trace: `raft` is not a valid group\n"
+       "  hint: groups are numbers; group=1 is the cluster's Raft group\n"},
       {{"run", kSeed, "--out", "jsn=x"},
        "error: --out: there is no format `jsn`\n"
        "  hint: did you mean `json`? formats: text, json, csv, markdown, sarif, schedule, edn, "
@@ -132,21 +132,21 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
        "error: --trace: there is no purpose `repairs`\n"
        "  hint: did you mean `repair`? purposes: foreground, repair, membership, consensus\n"},
       {{"run", kSeed, "--trace", "node=node-9"},
-       "error: --trace: there is no `node-9`\n"
+       "error: --trace: there is no host `node-9`\n"
        "  hint: node-1 to node-3, client-1 to client-1, world, or the address of a twin or of a "
        "node that moved: address-N\n"},
       {{"run", kSeed, "--trace", "key=key-9999"},
-       "error: --trace: no step of the timeline names the key `key-9999`\n"
-       "  hint: such as key-1\n"},
+       "error: --trace: no step of the timeline uses the key `key-9999`\n"
+       "  hint: try key=key-1\n"},
       {{"run", kSeed, "--trace", "group=7"},
        "error: --trace: there is no group 7\n"
-       "  hint: group=1 is the cluster's own, and there is no other\n"},
+       "  hint: the only group is 1, the cluster's Raft group\n"},
       {{"run", kSeed, "--trace", "node="},
-       "error: --trace: `node=` names nothing\n"
-       "  hint: leave the term out to see all of them\n"},
+       "error: --trace: `node=` has no value\n"
+       "  hint: add a value, or omit the term\n"},
       {{"run", kSeed, "--trace", ","},
-       "error: --trace: an empty term in `,`\n"
-       "  hint: terms are joined by one comma each: node=node-3,kind=timer\n"},
+       "error: --trace: there is an empty term in `,`\n"
+       "  hint: separate terms with single commas, as in node=node-3,kind=timer\n"},
       {{"run", kSeed, "--trace", "--from", "10s", "--until", "5s"},
        "error: --from 10s is after --until 5s\n"
        "  hint: swap them\n"},
