@@ -42,27 +42,17 @@ Trial without_schedule(std::uint64_t seed, const std::string& why) {
   return out;
 }
 
-// What the seed draws, if it can be run; else why not.
-tl::expected<Schedule, std::string> draw(const Scenario& scenario, const Variation& variation,
-                                         std::vector<StrikeWindow>* windows = nullptr) {
-  auto schedule = scenario.vary(variation, windows);
-  if (!schedule) return tl::unexpected(schedule.error().front().message);
-  const std::vector<std::string> complaints = check_schedule(*schedule);
-  if (!complaints.empty()) return tl::unexpected(complaints.front());
-  return *std::move(schedule);
-}
-
 // Clears the task's variation if the seed's own schedule has to take its place.
 tl::expected<Schedule, std::string> draw_varied(const Scenario& scenario, TrialTask& task,
                                                 std::vector<StrikeWindow>& windows) {
   if (!task.variation.empty()) {
     const std::optional<Variation> variation = decode<Variation>(task.variation);
     if (!variation) return tl::unexpected(std::string("the run has a damaged variation"));
-    if (auto schedule = draw(scenario, *variation, &windows)) return schedule;
+    if (auto schedule = draw_runnable(scenario, *variation, &windows)) return schedule;
     task.variation.clear();
     windows.clear();
   }
-  return draw(scenario, Variation::of_seed(task.seed), &windows);
+  return draw_runnable(scenario, Variation::of_seed(task.seed), &windows);
 }
 
 // Each kind of reliance is tried equally often, or the many writes would hide the few votes.
@@ -123,60 +113,58 @@ Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options)
 Bytes drawn_of(const Scenario& scenario, TrialTask task) {
   std::vector<StrikeWindow> windows;
   const auto schedule = draw_varied(scenario, task, windows);
-  Drawn out;
-  if (schedule) {
-    out.schedule = encode_schedule(*schedule);
-  } else {
-    out.why = schedule.error();
-  }
-  return encode(out);
+  return encode(schedule ? Drawn{encode_schedule(*schedule), {}} : Drawn{{}, schedule.error()});
 }
 
-// What a worker has to know. `scenario` is null where only schedules are run.
-struct Trade {
-  const Scenario* scenario = nullptr;
-  const RunOptions& options;
-  const Portray& portray;
-};
-
-Bytes answer_to(ByteView bytes, const Trade& trade) {
+// `scenario` is null where only schedules are run.
+Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& options,
+                const Portray& portray) {
   const std::optional<TrialTask> task = decode<TrialTask>(bytes);
   CHECK_THAT(task.has_value());
   switch (task->question) {
     case Question::run_seed: {
-      CHECK_THAT(trade.scenario != nullptr);
-      const auto schedule = draw(*trade.scenario, Variation::of_seed(task->seed));
-      return encode(schedule ? run_trial(*schedule, trade.options)
+      CHECK_THAT(scenario != nullptr);
+      const auto schedule = draw_runnable(*scenario, Variation::of_seed(task->seed));
+      return encode(schedule ? run_trial(*schedule, options)
                              : without_schedule(task->seed, schedule.error()));
     }
     case Question::run_schedule: {
       const auto schedule = decode_schedule(task->schedule);
-      return encode(schedule ? run_trial(*schedule, trade.options)
+      return encode(schedule ? run_trial(*schedule, options)
                              : without_schedule(0, schedule.error()));
     }
     case Question::draw:
-      CHECK_THAT(trade.scenario != nullptr);
-      return drawn_of(*trade.scenario, *task);
+      CHECK_THAT(scenario != nullptr);
+      return drawn_of(*scenario, *task);
     case Question::run_guided:
-      CHECK_THAT(trade.scenario != nullptr);
-      return encode(guided_trial(*trade.scenario, *task, trade.options));
+      CHECK_THAT(scenario != nullptr);
+      return encode(guided_trial(*scenario, *task, options));
     case Question::portrait:
       break;
   }
   const auto schedule = decode_schedule(task->schedule);
-  const bool can = schedule && trade.portray;
-  return encode(can ? trade.portray(*schedule, task->signature) : Portrait{});
-}
-
-// What a process wrote before it died goes into files that must be read again.
-std::string readable(std::string_view text) {
-  return as_utf8(text, "?");
+  const bool can = schedule && portray;
+  return encode(can ? portray(*schedule, task->signature) : Portrait{});
 }
 
 }  // namespace
 
+tl::expected<Schedule, std::string> draw_runnable(const Scenario& scenario,
+                                                  const Variation& variation,
+                                                  std::vector<StrikeWindow>* windows) {
+  auto schedule = scenario.vary(variation, windows);
+  if (!schedule) return tl::unexpected(schedule.error().front().message);
+  const std::vector<std::string> complaints = check_schedule(*schedule);
+  if (!complaints.empty()) return tl::unexpected(complaints.front());
+  return *std::move(schedule);
+}
+
 bool Trial::shows(const Signature& signature) const {
   return std::find(signatures.begin(), signatures.end(), signature) != signatures.end();
+}
+
+bool Trial::breaks(std::string_view what) const {
+  return std::ranges::count(signatures, what, &Signature::what) != 0;
 }
 
 Trial run_trial(const Schedule& schedule, const RunOptions& options) {
@@ -234,14 +222,15 @@ Trial trial_of(std::uint64_t seed, const Workers::Death& death) {
   Trial out;
   out.seed = seed;
   out.verdict = Verdict::fail;
+  // The text goes into files that must be read again.
+  std::string words = as_utf8(death.last_words, "?");
   if (death.hung) {
     out.says = "the run hung and was killed";
     out.signatures.push_back({.what = "hang", .role = {}, .shape = {}});
   } else {
     out.says = "the worker process died: " + death.ending;
-    out.signatures.push_back(crash_signature(readable(death.last_words), death.ending));
+    out.signatures.push_back(crash_signature(words, death.ending));
   }
-  std::string words = readable(death.last_words);
   words.erase(0, std::min(words.find_first_not_of('\n'), words.size()));  // it is a headline
   out.broke = {words.empty() ? out.says : words};
   return out;
@@ -260,20 +249,15 @@ Bytes task_of_draw(std::uint64_t seed, const Bytes& variation) {
 Bytes task_of_guided(std::uint64_t seed, const Bytes& variation) {
   return encode(TrialTask{.question = Question::run_guided, .seed = seed, .variation = variation});
 }
-Bytes task_of_portrait(const Schedule& schedule, const Signature& signature) {
-  return encode(TrialTask{.question = Question::portrait,
-                          .schedule = encode_schedule(schedule),
-                          .signature = signature});
-}
 
 Work trial_work(const Scenario& scenario, const RunOptions& options, Portray portray) {
   return [scenario, options, portray = std::move(portray)](ByteView task) {
-    return answer_to(task, {.scenario = &scenario, .options = options, .portray = portray});
+    return answer_to(task, &scenario, options, portray);
   };
 }
 Work trial_work(const RunOptions& options, Portray portray) {
   return [options, portray = std::move(portray)](ByteView task) {
-    return answer_to(task, {.scenario = nullptr, .options = options, .portray = portray});
+    return answer_to(task, nullptr, options, portray);
   };
 }
 
@@ -310,7 +294,9 @@ tl::expected<Schedule, NoSchedule> drawn(Workers& workers, std::uint64_t seed,
 }
 
 Portrait portrait(Workers& workers, const Schedule& schedule, const Signature& signature) {
-  const auto answer = ask(workers, task_of_portrait(schedule, signature));
+  const auto answer = ask(workers, encode(TrialTask{.question = Question::portrait,
+                                                    .schedule = encode_schedule(schedule),
+                                                    .signature = signature}));
   if (!answer || answer->death) return {};
   return decode<Portrait>(answer->reply).value_or(Portrait{});
 }

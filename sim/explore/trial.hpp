@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tl/expected.hpp>
 #include <vector>
 
@@ -69,6 +70,8 @@ struct Trial {
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   [[nodiscard]] bool shows(const Signature& signature) const;
+  // Whether it violates that invariant, or fails in that way: `crash`, `unbounded`.
+  [[nodiscard]] bool breaks(std::string_view what) const;
   // What it says of that signature, or of the first that it has; empty when it did not fail.
   [[nodiscard]] std::string says_of(const Signature& signature) const;
   friend bool operator==(const Trial&, const Trial&) = default;
@@ -77,6 +80,10 @@ struct Trial {
                 variation, mutation, leads, served, missed, warnings)
 };
 
+// The schedule that the variation draws, if it can be run; else the first problem.
+[[nodiscard]] tl::expected<Schedule, std::string> draw_runnable(
+    const Scenario& scenario, const Variation& variation,
+    std::vector<StrikeWindow>* windows = nullptr);
 // Runs it here. `options.expectations` false: every violation is a failure.
 [[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options);
 // Of a run that took its process along.
@@ -98,11 +105,10 @@ struct Portrait {
 };
 using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 
-// Tasks of a worker: a run of what a seed draws; of a schedule; what a seed draws; a portrait.
+// Tasks of a worker: a run of what a seed draws; of a schedule; what a seed draws.
 [[nodiscard]] Bytes task_of_seed(std::uint64_t seed);
 [[nodiscard]] Bytes task_of_schedule(const Schedule& schedule);
 [[nodiscard]] Bytes task_of_draw(std::uint64_t seed, const Bytes& variation = {});
-[[nodiscard]] Bytes task_of_portrait(const Schedule& schedule, const Signature& signature);
 // A run with leads. A variation that gives no schedule (it may draw too many steps) is no finding:
 // the seed's own schedule takes its place, here and in a draw.
 [[nodiscard]] Bytes task_of_guided(std::uint64_t seed, const Bytes& variation);

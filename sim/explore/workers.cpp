@@ -13,6 +13,7 @@
 #include <ctime>
 #include <exception>
 #include <fstream>
+#include <map>
 #include <new>
 #include <tuple>
 #include <utility>
@@ -316,6 +317,30 @@ void Workers::abandon() {
   for (Worker& worker : workers_) {
     if (worker.task) restart(worker);
   }
+}
+
+std::uint64_t work_in_order(Workers& workers, const OrderedTasks& tasks) {
+  const std::uint64_t ahead_max = std::uint64_t{16} * workers.count();
+  std::uint64_t submit = tasks.first;
+  std::uint64_t take = tasks.first;
+  std::map<std::uint64_t, Workers::Answer> early;
+  auto ticked = std::chrono::steady_clock::now();
+  for (bool go_on = tasks.tick(); go_on && take < tasks.end && !workers.failed();) {
+    for (; submit < tasks.end && submit - take < ahead_max; ++submit) {
+      workers.submit(submit, tasks.make(submit));
+    }
+    if (auto answer = workers.next(kTick)) {
+      const std::uint64_t number = answer->task;
+      early.emplace(number, *std::move(answer));
+    }
+    while (go_on && early.contains(take)) go_on = tasks.take(early.extract(take++).mapped());
+    if (const auto now = std::chrono::steady_clock::now(); go_on && now - ticked >= kTick) {
+      ticked = now;
+      go_on = tasks.tick();
+    }
+  }
+  if (workers.open() != 0) workers.abandon();
+  return take;
 }
 
 }  // namespace rejoin::sim

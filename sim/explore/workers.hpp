@@ -13,7 +13,7 @@
 // Time is the worker's own: a machine that sleeps, a terminal that was stopped and neighbours that
 // are busy make nobody hang.
 //
-// Not here: what tasks are (trial.hpp), and in which order answers are wanted.
+// Not here: what tasks are (trial.hpp).
 #pragma once
 
 #include <chrono>
@@ -108,5 +108,16 @@ class Workers {
   bool failed_ = false;
   std::uint64_t oom_kills_ = 0;  // the kernel's count when a killed task was last begun anew
 };
+
+// Numbered tasks whose answers are taken in order.
+struct OrderedTasks {
+  std::uint64_t first = 0;
+  std::uint64_t end = 0;  // not included
+  std::function<Bytes(std::uint64_t number)> make;
+  std::function<bool(const Workers::Answer& answer)> take;  // false: no more are wanted
+  std::function<bool()> tick;                               // several times a second; likewise
+};
+// Returns the number of the first task that was not taken. Leaves the workers with nothing open.
+[[nodiscard]] std::uint64_t work_in_order(Workers& workers, const OrderedTasks& tasks);
 
 }  // namespace rejoin::sim

@@ -17,15 +17,11 @@ struct Judged {
   std::string why;
 };
 
-bool has(const sim::Trial& trial, std::string_view what) {
-  return std::ranges::count(trial.signatures, what, &sim::Signature::what) != 0;
-}
-
 // What makes a run say nothing; empty when it says something.
 std::string excuse(const sim::Trial& trial) {
   if (trial.verdict == Verdict::vacuous) return trial.says;
   for (const std::string_view what : {"no-schedule", "step-never-fired", "unbounded"}) {
-    if (has(trial, what)) return trial.says;
+    if (trial.breaks(what)) return trial.says;
   }
   return "";
 }
@@ -39,7 +35,7 @@ Judged judged_by_found(const sim::Trial& trial, const std::string& found,
   const std::string reason = excuse(trial);
   if (!reason.empty()) return {ExitStatus::not_judged, reason};
   // The same bug may break the invariant with another code at another commit.
-  if (has(trial, broke))
+  if (trial.breaks(broke))
     return {ExitStatus::not_judged, "violates " + broke + " in a different way"};
   const std::string other =
       trial.failed() ? ", but fails with " + trial.signatures.front().what : "";

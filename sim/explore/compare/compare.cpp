@@ -1,8 +1,6 @@
 #include "sim/explore/compare/compare.hpp"
 
-#include <algorithm>
 #include <chrono>
-#include <optional>
 #include <range/v3/view/cartesian_product.hpp>
 #include <range/v3/view/indices.hpp>
 #include <set>
@@ -19,69 +17,15 @@ namespace rejoin::sim {
 
 namespace {
 
-struct Task {
-  std::uint64_t strategy = 0;
-  std::uint64_t cell = 0;
-  std::uint64_t seed = 0;
-  REJOIN_FIELDS(strategy, cell, seed)
-};
-
 ComparedRun without_end(std::string why) {
   ComparedRun out;
   out.says = std::move(why);
   return out;
 }
 
-ComparedRun run_task(const std::vector<std::vector<Scenario>>& scenarios, const Task& task,
-                     const RunOptions& options) {
-  const auto schedule = scenarios[task.strategy][task.cell].materialise(task.seed);
-  if (!schedule) return without_end(schedule.error().front().message);
-  const std::vector<std::string> complaints = check_schedule(*schedule);
-  if (!complaints.empty()) return without_end(complaints.front());
-  return compared_run(*schedule, options);
-}
-
-ComparedRun answer_of(const Workers::Answer& answer) {
-  if (answer.death) {
-    const Trial trial = trial_of(0, *answer.death);
-    return without_end(trial.says);
-  }
-  std::optional<ComparedRun> out = decode<ComparedRun>(answer.reply);
-  CHECK_THAT(out.has_value());
-  return *std::move(out);
-}
-
-// The grid, counted through strategies first, then cells, then seeds.
-struct Grid {
-  std::uint64_t strategies = 0;
-  std::uint64_t cells = 0;
-  SeedRange seeds;
-
-  [[nodiscard]] std::uint64_t of_seed() const { return strategies * cells; }
-  [[nodiscard]] Task task(std::uint64_t n) const {
-    return {.strategy = n % strategies,
-            .cell = n / strategies % cells,
-            .seed = seeds.first + n / of_seed()};
-  }
-};
-
-// As ComparisonRecord has them, as far as seeds are whole.
-std::vector<ComparedRun> in_order(std::vector<std::optional<ComparedRun>>& found, const Grid& grid,
-                                  std::uint64_t seeds) {
-  std::vector<ComparedRun> out;
-  using ranges::views::indices;
-  for (const auto& [strategy, cell, i] : ranges::views::cartesian_product(
-           indices(grid.strategies), indices(grid.cells), indices(seeds))) {
-    auto& run = found[i * grid.of_seed() + cell * grid.strategies + strategy];
-    CHECK_THAT(run.has_value());
-    out.push_back(*std::move(run));
-  }
-  return out;
-}
-
-std::uint64_t whole_seeds(const std::vector<std::optional<ComparedRun>>& found, const Grid& grid) {
-  const auto gap = std::find(found.begin(), found.end(), std::nullopt);
-  return static_cast<std::uint64_t>(gap - found.begin()) / grid.of_seed();
+ComparedRun run_of(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
+  const auto schedule = draw_runnable(scenario, Variation::of_seed(seed));
+  return schedule ? compared_run(*schedule, options) : without_end(schedule.error());
 }
 
 }  // namespace
@@ -131,43 +75,41 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
 Compared compare(const std::vector<std::vector<Scenario>>& scenarios,
                  const CompareOptions& options) {
   CHECK_THAT(!scenarios.empty() && !scenarios.front().empty());
-  const Grid grid{
-      .strategies = scenarios.size(), .cells = scenarios.front().size(), .seeds = options.seeds};
-  const std::uint64_t all = grid.of_seed() * options.seeds.count();
-  Workers workers({.count = options.jobs}, [&scenarios, run = options.run](ByteView bytes) {
-    const std::optional<Task> task = decode<Task>(bytes);
-    CHECK_THAT(task.has_value());
-    return encode(run_task(scenarios, *task, run));
+  // Runs are numbered by strategy, then configuration, then seed: an interrupt leaves whole seeds.
+  const std::uint64_t strategies = scenarios.size();
+  const std::uint64_t cells = scenarios.front().size();
+  const std::uint64_t per_seed = strategies * cells;
+  const std::uint64_t all = per_seed * options.seeds.count();
+  Workers workers({.count = options.jobs}, [&](ByteView task) {
+    const std::uint64_t n = decode<std::uint64_t>(task).value();
+    return encode(run_of(scenarios[n % strategies][n / strategies % cells],
+                         options.seeds.first + n / per_seed, options.run));
   });
-  std::vector<std::optional<ComparedRun>> found(all);
   Compared out;
-  std::uint64_t submitted = 0;
-  std::uint64_t done = 0;
-  const auto began = std::chrono::steady_clock::now();
-  auto ticked = began;
-  while (done < all) {
-    // Two for each worker: one to run and one to go on with.
-    while (submitted < all && workers.open() < std::size_t{2} * workers.count()) {
-      workers.submit(submitted, encode(grid.task(submitted)));
-      ++submitted;
-    }
-    const std::optional<Workers::Answer> answer = workers.next(kTick);
-    if (answer) {
-      found[answer->task] = answer_of(*answer);
-      ++done;
-    }
-    out.no_more_workers = workers.failed();
+  std::vector<ComparedRun> found;
+  const auto goes_on = [&] {
     out.interrupted = options.interrupted && options.interrupted();
-    if (out.no_more_workers || out.interrupted) break;
-    const auto now = std::chrono::steady_clock::now();
-    if (!options.on_progress || now - ticked < kTick) continue;
-    ticked = now;
-    options.on_progress(
-        {.done = done, .all = all, .seconds = std::chrono::duration<double>(now - began).count()});
+    return !out.interrupted;
+  };
+  const auto take = [&](const Workers::Answer& answer) {
+    found.push_back(answer.death ? without_end(trial_of(0, *answer.death).says)
+                                 : decode<ComparedRun>(answer.reply).value());
+    return goes_on();
+  };
+  const auto tick = [&, began = std::chrono::steady_clock::now()] {
+    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+    if (options.on_progress) options.on_progress({found.size(), all, took.count()});
+    return goes_on();
+  };
+  const auto make = [](std::uint64_t n) { return encode(n); };
+  out.seeds =
+      work_in_order(workers, {.end = all, .make = make, .take = take, .tick = tick}) / per_seed;
+  out.no_more_workers = workers.failed();
+  using ranges::views::indices;
+  for (const auto& [strategy, cell, seed] :
+       ranges::views::cartesian_product(indices(strategies), indices(cells), indices(out.seeds))) {
+    out.runs.push_back(std::move(found[seed * per_seed + cell * strategies + strategy]));
   }
-  if (done < all) workers.abandon();
-  out.seeds = whole_seeds(found, grid);
-  out.runs = in_order(found, grid, out.seeds);
   return out;
 }
 

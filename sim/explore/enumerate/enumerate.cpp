@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 
@@ -134,8 +135,7 @@ class Enumerator {
       if (!file.expect.nothing) progress_.served[kind] += count;
     }
     for (const std::string& name : file.expect.violates) {
-      const bool broke = std::ranges::count(trial.signatures, name, &Signature::what) != 0;
-      if (broke && (answer.task == 0 || progress_.expected.contains(name))) {
+      if (trial.breaks(name) && (answer.task == 0 || progress_.expected.contains(name))) {
         ++progress_.expected[name];
       }
     }
@@ -175,14 +175,10 @@ class Enumerator {
     return out;
   }
   [[nodiscard]] Provenance provenance_of(const Group& group) const {
-    return {.signature = group.signature,
-            .says = group.says,
-            .file = options_.file,
-            .seed = space_.origin().schedule.seed,
-            .flags = options_.flags,
-            .version = options_.version,
-            .commit = options_.commit,
-            .folder = findings_.folder_of(group.signature)};
+    Provenance out =
+        sim::provenance_of(options_, group.signature, space_.origin().schedule.seed, group.says);
+    out.folder = findings_.folder_of(group.signature);
+    return out;
   }
 
   void save_as_found(const Group& group) {
@@ -195,40 +191,24 @@ class Enumerator {
 
   void shrink_group(const Group& group, Enumeration::Kept& kept) {
     const Signature& signature = group.signature;
-    if (waits_for_program(signature)) {
-      kept.shrunk_to = "not shrunk: every run would wait for the unresponsive program";
-      return;
-    }
     Workers workers({.count = options_.jobs, .patience = options_.patience},
                     trial_work(options_.run, options_.portray));
-    std::optional<Workers> sound;
-    if (options_.sound) sound.emplace(WorkerOptions{.patience = options_.patience}, options_.sound);
     const auto show = [&](const Schedule& /*smaller*/, std::uint64_t runs) {
       if (!options_.on_progress) return;
       options_.on_progress({.doing = "shrinking " + signature.what, .done = runs});
     };
-    const auto found = shrink(schedule_of(group), signature, vocabulary_, workers,
-                              {.runs_max = options_.shrink_runs_max,
-                               .stop = [this] { return !why_stop().empty(); },
-                               .progress = show,
-                               .sound = sound ? &*sound : nullptr});
+    const auto stop = [this] { return !why_stop().empty(); };
+    const auto found = shrink_failure(schedule_of(group), signature, vocabulary_, workers, options_,
+                                      {.stop = stop, .progress = show});
     if (!found) {
-      if (why_stop().empty()) kept.shrunk_to = "not shrunk: the failure did not reproduce";
+      if (!stop()) kept.shrunk_to = found.error();
       return;
     }
     workers.abandon();
     kept.shrunk_to = to_text(*found);
-    Provenance from = provenance_of(group);
-    from.says = found->trial.says_of(signature);
-    from.minimal = found->minimal;
-    const bool is_safe = signature.what != "crash" && signature.what != "hang";
-    const Portrait look = is_safe ? portrait(workers, found->schedule, signature)
-                                  : Portrait{.trace = from.says, .notes = {}};
-    const std::string yaml = failure_file(
-        found->schedule, from,
-        {"Shrunk to " + kept.shrunk_to + ".", "Found by enumerating " + options_.file + "."},
-        look.notes, &vocabulary_);
-    if (went_well(findings_.save_shrunk(signature, yaml, look.trace))) {
+    const Provenance from = provenance_of(group);
+    const std::string origin = "Found by enumerating " + options_.file + ".";
+    if (went_well(save_with_trace(*found, from, origin, vocabulary_, workers, findings_))) {
       kept.file = from.folder + "/shrunk.yaml";
     }
   }
@@ -264,8 +244,7 @@ tl::expected<EnumerationProgress, std::string> load_progress(const std::string& 
   for (const auto& [name, value] : must_be) {
     const std::string& was = out->fingerprint[name];
     if (was == value) continue;
-    changes +=
-        (changes.empty() ? "" : "; ") + name + " changed from `" + was + "` to `" + value + "`";
+    append_item(changes, name + " changed from `" + was + "` to `" + value + "`", "; ");
   }
   if (changes.empty()) return *std::move(out);
   return tl::unexpected("`" + path + "` belongs to another enumeration: " + changes);

@@ -35,16 +35,13 @@ struct PlainStep {
   std::string what;
   REJOIN_FIELDS(label, began, completed, what)
 };
-struct PlainRun {
-  std::vector<PlainStep> steps;
-  REJOIN_FIELDS(steps)
-};
+using PlainRun = std::vector<PlainStep>;
 
 tl::expected<MonotonicTime, SpaceRefusal> edge_of(const std::string& text, bool is_end,
                                                   const PlainRun& plain) {
   if (text.empty()) return is_end ? kForever : MonotonicTime{};
   std::vector<std::string> labels;
-  for (const PlainStep& step : plain.steps) {
+  for (const PlainStep& step : plain) {
     if (step.label == text) return is_end ? std::max(step.began, step.completed) : step.began;
     labels.push_back(step.label);
   }
@@ -60,7 +57,7 @@ std::vector<NodeId> distinct_nodes(Schedule schedule, const SpaceBounds& bounds,
                                    const PlainRun& plain) {
   schedule.about.clear();
   std::string text = to_yaml(schedule);
-  for (const PlainStep& step : plain.steps) text += step.what + '\n';
+  for (const PlainStep& step : plain) text += step.what + '\n';
   constexpr std::string_view kPrefix = "node-";
   std::set<NodeId> out;
   for (std::size_t at = text.find(kPrefix); at != text.npos; at = text.find(kPrefix, at + 1)) {
@@ -75,11 +72,6 @@ std::vector<NodeId> distinct_nodes(Schedule schedule, const SpaceBounds& bounds,
   return {out.begin(), out.end()};
 }
 
-struct SurveyTask {
-  AddedFaults faults;
-  REJOIN_FIELDS(faults)
-};
-
 Survey survey_in(const Workers::Answer& answer) {
   return answer.death ? Survey{} : decode<Survey>(answer.reply).value();
 }
@@ -93,29 +85,29 @@ std::uint32_t variants_of(const AddedFault& fault, const SpaceBounds& bounds) {
 double estimate(const SpaceOrigin& origin, Workers& workers, const std::function<bool()>& go_on) {
   constexpr std::uint64_t kWalks = 24;
   constexpr std::uint64_t kGrains = 1'000'000;
-  const auto root = ask(workers, encode(SurveyTask{}));
+  const auto root = ask(workers, encode(AddedFaults{}));
   double sum = 0;
   for (std::uint64_t walk = 0; walk < kWalks; ++walk) {
-    SurveyTask task;
-    for (double width = 1; origin.allows_more_after(task.faults);) {
+    AddedFaults faults;
+    for (double width = 1; origin.allows_more_after(faults);) {
       if (!go_on()) return 0;
-      const auto answer = task.faults.empty() ? root : ask(workers, encode(task));
+      const auto answer = faults.empty() ? root : ask(workers, encode(faults));
       if (!answer) return 0;
       std::vector<Survey::Choice> choices = survey_in(*answer).choices;
       std::erase_if(choices, [](const Survey::Choice& choice) { return choice.nodes == 0; });
       if (choices.empty()) break;
       for (const auto& choice : choices) sum += width * variants_of(choice.fault, origin.bounds);
       // The first of `left` uniform draws from the choices.
-      const auto left = static_cast<double>(origin.bounds.faults - task.faults.size());
+      const auto left = static_cast<double>(origin.bounds.faults - faults.size());
       const auto all = static_cast<double>(choices.size());
       const auto none_before = [&](std::size_t i) {
         return std::pow(1 - static_cast<double>(i) / all, left);
       };
-      const std::uint64_t random = hash64(fmt::format("{} {}", walk, task.faults.size()));
+      const std::uint64_t random = hash64(fmt::format("{} {}", walk, faults.size()));
       const double share = static_cast<double>(below(random, kGrains) + 1) / kGrains;
       std::size_t taken = 0;
       while (none_before(taken + 1) >= share) ++taken;
-      AddedFault& fault = task.faults.emplace_back(choices[taken].fault);
+      AddedFault& fault = faults.emplace_back(choices[taken].fault);
       const std::uint32_t variants = variants_of(fault, origin.bounds);
       fault.variant = static_cast<std::uint32_t>(random % variants);
       width *= variants / (none_before(taken) - none_before(taken + 1));
@@ -146,30 +138,6 @@ SpaceRefusal too_large(const SpaceBounds& bounds, std::uint32_t faults_that_fit,
 }  // namespace
 }  // namespace counting
 
-std::uint64_t work_in_order(Workers& workers, const OrderedTasks& tasks) {
-  const std::uint64_t ahead_max = std::uint64_t{16} * workers.count();
-  std::uint64_t submit = tasks.first;
-  std::uint64_t take = tasks.first;
-  std::map<std::uint64_t, Workers::Answer> early;
-  auto ticked = std::chrono::steady_clock::now();
-  for (bool go_on = tasks.tick(); go_on && take < tasks.end && !workers.failed();) {
-    for (; submit < tasks.end && submit - take < ahead_max; ++submit) {
-      workers.submit(submit, tasks.make(submit));
-    }
-    if (auto answer = workers.next(kTick)) {
-      const std::uint64_t number = answer->task;
-      early.emplace(number, *std::move(answer));
-    }
-    while (go_on && early.contains(take)) go_on = tasks.take(early.extract(take++).mapped());
-    if (const auto now = std::chrono::steady_clock::now(); go_on && now - ticked >= kTick) {
-      ticked = now;
-      go_on = tasks.tick();
-    }
-  }
-  if (workers.open() != 0) workers.abandon();
-  return take;
-}
-
 tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
                                                   const SpaceBounds& bounds,
                                                   const FuzzOptions& options) {
@@ -182,7 +150,7 @@ tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
   Workers worker({.count = 1, .patience = options.patience}, [&](ByteView /*task*/) {
     counting::PlainRun out;
     for (const Transition& row : run(schedule, options.run).transitions) {
-      out.steps.push_back({row.label, row.at, row.completed, row.what});
+      out.push_back({row.label, row.at, row.completed, row.what});
     }
     return encode(out);
   });
@@ -272,12 +240,11 @@ tl::expected<Space, SpaceRefusal> Space::count(SpaceOrigin origin, std::uint64_t
   Space out(std::move(origin));
   out.points_.emplace_back();
   Workers workers({.count = options.jobs, .patience = options.patience}, [&](ByteView task) {
-    const AddedFaults faults = decode<counting::SurveyTask>(task).value().faults;
-    return encode(survey(out.origin_, faults, options.run));
+    return encode(survey(out.origin_, decode<AddedFaults>(task).value(), options.run));
   });
   const auto started = std::chrono::steady_clock::now();
   OrderedTasks level;
-  level.make = [&](std::uint64_t i) { return encode(counting::SurveyTask{out.faults_of(i)}); };
+  level.make = [&](std::uint64_t i) { return encode(out.faults_of(i)); };
   level.take = [&](const Workers::Answer& answer) {
     out.sizes_.unsurveyed += answer.death ? 1U : 0U;
     out.branch(answer.task, counting::survey_in(answer), size_max);

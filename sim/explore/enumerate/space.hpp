@@ -87,15 +87,4 @@ class Space {
                                                                 const SpaceBounds& bounds,
                                                                 const FuzzOptions& options);
 
-// Numbered tasks whose answers are taken in order.
-struct OrderedTasks {
-  std::uint64_t first = 0;
-  std::uint64_t end = 0;  // not included
-  std::function<Bytes(std::uint64_t number)> make;
-  std::function<bool(const Workers::Answer& answer)> take;  // false: no more are wanted
-  std::function<bool()> tick;                               // several times a second; likewise
-};
-// Returns the number of the first task that was not taken. Leaves the workers with nothing open.
-[[nodiscard]] std::uint64_t work_in_order(Workers& workers, const OrderedTasks& tasks);
-
 }  // namespace rejoin::sim

@@ -13,7 +13,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <utility>
 
 #include "sim/explore/trial.hpp"
 #include "sim/explore/workers.hpp"
@@ -50,6 +52,19 @@ class CampaignListener {
   [[nodiscard]] virtual bool on_trial(const Trial& trial) = 0;
   // Several times a second. False: enough, what is under way is forgotten.
   [[nodiscard]] virtual bool on_tick() { return true; }
+};
+
+// A listener made of functions.
+class CampaignCallbacks final : public CampaignListener {
+ public:
+  CampaignCallbacks(std::function<bool(const Trial&)> trial, std::function<bool()> tick)
+      : trial_(std::move(trial)), tick_(std::move(tick)) {}
+  bool on_trial(const Trial& trial) override { return trial_(trial); }
+  bool on_tick() override { return tick_(); }
+
+ private:
+  std::function<bool(const Trial&)> trial_;
+  std::function<bool()> tick_;
 };
 
 enum class CampaignEnd : std::uint8_t {

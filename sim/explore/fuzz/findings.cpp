@@ -111,6 +111,15 @@ std::string with_notes(const std::string& yaml, const std::vector<StepNote>& not
   return out;
 }
 
+// The smallest schedule in the folder of a signature; empty when there is none.
+std::string smallest_saved(const std::string& folder) {
+  std::error_code error;
+  for (const char* name : {"/shrunk.yaml", "/schedule.yaml"}) {
+    if (fs::exists(folder + name, error)) return folder + name;
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string failure_file(const Schedule& schedule, const Provenance& from,
@@ -199,14 +208,6 @@ void Findings::assign(const Signature& signature, std::string folder) {
 std::string without_settings(const std::string& slug) {
   const std::string before = slug.substr(0, slug.rfind(kSettingsMark));
   return is_slug(before) ? before : slug;
-}
-
-std::string smallest_saved(const std::string& folder) {
-  std::error_code error;
-  for (const char* name : {"/shrunk.yaml", "/schedule.yaml"}) {
-    if (fs::exists(folder + name, error)) return folder + name;
-  }
-  return {};
 }
 
 std::vector<Findings::Saved> Findings::saved_in(const std::string& folder) {

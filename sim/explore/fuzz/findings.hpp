@@ -69,8 +69,6 @@ struct Provenance {
 [[nodiscard]] std::optional<std::string> found_broke(const std::string& yaml);
 // The seed of the scenario that it was drawn from, if it says.
 [[nodiscard]] std::optional<std::uint64_t> found_seed(const std::string& yaml);
-// The smallest schedule in the folder of a signature; empty when there is none.
-[[nodiscard]] std::string smallest_saved(const std::string& folder);
 
 // Separates the slug of a signature from the fingerprint of settings.
 inline constexpr char kSettingsMark = '.';

@@ -33,9 +33,6 @@ class Fuzz final : public CampaignListener, public ChunkListener {
         workers_({.count = options.jobs, .patience = options.patience}, work_),
         aside_({.count = 1, .patience = options.patience}, work_),
         saved_(place.findings, scenario, vocabulary) {
-    if (options.sound) {
-      sound_.emplace(WorkerOptions{.count = 1, .patience = options.patience}, options.sound);
-    }
     CampaignRecord& record = result_.record;
     record.scenario = scenario.name();
     record.file = options.file;
@@ -159,7 +156,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       const bool is_in_range = seed >= options_.seeds.first && seed <= options_.seeds.last;
       if (is_in_range || options_.interrupted() || no_process()) continue;
       journal_.begin(options_.file, seed);
-      Left left(*this);
+      CampaignCallbacks left([this](const Trial& trial) { return take_unfinished(trial); },
+                             [] { return true; });
       (void)run_campaign({.first = seed, .last = seed}, workers_, left);
     }
     if (no_process()) return;
@@ -197,23 +195,15 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   }
 
   // A seed that is not in the range: its failure counts, the seed does not.
-  class Left final : public CampaignListener {
-   public:
-    explicit Left(Fuzz& fuzz) : fuzz_(fuzz) {}
-    bool on_trial(const Trial& trial) override {
-      fuzz_.journal_.end(fuzz_.options_.file, trial);
-      CampaignRecord& record = fuzz_.result_.record;
-      ++record.left_ran;
-      if (trial.failed()) ++record.left_failed;
-      if (fuzz_.options_.on_trial) fuzz_.options_.on_trial(trial);
-      fuzz_.tally_.add_failures(trial);
-      fuzz_.take_failures();
-      return true;
-    }
-
-   private:
-    Fuzz& fuzz_;
-  };
+  bool take_unfinished(const Trial& trial) {
+    journal_.end(options_.file, trial);
+    ++result_.record.left_ran;
+    if (trial.failed()) ++result_.record.left_failed;
+    if (options_.on_trial) options_.on_trial(trial);
+    tally_.add_failures(trial);
+    take_failures();
+    return true;
+  }
 
   void take(const Trial& trial) {
     journal_.end(options_.file, trial);
@@ -253,16 +243,6 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
   }
 
-  [[nodiscard]] Provenance provenance_of(const Signature& signature, std::uint64_t seed) const {
-    return {.signature = signature,
-            .says = {},
-            .file = options_.file,
-            .seed = seed,
-            .flags = options_.flags,
-            .version = options_.version,
-            .commit = options_.commit};
-  }
-
   // Of what an earlier campaign saved and what was found now, the smaller one stays; but only what
   // still shows it is saved at all.
   void save_as_found(Group& group, const Bytes& variation) {
@@ -284,8 +264,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     } else {
       findings_.set_aside(group.signature);
     }
-    Provenance from = provenance_of(group.signature, group.report.first_seed);
-    from.says = group.report.says;
+    Provenance from =
+        provenance_of(options_, group.signature, group.report.first_seed, group.report.says);
     from.folder = findings_.folder_of(group.signature);
     const std::string yaml =
         failure_file(*schedule, from, {"The schedule as found, before shrinking."}, {}, nullptr);
@@ -294,7 +274,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       return;
     }
     group.schedule = *std::move(schedule);
-    point_at(group, findings_.folder_of(group.signature) + "/schedule.yaml");
+    point_at(group, from.folder + "/schedule.yaml");
   }
 
   void point_at(Group& group, const std::string& file) {
@@ -313,10 +293,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
     std::vector<Saved*> rest;
     for (Saved& saved : saved_.replayed()) {
-      const bool is_grouped = std::any_of(groups_.begin(), groups_.end(), [&](const Group& group) {
-        return saved.shows == group.signature;
-      });
-      if (saved.shows && !saved.minimal && !is_grouped) rest.push_back(&saved);
+      if (!saved.shows || saved.minimal) continue;
+      if (std::ranges::count(groups_, *saved.shows, &Group::signature) == 0) rest.push_back(&saved);
     }
     behind_ = groups.size() + rest.size();
     for (Group* group : groups) {
@@ -349,10 +327,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   void shrink_group(Group& group) {
     const Saved* before = saved_.still_shown(group.signature);
     const bool is_saved = before != nullptr && before->report.file == group.report.saved;
-    Provenance from =
-        provenance_of(group.signature, is_saved ? before->seed : group.report.first_seed);
-    from.says = group.report.says;
-    const Smaller smaller = shrunk(*group.schedule, from);
+    const Smaller smaller =
+        shrunk(*group.schedule, group.signature, is_saved ? before->seed : group.report.first_seed);
     group.report.shrunk_to = smaller.text;
     if (!smaller.file.empty()) point_at(group, smaller.file);
   }
@@ -360,20 +336,14 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   // What an earlier campaign found and had no time to shrink.
   void shrink_saved(Saved& saved) {
     saved_.place(saved);
-    Provenance from = provenance_of(*saved.shows, saved.seed);
-    from.says = saved.report.says;
-    const Smaller smaller = shrunk(*saved.schedule, from);
+    const Smaller smaller = shrunk(*saved.schedule, *saved.shows, saved.seed);
     saved.report.shrunk_to = smaller.text;
     if (smaller.file.empty()) return;
     saved.report.file = smaller.file;
     if (options_.reproduce) saved.report.reproduce = options_.reproduce(smaller.file);
   }
 
-  Smaller shrunk(const Schedule& schedule, Provenance from) {
-    const Signature signature = from.signature;
-    if (waits_for_program(signature)) {
-      return {.text = "not shrunk: every run would wait for the unresponsive program", .file = {}};
-    }
+  Smaller shrunk(const Schedule& schedule, const Signature& signature, std::uint64_t seed) {
     FuzzProgress progress{.doing = "shrinking " + signature.what,
                           .seconds_max = seconds_max(),
                           .behind = behind_ - 1};
@@ -382,36 +352,24 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       progress.seconds = seconds_since(shrinking_since_);
       if (options_.on_progress) options_.on_progress(progress);
     };
-    const std::optional<Shrunk> found =
-        shrink(schedule, signature, vocabulary_, workers_,
-               {.runs_max = options_.shrink_runs_max,
-                .stop = [this] { return options_.interrupted() || is_time_over(); },
-                .progress = show,
-                .sound = sound_ ? &*sound_ : nullptr});
-    if (!found) return {.text = "not shrunk: the failure did not reproduce", .file = {}};
-    const std::string file = findings_.folder_of(signature) + "/shrunk.yaml";
-    Smaller out{.text = to_text(*found), .file = file};
+    const auto stop = [this] { return options_.interrupted() || is_time_over(); };
+    const auto found = shrink_failure(schedule, signature, vocabulary_, workers_, options_,
+                                      {.stop = stop, .progress = show});
+    if (!found) return {.text = found.error(), .file = {}};
+    Smaller out{.text = to_text(*found), .file = {}};
     const std::size_t weight = weight_of(found->schedule);
-    if (!found->minimal && weight >= weight_of(schedule)) return {.text = out.text, .file = {}};
+    if (!found->minimal && weight >= weight_of(schedule)) return out;
     if (const Saved* before = saved_.still_shown(signature)) {
       const std::size_t there = weight_of(*before->schedule);
-      if (there < weight || (there == weight && before->minimal)) return {out.text, {}};
+      if (there < weight || (there == weight && before->minimal)) return out;
     }
-    Portrait look;
-    const bool is_safe = signature.what != "crash" && signature.what != "hang";
-    if (is_safe) look = portrait(aside_, found->schedule, signature);
-    from.says = found->trial.says_of(signature);
-    from.minimal = found->minimal;
-    from.folder = findings_.folder_of(signature);
-    if (!is_safe) look.trace = from.says;
-    const std::string yaml =
-        failure_file(found->schedule, from,
-                     {"Shrunk to " + out.text + ".", "Found in " + options_.file + " with seed " +
-                                                         std::to_string(from.seed) + "."},
-                     look.notes, &vocabulary_);
-    if (const auto problem = findings_.save_shrunk(signature, yaml, look.trace)) {
+    const std::string origin =
+        "Found in " + options_.file + " with seed " + std::to_string(seed) + ".";
+    if (const auto problem = save_with_trace(*found, provenance_of(options_, signature, seed, {}),
+                                             origin, vocabulary_, aside_, findings_)) {
       fail(*problem);
-      out.file.clear();
+    } else {
+      out.file = findings_.folder_of(signature) + "/shrunk.yaml";
     }
     return out;
   }
@@ -422,8 +380,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   const FuzzOptions& options_;
   Work work_;
   Workers workers_;
-  Workers aside_;                 // for draws and portraits, while the others are at work
-  std::optional<Workers> sound_;  // none: no bug is planted
+  Workers aside_;  // for draws and portraits, while the others are at work
   Clock::time_point started_{};
   Clock::time_point shrinking_since_{};
   std::size_t behind_ = 0;  // to be shrunk, with what is being shrunk
@@ -432,19 +389,6 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   SeedTally tally_;
   std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
   FuzzResult result_;
-};
-
-struct SeedTallier final : CampaignListener {
-  explicit SeedTallier(const FuzzOptions& given) : options(given) {}
-  bool on_trial(const Trial& trial) override {
-    tally.add(trial);
-    if (options.on_trial) options.on_trial(trial);
-    return true;
-  }
-  bool on_tick() override { return !options.interrupted(); }
-
-  const FuzzOptions& options;
-  SeedTally tally;
 };
 
 }  // namespace
@@ -463,14 +407,64 @@ FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlac
   return Fuzz(scenario, vocabulary, place, options).run();
 }
 
+Provenance provenance_of(const FuzzOptions& options, const Signature& signature, std::uint64_t seed,
+                         const std::string& says) {
+  return {.signature = signature,
+          .says = says,
+          .file = options.file,
+          .seed = seed,
+          .flags = options.flags,
+          .version = options.version,
+          .commit = options.commit};
+}
+
+tl::expected<Shrunk, std::string> shrink_failure(const Schedule& schedule,
+                                                 const Signature& signature,
+                                                 const Vocabulary& vocabulary, Workers& workers,
+                                                 const FuzzOptions& options, ShrinkOptions how) {
+  if (waits_for_program(signature)) {
+    return tl::unexpected("not shrunk: every run would wait for the unresponsive program");
+  }
+  std::optional<Workers> sound;
+  if (options.sound)
+    how.sound = &sound.emplace(WorkerOptions{.patience = options.patience}, options.sound);
+  how.runs_max = options.shrink_runs_max;
+  std::optional<Shrunk> found = shrink(schedule, signature, vocabulary, workers, how);
+  if (!found) return tl::unexpected("not shrunk: the failure did not reproduce");
+  return *std::move(found);
+}
+
+std::optional<std::string> save_with_trace(const Shrunk& shrunk, Provenance from,
+                                           const std::string& origin, const Vocabulary& vocabulary,
+                                           Workers& workers, Findings& findings) {
+  const Signature& signature = from.signature;
+  from.says = shrunk.trial.says_of(signature);
+  from.minimal = shrunk.minimal;
+  from.folder = findings.folder_of(signature);
+  const bool is_safe = signature.what != "crash" && signature.what != "hang";
+  const Portrait look = is_safe ? portrait(workers, shrunk.schedule, signature)
+                                : Portrait{.trace = from.says, .notes = {}};
+  const std::string yaml =
+      failure_file(shrunk.schedule, from, {"Shrunk to " + to_text(shrunk) + ".", origin},
+                   look.notes, &vocabulary);
+  return findings.save_shrunk(signature, yaml, look.trace);
+}
+
 std::optional<SeedTally> tally_seeds(const Scenario& scenario, const FuzzOptions& options) {
   Workers workers({.count = options.jobs, .patience = options.patience},
                   work_of_fuzz(scenario, options));
-  SeedTallier tallier(options);
+  SeedTally tally;
+  CampaignCallbacks tallier(
+      [&](const Trial& trial) {
+        tally.add(trial);
+        if (options.on_trial) options.on_trial(trial);
+        return true;
+      },
+      [&] { return !options.interrupted(); });
   const CampaignEnd end = run_campaign(options.seeds, workers, tallier, options.guide);
   // An engine signals hosted programs, too. Their deaths are no failures of the seeds.
   if (end != CampaignEnd::all_seeds || options.interrupted()) return std::nullopt;
-  return std::move(tallier.tally);
+  return tally;
 }
 
 }  // namespace rejoin::sim

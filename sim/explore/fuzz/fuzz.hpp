@@ -89,6 +89,20 @@ struct FuzzResult {
 [[nodiscard]] FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary,
                               FuzzPlace& place, const FuzzOptions& options);
 
+// ---- Shared with `rejoin enumerate` ----
+
+[[nodiscard]] Provenance provenance_of(const FuzzOptions& options, const Signature& signature,
+                                       std::uint64_t seed, const std::string& says);
+// `how` needs only `stop` and `progress`. The error says why there is no result, for reports.
+[[nodiscard]] tl::expected<Shrunk, std::string> shrink_failure(
+    const Schedule& schedule, const Signature& signature, const Vocabulary& vocabulary,
+    Workers& workers, const FuzzOptions& options, ShrinkOptions how);
+// Saves it with its trace; `origin` ends the opening comment. The error is a sentence.
+[[nodiscard]] std::optional<std::string> save_with_trace(const Shrunk& shrunk, Provenance from,
+                                                         const std::string& origin,
+                                                         const Vocabulary& vocabulary,
+                                                         Workers& workers, Findings& findings);
+
 // Runs the range and nothing else: nothing is replayed, saved or shrunk. None: it was interrupted,
 // or no process can be made.
 [[nodiscard]] std::optional<SeedTally> tally_seeds(const Scenario& scenario,

@@ -24,43 +24,28 @@ double hunt_processor_seconds() {
   return sum;
 }
 
-class FirstCatch final : public CampaignListener {
- public:
-  FirstCatch(std::string_view invariant, std::uint32_t stretch, const HuntOptions& options)
-      : invariant_(invariant), stretch_(stretch), options_(options) {}
+constexpr double kDoubt = 0.01;
 
-  bool on_trial(const Trial& trial) override {
-    ++ran_;
-    const bool caught =
-        std::any_of(trial.signatures.begin(), trial.signatures.end(),
-                    [this](const Signature& signature) { return signature.what == invariant_; });
-    if (caught) found_ = ran_;
-    return !caught;
+// That fewer than `found` of `ran` show what each shows with probability p.
+double chance_of_fewer(std::uint64_t found, std::uint64_t ran, double p) {
+  const auto n = static_cast<double>(ran);
+  double sum = 0;
+  for (std::uint64_t i = 0; i < found; ++i) {
+    const auto k = static_cast<double>(i);
+    const double ways = std::lgamma(n + 1) - std::lgamma(k + 1) - std::lgamma(n - k + 1);
+    sum += std::exp(ways + k * std::log(p) + (n - k) * std::log1p(-p));
   }
-  bool on_tick() override {
-    if (options_.on_progress) options_.on_progress(stretch_, ran_);
-    return !options_.interrupted();
-  }
-  [[nodiscard]] std::optional<std::uint64_t> found() const { return found_; }
-  [[nodiscard]] std::uint64_t ran() const { return ran_; }
-
- private:
-  std::string_view invariant_;
-  std::uint32_t stretch_;
-  const HuntOptions& options_;
-  std::uint64_t ran_ = 0;
-  std::optional<std::uint64_t> found_;
-};
+  return sum;
+}
 
 }  // namespace
 
 std::size_t Hunted::found() const {
-  return static_cast<std::size_t>(
-      std::count_if(seeds.begin(), seeds.end(), [](const auto& each) { return each.has_value(); }));
+  return seeds.size() -
+         static_cast<std::size_t>(std::count(seeds.begin(), seeds.end(), std::nullopt));
 }
 
 std::optional<std::uint64_t> Hunted::percentile(unsigned percent) const {
-  if (seeds.empty()) return std::nullopt;
   std::vector<std::uint64_t> sorted;
   for (const auto& each : seeds) {
     if (each) sorted.push_back(*each);
@@ -81,7 +66,18 @@ Hunted hunt(const Scenario& scenario, const MutantSpec& bug, const HuntOptions& 
   Hunted out;
   for (std::uint32_t stretch = 0; stretch < options.stretches; ++stretch) {
     const std::uint64_t first = options.first_seed + stretch * options.runs_max;
-    FirstCatch listener(bug.invariant, stretch + 1, options);
+    std::uint64_t ran = 0;
+    bool found = false;
+    CampaignCallbacks listener(
+        [&](const Trial& trial) {
+          ++ran;
+          found = trial.breaks(bug.invariant);
+          return !found;
+        },
+        [&] {
+          if (options.on_progress) options.on_progress(stretch + 1, ran);
+          return !options.interrupted();
+        });
     const double began = hunt_processor_seconds();
     const CampaignEnd end = [&] {
       Workers workers({.count = options.jobs}, trial_work(scenario, options.run));
@@ -91,32 +87,14 @@ Hunted hunt(const Scenario& scenario, const MutantSpec& bug, const HuntOptions& 
     if (end == CampaignEnd::no_more_workers) break;
     out.interrupted = options.interrupted();
     // What was cut off says nothing of how long it takes.
-    if (end == CampaignEnd::enough && !listener.found()) break;
-    out.seeds.push_back(listener.found());
+    if (end == CampaignEnd::enough && !found) break;
+    out.seeds.push_back(found ? std::optional(ran) : std::nullopt);
     out.seconds.push_back(hunt_processor_seconds() - began);
-    out.ran += listener.ran();
+    out.ran += ran;
     if (out.interrupted) break;
   }
   return out;
 }
-
-namespace {
-
-constexpr double kDoubt = 0.01;
-
-// That fewer than `found` of `ran` show what each shows with probability p.
-double chance_of_fewer(std::uint64_t found, std::uint64_t ran, double p) {
-  const auto n = static_cast<double>(ran);
-  double sum = 0;
-  for (std::uint64_t i = 0; i < found; ++i) {
-    const auto k = static_cast<double>(i);
-    const double ways = std::lgamma(n + 1) - std::lgamma(k + 1) - std::lgamma(n - k + 1);
-    sum += std::exp(ways + k * std::log(p) + (n - k) * std::log1p(-p));
-  }
-  return sum;
-}
-
-}  // namespace
 
 std::optional<std::uint64_t> clean_seeds_needed(std::uint64_t found, std::uint64_t ran) {
   if (found == 0) return std::nullopt;

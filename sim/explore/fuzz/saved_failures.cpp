@@ -15,11 +15,7 @@ tl::expected<Schedule, std::string> load_saved_schedule(const std::string& file,
                                                         const Vocabulary& vocabulary) {
   const auto scenario = load_scenario(file, vocabulary);
   if (!scenario) return tl::unexpected(scenario.error().front().message);
-  auto schedule = scenario->materialise(scenario->seed());
-  if (!schedule) return tl::unexpected(schedule.error().front().message);
-  const std::vector<std::string> complaints = check_schedule(*schedule);
-  if (!complaints.empty()) return tl::unexpected(complaints.front());
-  return *std::move(schedule);
+  return draw_runnable(*scenario, Variation::of_seed(scenario->seed()));
 }
 
 std::string folder_of_saved(const std::string& file) {

@@ -26,24 +26,11 @@ void for_each_client_as_host(Schedule& schedule, const Visit& visit) {
     visit(client);
     address = client_address(client);
   };
-  const auto visit_all = [&visit](Selectors& hosts) {
+  for_each_host_list(schedule, [&visit](Selectors& hosts) {
     for (Selector& host : hosts) {
       if (host.kind == Selector::Kind::client) visit(host.client);
     }
-  };
-  for (Step& step : schedule.timeline) {
-    auto* const inject = std::get_if<action::Inject>(&step.action);
-    if (inject == nullptr) continue;
-    Params params = inject->params;
-    for (auto [name, value] : inject->params.all()) {
-      if (auto* const hosts = std::get_if<Selectors>(&value)) visit_all(*hosts);
-      if (auto* const sets = std::get_if<std::vector<Selectors>>(&value)) {
-        for (Selectors& set : *sets) visit_all(set);
-      }
-      params.set(name, std::move(value));
-    }
-    inject->params = std::move(params);
-  }
+  });
   for (TopologyOptions::Site& site : schedule.topology.sites) {
     for (Address& host : site.hosts) visit_address(host);
   }

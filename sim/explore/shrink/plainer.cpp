@@ -17,34 +17,20 @@ constexpr Share kAll{.ppm = 1'000'000};
 // Durations that say less than this one, shortest first: of one digit, in the unit in which people
 // would give it.
 std::vector<Duration> shorter(Duration duration) {
-  std::vector<Duration> out;
+  if (duration <= 0ns) return {};
   constexpr std::pair<Duration, Duration> kSteps[] = {// up to, in steps of
                                                       {10ms, 1ms},
                                                       {100ms, 10ms},
                                                       {1s, 100ms},
                                                       {10s, 1s},
                                                       {60s, 10s}};
-  const auto offer = [&](Duration candidate) {
-    if (candidate >= 0ns && candidate < duration &&
-        std::find(out.begin(), out.end(), candidate) == out.end()) {
-      out.push_back(candidate);
-    }
-  };
-  offer(duration / 4);
-  offer(duration / 2);
-  Duration step = 60s;
-  for (const auto& [up_to, in] : kSteps) {
-    if (duration <= up_to) {
-      step = in;
-      break;
-    }
-  }
-  for (Duration& half : out) half -= half % step;
-  offer(duration - duration % step);
-  if (duration % step == 0ns) offer(duration - step);
+  const auto* const unit =
+      std::ranges::find_if(kSteps, [&](auto& each) { return duration <= each.first; });
+  const Duration step = unit == std::end(kSteps) ? 60s : unit->second;
+  std::vector<Duration> out = {duration / 4, duration / 2, duration - 1ns};
+  for (Duration& each : out) each -= each % step;
   std::sort(out.begin(), out.end());
   out.erase(std::unique(out.begin(), out.end()), out.end());
-  std::erase_if(out, [duration](Duration each) { return each >= duration || each < 0ns; });
   return out;
 }
 
@@ -59,6 +45,12 @@ std::vector<Duration> rounder(Duration duration) {
     out.push_back(duration - duration % unit);
   }
   std::erase(out, Duration(0));
+  return out;
+}
+
+std::vector<Duration> shorter_or_rounder(Duration duration) {
+  std::vector<Duration> out = shorter(duration);
+  std::ranges::copy(rounder(duration), std::back_inserter(out));
   return out;
 }
 
@@ -190,17 +182,11 @@ class Plainer {
     if (std::holds_alternative<trigger::Next>(trigger)) return;
     offer_step(i, [](Step& step) { step.trigger = trigger::Next{}; });
     if (const auto* at = std::get_if<trigger::At>(&trigger)) {
-      for (const Duration time : shorter(at->time.time_since_epoch())) {
-        offer_step(i, [time](Step& step) { step.trigger = trigger::At{MonotonicTime(time)}; });
-      }
-      for (const Duration time : rounder(at->time.time_since_epoch())) {
+      for (const Duration time : shorter_or_rounder(at->time.time_since_epoch())) {
         offer_step(i, [time](Step& step) { step.trigger = trigger::At{MonotonicTime(time)}; });
       }
     } else if (const auto* after = std::get_if<trigger::After>(&trigger)) {
-      for (const Duration delay : shorter(after->delay)) {
-        offer_step(i, [delay](Step& step) { step.trigger = trigger::After{delay}; });
-      }
-      for (const Duration delay : rounder(after->delay)) {
+      for (const Duration delay : shorter_or_rounder(after->delay)) {
         offer_step(i, [delay](Step& step) { step.trigger = trigger::After{delay}; });
       }
     } else if (const auto* quiet = std::get_if<trigger::Quiet>(&trigger)) {
@@ -245,11 +231,8 @@ class Plainer {
       offer_step(i, [&](Step& step) { std::get<Inject>(step.action).params.set(name, value); });
     };
     offer_defaults(i, &Inject::may_miss, &Inject::if_tolerated, &Inject::lasts);
-    if (inject.lasts) {
-      for (const Duration lasts : shorter(*inject.lasts)) {
-        if (lasts != 0ns) offer_member(i, &Inject::lasts, lasts);
-      }
-      for (const Duration lasts : rounder(*inject.lasts)) offer_member(i, &Inject::lasts, lasts);
+    for (const Duration lasts : shorter_or_rounder(inject.lasts.value_or(0ns))) {
+      if (lasts != 0ns) offer_member(i, &Inject::lasts, lasts);
     }
     replace(i, inject);
     const FaultSpec* const spec = Faults::find(inject.fault);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/scenario/format/fields.hpp"
 
@@ -155,14 +156,9 @@ std::optional<Schedule> drop_operations(const Schedule& schedule, std::size_t fr
     }
     action::Operate* operate = operate_of(step);
     if (operate == nullptr) continue;
-    std::vector<Key> kept;
-    for (Key& key : operate->keys) {
-      if (!is_within(at++, from, count)) kept.push_back(std::move(key));
-    }
-    operate->keys = std::move(kept);
+    std::erase_if(operate->keys, [&](const Key&) { return is_within(at++, from, count); });
     std::erase_if(operate->settings, [operate](const auto& setting) {
-      return std::find(operate->keys.begin(), operate->keys.end(), setting.first) ==
-             operate->keys.end();
+      return std::ranges::count(operate->keys, setting.first) == 0;
     });
   }
   return without_empty_steps(out);
@@ -170,33 +166,12 @@ std::optional<Schedule> drop_operations(const Schedule& schedule, std::size_t fr
 
 // ---- Hosts that a fault names -------------------------------------------------------------------
 
-// Calls `visit(hosts)` for each list of hosts with more than one in it, of each fault.
-template <class Visit>
-void for_each_host_list(Schedule& schedule, const Visit& visit) {
-  for (Step& step : schedule.timeline) {
-    auto* inject = std::get_if<action::Inject>(&step.action);
-    if (inject == nullptr) continue;
-    Params params = inject->params;
-    for (const auto& [name, value] : inject->params.all()) {
-      if (const auto* hosts = std::get_if<Selectors>(&value); hosts && hosts->size() > 1) {
-        Selectors changed = *hosts;
-        visit(changed);
-        params.set(name, changed);
-      } else if (const auto* sets = std::get_if<std::vector<Selectors>>(&value)) {
-        std::vector<Selectors> changed = *sets;
-        for (Selectors& set : changed) {
-          if (set.size() > 1) visit(set);
-        }
-        params.set(name, changed);
-      }
-    }
-    inject->params = std::move(params);
-  }
-}
+// Only lists with more than one host count.
 std::size_t named_host_count(const Schedule& schedule) {
   Schedule copy = schedule;
   std::size_t out = 0;
-  for_each_host_list(copy, [&out](const Selectors& hosts) { out += hosts.size(); });
+  for_each_host_list(copy,
+                     [&out](Selectors& hosts) { out += hosts.size() > 1 ? hosts.size() : 0; });
   return out;
 }
 std::optional<Schedule> drop_named_hosts(const Schedule& schedule, std::size_t from,
@@ -205,6 +180,7 @@ std::optional<Schedule> drop_named_hosts(const Schedule& schedule, std::size_t f
   std::size_t at = 0;
   bool emptied = false;
   for_each_host_list(out, [&](Selectors& hosts) {
+    if (hosts.size() <= 1) return;
     std::erase_if(hosts, [&](const Selector&) { return is_within(at++, from, count); });
     emptied = emptied || hosts.empty();
   });
@@ -310,6 +286,28 @@ std::optional<Schedule> default_params_of(const Schedule& schedule, std::size_t 
 
 }  // namespace
 
+std::optional<Schedule> with_changed_steps(Schedule schedule,
+                                           const std::function<bool(Step&)>& change) {
+  bool any = false;
+  for (Step& step : schedule.timeline) any = change(step) || any;
+  return any ? std::optional(std::move(schedule)) : std::nullopt;
+}
+
+void for_each_host_list(Schedule& schedule, const std::function<void(Selectors&)>& visit) {
+  for (Step& step : schedule.timeline) {
+    auto* const inject = std::get_if<action::Inject>(&step.action);
+    if (inject == nullptr) continue;
+    const Params before = inject->params;
+    for (auto [name, value] : before.all()) {
+      if (auto* const hosts = std::get_if<Selectors>(&value)) visit(*hosts);
+      if (auto* const sets = std::get_if<std::vector<Selectors>>(&value)) {
+        for (Selectors& set : *sets) visit(set);
+      }
+      inject->params.set(name, std::move(value));
+    }
+  }
+}
+
 Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked) {
   std::set<std::string> gone;
   for (std::size_t i = 0; i < marked.size(); ++i) {
@@ -331,44 +329,39 @@ Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked
 
 const std::vector<Removal>& removals() {
   static const std::vector<Removal> all = {
-      {"steps", step_count, drop_steps},
-      {"nodes", node_count, without_nodes},
-      {"keys", key_count, drop_keys},
-      {"operations", operation_count, drop_operations},
-      {"links", link_count, drop_links},
-      {"links of sites", site_link_count, drop_site_links},
-      {"hosts", named_host_count, drop_named_hosts},
-      {"options", option_count, default_options},
-      {"parameters", param_count, default_params_of},
-      {"checks", check_count, drop_checks},
+      {step_count, drop_steps},
+      {node_count, without_nodes},
+      {key_count, drop_keys},
+      {operation_count, drop_operations},
+      {link_count, drop_links},
+      {site_link_count, drop_site_links},
+      {named_host_count, drop_named_hosts},
+      {option_count, default_options},
+      {param_count, default_params_of},
+      {check_count, drop_checks},
   };
   return all;
 }
 
 std::string to_text(const ScheduleSize& size) {
-  const auto counted = [](std::size_t count, const std::string& noun) {
-    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-  };
-  return counted(size.nodes, "node") + ", " + counted(size.keys, "key") + ", " +
-         counted(size.faults, "fault") + ", " + counted(size.steps, "step");
+  return count_text(size.nodes, "node") + ", " + count_text(size.keys, "key") + ", " +
+         count_text(size.faults, "fault") + ", " + count_text(size.steps, "step");
 }
 
 ScheduleSize size_of(const Schedule& schedule) {
   std::vector<Key> keys = keys_of(schedule);
   std::set<Key> named(keys.begin(), keys.end());
+  std::size_t faults = 0;
   for (const Step& step : schedule.timeline) {
     const action::Workload* workload = workload_of(step);
     if (workload != nullptr) named.insert(workload->keys.begin(), workload->keys.end());
+    faults += std::holds_alternative<action::Inject>(step.action) ? 1U : 0U;
   }
-  ScheduleSize out{.steps = schedule.timeline.size(),
-                   .faults = 0,
-                   .nodes = schedule.cluster.nodes,
-                   .keys = named.size(),
-                   .operations = operation_count(schedule)};
-  for (const Step& step : schedule.timeline) {
-    out.faults += std::holds_alternative<action::Inject>(step.action) ? 1U : 0U;
-  }
-  return out;
+  return {.steps = schedule.timeline.size(),
+          .faults = faults,
+          .nodes = schedule.cluster.nodes,
+          .keys = named.size(),
+          .operations = operation_count(schedule)};
 }
 
 std::size_t weight_of(const Schedule& schedule) {

@@ -14,10 +14,10 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "model/schedule.hpp"
@@ -26,7 +26,6 @@ namespace rejoin::sim {
 
 // Leaves out elements of a list: several that are side by side are tried before single ones.
 struct Removal {
-  std::string_view what;  // of what the list is, in the plural: `steps`
   std::size_t (*size)(const Schedule& schedule) = nullptr;
   // Without the elements [from, from + count), which are there. None: these are never left out.
   std::optional<Schedule> (*without)(const Schedule& schedule, std::size_t from,
@@ -77,6 +76,11 @@ struct ScheduleSize {
 // Of without_nodes.cpp: `from` counts from 0 for node-1.
 [[nodiscard]] std::optional<Schedule> without_nodes(const Schedule& schedule, std::size_t from,
                                                     std::size_t count);
+// Applies `change` to every step. None: it returned false for all of them.
+[[nodiscard]] std::optional<Schedule> with_changed_steps(Schedule schedule,
+                                                         const std::function<bool(Step&)>& change);
+// Visits every list of hosts among the parameters of every fault.
+void for_each_host_list(Schedule& schedule, const std::function<void(Selectors&)>& visit);
 // Takes out the steps whose positions are marked, and what hangs on them: the ends of their faults;
 // who waited for them follows the step before.
 [[nodiscard]] Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "sim/faults/fault.hpp"
@@ -24,35 +25,25 @@ constexpr std::uint64_t kEventsFree = 100'000;
 // None: it waits for nothing.
 std::optional<Schedule> with_longer_waits(const Schedule& schedule) {
   constexpr Duration kMore = 2s;
-  Schedule out = schedule;
-  bool waits = false;
-  for (Step& step : out.timeline) {
-    if (auto* after = std::get_if<trigger::After>(&step.trigger)) {
-      after->delay += kMore;
-      waits = true;
-    } else if (auto* quiet = std::get_if<trigger::Quiet>(&step.trigger)) {
-      quiet->length += kMore;
-      waits = true;
-    }
-  }
-  if (!waits) return std::nullopt;
-  return out;
+  return with_changed_steps(schedule, [&](Step& step) {
+    auto* const after = std::get_if<trigger::After>(&step.trigger);
+    auto* const quiet = std::get_if<trigger::Quiet>(&step.trigger);
+    if (after != nullptr) after->delay += kMore;
+    if (quiet != nullptr) quiet->length += kMore;
+    return after != nullptr || quiet != nullptr;
+  });
 }
 
 // Reads that follow at once wait for a while. None: there are none.
 std::optional<Schedule> with_later_reads(const Schedule& schedule) {
-  constexpr Duration kWait = 5s;
-  Schedule out = schedule;
-  bool any = false;
-  for (Step& step : out.timeline) {
+  return with_changed_steps(schedule, [](Step& step) {
+    constexpr Duration kWait = 5s;
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     const bool reads = operate != nullptr && operate->kind == OperationKind::read;
-    if (!reads || !std::holds_alternative<trigger::Next>(step.trigger)) continue;
+    if (!reads || !std::holds_alternative<trigger::Next>(step.trigger)) return false;
     step.trigger = trigger::After{kWait};
-    any = true;
-  }
-  if (!any) return std::nullopt;
-  return out;
+    return true;
+  });
 }
 
 // Faults last longer, and what came at a time after the first of them was over comes later by as
@@ -79,36 +70,15 @@ std::optional<Schedule> with_longer_faults(const Schedule& schedule) {
 
 // Every operation that may choose its coordinator asks that node. None: there is no such operation.
 std::optional<Schedule> with_coordinator(const Schedule& schedule, NodeId node) {
-  Schedule out = schedule;
-  bool any = false;
-  for (Step& step : out.timeline) {
+  return with_changed_steps(schedule, [node](Step& step) {
     if (auto* const workload = std::get_if<action::Workload>(&step.action)) {
-      any = any || workload->via != node;
-      workload->via = node;
-      continue;
+      return std::exchange(workload->via, node) != node;
     }
     auto* const operate = std::get_if<action::Operate>(&step.action);
     const bool chooses =
         operate != nullptr && !operate->direct && operate->kind != OperationKind::configure;
-    if (!chooses || operate->via == node) continue;
-    operate->via = node;
-    any = true;
-  }
-  if (!any) return std::nullopt;
-  return out;
-}
-
-// Draws of messages and timeouts that the part that was left out had a hand in: with another seed
-// they may fall as they did.
-std::vector<Schedule> with_other_seeds(const Schedule& schedule) {
-  constexpr std::uint64_t kSeeds = 2;
-  std::vector<Schedule> out;
-  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
-    if (seed == schedule.seed) continue;
-    out.push_back(schedule);
-    out.back().seed = seed;
-  }
-  return out;
+    return chooses && std::exchange(operate->via, node) != node;
+  });
 }
 
 // Each step that waits for the one before it begins when it did, to the next full unit: its times
@@ -136,7 +106,10 @@ std::vector<Schedule> made_up_for(const Schedule& candidate,
   for (std::uint32_t n = 1; n <= std::min(candidate.cluster.nodes, kMost); ++n) {
     if (auto pinned = with_coordinator(candidate, NodeId(n))) out.push_back(*std::move(pinned));
   }
-  for (Schedule& other : with_other_seeds(candidate)) out.push_back(std::move(other));
+  // The removed part also shifted the draws of messages and timeouts; another seed may undo that.
+  for (const std::uint64_t seed : {1U, 2U}) {
+    if (seed != candidate.seed) out.emplace_back(candidate).seed = seed;
+  }
   return out;
 }
 
@@ -239,9 +212,7 @@ bool is_fault(const Step& step) {
   return std::holds_alternative<action::Inject>(step.action) ||
          std::holds_alternative<action::End>(step.action);
 }
-bool has_faults(const Schedule& schedule) {
-  return std::ranges::any_of(schedule.timeline, is_fault);
-}
+
 Schedule without_faults(const Schedule& schedule) {
   std::vector<bool> marked;
   for (const Step& step : schedule.timeline) marked.push_back(is_fault(step));
@@ -313,9 +284,7 @@ class Shrinker {
   }
 
   bool take_if_it_shows(std::optional<Schedule> candidate) {
-    if (!candidate) return false;
-    std::vector<Schedule> only = {*std::move(candidate)};
-    return take_first(only).has_value();
+    return candidate && take_first(std::span(&*candidate, 1)).has_value();
   }
 
   // ---- Whether a sound program would pass ----
@@ -332,7 +301,8 @@ class Shrinker {
   // blame themselves.
   [[nodiscard]] bool is_fair(const Schedule& candidate) {
     if (options_.sound != nullptr) return !fails_soundly(candidate);
-    if (!has_faults(schedule_) || is_same_world(candidate, schedule_)) return true;
+    if (std::ranges::none_of(schedule_.timeline, is_fault) || is_same_world(candidate, schedule_))
+      return true;
     return shows_without_faults(schedule_) || !shows_without_faults(candidate);
   }
 
@@ -374,7 +344,6 @@ class Shrinker {
           }
         }
         at = from;
-        if (at == 0 && candidates.empty()) return changed;
       }
       if (candidates.empty()) return changed;
       const std::optional<std::size_t> taken = take_first(candidates);
@@ -391,13 +360,9 @@ class Shrinker {
     for (bool again = true; again && !is_over();) {
       again = false;
       std::vector<Schedule> all = plainer(schedule_);
-      for (std::size_t at = 0; at < all.size() && !again && !is_over();) {
-        const std::size_t end = std::min(all.size(), at + batch());
-        std::vector<Schedule> candidates(
-            std::make_move_iterator(all.begin() + static_cast<std::ptrdiff_t>(at)),
-            std::make_move_iterator(all.begin() + static_cast<std::ptrdiff_t>(end)));
-        again = take_first(candidates).has_value();
-        at = end;
+      for (std::size_t at = 0; at < all.size() && !again && !is_over(); at += batch()) {
+        const std::size_t count = std::min(batch(), all.size() - at);
+        again = take_first(std::span(all).subspan(at, count)).has_value();
       }
       changed = changed || again;
     }
@@ -408,31 +373,23 @@ class Shrinker {
 
   // The first candidate that fails in the same way becomes the schedule. Later ones were run for
   // nothing, and are not counted.
-  std::optional<std::size_t> take_first(std::vector<Schedule>& candidates) {
-    std::map<std::uint64_t, std::size_t> asked;
-    std::vector<std::optional<bool>> shows(candidates.size());
+  std::optional<std::size_t> take_first(std::span<Schedule> candidates) {
+    std::vector<bool> shows(candidates.size());
     for (std::size_t i = 0; i < candidates.size(); ++i) {
-      if (!check_schedule(candidates[i]).empty() || !ground_.holds(candidates[i])) {
-        shows[i] = false;
-        continue;
-      }
-      asked[task_] = i;
-      workers_.submit(task_++, task_of_schedule(bounded(candidates[i])));
+      if (!check_schedule(candidates[i]).empty() || !ground_.holds(candidates[i])) continue;
+      workers_.submit(i, task_of_schedule(bounded(candidates[i])));
     }
-    while (!asked.empty()) {
+    while (workers_.open() != 0) {
       const std::optional<Workers::Answer> answer = workers_.next(std::chrono::seconds(1));
       if (workers_.failed()) return std::nullopt;
-      if (!answer) continue;
-      const auto found = asked.find(answer->task);
-      if (found == asked.end()) continue;
-      shows[found->second] = trial_of(schedule_.seed, *answer).shows(signature_);
-      asked.erase(found);
+      if (answer)
+        shows.at(static_cast<std::size_t>(answer->task)) =
+            trial_of(schedule_.seed, *answer).shows(signature_);
     }
     for (std::size_t i = 0; i < candidates.size(); ++i) {
       ++runs_;
-      if (!*shows[i] || !is_runnable(candidates[i], vocabulary_) || !is_fair(candidates[i])) {
+      if (!shows[i] || !is_runnable(candidates[i], vocabulary_) || !is_fair(candidates[i]))
         continue;
-      }
       schedule_ = std::move(candidates[i]);
       if (options_.progress) options_.progress(schedule_, runs_);
       return i;
@@ -451,13 +408,9 @@ class Shrinker {
   std::optional<Trial> shows_twice(const Schedule& schedule) {
     std::optional<Trial> first;
     for (int i = 0; i < 2; ++i) {
-      workers_.submit(task_++, task_of_schedule(schedule));
-      std::optional<Workers::Answer> answer;
-      while (!answer) {
-        if (workers_.failed()) return std::nullopt;
-        answer = workers_.next(std::chrono::seconds(1));
-        if (answer && answer->task + 1 != task_) answer.reset();
-      }
+      const auto answer =
+          workers_.failed() ? std::nullopt : ask(workers_, task_of_schedule(schedule));
+      if (!answer) return std::nullopt;
       const Trial trial = trial_of(schedule.seed, *answer);
       if (!trial.shows(signature_)) return std::nullopt;
       if (first && first->digest != trial.digest) return std::nullopt;
@@ -479,7 +432,6 @@ class Shrinker {
   Workers& workers_;
   ShrinkOptions options_;
   std::uint64_t runs_ = 0;
-  std::uint64_t task_ = 0;
   std::uint64_t events_max_ = 0;
 };
 

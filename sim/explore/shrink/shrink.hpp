@@ -53,8 +53,8 @@ struct Shrunk {
 // `3 nodes, 1 key, 2 faults, 4 steps (from 5 nodes, 50 keys, 17 faults, 31 steps), 212 runs`.
 [[nodiscard]] std::string to_text(const Shrunk& shrunk);
 
-// The workers take schedules (trial_work). The result is no larger than the schedule. None: the
-// schedule does not show the signature, or not every time.
+// The workers take schedules (trial_work) and have nothing open. The result is no larger than the
+// schedule. None: the schedule does not show the signature, or not every time.
 [[nodiscard]] std::optional<Shrunk> shrink(const Schedule& schedule, const Signature& signature,
                                            const Vocabulary& vocabulary, Workers& workers,
                                            const ShrinkOptions& options = {});

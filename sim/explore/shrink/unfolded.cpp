@@ -92,18 +92,14 @@ Step plain_step(const Step& step, const action::Workload& workload, const Alone&
 
 std::optional<Schedule> timed(const Schedule& schedule,
                               const std::map<std::string, MonotonicTime>& began) {
-  Schedule out = schedule;
-  bool any = false;
-  for (Step& step : out.timeline) {
+  return with_changed_steps(schedule, [&began](Step& step) {
     const auto time = began.find(step.label);
     const bool follows = std::holds_alternative<trigger::Next>(step.trigger) ||
                          std::holds_alternative<trigger::After>(step.trigger);
-    if (!follows || time == began.end() || time->second == MonotonicTime{}) continue;
+    if (!follows || time == began.end() || time->second == MonotonicTime{}) return false;
     step.trigger = trigger::At{time->second};
-    any = true;
-  }
-  if (!any) return std::nullopt;
-  return out;
+    return true;
+  });
 }
 
 std::optional<Schedule> with_plain_operations(const Schedule& schedule, std::size_t step) {

@@ -1,7 +1,7 @@
 // A schedule with fewer nodes: those that stay are numbered anew, and what names the others alone
 // goes with them.
 #include <algorithm>
-#include <map>
+#include <utility>
 
 #include "sim/explore/shrink/reductions.hpp"
 
@@ -9,42 +9,32 @@ namespace rejoin::sim {
 
 namespace {
 
-class Renumbering {
- public:
-  Renumbering(std::uint32_t nodes, std::size_t from, std::size_t count) {
-    std::uint32_t next = 1;
-    for (std::uint32_t n = 1; n <= nodes; ++n) {
-      const bool goes = n > from && n <= from + count;
-      if (!goes) numbers_[n] = next++;
-    }
+// Removes the nodes after the first `from`, `count` of them, from a cluster of `nodes`.
+struct Renumbering {
+  std::uint32_t nodes;
+  std::uint32_t from;
+  std::uint32_t count;
+
+  // 0 for a node that is removed, and for none.
+  [[nodiscard]] std::uint32_t number(std::uint32_t old) const {
+    if (old <= from) return old;
+    return old <= from + count || old > nodes ? 0 : old - count;
   }
-
-  [[nodiscard]] bool keeps(NodeId node) const { return numbers_.contains(node.value); }
-  [[nodiscard]] NodeId of(NodeId node) const { return NodeId(numbers_.at(node.value)); }
-
+  [[nodiscard]] NodeId of(NodeId node) const { return NodeId(number(node.value)); }
+  // False if the host is removed. Clients have addresses above those of any node.
+  bool apply(Address& host) const {
+    if (host.is_none() || host.value > nodes) return true;
+    host = Address(number(host.value));
+    return !host.is_none();
+  }
   void apply(Selectors& selectors) const {
-    std::erase_if(selectors, [this](const Selector& selector) {
-      return selector.kind == Selector::Kind::node && !keeps(selector.node);
-    });
-    for (Selector& selector : selectors) {
-      if (selector.kind == Selector::Kind::node) selector.node = of(selector.node);
+    for (Selector& each : selectors) {
+      if (each.kind == Selector::Kind::node) each.node = of(each.node);
     }
+    std::erase_if(selectors, [](const Selector& each) {
+      return each.kind == Selector::Kind::node && each.node.is_none();
+    });
   }
-  // Clients have addresses of their own, above those of any node.
-  void apply(std::vector<Address>& hosts, std::uint32_t nodes) const {
-    std::erase_if(hosts, [&](Address host) { return is_gone(host, nodes); });
-    for (Address& host : hosts) host = moved(host, nodes);
-  }
-  [[nodiscard]] bool is_gone(Address host, std::uint32_t nodes) const {
-    return !host.is_none() && host.value <= nodes && !numbers_.contains(host.value);
-  }
-  [[nodiscard]] Address moved(Address host, std::uint32_t nodes) const {
-    if (host.is_none() || host.value > nodes) return host;
-    return Address(numbers_.at(host.value));
-  }
-
- private:
-  std::map<std::uint32_t, std::uint32_t> numbers_;
 };
 
 // False: the step was about nodes that are gone.
@@ -63,7 +53,7 @@ bool apply(const Renumbering& numbers, action::Inject& inject) {
       if (kept.empty() && !sets->empty()) return false;
       params.set(name, kept);
     } else if (const auto* node = std::get_if<NodeId>(&value)) {
-      if (!numbers.keeps(*node)) return false;
+      if (numbers.of(*node).is_none()) return false;
       params.set(name, numbers.of(*node));
     }
   }
@@ -73,27 +63,18 @@ bool apply(const Renumbering& numbers, action::Inject& inject) {
 
 bool apply(const Renumbering& numbers, Step& step) {
   if (auto* when = std::get_if<trigger::When>(&step.trigger); when && !when->node.is_none()) {
-    if (numbers.keeps(when->node)) {
-      when->node = numbers.of(when->node);
-    } else {
-      step.trigger = trigger::Next{};
-    }
+    when->node = numbers.of(when->node);
+    if (when->node.is_none()) step.trigger = trigger::Next{};
   }
   if (auto* inject = std::get_if<action::Inject>(&step.action)) return apply(numbers, *inject);
   if (auto* workload = std::get_if<action::Workload>(&step.action)) {
-    workload->via = numbers.keeps(workload->via) ? numbers.of(workload->via) : NodeId{};
-    return true;
+    workload->via = numbers.of(workload->via);
   }
   auto* operate = std::get_if<action::Operate>(&step.action);
   if (operate == nullptr || operate->via.is_none()) return true;
-  if (!numbers.keeps(operate->via)) {
-    // What a node was asked directly, nobody else can answer.
-    if (operate->direct) return false;
-    operate->via = {};
-    return true;
-  }
   operate->via = numbers.of(operate->via);
-  return true;
+  // What a node was asked directly, nobody else can answer.
+  return !operate->direct || !operate->via.is_none();
 }
 
 }  // namespace
@@ -102,21 +83,23 @@ std::optional<Schedule> without_nodes(const Schedule& schedule, std::size_t from
                                       std::size_t count) {
   const std::uint32_t nodes = schedule.cluster.nodes;
   if (count >= nodes) return std::nullopt;
-  const Renumbering numbers(nodes, from, count);
+  const Renumbering numbers{nodes, static_cast<std::uint32_t>(from),
+                            static_cast<std::uint32_t>(count)};
   Schedule out = schedule;
-  out.cluster.nodes = nodes - static_cast<std::uint32_t>(count);
+  out.cluster.nodes = nodes - numbers.count;
   out.cluster.founders = std::min(out.cluster.founders, out.cluster.nodes);
   std::vector<bool> gone;
   for (Step& step : out.timeline) gone.push_back(!apply(numbers, step));
   out = without_steps(out, gone);
   numbers.apply(out.limits.core);
-  for (TopologyOptions::Site& site : out.topology.sites) numbers.apply(site.hosts, nodes);
-  std::erase_if(out.network.links, [&](const NetworkOptions::Link& link) {
-    return numbers.is_gone(link.from.host, nodes) || numbers.is_gone(link.to.host, nodes);
-  });
-  for (NetworkOptions::Link& link : out.network.links) {
-    link.from.host = numbers.moved(link.from.host, nodes);
-    link.to.host = numbers.moved(link.to.host, nodes);
+  for (TopologyOptions::Site& site : out.topology.sites) {
+    for (Address host : std::exchange(site.hosts, {})) {
+      if (numbers.apply(host)) site.hosts.push_back(host);
+    }
+  }
+  for (NetworkOptions::Link link : std::exchange(out.network.links, {})) {
+    if (numbers.apply(link.from.host) && numbers.apply(link.to.host))
+      out.network.links.push_back(link);
   }
   return out;
 }
