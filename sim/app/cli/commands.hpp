@@ -39,8 +39,6 @@ struct Selection {
 // ``did you mean `NEAREST`? KIND: a, b, c``.
 [[nodiscard]] std::string hint_of(std::string_view name, const std::vector<std::string>& known,
                                   std::string_view kind);
-// `a, b or c`.
-[[nodiscard]] std::string one_of(const std::vector<std::string>& names);
 void print(std::string_view text);        // to standard output
 void print_error(std::string_view text);  // to standard error
 // Screen lines that print_error() has written.

@@ -26,9 +26,7 @@ namespace {
 enum class Seeds : std::uint8_t { unchecked, run_here, run_in_workers };
 
 std::string text_of(const sim::Diagnostics& diagnostics) {
-  std::string out;
-  for (const sim::Diagnostic& diagnostic : diagnostics) out += sim::to_text(diagnostic);
-  return out;
+  return join(diagnostics, "", [](auto& each) { return sim::to_text(each); });
 }
 
 // Once: `compare` loads a file for every strategy and value.

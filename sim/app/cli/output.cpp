@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/printable.hpp"
 #include "reports/comparison/comparison.hpp"
@@ -32,8 +33,7 @@ std::string hint_of(std::string_view name, const std::vector<std::string>& known
                     std::string_view kind) {
   const std::string nearest = nearest_name(name, known);
   std::string out = nearest.empty() ? "" : "did you mean `" + nearest + "`? ";
-  out += std::string(kind) + ": ";
-  for (std::size_t i = 0; i < known.size(); ++i) out += (i == 0 ? "" : ", ") + known[i];
+  out += std::string(kind) + ": " + join(known);
   if (const auto odd = find_lookalike(name)) out += "; there is " + odd->name;
   return out;
 }
@@ -64,14 +64,6 @@ bool wants_colour() {
 ExitStatus fail_with(std::string_view text, ExitStatus status) {
   print_error(text);
   return status;
-}
-
-std::string one_of(const std::vector<std::string>& names) {
-  std::string out;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    out += (i == 0 ? "" : i + 1 == names.size() ? " or " : ", ") + names[i];
-  }
-  return out;
 }
 
 }  // namespace rejoin::app

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "model/text/listing.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/scenario/builtin.hpp"
 
@@ -67,8 +68,8 @@ Flags selection_flags(Flag file) {
                Flag{"--maelstrom", "PROGRAM",
                     "Run a Maelstrom node, such as ./node or \"python3 node.py\"; needs no FILE"}
                    .completed_by(complete_files),
-               Flag{"--workload", "WORKLOAD", "The Maelstrom workload: " + one_of(workloads),
-                    "lin-kv"}
+               Flag{"--workload", "WORKLOAD",
+                    "The Maelstrom workload: " + join_words(workloads, "or"), "lin-kv"}
                    .with_choices(workloads),
                {"--no-expect", "", "Ignore the file's expectations: every violation is a failure"}};
 }

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
@@ -50,13 +51,11 @@ struct CheckedFile {
 std::string outcomes_of(const HistoryVerdict& found) {
   std::string out;
   for (const auto& [name, judged] : found.judged) {
-    const auto broke = std::count_if(found.violations.begin(), found.violations.end(),
-                                     [&](const Violation& each) { return each.invariant == name; });
-    out += out.empty() ? "" : ", ";
-    out += name + (broke == 1    ? " broke"
-                   : broke > 1   ? " broke " + std::to_string(broke) + " times"
-                   : judged == 0 ? " had nothing to check"
-                                 : " holds");
+    const auto broke = std::ranges::count(found.violations, name, &Violation::invariant);
+    append_item(out, name + (broke == 1    ? " broke"
+                             : broke > 1   ? " broke " + std::to_string(broke) + " times"
+                             : judged == 0 ? " had nothing to check"
+                                           : " holds"));
   }
   return out;
 }
@@ -183,9 +182,7 @@ tl::expected<std::vector<std::string>, std::string> chosen_of(const CheckCommand
   const std::vector<std::string> known = history_invariants();
   std::vector<std::string> out;
   for (const std::string& name : command.invariants) {
-    const auto at = std::find_if(known.begin(), known.end(), [&name](const std::string& each) {
-      return normal_name(each) == normal_name(name);
-    });
+    const auto at = std::ranges::find_if(known, [&](auto& each) { return same_name(each, name); });
     if (at == known.end()) {
       const bool exists = sim::Invariants::find(name) != nullptr;
       return tl::unexpected(
@@ -206,8 +203,7 @@ ExitStatus execute(const CheckCommand& command) {
   bool is_readable = true;
   for (const std::string& file : command.files) {
     auto history = read_history(file, {.nil_is_unknown = command.nil_is_unknown});
-    const bool needs_times =
-        std::find(chosen->begin(), chosen->end(), "bounded-staleness") != chosen->end();
+    const bool needs_times = std::ranges::count(*chosen, "bounded-staleness") != 0;
     if (history && needs_times && !history->has_times) {
       history = tl::unexpected(
           error_text("`" + file + "` has no times, and bounded-staleness is about time",

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "model/system.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -145,7 +146,7 @@ Flags declare_flags() {
                 "Consider only messages with these names or purposes, such as AppendEntries or "
                 "repair"},
                Flag{"--boundaries", "BOUNDARY,...",
-                    "Crash only at these points: " + one_of(boundaries)}
+                    "Crash only at these points: " + join_words(boundaries, "or")}
                    .with_choices(boundaries),
                {"--exact", "", "Do not assume that nodes in the same role are interchangeable"},
                {"--no-symmetry", "", "Run equivalent schedules too"},

@@ -38,10 +38,9 @@ std::string saved_for(const sim::Scenario& scenario) {
 }
 
 std::string arguments_of(const Job& job, const Selection& selection) {
-  const std::string flags = flags_of(selection);
   return shell_word(job.file) +
          (selection.seed ? " --seed " + std::to_string(job.first_seed) : "") +
-         (flags.empty() ? "" : " " + flags);
+         appended_flags(selection);
 }
 
 ExitStatus complain(const sim::NotExplained& error, const std::string& arguments) {
@@ -51,23 +50,21 @@ ExitStatus complain(const sim::NotExplained& error, const std::string& arguments
   };
   switch (error.why) {
     case sim::NotExplained::Why::no_such_failure:
-      print_error(error_text("--failure: this run does not fail with `" + error.name + "`",
-                             hint("failures")));
-      return ExitStatus::bad_input;
+      return fail_with(error_text("--failure: this run does not fail with `" + error.name + "`",
+                                  hint("failures")));
     case sim::NotExplained::Why::no_such_fault:
-      print_error(
+      return fail_with(
           error_text("--without: the timeline has no fault with the label `" + error.name + "`",
                      hint("faults")));
-      return ExitStatus::bad_input;
     case sim::NotExplained::Why::replays_differ:
-      print_error(error_text("two runs of this scenario differ, so changing it would prove nothing",
-                             "rejoin run " + arguments + " --verify"));
-      return ExitStatus::replays_differ;
+      return fail_with(
+          error_text("two runs of this scenario differ, so changing it would prove nothing",
+                     "rejoin run " + arguments + " --verify"),
+          ExitStatus::replays_differ);
     case sim::NotExplained::Why::no_process:
       break;
   }
-  print_error(error_text("cannot start a process for the runs"));
-  return ExitStatus::own_failure;
+  return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
 }
 
 struct Explained {

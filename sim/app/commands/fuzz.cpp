@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "model/hash.hpp"
+#include "model/text/listing.hpp"
 #include "model/wire.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
@@ -53,9 +54,7 @@ namespace {
 using Campaigns = std::vector<CampaignRecord>;
 
 std::string full_text(const Campaigns& all) {
-  std::string out;
-  for (const CampaignRecord& record : all) out += reports::campaign_text(record, {});
-  return out;
+  return join(all, "", [](auto& record) { return reports::campaign_text(record, {}); });
 }
 
 std::string page_of(const Campaigns& all) {
@@ -86,16 +85,10 @@ struct FirstLook {
 };
 
 FirstLook look_at(const Job& job, std::uint64_t seed) {
-  FirstLook out;
-  out.wrong = problems_of(job.scenario, seed);
-  if (!out.wrong.empty()) return out;
+  const std::string wrong = problems_of(job.scenario, seed);
+  if (!wrong.empty()) return {.wrong = wrong};
   const Schedule schedule = job.schedule(seed);
-  out.system = sim::words_of(schedule.cluster.system);
-  for (const auto& mechanism : schedule.node.sync.mechanisms) {
-    out.sync += (out.sync.empty() ? "" : "+") + mechanism.name;
-  }
-  if (out.sync.empty()) out.sync = "none";
-  return out;
+  return {.wrong = {}, .system = sim::words_of(schedule.cluster.system), .sync = sync_of(schedule)};
 }
 
 // Drawing a seed may fail by what the seed picked: that is a finding of the campaign. What is wrong
@@ -140,15 +133,8 @@ struct Search {
   sim::FuzzPlace place;
 };
 
-tl::expected<std::vector<Job>, std::string> jobs_to_fuzz(const FuzzCommand& command) {
-  Selection selection = command.selection;
-  selection.expectations = false;
-  selection.seed = command.seeds.first;
-  return load_open(selection);
-}
-
 tl::expected<std::vector<Search>, std::string> prepare(const FuzzCommand& command) {
-  auto jobs = jobs_to_fuzz(command);
+  auto jobs = load_open(command.selection);
   if (!jobs) return tl::unexpected(jobs.error());
   std::string wrong;
   std::vector<FirstLook> looks;
@@ -182,10 +168,8 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const st
   out.reproduce = [](const std::string& file) {
     return program_words() + " run " + shell_word(file);
   };
-  const std::string flags = out.flags.empty() ? "" : " " + out.flags;
-  out.reproduce_seed = [file = job.file, flags](std::uint64_t seed) {
-    return program_words() + " run " + shell_word(file) + " --seed " + std::to_string(seed) +
-           flags + " --no-expect";
+  out.reproduce_seed = [file = job.file, selection = command.selection](std::uint64_t seed) {
+    return rerun_command(file, seed, selection);
   };
   return out;
 }
@@ -202,7 +186,7 @@ ExitStatus status_of(const sim::FuzzResult& result) {
 
 // `--chunk`. A seed that cannot be drawn is a finding here, even if it is the first.
 ExitStatus fuzz_chunk(const FuzzCommand& command) {
-  const auto jobs = jobs_to_fuzz(command);
+  const auto jobs = load_open(command.selection);
   if (!jobs) return fail_with(jobs.error());
   const Job& job = jobs->front();
   return write_chunk(command, job, options_of(command, job, first_look(job, command.seeds).system));
@@ -336,7 +320,7 @@ Flags declare_flags() {
          Flags{
              verbose_flag(),
              Flag{"--on", "BACKEND",
-                  "Run the seeds in chunks on " + one_of(backends) +
+                  "Run the seeds in chunks on " + join_words(backends, "or") +
                       "; the same command resumes. -j then applies to each chunk and defaults to 1"}
                  .with_choices(backends),
              {"--chunk-size", "N", "Put N seeds in a chunk (default: 1000 for each million seeds)"},
@@ -437,7 +421,7 @@ std::optional<Spread> read_spread(Args& args, const FuzzCommand& command) {
   if (!args.has("--on")) {
     for (const Words& flags :
          {{"--chunk-size", "--attempts", "--tasks", "--backend-arg", "--restart"}, pod_flags}) {
-      args.forbid(flags, "needs --on", "--on " + one_of(sim::engine_names()));
+      args.forbid(flags, "needs --on", "--on " + join_words(sim::engine_names(), "or"));
     }
     return std::nullopt;
   }
@@ -471,6 +455,8 @@ void check_chunk(Args& args, const FuzzCommand& command) {
 Action read_flags(Args& args) {
   FuzzCommand command{read_search(args)};
   command.seeds = read_seeds(args, command.selection.seed);
+  command.selection.seed = command.seeds.first;
+  command.selection.expectations = false;
   command.outputs = read_outputs(args, infos_of(kFormats));
   if (command.outputs.find("html") != nullptr && !args.has("--open") &&
       command.selection.files.size() > 1) {

@@ -80,11 +80,11 @@ ExitStatus run_sibling(const HuntCommand& command) {
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
   ::execv(sibling.c_str(), pointers.data());
-  print_error(
+  return fail_with(
       error_text("cannot run `" + sibling + "`: " + std::strerror(errno),
                  "it is not installed; in the sources of rejoin, `cmake --build build/quick "
-                 "--target rejoin-hunt` builds it"));
-  return ExitStatus::own_failure;
+                 "--target rejoin-hunt` builds it"),
+      ExitStatus::own_failure);
 }
 
 std::string seeds_text(const std::optional<std::uint64_t>& seeds, std::uint64_t runs) {
@@ -99,10 +99,6 @@ void add_search(std::vector<reports::Cell>& row, const sim::Hunted& hunted, std:
   row.push_back({seeds_text(hunted.percentile(90), runs)});
   row.push_back(
       {fmt::format("{}{:.2f}", hunted.percentile(50) ? "" : "> ", hunted.median_seconds())});
-}
-
-std::optional<std::uint64_t> clean_seeds(const sim::Hunted& hunted) {
-  return sim::clean_seeds_needed(hunted.found(), hunted.ran);
 }
 
 // A stretch that did not find it counts as all of its seeds.
@@ -125,11 +121,10 @@ struct BugSearch {
 
 tl::expected<Job, std::string> load_job(const MutantSpec& bug,
                                         std::vector<sim::Override> overrides) {
-  Selection selection{.files = {std::string(bug.scenario)}};
-  selection.seed = 1;
-  selection.expectations = false;
-  selection.overrides = std::move(overrides);
-  auto jobs = load_for_workers(selection);
+  auto jobs = load_for_workers({.files = {std::string(bug.scenario)},
+                                .seed = 1,
+                                .overrides = std::move(overrides),
+                                .expectations = false});
   if (!jobs) return tl::unexpected(jobs.error());
   return jobs->front();
 }
@@ -156,9 +151,8 @@ struct HuntRow {
 };
 
 // A row that was interrupted is left out: it has nothing to compare.
-std::vector<HuntRow> hunt_rows(const HuntCommand& command,
-                               const std::vector<const MutantSpec*>& bugs,
-                               const std::vector<BugSearch>& searches) {
+std::vector<HuntRow> hunt_rows(const HuntCommand& command, const std::vector<BugSearch>& searches) {
+  const std::vector<const MutantSpec*>& bugs = command.bugs;
   sim::HuntOptions options{.first_seed = command.first_seed,
                            .runs_max = command.runs,
                            .stretches = command.seed_ranges,
@@ -215,7 +209,7 @@ void add_hunt_table(reports::Page& page, const std::vector<HuntRow>& rows, bool 
     add_search(cells, row.random, runs);
     add_search(cells, row.guided, runs);
     // Guided runs depend on each other, so the bound holds for random ones only.
-    const std::optional<std::uint64_t> needed = clean_seeds(row.random);
+    const auto needed = sim::clean_seeds_needed(row.random.found(), row.random.ran);
     cells.push_back({needed ? grouped(*needed) : "unknown"});
     table.rows.push_back(std::move(cells));
     const std::uint64_t before = row.random.percentile(50).value_or(runs + 1);
@@ -285,7 +279,7 @@ ExitStatus execute(const HuntCommand& command) {
   if (!outputs) return fail_with(outputs.error());
   const auto start = std::chrono::steady_clock::now();
   const Interruptible interruptible;
-  const std::vector<HuntRow> rows = hunt_rows(command, bugs, searches);
+  const std::vector<HuntRow> rows = hunt_rows(command, searches);
   if (!outputs->takes_standard_output()) print(hunt_text(command, rows));
   CampaignRecord record = hunt_record(command, rows);
   const bool missed = std::ranges::any_of(bugs, [&rows](const MutantSpec* bug) {

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -100,7 +101,7 @@ void print_next(const Language& language, const std::string& folder, const Files
   page.paragraph("A small replicated store is in " + (is_here ? "this directory" : folder) +
                  ". It contains a deliberate bug:");
   std::string names;
-  for (const auto& [name, text] : files) names += (names.empty() ? "" : ", ") + name;
+  for (const auto& [name, text] : files) append_item(names, name);
   page.paragraph(names, 2);
   page.section("Try next");
   const auto suggest = [&page](const std::string& command, std::string_view what) {
@@ -228,15 +229,14 @@ ExitStatus write_store(const Language& language, const std::string& directory) {
 }
 
 Flags declare_flags() {
-  return {
-      Flag{"DIR", "",
-           "A new or empty directory; with --program, any directory (default: the current one)"}
-          .completed_by(complete_directories),
-      Flag{"--lang", "LANGUAGE", one_of(language_names()), language_names().front()}.with_choices(
-          language_names()),
-      Flag{"--program", "PROGRAM",
-           "Write only a scenario, for an existing server such as \"./server --port 8080\""}
-          .completed_by(complete_files)};
+  return {Flag{"DIR", "",
+               "A new or empty directory; with --program, any directory (default: the current one)"}
+              .completed_by(complete_directories),
+          Flag{"--lang", "LANGUAGE", join_words(language_names(), "or"), language_names().front()}
+              .with_choices(language_names()),
+          Flag{"--program", "PROGRAM",
+               "Write only a scenario, for an existing server such as \"./server --port 8080\""}
+              .completed_by(complete_files)};
 }
 
 Action read_flags(Args& args) {

@@ -9,6 +9,7 @@
 #include "model/distribution.hpp"
 #include "model/mutant.hpp"
 #include "model/system.hpp"
+#include "model/text/listing.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/sync/preset.hpp"
@@ -31,21 +32,24 @@ using reports::Paint;
 constexpr std::array kSchemes = {VersionScheme::none, VersionScheme::timestamp, VersionScheme::hlc,
                                  VersionScheme::version_vector, VersionScheme::dvv};
 
-std::string joined(const std::vector<std::string_view>& names) {
-  std::string out;
-  for (const std::string_view name : names) {
-    if (!out.empty()) out += ", ";
-    out += name;
-  }
-  return out;
-}
-
 template <class Spec>
 ListEntry entry_of(const Spec& spec) {
   ListEntry entry{.name = std::string(spec.name), .help = std::string(spec.help)};
   if constexpr (requires { spec.details; }) entry.details = spec.details;
   if constexpr (requires { spec.params; }) entry.params = spec.params;
   return entry;
+}
+
+// The entries of a registry. `describe(spec, entry)` adds the notes of each.
+template <class Specs, class Describe>
+std::vector<ListEntry> entries_of(const Specs& specs, Describe describe) {
+  std::vector<ListEntry> out;
+  for (const auto& spec : specs) describe(spec, out.emplace_back(entry_of(spec)));
+  return out;
+}
+template <auto All>
+std::vector<ListEntry> plain_entries() {
+  return entries_of(All(), [](const auto& /*spec*/, ListEntry& /*entry*/) {});
 }
 
 // With which versions it is refused, all else being at its defaults, and with which company.
@@ -58,13 +62,9 @@ void put_refusals(const MechanismSpec& spec, ListEntry& entry) {
     options.store.versions = scheme;
     const std::string why = spec.refuses(options, default_params(spec.params));
     if (why.empty()) continue;
-    const auto known = std::find_if(refused.begin(), refused.end(),
-                                    [&why](const auto& each) { return each.first == why; });
-    if (known == refused.end()) {
-      refused.emplace_back(why, to_name(scheme));
-    } else {
-      known->second += ", " + std::string(to_name(scheme));
-    }
+    auto known = std::ranges::find(refused, why, [](auto& each) { return each.first; });
+    if (known == refused.end()) known = refused.emplace(known, why, "");
+    append_item(known->second, to_name(scheme));
   }
   for (const auto& [why, schemes] : refused) {
     entry.notes.emplace_back("rejected", "with versions " + schemes + ": " + why);
@@ -72,26 +72,19 @@ void put_refusals(const MechanismSpec& spec, ListEntry& entry) {
 }
 
 std::vector<ListEntry> mechanisms() {
-  std::vector<ListEntry> out;
-  for (const MechanismSpec& spec : Mechanisms::all()) {
-    ListEntry entry = entry_of(spec);
-    entry.notes.emplace_back("guarantees",
-                             spec.promises.empty() ? "nothing" : joined(spec.promises));
+  return entries_of(Mechanisms::all(), [](const MechanismSpec& spec, ListEntry& entry) {
+    entry.notes.emplace_back("guarantees", spec.promises.empty() ? "nothing" : join(spec.promises));
     for (const auto& [promises, conditions] : conditions_text(spec)) {
       entry.notes.emplace_back(promises.empty() ? "if" : "if, for " + promises, conditions);
     }
     put_refusals(spec, entry);
-    out.push_back(std::move(entry));
-  }
-  return out;
+  });
 }
 
 // Its settings, line by line: mechanisms in their order, and what else it says.
 std::vector<ListEntry> presets() {
-  constexpr std::string_view kItem = "  - ";
-  std::vector<ListEntry> out;
-  for (const PresetSpec& spec : Presets::all()) {
-    ListEntry entry = entry_of(spec);
+  static constexpr std::string_view kItem = "  - ";
+  return entries_of(Presets::all(), [](const PresetSpec& spec, ListEntry& entry) {
     std::string_view rest = spec.settings;
     while (!rest.empty()) {
       const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -102,9 +95,7 @@ std::vector<ListEntry> presets() {
         entry.notes.emplace_back(line.substr(0, colon), line.substr(colon + 2));
       }
     }
-    out.push_back(std::move(entry));
-  }
-  return out;
+  });
 }
 
 // How a nemesis draws a fault, as a file's `nemesis.faults` would say it; or why no preset does.
@@ -131,9 +122,7 @@ std::string nemesis_text(const sim::FaultSpec& spec) {
 }
 
 std::vector<ListEntry> faults() {
-  std::vector<ListEntry> out;
-  for (const sim::FaultSpec& spec : sim::Faults::all()) {
-    ListEntry entry = entry_of(spec);
+  return entries_of(sim::Faults::all(), [](const sim::FaultSpec& spec, ListEntry& entry) {
     entry.notes.emplace_back("class", sim::to_name(spec.kind));
     entry.notes.emplace_back(
         "lasts", !spec.ends ? "instantaneous: it accepts neither `for` nor `end`"
@@ -143,10 +132,7 @@ std::vector<ListEntry> faults() {
     entry.notes.emplace_back("counts",
                              reports::plural_of(spec.touches) + " that it touches" +
                                  (spec.does.empty() ? "" : "; " + reports::plural_of(spec.does)));
-    std::string things;
-    for (const sim::Claim& claim : spec.claims) {
-      things += (things.empty() ? "" : ", ") + std::string(claim.thing);
-    }
+    const std::string things = join(spec.claims, ", ", &sim::Claim::thing);
     if (!things.empty()) {
       entry.notes.emplace_back(
           "holds", things + " of its hosts; a file with a conflicting fault is rejected");
@@ -154,20 +140,14 @@ std::vector<ListEntry> faults() {
     if (spec.destroys) entry.notes.emplace_back("destroys", "data on disks");
     if (spec.needs_disk) entry.notes.emplace_back("needs", "hosts with disks: nodes");
     entry.notes.emplace_back("nemesis", nemesis_text(spec));
-    out.push_back(std::move(entry));
-  }
-  return out;
+  });
 }
 
 std::vector<ListEntry> distributions() {
-  std::vector<ListEntry> out;
-  for (const DistributionSpec& spec : Distributions::all()) {
-    ListEntry entry = entry_of(spec);
+  return entries_of(Distributions::all(), [](const DistributionSpec& spec, ListEntry& entry) {
     if (spec.has_parts) entry.notes.emplace_back("takes", "a list of { weight, latency }");
     if (spec.has_buckets) entry.notes.emplace_back("takes", "a list of { range, weight }");
-    out.push_back(std::move(entry));
-  }
-  return out;
+  });
 }
 
 std::vector<ListEntry> selectors() {
@@ -179,60 +159,31 @@ std::vector<ListEntry> selectors() {
 }
 
 std::vector<ListEntry> invariants() {
-  std::vector<ListEntry> out;
-  for (const sim::InvariantSpec& spec : sim::Invariants::all()) {
-    ListEntry entry = entry_of(spec);
+  return entries_of(sim::Invariants::all(), [](const sim::InvariantSpec& spec, ListEntry& entry) {
     entry.notes.emplace_back("checked", spec.liveness ? "when the run has settled" : "always");
-    out.push_back(std::move(entry));
-  }
-  return out;
+  });
 }
 
 std::vector<ListEntry> systems() {
-  std::vector<ListEntry> out;
-  for (const SystemSpec& spec : Systems::all()) {
-    ListEntry entry = entry_of(spec);
+  return entries_of(Systems::all(), [](const SystemSpec& spec, ListEntry& entry) {
     std::string operations = "read, write";
-    for (const OperationKind kind : spec.operations) {
-      operations += ", " + std::string(to_name(kind));
-    }
+    for (const OperationKind kind : spec.operations) append_item(operations, to_name(kind));
     entry.notes.emplace_back("clients", operations);
     if (spec.takes_settings) entry.notes.emplace_back("settings", "any, by name, for its code");
-    out.push_back(std::move(entry));
-  }
-  return out;
-}
-
-std::vector<ListEntry> placements() {
-  std::vector<ListEntry> out;
-  for (const PlacementSpec& spec : Placements::all()) out.push_back(entry_of(spec));
-  return out;
-}
-
-std::vector<ListEntry> detectors() {
-  std::vector<ListEntry> out;
-  for (const DetectorSpec& spec : Detectors::all()) out.push_back(entry_of(spec));
-  return out;
+  });
 }
 
 std::vector<ListEntry> conflicts() {
-  std::vector<ListEntry> out;
-  for (const ConflictSpec& spec : Conflicts::all()) {
-    ListEntry entry = entry_of(spec);
+  return entries_of(Conflicts::all(), [](const ConflictSpec& spec, ListEntry& entry) {
     std::string schemes;
     for (const VersionScheme scheme : kSchemes) {
-      if (fits(spec, scheme))
-        schemes += (schemes.empty() ? "" : ", ") + std::string(to_name(scheme));
+      if (fits(spec, scheme)) append_item(schemes, to_name(scheme));
     }
     entry.notes.emplace_back("versions", schemes);
     std::string operations;
-    for (const OperationKind kind : spec.operations) {
-      operations += (operations.empty() ? "" : ", ") + std::string(to_name(kind));
-    }
+    for (const OperationKind kind : spec.operations) append_item(operations, to_name(kind));
     if (!operations.empty()) entry.notes.emplace_back("clients", operations + ", read");
-    out.push_back(std::move(entry));
-  }
-  return out;
+  });
 }
 
 std::vector<ListEntry> planted_bugs() {
@@ -242,12 +193,6 @@ std::vector<ListEntry> planted_bugs() {
     entry.notes.emplace_back("caught by", spec.invariant);
     out.push_back(std::move(entry));
   }
-  return out;
-}
-
-std::vector<ListEntry> metrics() {
-  std::vector<ListEntry> out;
-  for (const sim::MetricSpec& metric : sim::metric_specs()) out.push_back(entry_of(metric));
   return out;
 }
 
@@ -290,8 +235,7 @@ void put_promises(reports::Page& page) {
   for (const MechanismSpec& spec : Mechanisms::all()) {
     std::vector<reports::Cell> row = {{std::string(spec.name), Paint::strong}};
     for (const std::string_view name : promised) {
-      const auto& all = spec.promises;
-      const bool mark = std::find(all.begin(), all.end(), name) != all.end();
+      const bool mark = std::ranges::count(spec.promises, name) != 0;
       row.push_back({mark ? "x" : "-", mark ? Paint::good : Paint::dim});
     }
     matrix.rows.push_back(std::move(row));
@@ -326,9 +270,8 @@ ExitStatus list_one(reports::Page& page, const ListKind& kind, const std::string
     }
     names.push_back(entry.name);
   }
-  print_error(error_text("`rejoin list " + kind.name + "` has no `" + name + "`",
-                         hint_of(name, names, kind.name)));
-  return ExitStatus::bad_input;
+  return fail_with(error_text("`rejoin list " + kind.name + "` has no `" + name + "`",
+                              hint_of(name, names, kind.name)));
 }
 
 void put_names(reports::Page& page, const ListKind& kind) {
@@ -363,11 +306,13 @@ const std::vector<ListKind>& list_kinds() {
        &distributions},
       {"selectors", "Ways to name the hosts that a fault targets.", &selectors},
       {"placements", "Algorithms that assign partitions to nodes (`cluster: { placement: }`).",
-       &placements},
-      {"detectors", "Failure detectors (`membership: { detector: }`).", &detectors},
+       &plain_entries<&Placements::all>},
+      {"detectors", "Failure detectors (`membership: { detector: }`).",
+       &plain_entries<&Detectors::all>},
       {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
       {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
-      {"metrics", "Measurements of a run (`expect: { metrics: }`).", &metrics},
+      {"metrics", "Measurements of a run (`expect: { metrics: }`).",
+       &plain_entries<&sim::metric_specs>},
       {"scenarios", "Built-in scenarios: `rejoin run t0-t5` works in any directory.", nullptr,
        &put_scenario_folders, &list_scenarios, &scenario_names},
   };
@@ -375,7 +320,7 @@ const std::vector<ListKind>& list_kinds() {
 }
 
 std::string param_type_text(const ParamSpec& param) {
-  std::string out = param.type == ParamType::choice ? "one of " + joined(param.choices)
+  std::string out = param.type == ParamType::choice ? "one of " + join(param.choices)
                                                     : std::string(to_name(param.type));
   if (!param.unit.empty()) out += ", in " + std::string(param.unit);
   return out;
@@ -447,10 +392,10 @@ ExitStatus list(const std::string& wanted, const std::string& name) {
 Flags declare_flags() {
   Words names;
   for (const ListKind& kind : list_kinds()) names.push_back(kind.name);
-  return {
-      Flag{"KIND", "", one_of(names)}.completed_by([](auto& line) { line.add(listed_kinds()); }),
-      Flag{"NAME", "", "Show only this one"}.completed_by(
-          [](auto& line) { line.add(listed_names(line.arguments.front())); })};
+  return {Flag{"KIND", "", join_words(names, "or")}.completed_by(
+              [](auto& line) { line.add(listed_kinds()); }),
+          Flag{"NAME", "", "Show only this one"}.completed_by(
+              [](auto& line) { line.add(listed_names(line.arguments.front())); })};
 }
 
 Action read_flags(Args& args) {

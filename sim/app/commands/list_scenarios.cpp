@@ -113,10 +113,10 @@ ExitStatus list_scenarios(const std::string& name) {
     return ExitStatus::as_expected;
   }
   if (named.empty() && list_folder(name)) return ExitStatus::as_expected;
-  print_error(error_text(named.empty() ? "`rejoin list scenarios` has no `" + name + "`"
-                                       : "`" + name + "` is the name of several built-in scenarios",
-                         sim::hint_for_builtin(name, true)));
-  return ExitStatus::bad_input;
+  return fail_with(error_text(named.empty()
+                                  ? "`rejoin list scenarios` has no `" + name + "`"
+                                  : "`" + name + "` is the name of several built-in scenarios",
+                              sim::hint_for_builtin(name, true)));
 }
 
 Names scenario_names() {

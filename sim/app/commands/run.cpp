@@ -3,11 +3,12 @@
 #include <chrono>
 #include <set>
 
+#include "model/text/listing.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
 #include "reports/run/report.hpp"
-#include "reports/terminal/screen.hpp"
 #include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -48,22 +49,18 @@ const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& sc
   const MechanismSpec* found = nullptr;
   if (!schedule.cluster.system.name.empty()) return found;
   for (const MechanismSpec& spec : Mechanisms::all()) {
-    const bool used = std::any_of(options.sync.mechanisms.begin(), options.sync.mechanisms.end(),
-                                  [&spec](const auto& m) { return m.name == spec.name; });
-    const bool helps = std::any_of(
-        record.violations.begin(), record.violations.end(), [&spec](const Violation& violation) {
-          return std::find(spec.promises.begin(), spec.promises.end(), violation.invariant) !=
-                 spec.promises.end();
-        });
+    const bool used = std::ranges::any_of(options.sync.mechanisms,
+                                          [&](auto& each) { return each.name == spec.name; });
+    const bool helps = std::ranges::any_of(record.violations, [&](const Violation& violation) {
+      return std::ranges::count(spec.promises, violation.invariant) != 0;
+    });
     if (used || !helps) continue;
     const Params params = default_params(spec.params);
     const bool complete = params.all().size() == spec.params.size();
     const bool holds =
-        complete &&
-        std::any_of(record.violations.begin(), record.violations.end(),
-                    [&](const Violation& violation) {
-                      return sim::would_promise(schedule, spec.name, params, violation.invariant);
-                    });
+        complete && std::ranges::any_of(record.violations, [&](const Violation& violation) {
+          return sim::would_promise(schedule, spec.name, params, violation.invariant);
+        });
     if (holds) return &spec;
     // Else the simplest: a full copy.
     if (found == nullptr || spec.name == "rejoin-sync") found = &spec;
@@ -73,9 +70,8 @@ const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& sc
 
 // A preset says more than its mechanisms: without it, other things change, too.
 bool names_preset(const std::optional<std::string>& sync) {
-  return sync && std::any_of(Presets::all().begin(), Presets::all().end(), [&](const auto& preset) {
-           return normal_name(*sync) == normal_name(preset.name);
-         });
+  return sync && std::ranges::any_of(Presets::all(),
+                                     [&](auto& each) { return same_name(*sync, each.name); });
 }
 
 reports::TextOptions text_options(const RunCommand& command, const std::vector<RunRecord>& trials,
@@ -89,9 +85,7 @@ reports::TextOptions text_options(const RunCommand& command, const std::vector<R
   if (selection.seed && trials.size() == 1) {
     out.flags += " --seed " + std::to_string(*selection.seed);
   }
-  for (const sim::Override& set : selection.overrides) {
-    out.flags += set_flag(set);
-  }
+  out.flags += join(selection.overrides, "", set_flag);
   if (!selection.expectations) out.flags += " --no-expect";
   Schedule none = schedule;
   none.node.sync.mechanisms.clear();
@@ -136,14 +130,6 @@ bool asks_for(const RunCommand& command, const Formats<Record>& formats) {
       formats, [&](auto& each) { return command.outputs.find(each.info.name) != nullptr; });
 }
 
-// That shows one seed of it again.
-std::string command_of(const RunCommand& command, const Job& job, std::uint64_t seed) {
-  const std::string flags = flags_of(command.selection);
-  return program_words() + " run " + shell_word(job.file) + " --seed " + std::to_string(seed) +
-         (flags.empty() ? "" : " " + flags) +
-         (command.selection.expectations ? "" : " --no-expect");
-}
-
 // A library of somebody else that crashes would take this process along, without a word: it is
 // tried in another one first. None: it did not crash, or there is no library.
 std::optional<std::string> crash_of(const Job& job, const RunCommand& command) {
@@ -155,7 +141,8 @@ std::optional<std::string> crash_of(const Job& job, const RunCommand& command) {
     const auto answer = sim::ask(worker, sim::task_of_schedule(job.schedule(seed)));
     if (!answer || !answer->death) continue;
     return "FAIL " + job.scenario.name() + ", seed " + std::to_string(seed) + ": " +
-           sim::trial_of(seed, *answer).broke.front() + "\n\n  " + command_of(command, job, seed) +
+           sim::trial_of(seed, *answer).broke.front() + "\n\n  " +
+           rerun_command(job.file, seed, command.selection) +
            " --trace\n      Print every event up to the crash.\n";
   }
   return std::nullopt;
@@ -181,7 +168,7 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
       const SingleRun run{.job = job,
                           .record = record,
                           .events = events,
-                          .command = command_of(command, job, seed),
+                          .command = rerun_command(job.file, seed, command.selection),
                           .setup = command.live ? play_setup(command.selection, job, seed) : ""};
       const OutputPart part{.job = index,
                             .suffix = job.trials == 1 ? "" : "-" + std::to_string(seed)};
@@ -274,11 +261,6 @@ std::optional<std::string> output_problem(const RunCommand& command, const std::
   return std::nullopt;
 }
 
-bool all_pass(const std::vector<RunRecord>& trials) {
-  return std::all_of(trials.begin(), trials.end(),
-                     [](const RunRecord& record) { return record.verdict == Verdict::pass; });
-}
-
 ExitStatus execute(const RunCommand& command) {
   const auto filter = TraceFilter::parse(command.trace.value_or(""));
   if (!filter) return fail_with(filter.error());
@@ -327,7 +309,8 @@ ExitStatus execute(const RunCommand& command) {
         return fail_with(error_text(job.file + ": " + wrong->says));
       }
     }
-    if (all_pass(outcome.trials)) {
+    if (std::ranges::all_of(outcome.trials,
+                            [](auto& each) { return each.verdict == Verdict::pass; })) {
       ++passed;
     } else if (status == ExitStatus::as_expected) {
       status = ExitStatus::not_as_expected;
@@ -344,7 +327,7 @@ ExitStatus execute(const RunCommand& command) {
     if (!command.outputs.all.empty()) {
       done.text = plain_text(command, job, outcome.trials);
       for (const RunRecord& record : outcome.trials) {
-        done.commands.push_back(command_of(command, job, record.seed));
+        done.commands.push_back(rerun_command(job.file, record.seed, command.selection));
       }
     }
     done.trials = std::move(outcome.trials);

@@ -115,8 +115,7 @@ ExitStatus execute(const ShrinkCommand& command) {
   } else if (const auto problem = os::write_atomically(command.save, escape_controls(yaml))) {
     // It could be written when this began: what it took long to find is not lost.
     print(yaml);
-    print_error(error_text(*problem));
-    return ExitStatus::own_failure;
+    return fail_with(error_text(*problem), ExitStatus::own_failure);
   } else {
     print("Shrunk to " + to_text(*shrunk) + ": " + command.save + "\n");
   }

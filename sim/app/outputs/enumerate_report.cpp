@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "model/text/listing.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -19,13 +20,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 using reports::counted;
-
-template <class List, class Name>
-std::string with_commas(const List& list, Name name) {
-  std::string out;
-  for (const auto& each : list) out += (out.empty() ? "" : ",") + std::string(name(each));
-  return out;
-}
 
 bool assumes_symmetry(const sim::Space& space) {
   return space.sizes().with_all_nodes != space.size();
@@ -132,7 +126,6 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
 }  // namespace enumerating
 
 sim::SpaceFingerprint bounds_by_flag(const sim::SpaceBounds& bounds) {
-  using enumerating::with_commas;
   const auto on_if = [](bool is_on) { return is_on ? "on" : "off"; };
   const auto name_of = [](sim::Boundary each) {
     return sim::kBoundaryNames.at(static_cast<std::size_t>(each));
@@ -142,13 +135,13 @@ sim::SpaceFingerprint bounds_by_flag(const sim::SpaceBounds& bounds) {
           {"--reorders", std::to_string(bounds.reorders)},
           {"--depth", std::to_string(bounds.depth)},
           {"--hold", to_text(bounds.hold)},
-          {"--down", with_commas(bounds.downs, [](Duration each) { return to_text(each); })},
+          {"--down", join(bounds.downs, ",", [](Duration each) { return to_text(each); })},
           {"--kill", on_if(bounds.process_only)},
           {"--from", bounds.from},
           {"--until", bounds.until},
-          {"--nodes", with_commas(bounds.nodes, [](NodeId each) { return to_name(each); })},
-          {"--messages", with_commas(bounds.messages, std::identity{})},
-          {"--boundaries", with_commas(bounds.boundaries, name_of)},
+          {"--nodes", join(bounds.nodes, ",", [](NodeId each) { return to_name(each); })},
+          {"--messages", join(bounds.messages, ",")},
+          {"--boundaries", join(bounds.boundaries, ",", name_of)},
           {"--exact", on_if(bounds.symmetry == sim::Symmetry::exact)},
           {"--no-symmetry", on_if(bounds.symmetry == sim::Symmetry::none)}};
 }

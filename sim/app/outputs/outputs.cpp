@@ -6,6 +6,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "model/text/listing.hpp"
 #include "sim/app/outputs/browser.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 
@@ -76,7 +77,7 @@ const OutRequest* OutRequests::find(std::string_view format) const {
 }
 
 Flags output_flags(const FormatInfos& formats, const std::string& place) {
-  const std::string help = "Also write a report: " + one_of(format_names(formats)) +
+  const std::string help = "Also write a report: " + join_words(format_names(formats), "or") +
                            ". A file name alone selects the format by its extension, as in --out "
                            "page.html. FORMAT=- writes to standard output. Without a file, the "
                            "report goes " +

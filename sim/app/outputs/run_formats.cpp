@@ -1,5 +1,6 @@
 #include "sim/app/outputs/run_formats.hpp"
 
+#include "model/text/listing.hpp"
 #include "reports/export/pictures.hpp"
 #include "reports/history.hpp"
 #include "reports/html.hpp"
@@ -15,12 +16,6 @@ namespace {
 std::vector<std::vector<RunRecord>> records_of(const FinishedFiles& all) {
   std::vector<std::vector<RunRecord>> out;
   for (const Finished& each : all) out.push_back(each.trials);
-  return out;
-}
-
-std::string full_reports(const FinishedFiles& all) {
-  std::string out;
-  for (const Finished& each : all) out += (out.empty() ? "" : "\n") + each.text;
   return out;
 }
 
@@ -42,7 +37,8 @@ std::string json_of(const FinishedFiles& all) {
 
 const Formats<FinishedFiles>& summary_formats() {
   static const Formats<FinishedFiles> rows = {
-      {{"text", "report.txt", "The full report"}, full_reports},
+      {{"text", "report.txt", "The full report"},
+       [](auto& all) { return join(all, "\n", &Finished::text); }},
       {{"json", "report.json", "The same as --format json"}, json_of},
       {{"csv", "metrics.csv", "Metrics, one row for each run"},
        [](auto& all) { return reports::metrics_csv(records_of(all)); }},

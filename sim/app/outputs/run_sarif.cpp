@@ -36,8 +36,7 @@ int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
   }
   if (last == nullptr) return 0;
   const Schedule schedule = job.schedule(record.seed);
-  const auto step = std::find_if(schedule.timeline.begin(), schedule.timeline.end(),
-                                 [last](const Step& each) { return each.label == last->label; });
+  const auto step = std::ranges::find(schedule.timeline, last->label, &Step::label);
   if (step == schedule.timeline.end()) return 0;
   const sim::Diagnostic written = job.scenario.at(step->where, {});
   return written.file == job.file ? written.line : 0;
@@ -49,14 +48,13 @@ std::vector<sim::Signature> failures_of(const RunRecord& record) {
 }
 
 void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out) {
-  const std::size_t first = out.size();
+  const auto first = std::ssize(out);
   for (std::size_t trial = 0; trial < done.trials.size(); ++trial) {
     const RunRecord& record = done.trials[trial];
     for (const sim::Signature& signature : failures_of(record)) {
       const std::string slug = sim::to_slug(signature);
-      const auto known = std::find_if(
-          out.begin() + static_cast<std::ptrdiff_t>(first), out.end(),
-          [&slug](const reports::SarifFailure& other) { return other.signature == slug; });
+      const auto known = std::ranges::find(out.begin() + first, out.end(), slug,
+                                           &reports::SarifFailure::signature);
       if (known != out.end()) {
         ++known->count;
         continue;

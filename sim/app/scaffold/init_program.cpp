@@ -182,19 +182,16 @@ ExitStatus init_program(const std::string& program, const std::string& folder) {
   const fs::path file = fs::path(folder) / "scenario.yaml";
   std::error_code error;
   if (fs::exists(fs::symlink_status(file, error))) {
-    print_error(error_text(
+    return fail_with(error_text(
         "`" + file.string() + "` already exists",
         "choose another directory: rejoin init --program " + shell_word(program) + " my-scenario"));
-    return ExitStatus::bad_input;
   }
   if (program.find_first_not_of(" \t") == std::string::npos) {
-    print_error(error_text("--program is empty", "--program \"./server --port 8080\""));
-    return ExitStatus::bad_input;
+    return fail_with(error_text("--program is empty", "--program \"./server --port 8080\""));
   }
   const auto look = look_at_program(program);
   if (!look) {
-    print_error(look.error());
-    return ExitStatus::bad_input;
+    return fail_with(look.error());
   }
   NewFiles files;
   const fs::path own = folder.empty() ? "." : folder;
@@ -202,8 +199,7 @@ ExitStatus init_program(const std::string& program, const std::string& folder) {
   const std::string back = error ? "." : fs::relative(".", own, error).string();
   if (!error) error = files.write(file, scenario_text(program, *look, back));
   if (error) {
-    print_error(error_text("cannot write `" + file.string() + "`: " + error.message()));
-    return ExitStatus::bad_input;
+    return fail_with(error_text("cannot write `" + file.string() + "`: " + error.message()));
   }
   files.keep();
   print_look(program, *look, file.string());

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "model/hash.hpp"
+#include "model/text/listing.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/os/file.hpp"
 
@@ -52,9 +53,9 @@ std::string folder_below(const std::string& top, const std::string& scenario) {
 std::string folder_for(const std::string& folder, const Selection& selection) {
   std::string words;
   if (selection.sync) words = "sync=" + *selection.sync;
-  if (selection.system) words += (words.empty() ? "" : ",") + ("system=" + *selection.system);
+  if (selection.system) append_item(words, "system=" + *selection.system, ",");
   for (const sim::Override& set : selection.overrides) {
-    words += (words.empty() ? "" : ",") + set.path + "=" + set.value;
+    append_item(words, set.path + "=" + set.value, ",");
   }
   if (words.empty()) return folder;
   constexpr std::string_view kPlain =

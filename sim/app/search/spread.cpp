@@ -7,6 +7,7 @@
 
 #include "model/check.hpp"
 #include "model/hash.hpp"
+#include "model/text/listing.hpp"
 #include "model/wire.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
@@ -55,10 +56,8 @@ std::string describe_schedule(const sim::Scenario& scenario,
 }
 
 std::string code_of(const Schedule& schedule) {
-  std::string out;
-  for (const auto& [file, hash] : hashes_of_code(schedule))
-    out += fmt::format("{}{} {}", out.empty() ? "" : ", ", file, hash);
-  return out;
+  return join(hashes_of_code(schedule), ", ",
+              [](auto& each) { return each.first + " " + each.second; });
 }
 
 // Builds of one commit differ by their plugins and by uncommitted changes, hence the hash.
@@ -153,8 +152,7 @@ ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOpti
     return ExitStatus::as_expected;
   }
   if (const auto problem = os::check_writable(command.chunk)) {
-    print_error(error_text("--chunk: " + *problem));
-    return ExitStatus::bad_input;
+    return fail_with(error_text("--chunk: " + *problem));
   }
   if (spreading::wants_lines(command)) {
     options.on_trial = [&](const sim::Trial& trial) {
@@ -170,8 +168,8 @@ ExitStatus write_chunk(const FuzzCommand& command, const Job& job, sim::FuzzOpti
   }
   chunk.tally = *std::move(tally);
   const auto problem = os::write_atomically(command.chunk, sim::chunk_file(chunk));
-  if (problem) print_error(error_text(*problem));
-  return problem ? ExitStatus::own_failure : ExitStatus::as_expected;
+  return problem ? fail_with(error_text(*problem), ExitStatus::own_failure)
+                 : ExitStatus::as_expected;
 }
 
 }  // namespace rejoin::app
