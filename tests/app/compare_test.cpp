@@ -324,7 +324,7 @@ TEST_CASE("compare: a baseline is kept, compared with, and refused to other comp
 Finished compare_in(const Scratch& scratch, const std::string& file, const std::string& flag) {
   return run_program(
       "/bin/sh", {"-c", R"(cd "$1" && exec "$2" compare "$3" --sync none --seeds 1 "$4" old)", "sh",
-                  scratch.path(""), REJOIN_PROGRAM, file, flag});
+                  scratch.path(""), REJOIN_BINARY_DIR "/rejoin", file, flag});
 }
 
 TEST_CASE("compare: a baseline survives a new description, but not new settings") {

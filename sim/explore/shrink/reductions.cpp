@@ -329,16 +329,16 @@ Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked
 
 const std::vector<Removal>& removals() {
   static const std::vector<Removal> all = {
-      {step_count, drop_steps},
-      {node_count, without_nodes},
-      {key_count, drop_keys},
-      {operation_count, drop_operations},
-      {link_count, drop_links},
-      {site_link_count, drop_site_links},
-      {named_host_count, drop_named_hosts},
-      {option_count, default_options},
-      {param_count, default_params_of},
-      {check_count, drop_checks},
+      {"steps", step_count, drop_steps},
+      {"nodes", node_count, without_nodes},
+      {"keys", key_count, drop_keys},
+      {"operations", operation_count, drop_operations},
+      {"links", link_count, drop_links},
+      {"links of sites", site_link_count, drop_site_links},
+      {"hosts", named_host_count, drop_named_hosts},
+      {"options", option_count, default_options},
+      {"parameters", param_count, default_params_of},
+      {"checks", check_count, drop_checks},
   };
   return all;
 }

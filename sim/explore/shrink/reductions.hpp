@@ -18,6 +18,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "model/schedule.hpp"
@@ -26,6 +27,7 @@ namespace rejoin::sim {
 
 // Leaves out elements of a list: several that are side by side are tried before single ones.
 struct Removal {
+  std::string_view what;  // of what the list is, in the plural: `steps`
   std::size_t (*size)(const Schedule& schedule) = nullptr;
   // Without the elements [from, from + count), which are there. None: these are never left out.
   std::optional<Schedule> (*without)(const Schedule& schedule, std::size_t from,
