@@ -188,7 +188,7 @@ std::size_t rows_for_summary(const RunCommand& command, const std::vector<Job>& 
   std::set<std::string> notes;
   for (const Job& job : jobs)
     notes.insert(job.scenario.notes().begin(), job.scenario.notes().end());
-  std::size_t taken = (command.verify ? 1U : 0U) + (command.outputs.empty() ? 0U : 2U);
+  std::size_t taken = (command.verify ? 1U : 0U) + (command.outputs.all.empty() ? 0U : 2U);
   if (jobs.size() > 1) taken += 2;
   if (command.bisect) taken += 1 + jobs.size();
   for (const std::string& note : notes) {
