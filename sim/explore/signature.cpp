@@ -105,10 +105,15 @@ Signature signature_of_unmet(const std::string& missed) {
   return {.what = "unmet", .role = {}, .shape = {}, .code = kCodeUnspecified};
 }
 
-std::string sentence_of(const Signature& signature, const RunRecord& record) {
+const Violation* violation_of(const Signature& signature, const RunRecord& record) {
   for (const Violation& each : record.violations) {
-    if (!each.expected && signature_of(each) == signature) return each.says;
+    if (!each.expected && signature_of(each) == signature) return &each;
   }
+  return nullptr;
+}
+
+std::string sentence_of(const Signature& signature, const RunRecord& record) {
+  if (const Violation* const violation = violation_of(signature, record)) return violation->says;
   const auto missed = std::ranges::find(record.unmet, signature, signature_of_unmet);
   return missed == record.unmet.end() ? record.verdict_says : *missed;
 }
@@ -188,9 +193,9 @@ Signature crash_signature(std::string_view last_words, std::string_view ending) 
     if (line.empty()) continue;
     last = line;
     if (std::exchange(is_next, line.find(" panicked at ") != std::string_view::npos)) reason = line;
-    const bool says_why = std::any_of(
-        std::begin(kReasons), std::end(kReasons),
-        [line](std::string_view word) { return line.find(word) != std::string_view::npos; });
+    const bool says_why = std::ranges::any_of(kReasons, [line](std::string_view word) {
+      return line.find(word) != std::string_view::npos;
+    });
     if (says_why && reason.empty()) reason = line;
   }
   if (reason.empty()) reason = last.empty() ? ending : last;

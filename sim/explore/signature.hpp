@@ -61,6 +61,8 @@ struct Signature {
 
 // What the run said when it first failed in that way.
 [[nodiscard]] std::string sentence_of(const Signature& signature, const RunRecord& record);
+// The first unexpected violation with that signature, or null.
+[[nodiscard]] const Violation* violation_of(const Signature& signature, const RunRecord& record);
 
 // Of a process that died while it ran something: what it said last, and how it ended.
 [[nodiscard]] Signature crash_signature(std::string_view last_words, std::string_view ending);

@@ -14,15 +14,6 @@
 
 namespace rejoin::app {
 
-namespace {
-
-bool is_set(const char* variable) {
-  const char* value = std::getenv(variable);
-  return value != nullptr && *value != '\0';
-}
-
-}  // namespace
-
 std::string error_text(std::string_view what, std::string_view hint) {
   std::string out = "error: " + with_excerpts(what) + "\n";
   if (!hint.empty()) out += "  hint: " + with_excerpts(hint) + "\n";
@@ -36,6 +27,25 @@ std::string hint_of(std::string_view name, const std::vector<std::string>& known
   out += std::string(kind) + ": " + join(known);
   if (const auto odd = find_lookalike(name)) out += "; there is " + odd->name;
   return out;
+}
+
+std::vector<std::string> split_at(char separator, std::string_view text) {
+  std::vector<std::string> out(1);
+  for (const char c : text) {
+    if (c == separator) {
+      out.emplace_back();
+    } else {
+      out.back() += c;
+    }
+  }
+  return out;
+}
+
+std::string replaced(std::string text, std::string_view from, std::string_view to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size()) {
+    text.replace(at, from.size(), to);
+  }
+  return text;
 }
 
 void print(std::string_view text) {
@@ -58,7 +68,8 @@ void print_error(std::string_view text) {
 }
 
 bool wants_colour() {
-  return ::isatty(STDOUT_FILENO) == 1 && !is_set("NO_COLOR");
+  const char* const no_color = std::getenv("NO_COLOR");
+  return ::isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0');
 }
 
 ExitStatus fail_with(std::string_view text, ExitStatus status) {

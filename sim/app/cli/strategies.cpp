@@ -26,27 +26,15 @@ const std::vector<std::string>& known_names() {
 }
 
 bool is_known(std::string_view name) {
-  const std::vector<std::string>& all = known_names();
-  return normal_name(name) == "none" || std::any_of(all.begin(), all.end(), [&](const auto& each) {
-           return normal_name(each) == normal_name(name);
-         });
-}
-
-std::vector<std::string> parts_of(std::string_view strategy) {
-  std::vector<std::string> out;
-  for (std::size_t at = 0; at <= strategy.size();) {
-    const std::size_t plus = std::min(strategy.find('+', at), strategy.size());
-    out.emplace_back(strategy.substr(at, plus - at));
-    at = plus + 1;
-  }
-  return out;
+  return same_name(name, "none") ||
+         std::ranges::any_of(known_names(), [name](auto& each) { return same_name(each, name); });
 }
 
 // Any word of `+`, `merkle+`, `none,merkle`: each name in it is one.
 bool names_strategies(const std::string& word, bool near) {
   if (word.find('/') != std::string::npos) return false;
   for (const std::string& strategy : strategies_in(word)) {
-    for (const std::string& name : parts_of(strategy)) {
+    for (const std::string& name : split_at('+', strategy)) {
       if (name.empty() || is_known(name)) continue;
       if (!near || nearest_name(name, known_names()).empty()) return false;
     }
@@ -93,7 +81,7 @@ std::vector<std::string> take_strategies(std::vector<std::string>& files, bool n
 
 std::string problem_of_strategy(const std::string& sync) {
   std::string wrong;
-  for (const std::string& name : parts_of(sync)) {
+  for (const std::string& name : split_at('+', sync)) {
     if (is_known(name)) continue;
     wrong += error_text("--sync: there is no mechanism `" + name + "`",
                         hint_of(name, known_names(), "mechanisms and presets"));

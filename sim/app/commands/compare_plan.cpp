@@ -43,15 +43,9 @@ class Complaints {
   // `cell` is its name; what does not say by which varied value it is wrong is told with it.
   void add(std::string text, const std::vector<Vary>& vary, const std::string& cell) {
     for (const Vary& each : vary) {
-      const std::string set = "--set " + each.path + "=";
-      for (std::size_t at = text.find(set); at != std::string::npos; at = text.find(set, at)) {
-        text.replace(at, 5, "--vary");
-      }
+      text = replaced(text, "--set " + each.path + "=", "--vary " + each.path + "=");
     }
-    const std::string sync = "--set sync=";
-    for (std::size_t at = text.find(sync); at != std::string::npos; at = text.find(sync, at)) {
-      text.replace(at, sync.size(), "--sync ");
-    }
+    text = replaced(text, "--set sync=", "--sync ");
     const std::string with = "with " + with_excerpts(cell) + ":\n";
     if (!vary.empty() && !text.starts_with("--vary ")) text = with + text;
     if (seen_.insert(text).second) text_ += text;

@@ -18,6 +18,7 @@
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/commands/hunt.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/app/outputs/run_sarif.hpp"
@@ -25,7 +26,6 @@
 #include "sim/app/search/chronicle.hpp"
 #include "sim/app/search/fingerprint.hpp"
 #include "sim/app/search/spread.hpp"
-#include "sim/app/sound.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::app {

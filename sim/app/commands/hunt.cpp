@@ -20,7 +20,6 @@
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/outputs.hpp"
-#include "sim/app/sound.hpp"
 #include "sim/explore/fuzz/hunt.hpp"
 
 namespace rejoin::app {

@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include "sim/explore/trial.hpp"
+
 namespace rejoin::app {
 
 // Plants a bug in this process, or, with an empty name, none.
@@ -10,5 +12,8 @@ using Planter = bool (*)(std::string_view name);
 void set_planter(Planter plant);
 // Says that a bug stays planted for the whole command.
 void set_planted();
+// For workers that run without that bug: a shrunk failure must pass there. Empty if none is
+// planted.
+[[nodiscard]] sim::Work sound_work(const sim::RunOptions& run);
 
 }  // namespace rejoin::app

@@ -28,13 +28,6 @@ constexpr std::string_view kJsonManual =
 // By path in the new folder.
 using Files = std::map<std::string, std::string>;
 
-std::string replaced(std::string text, std::string_view from, std::string_view to) {
-  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size()) {
-    text.replace(at, from.size(), to);
-  }
-  return text;
-}
-
 std::string program_of(const Language& language) {
   return language.name == "c++" ? "build/store" : program_words();
 }

@@ -85,10 +85,7 @@ std::vector<ListEntry> mechanisms() {
 std::vector<ListEntry> presets() {
   static constexpr std::string_view kItem = "  - ";
   return entries_of(Presets::all(), [](const PresetSpec& spec, ListEntry& entry) {
-    std::string_view rest = spec.settings;
-    while (!rest.empty()) {
-      const std::string_view line = rest.substr(0, rest.find('\n'));
-      rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    for (const std::string& line : split_at('\n', spec.settings)) {
       if (line.starts_with(kItem)) {
         entry.notes.emplace_back("sync", line.substr(kItem.size()));
       } else if (const std::size_t colon = line.find(": "); colon != line.npos) {

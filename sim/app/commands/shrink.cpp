@@ -7,9 +7,9 @@
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/commands/hunt.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/portrait.hpp"
-#include "sim/app/sound.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/os/file.hpp"
 

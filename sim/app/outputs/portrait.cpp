@@ -1,6 +1,5 @@
 #include "sim/app/outputs/portrait.hpp"
 
-#include <algorithm>
 #include <deque>
 #include <limits>
 
@@ -62,12 +61,8 @@ sim::Portrait portrait_of(const Schedule& schedule, const sim::Signature& signat
     out.notes.push_back({.label = transition.label,
                          .what = to_seconds_text(transition.at) + ": " + transition.what});
   }
-  const auto broken = std::find_if(
-      record.violations.begin(), record.violations.end(), [&signature](const Violation& violation) {
-        return !violation.expected && sim::signature_of(violation) == signature;
-      });
-  Tail tail(broken == record.violations.end() ? std::numeric_limits<std::uint64_t>::max()
-                                              : broken->event);
+  const Violation* const broken = sim::violation_of(signature, record);
+  Tail tail(broken == nullptr ? std::numeric_limits<std::uint64_t>::max() : broken->event);
   options.trace = &tail;
   (void)sim::run(schedule, options);
   out.trace = tail.text();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <optional>
 
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -11,21 +10,6 @@
 namespace rejoin::app {
 
 namespace {
-
-// One way in which a run failed.
-struct Told {
-  std::string says;
-  std::optional<MonotonicTime> at;  // none: it belongs to no moment
-};
-
-Told told(const sim::Signature& signature, const RunRecord& record) {
-  for (const Violation& violation : record.violations) {
-    if (!violation.expected && sim::signature_of(violation) == signature) {
-      return {.says = violation.says, .at = violation.at};
-    }
-  }
-  return {.says = sim::sentence_of(signature, record), .at = {}};
-}
 
 // The line of the last step that had fired by then; 0 where another file or a flag wrote it.
 int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
@@ -59,13 +43,13 @@ void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out)
         ++known->count;
         continue;
       }
-      const Told what = told(signature, record);
+      const Violation* const broken = sim::violation_of(signature, record);
       out.push_back({.rule = signature.what,
                      .signature = slug,
-                     .says = what.says,
+                     .says = sim::sentence_of(signature, record),
                      .scenario = record.scenario,
                      .file = done.job->file,
-                     .line = what.at ? line_of_step(*done.job, record, *what.at) : 0,
+                     .line = broken != nullptr ? line_of_step(*done.job, record, broken->at) : 0,
                      .seed = record.seed,
                      .reproduce = done.commands[trial]});
     }

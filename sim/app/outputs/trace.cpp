@@ -107,10 +107,7 @@ std::string to_text(const TraceLine& line) {
 tl::expected<TraceFilter, std::string> TraceFilter::parse(std::string_view text) {
   TraceFilter out;
   if (text.empty()) return out;
-  for (std::size_t at = 0; at <= text.size();) {
-    const std::size_t comma = std::min(text.find(',', at), text.size());
-    const std::string_view term = text.substr(at, comma - at);
-    at = comma + 1;
+  for (const std::string& term : split_at(',', text)) {
     if (term.empty()) {
       return tl::unexpected(
           bad_term("there is an empty term in `" + std::string(text) + "`",

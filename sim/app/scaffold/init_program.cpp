@@ -190,9 +190,7 @@ ExitStatus init_program(const std::string& program, const std::string& folder) {
     return fail_with(error_text("--program is empty", "--program \"./server --port 8080\""));
   }
   const auto look = look_at_program(program);
-  if (!look) {
-    return fail_with(look.error());
-  }
+  if (!look) return fail_with(look.error());
   NewFiles files;
   const fs::path own = folder.empty() ? "." : folder;
   error = files.make_folder(own);

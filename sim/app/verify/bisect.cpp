@@ -17,13 +17,9 @@ struct Judged {
   std::string why;
 };
 
-// What makes a run say nothing; empty when it says something.
-std::string excuse(const sim::Trial& trial) {
-  if (trial.verdict == Verdict::vacuous) return trial.says;
-  for (const std::string_view what : {"no-schedule", "step-never-fired", "unbounded"}) {
-    if (trial.breaks(what)) return trial.says;
-  }
-  return "";
+bool is_inconclusive(const sim::Trial& trial) {
+  return trial.verdict == Verdict::vacuous || trial.breaks("no-schedule") ||
+         trial.breaks("step-never-fired") || trial.breaks("unbounded");
 }
 
 // `found`: the signature's name, `broke`: its first part, as the file says.
@@ -32,8 +28,7 @@ Judged judged_by_found(const sim::Trial& trial, const std::string& found,
   if (std::ranges::count(trial.signatures, found, sim::to_slug) != 0) {
     return {ExitStatus::not_as_expected, "reproduces " + found};
   }
-  const std::string reason = excuse(trial);
-  if (!reason.empty()) return {ExitStatus::not_judged, reason};
+  if (is_inconclusive(trial)) return {ExitStatus::not_judged, trial.says};
   // The same bug may break the invariant with another code at another commit.
   if (trial.breaks(broke))
     return {ExitStatus::not_judged, "violates " + broke + " in a different way"};
@@ -44,9 +39,7 @@ Judged judged_by_found(const sim::Trial& trial, const std::string& found,
 
 Judged judged_by_verdict(const sim::Trial& trial, bool died) {
   // Whose fault it is that a program dies, a scenario that expects nothing of the kind cannot say.
-  if (died) return {ExitStatus::not_judged, trial.says};
-  const std::string reason = excuse(trial);
-  if (!reason.empty()) return {ExitStatus::not_judged, reason};
+  if (died || is_inconclusive(trial)) return {ExitStatus::not_judged, trial.says};
   return {trial.failed() ? ExitStatus::not_as_expected : ExitStatus::as_expected, trial.says};
 }
 

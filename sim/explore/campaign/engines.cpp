@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -15,6 +14,7 @@
 #include <range/v3/view/split.hpp>
 #include <sstream>
 
+#include "model/params.hpp"
 #include "model/text/printable.hpp"
 #include "reports/shell_word.hpp"
 #include "sim/explore/tool.hpp"
@@ -55,11 +55,9 @@ bool mentions(std::string_view text, std::initializer_list<std::string_view> phr
 
 // `index` is a range, or empty, if the engine does not name one task.
 EngineNotice task_ended(const std::string& index, const std::string& kind, const std::string& why) {
-  std::uint64_t task = 0;
-  const char* const end = index.data() + index.size();
-  const auto [stop, error] = std::from_chars(index.data(), end, task);
-  if (error != std::errc{} || stop != end) return {.kind = kind, .text = "a task " + why};
-  return {.kind = kind, .text = why, .task = task};
+  const auto task = parse_integer(index);
+  if (!task) return {.kind = kind, .text = "a task " + why};
+  return {.kind = kind, .text = why, .task = static_cast<std::uint64_t>(*task)};
 }
 
 class Slurm final : public BatchEngine {

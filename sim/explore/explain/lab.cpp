@@ -1,6 +1,5 @@
 #include "sim/explore/explain/lab.hpp"
 
-#include "model/check.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/trial.hpp"
@@ -61,9 +60,7 @@ Lab::Reply Lab::work(const Schedule& schedule, RunOptions options, const Task& t
 
 Lab::Lab(const Schedule& schedule, const ExplainOptions& options)
     : options_(options), workers_({.count = options.jobs}, [&schedule, &options](ByteView bytes) {
-        const std::optional<Task> task = decode<Task>(bytes);
-        CHECK_THAT(task.has_value());
-        return encode(work(schedule, options.run, *task));
+        return encode(work(schedule, options.run, decode<Task>(bytes).value()));
       }) {
   original_ = ask({.kind = Task::Kind::original}).summary;
   if (original_.find("crash") != nullptr) locate_crash(schedule.limits.events);
@@ -110,9 +107,7 @@ void Lab::ask(const std::vector<Task>& tasks, const std::function<void(std::size
       take(answer->task, {.summary = {.failures = {failure}, .verdict_says = trial.says}});
       continue;
     }
-    std::optional<Reply> reply = decode<Reply>(answer->reply);
-    CHECK_THAT(reply.has_value());
-    take(answer->task, *std::move(reply));
+    take(answer->task, decode<Reply>(answer->reply).value());
   }
 }
 

@@ -50,10 +50,8 @@ bool has(const Labels& labels, const std::string& label) {
 }
 
 const Explanation::Failure* Summary::find(const std::string& name) const {
-  for (const Explanation::Failure& failure : failures) {
-    if (failure.name == name) return &failure;
-  }
-  return nullptr;
+  const auto found = std::ranges::find(failures, name, &Explanation::Failure::name);
+  return found == failures.end() ? nullptr : &*found;
 }
 
 Summary summary_of(const RunRecord& record) {
