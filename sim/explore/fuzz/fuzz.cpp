@@ -423,14 +423,15 @@ tl::expected<Shrunk, std::string> shrink_failure(const Schedule& schedule,
                                                  const Vocabulary& vocabulary, Workers& workers,
                                                  const FuzzOptions& options, ShrinkOptions how) {
   if (waits_for_program(signature)) {
-    return tl::unexpected("not shrunk: every run would wait for the unresponsive program");
+    return tl::unexpected<std::string>(
+        "not shrunk: every run would wait for the unresponsive program");
   }
   std::optional<Workers> sound;
   if (options.sound)
     how.sound = &sound.emplace(WorkerOptions{.patience = options.patience}, options.sound);
   how.runs_max = options.shrink_runs_max;
   std::optional<Shrunk> found = shrink(schedule, signature, vocabulary, workers, how);
-  if (!found) return tl::unexpected("not shrunk: the failure did not reproduce");
+  if (!found) return tl::unexpected<std::string>("not shrunk: the failure did not reproduce");
   return *std::move(found);
 }
 
