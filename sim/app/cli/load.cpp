@@ -5,6 +5,7 @@
 #include <set>
 
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/memory.hpp"
@@ -25,9 +26,7 @@ namespace {
 enum class Seeds : std::uint8_t { unchecked, run_here, run_in_workers };
 
 std::string text_of(const sim::Diagnostics& diagnostics) {
-  std::string out;
-  for (const sim::Diagnostic& diagnostic : diagnostics) out += sim::to_text(diagnostic);
-  return out;
+  return join(diagnostics, "", [](auto& each) { return sim::to_text(each); });
 }
 
 // Once: `compare` loads a file for every strategy and value.
@@ -87,6 +86,11 @@ std::vector<sim::Override> overrides_of(const Selection& selection) {
   // Last: --set may say more of what the others name.
   out.insert(out.end(), selection.overrides.begin(), selection.overrides.end());
   return out;
+}
+
+std::string sync_of(const Schedule& schedule) {
+  const auto& all = schedule.node.sync.mechanisms;
+  return all.empty() ? "none" : join(all, "+", [](const auto& each) { return each.name; });
 }
 
 std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool in_worker) {

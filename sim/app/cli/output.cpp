@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/printable.hpp"
 #include "reports/comparison/comparison.hpp"
@@ -12,15 +13,6 @@
 #include "sim/app/cli/terminal.hpp"
 
 namespace rejoin::app {
-
-namespace {
-
-bool is_set(const char* variable) {
-  const char* value = std::getenv(variable);
-  return value != nullptr && *value != '\0';
-}
-
-}  // namespace
 
 std::string error_text(std::string_view what, std::string_view hint) {
   std::string out = "error: " + with_excerpts(what) + "\n";
@@ -32,10 +24,28 @@ std::string hint_of(std::string_view name, const std::vector<std::string>& known
                     std::string_view kind) {
   const std::string nearest = nearest_name(name, known);
   std::string out = nearest.empty() ? "" : "did you mean `" + nearest + "`? ";
-  out += std::string(kind) + ": ";
-  for (std::size_t i = 0; i < known.size(); ++i) out += (i == 0 ? "" : ", ") + known[i];
+  out += std::string(kind) + ": " + join(known);
   if (const auto odd = find_lookalike(name)) out += "; there is " + odd->name;
   return out;
+}
+
+std::vector<std::string> split_at(char separator, std::string_view text) {
+  std::vector<std::string> out(1);
+  for (const char c : text) {
+    if (c == separator) {
+      out.emplace_back();
+    } else {
+      out.back() += c;
+    }
+  }
+  return out;
+}
+
+std::string replaced(std::string text, std::string_view from, std::string_view to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size()) {
+    text.replace(at, from.size(), to);
+  }
+  return text;
 }
 
 void print(std::string_view text) {
@@ -58,20 +68,13 @@ void print_error(std::string_view text) {
 }
 
 bool wants_colour() {
-  return ::isatty(STDOUT_FILENO) == 1 && !is_set("NO_COLOR");
+  const char* const no_color = std::getenv("NO_COLOR");
+  return ::isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0');
 }
 
 ExitStatus fail_with(std::string_view text, ExitStatus status) {
   print_error(text);
   return status;
-}
-
-std::string one_of(const std::vector<std::string>& names) {
-  std::string out;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    out += (i == 0 ? "" : i + 1 == names.size() ? " or " : ", ") + names[i];
-  }
-  return out;
 }
 
 }  // namespace rejoin::app

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <optional>
 
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -11,21 +10,6 @@
 namespace rejoin::app {
 
 namespace {
-
-// One way in which a run failed.
-struct Told {
-  std::string says;
-  std::optional<MonotonicTime> at;  // none: it belongs to no moment
-};
-
-Told told(const sim::Signature& signature, const RunRecord& record) {
-  for (const Violation& violation : record.violations) {
-    if (!violation.expected && sim::signature_of(violation) == signature) {
-      return {.says = violation.says, .at = violation.at};
-    }
-  }
-  return {.says = sim::sentence_of(signature, record), .at = {}};
-}
 
 // The line of the last step that had fired by then; 0 where another file or a flag wrote it.
 int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
@@ -36,8 +20,7 @@ int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
   }
   if (last == nullptr) return 0;
   const Schedule schedule = job.schedule(record.seed);
-  const auto step = std::find_if(schedule.timeline.begin(), schedule.timeline.end(),
-                                 [last](const Step& each) { return each.label == last->label; });
+  const auto step = std::ranges::find(schedule.timeline, last->label, &Step::label);
   if (step == schedule.timeline.end()) return 0;
   const sim::Diagnostic written = job.scenario.at(step->where, {});
   return written.file == job.file ? written.line : 0;
@@ -49,25 +32,24 @@ std::vector<sim::Signature> failures_of(const RunRecord& record) {
 }
 
 void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out) {
-  const std::size_t first = out.size();
+  const auto first = std::ssize(out);
   for (std::size_t trial = 0; trial < done.trials.size(); ++trial) {
     const RunRecord& record = done.trials[trial];
     for (const sim::Signature& signature : failures_of(record)) {
       const std::string slug = sim::to_slug(signature);
-      const auto known = std::find_if(
-          out.begin() + static_cast<std::ptrdiff_t>(first), out.end(),
-          [&slug](const reports::SarifFailure& other) { return other.signature == slug; });
+      const auto known = std::ranges::find(out.begin() + first, out.end(), slug,
+                                           &reports::SarifFailure::signature);
       if (known != out.end()) {
         ++known->count;
         continue;
       }
-      const Told what = told(signature, record);
+      const Violation* const broken = sim::violation_of(signature, record);
       out.push_back({.rule = signature.what,
                      .signature = slug,
-                     .says = what.says,
+                     .says = sim::sentence_of(signature, record),
                      .scenario = record.scenario,
                      .file = done.job->file,
-                     .line = what.at ? line_of_step(*done.job, record, *what.at) : 0,
+                     .line = broken != nullptr ? line_of_step(*done.job, record, broken->at) : 0,
                      .seed = record.seed,
                      .reproduce = done.commands[trial]});
     }

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -77,6 +78,11 @@ struct ScheduleSize {
 // Of without_nodes.cpp: `from` counts from 0 for node-1.
 [[nodiscard]] std::optional<Schedule> without_nodes(const Schedule& schedule, std::size_t from,
                                                     std::size_t count);
+// Applies `change` to every step. None: it returned false for all of them.
+[[nodiscard]] std::optional<Schedule> with_changed_steps(Schedule schedule,
+                                                         const std::function<bool(Step&)>& change);
+// Visits every list of hosts among the parameters of every fault.
+void for_each_host_list(Schedule& schedule, const std::function<void(Selectors&)>& visit);
 // Takes out the steps whose positions are marked, and what hangs on them: the ends of their faults;
 // who waited for them follows the step before.
 [[nodiscard]] Schedule without_steps(const Schedule& schedule, const std::vector<bool>& marked);
