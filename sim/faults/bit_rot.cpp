@@ -41,7 +41,7 @@ std::string says(const Params& params) {
   if (bits != 0) out = std::to_string(bits) + (bits == 1 ? " bit rots" : " bits rot");
   if (bits != 0 && reads.ppm != 0) out += ", and ";
   if (reads.ppm != 0) out += to_text(ParamValue(reads)) + " of reads have a bit flipped";
-  return out + " on the disk of " + says_hosts(params, "target") + says_file(params);
+  return out + " on " + says_disk(params);
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -60,14 +60,7 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "10s..30s",
-                 .lasts = "1s..6s",
-                 .values = {{"target", "random"},
-                            {"file", "{ pick: [any, store, raft] }"},
-                            {"bits", "1..64"}},
-                 .out = "target",
-                 .after = NemesisSpec::After::wipe,
-                 .lies = true}});
+     .nemesis = damage_nemesis("1s..6s", "bits", "1..64")});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::bit_rot

@@ -13,7 +13,7 @@ Injection inject(FaultSite& site) {
 
 std::string says(const Params& params) {
   return "the wall clock of " + says_hosts(params, "target") + " drifts by " +
-         to_text(ParamValue(params.get<Rate>("rate")));
+         says_value(params, "rate");
 }
 
 [[maybe_unused]] const bool registered = Faults::add(

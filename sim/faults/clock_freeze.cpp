@@ -1,15 +1,13 @@
 // Freezes the wall clocks of hosts. Taken back, they go on from where they stood.
-#include "sim/faults/fault.hpp"
+#include "sim/faults/clock_fault.hpp"
 
 namespace rejoin::sim::faults::clock_freeze {
 namespace {
 
 Injection inject(FaultSite& site) {
-  return on_each(site, "target", [](Kernel& kernel, Address host) {
-    ClockTrouble trouble;
-    trouble.wall_frozen = true;
-    return kernel.trouble_clock(host, trouble);
-  });
+  ClockTrouble trouble;
+  trouble.wall_frozen = true;
+  return trouble_clocks(site, trouble);
 }
 
 std::string says(const Params& params) {

@@ -18,7 +18,7 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
 
 std::string says(const Params& params) {
   return "the wall clock of " + says_hosts(params, "target") + " is off by " +
-         to_text(ParamValue(params.get<Duration>("by")));
+         says_value(params, "by");
 }
 
 [[maybe_unused]] const bool registered = Faults::add(

@@ -12,8 +12,7 @@ Injection inject(FaultSite& site) {
 }
 
 std::string says(const Params& params) {
-  return "time on " + says_hosts(params, "target") + " runs off by " +
-         to_text(ParamValue(params.get<Rate>("rate")));
+  return "time on " + says_hosts(params, "target") + " runs off by " + says_value(params, "rate");
 }
 
 [[maybe_unused]] const bool registered = Faults::add(

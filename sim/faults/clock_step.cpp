@@ -1,6 +1,6 @@
 // Steps the wall clocks of hosts, forward or back, for good: what a time daemon does that has found
 // out, or a person.
-#include "sim/faults/fault.hpp"
+#include "sim/faults/clock_fault.hpp"
 
 namespace rejoin::sim::faults::clock_step {
 namespace {
@@ -21,15 +21,14 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
 
 std::string says(const Params& params) {
   return "the wall clock of " + says_hosts(params, "target") + " jumps by " +
-         to_text(ParamValue(params.get<Duration>("by")));
+         says_value(params, "by");
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "clock-step",
      .help = "make wall clocks jump permanently",
      .kind = FaultClass::clock,
-     .params = {param("target", ParamType::hosts, "", "the hosts"),
-                param("by", ParamType::offset, "", "size of the jump; negative is backwards")},
+     .params = clock_params("by", ParamType::offset, "size of the jump; negative is backwards"),
      .problem = problem,
      .inject = inject,
      .says = says,

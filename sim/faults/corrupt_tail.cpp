@@ -24,7 +24,7 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
 }
 
 std::string says(const Params& params) {
-  return "the last " + to_text(ParamValue(params.get<Size>("bytes"))) + " of files of " +
+  return "the last " + says_value(params, "bytes") + " of files of " +
          says_hosts(params, "target") + says_file(params) + " are corrupted";
 }
 
@@ -40,13 +40,7 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "10s..30s",
-                 .values = {{"target", "random"},
-                            {"file", "{ pick: [any, store, raft] }"},
-                            {"bytes", "1B..200B"}},
-                 .out = "target",
-                 .after = NemesisSpec::After::wipe,
-                 .lies = true}});
+     .nemesis = damage_nemesis({}, "bytes", "1B..200B")});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::corrupt_tail

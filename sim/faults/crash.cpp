@@ -7,13 +7,10 @@ namespace rejoin::sim::faults::crash {
 namespace {
 
 Injection inject(FaultSite& site) {
-  const bool alone = site.params.get<std::string>("of") == "process";
   Injection out;
   std::vector<Address> crashed;
   for (const Address host : site.hosts.at("target")) {
-    if (site.kernel.crash(host, alone ? CrashScope::process : CrashScope::machine)) {
-      crashed.push_back(host);
-    }
+    if (site.kernel.crash(host, crash_scope_of(site.params))) crashed.push_back(host);
   }
   out.touched = crashed.size();
   out.end = [&kernel = site.kernel, crashed] {
@@ -28,25 +25,22 @@ std::string says(const Params& params) {
          (alone ? " crashes" : verb(params, "target", " crashes", " crash"));
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "crash",
-                 .help = "kill a machine, which loses unsynced data, or only its process",
-                 .kind = FaultClass::host,
-                 .params = {param("target", ParamType::hosts, "", "the hosts"),
-                            param("of", ParamType::choice, "machine",
-                                  "the scope of the crash; the page cache survives a process crash",
-                                  {"machine", "process"})},
-                 .ends = true,
-                 .stays = true,
-                 .of_nodes = true,
-                 .claims = {{.thing = "process", .hold = Hold::kills}},
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "6s..20s",
-                             .lasts = "500ms..8s",
-                             .values = {{"target", "{ pick: [random, minority, leader] }"},
-                                        {"of", "{ pick: [machine, process] }"}},
-                             .out = "target"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "crash",
+     .help = "kill a machine, which loses unsynced data, or only its process",
+     .kind = FaultClass::host,
+     .params = {param("target", ParamType::hosts, "", "the hosts"), crash_scope_param()},
+     .ends = true,
+     .stays = true,
+     .of_nodes = true,
+     .claims = {{.thing = "process", .hold = Hold::kills}},
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "6s..20s",
+                 .lasts = "500ms..8s",
+                 .values = {{"target", "{ pick: [random, minority, leader] }"},
+                            {"of", "{ pick: [machine, process] }"}},
+                 .out = "target"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::crash

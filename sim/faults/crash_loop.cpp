@@ -38,14 +38,12 @@ void kill(const std::shared_ptr<Loop>& loop) {
 }
 
 Injection inject(FaultSite& site) {
-  const bool alone = site.params.get<std::string>("of") == "process";
-  auto loop =
-      std::make_shared<Loop>(Loop{.kernel = site.kernel,
-                                  .agenda = site.agenda,
-                                  .hosts = {},
-                                  .down = site.params.get<Duration>("down"),
-                                  .up = site.params.get<Duration>("up"),
-                                  .scope = alone ? CrashScope::process : CrashScope::machine});
+  auto loop = std::make_shared<Loop>(Loop{.kernel = site.kernel,
+                                          .agenda = site.agenda,
+                                          .hosts = {},
+                                          .down = site.params.get<Duration>("down"),
+                                          .up = site.params.get<Duration>("up"),
+                                          .scope = crash_scope_of(site.params)});
   // Whoever is down already is not part of it.
   for (const Address host : site.hosts.at("target")) {
     if (site.kernel.is_up(host)) loop->hosts.push_back(host);
@@ -83,9 +81,7 @@ std::string says(const Params& params) {
      .params = {param("target", ParamType::hosts, "", "the hosts"),
                 param("down", ParamType::duration, "1s", "time from a crash to the next start"),
                 param("up", ParamType::duration, "2s", "time from a start to the next crash"),
-                param("of", ParamType::choice, "machine",
-                      "the scope of the crash; the page cache survives a process crash",
-                      {"machine", "process"})},
+                crash_scope_param()},
      .ends = true,
      .of_nodes = true,
      .claims = {{.thing = "process", .hold = Hold::cycles}},

@@ -42,6 +42,23 @@ namespace rejoin::sim {
   return file.empty() ? "" : " (" + file + ")";
 }
 
+// `the disk of node-1 (store.log)`.
+[[nodiscard]] inline std::string says_disk(const Params& params) {
+  return "the disk of " + says_hosts(params, "target") + says_file(params);
+}
+
+// For a fault that silently damages synced data: the node's disk is wiped afterwards.
+[[nodiscard]] inline NemesisSpec damage_nemesis(std::string_view lasts, std::string_view amount,
+                                                std::string_view values) {
+  return {
+      .every = "10s..30s",
+      .lasts = lasts,
+      .values = {{"target", "random"}, {"file", "{ pick: [any, store, raft] }"}, {amount, values}},
+      .out = "target",
+      .after = NemesisSpec::After::wipe,
+      .lies = true};
+}
+
 [[nodiscard]] inline std::string says_share(const Params& params) {
   const Share share = params.get<Share>("share");
   return share.ppm == 1'000'000 ? "" : to_text(ParamValue(share)) + " of ";

@@ -11,7 +11,7 @@ Injection inject(FaultSite& site) {
 
 std::string says(const Params& params) {
   const Size free = params.get<Size>("free");
-  return "the disk of " + says_hosts(params, "target") + says_file(params) +
+  return says_disk(params) +
          (free.bytes == 0 ? " is full" : " has room for " + to_text(ParamValue(free)));
 }
 

@@ -3,7 +3,9 @@
 #include <memory>
 #include <utility>
 
+#include <algorithm>
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
 #include "sim/kernel/network/network.hpp"
 
 namespace rejoin::sim {
@@ -91,13 +93,9 @@ std::uint64_t done_by(const Injection& injection, const Kernel& kernel) {
 }
 
 std::string says_hosts(const Params& params, std::string_view name) {
-  const auto& selectors = params.get<Selectors>(name);
-  std::string out;
-  for (std::size_t i = 0; i < selectors.size(); ++i) {
-    if (i != 0) out += i + 1 == selectors.size() ? " and " : ", ";
-    out += says_host(selectors[i]);
-  }
-  return out;
+  std::vector<std::string> hosts;
+  for (const Selector& each : params.get<Selectors>(name)) hosts.push_back(says_host(each));
+  return join_words(hosts);
 }
 
 std::string verb(const Params& params, std::string_view name, std::string_view of_one,
@@ -114,13 +112,32 @@ std::string verb(const Params& params, std::string_view name, std::string_view o
 }
 
 std::string says_sets(const Params& params, std::string_view name) {
-  std::string out;
-  for (const Selectors& set : params.get<std::vector<Selectors>>(name)) {
-    out += out.empty() ? "{" : " | {";
-    for (std::size_t i = 0; i < set.size(); ++i) out += (i == 0 ? "" : ", ") + says_host(set[i]);
-    out += '}';
-  }
-  return out;
+  return join(params.get<std::vector<Selectors>>(name), " | ",
+              [](const Selectors& set) { return "{" + join(set, ", ", says_host) + "}"; });
+}
+
+std::string says_value(const Params& params, std::string_view name) {
+  return to_text(params.all().find(name)->second);
+}
+
+ParamSpec crash_scope_param() {
+  return param("of", ParamType::choice, "machine",
+               "the scope of the crash; the page cache survives a process crash",
+               {"machine", "process"});
+}
+
+CrashScope crash_scope_of(const Params& params) {
+  return params.get<std::string>("of") == "process" ? CrashScope::process : CrashScope::machine;
+}
+
+std::optional<ValueProblem> needs_known_name(const Params& params, const std::string& kind,
+                                             const std::vector<std::string>& known) {
+  const auto& name = params.get<std::string>(kind);
+  if (std::ranges::find(known, name) != known.end()) return std::nullopt;
+  const std::string near = nearest_name(name, known);
+  const std::string hint =
+      near.empty() ? ", only " + join(known) : ": did you mean `" + near + "`?";
+  return ValueProblem("there is no " + kind + " `" + name + "`" + hint, kind);
 }
 
 std::optional<ValueProblem> needs_a_share(const Params& params, const Schedule&) {

@@ -133,6 +133,15 @@ using Faults = Registry<FaultSpec>;
                                std::string_view of_many);
 // `{node-1, node-2} | {the others}`, of a parameter of type host_sets.
 [[nodiscard]] std::string says_sets(const Params& params, std::string_view name);
+// `10%`, of a parameter of any type.
+[[nodiscard]] std::string says_value(const Params& params, std::string_view name);
+// The parameter `of` of a fault that crashes hosts, and its value.
+[[nodiscard]] ParamSpec crash_scope_param();
+[[nodiscard]] CrashScope crash_scope_of(const Params& params);
+// The problem with the parameter `kind` (`site`, `link`) if its value is not one of `known`.
+[[nodiscard]] std::optional<ValueProblem> needs_known_name(const Params& params,
+                                                           const std::string& kind,
+                                                           const std::vector<std::string>& known);
 // What is wrong with a `share` that is nothing.
 [[nodiscard]] std::optional<ValueProblem> needs_a_share(const Params& params, const Schedule&);
 // For WebAssembly clang gives a function the wrong signature if a file takes its address before the

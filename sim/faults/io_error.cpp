@@ -14,8 +14,8 @@ Injection inject(FaultSite& site) {
 
 std::string says(const Params& params) {
   const auto& of = params.get<std::string>("of");
-  return says_share(params) + (of == "all" ? "syncs and reads" : of) + " fail on the disk of " +
-         says_hosts(params, "target") + says_file(params);
+  return says_share(params) + (of == "all" ? "syncs and reads" : of) + " fail on " +
+         says_disk(params);
 }
 
 [[maybe_unused]] const bool registered = Faults::add(

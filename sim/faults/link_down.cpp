@@ -1,6 +1,4 @@
 // Takes a link of the topology down: what crossed it takes the next shortest way, or none.
-#include <algorithm>
-
 #include "sim/faults/fault.hpp"
 #include "sim/kernel/network/network.hpp"
 
@@ -8,16 +6,10 @@ namespace rejoin::sim::faults::link_down {
 namespace {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
-  const auto& name = params.get<std::string>("link");
   std::vector<std::string> known;
   for (const auto& link : schedule.topology.links) known.push_back(link.name);
-  if (std::find(known.begin(), known.end(), name) != known.end()) return std::nullopt;
   if (known.empty()) return ValueProblem("the scenario has no `topology` with links", "link");
-  std::string out = "there is no link `" + name + "`";
-  const std::string near = nearest_name(name, known);
-  if (!near.empty()) return ValueProblem(out + ": did you mean `" + near + "`?", "link");
-  for (std::size_t i = 0; i < known.size(); ++i) out += (i == 0 ? ", only " : ", ") + known[i];
-  return ValueProblem(out, "link");
+  return needs_known_name(params, "link", known);
 }
 
 Injection inject(FaultSite& site) {

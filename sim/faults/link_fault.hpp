@@ -83,9 +83,4 @@ using rejoin::param;
   return " between " + says_hosts(params, "from") + " and " + says_hosts(params, "to");
 }
 
-// `10%`, of a parameter of any type.
-[[nodiscard]] inline std::string says_value(const Params& params, std::string_view name) {
-  return to_text(params.all().find(name)->second);
-}
-
 }  // namespace rejoin::sim

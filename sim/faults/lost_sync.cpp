@@ -10,8 +10,7 @@ Injection inject(FaultSite& site) {
 }
 
 std::string says(const Params& params) {
-  return "the disk of " + says_hosts(params, "target") + says_file(params) + " loses " +
-         says_share(params) + "what it says is synced";
+  return says_disk(params) + " loses " + says_share(params) + "what it says is synced";
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -27,14 +26,7 @@ std::string says(const Params& params) {
      .problem = needs_a_share,
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "10s..30s",
-                 .lasts = "1s..6s",
-                 .values = {{"target", "random"},
-                            {"file", "{ pick: [any, store, raft] }"},
-                            {"share", "{ pick: [10%, 100%] }"}},
-                 .out = "target",
-                 .after = NemesisSpec::After::wipe,
-                 .lies = true}});
+     .nemesis = damage_nemesis("1s..6s", "share", "{ pick: [10%, 100%] }")});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::lost_sync

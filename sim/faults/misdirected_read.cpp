@@ -10,8 +10,7 @@ Injection inject(FaultSite& site) {
 }
 
 std::string says(const Params& params) {
-  return "the disk of " + says_hosts(params, "target") + says_file(params) + " answers " +
-         says_share(params) + "reads with bytes of another file";
+  return says_disk(params) + " answers " + says_share(params) + "reads with bytes of another file";
 }
 
 [[maybe_unused]] const bool registered = Faults::add(

@@ -1,24 +1,28 @@
 // Starts hosts. One that runs is killed first, as by a power cycle.
 #include <array>
-#include <utility>
 
 #include "sim/faults/fault.hpp"
 
 namespace rejoin::sim::faults::restart {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, Wipe>, 5> kWipes = {
-    {{"false", Wipe::none},
-     {"true", Wipe::all},
-     {"consensus", Wipe::consensus},
-     {"data", Wipe::data},
-     {"half", Wipe::half}}};
+struct WipeChoice {
+  std::string_view name;
+  Wipe wipe;
+  std::string_view says;
+};
+constexpr std::array<WipeChoice, 5> kWipes = {
+    {{"false", Wipe::none, ""},
+     {"true", Wipe::all, "on an empty disk"},
+     {"consensus", Wipe::consensus, "without its identity and log"},
+     {"data", Wipe::data, "without its data"},
+     {"half", Wipe::half, "on half of its files"}}};
 
-Wipe wipe_of(const Params& params) {
-  for (const auto& [name, wipe] : kWipes) {
-    if (name == params.get<std::string>("wipe")) return wipe;
+const WipeChoice& wipe_of(const Params& params) {
+  for (const WipeChoice& choice : kWipes) {
+    if (choice.name == params.get<std::string>("wipe")) return choice;
   }
-  return Wipe::none;
+  return kWipes.front();
 }
 
 Injection inject(FaultSite& site) {
@@ -28,7 +32,7 @@ Injection inject(FaultSite& site) {
     if (if_down && site.kernel.is_up(host)) continue;
     (void)site.kernel.crash(host);
     out.touched +=
-        site.kernel.start(host, {.wipe = wipe_of(site.params), .key = site.key.who}) ? 1U : 0U;
+        site.kernel.start(host, {.wipe = wipe_of(site.params).wipe, .key = site.key.who}) ? 1U : 0U;
   }
   return out;
 }
@@ -37,21 +41,8 @@ std::string says(const Params& params) {
   std::string what = says_hosts(params, "target") + verb(params, "target", " restarts", " restart");
   const bool if_down = params.get<bool>("if_down");
   if (if_down) what += verb(params, "target", ", if it is down", ", if they are down");
-  if (wipe_of(params) == Wipe::none) return what;
-  if (if_down) what += ",";
-  switch (wipe_of(params)) {
-    case Wipe::none:
-      break;
-    case Wipe::all:
-      return what + " on an empty disk";
-    case Wipe::consensus:
-      return what + " without its identity and log";
-    case Wipe::data:
-      return what + " without its data";
-    case Wipe::half:
-      return what + " on half of its files";
-  }
-  return what;
+  if (wipe_of(params).wipe == Wipe::none) return what;
+  return what + (if_down ? ", " : " ") + std::string(wipe_of(params).says);
 }
 
 [[maybe_unused]] const bool registered = Faults::add(
@@ -67,12 +58,13 @@ std::string says(const Params& params) {
      .claims = {{.thing = "process", .hold = Hold::renews}},
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "8s..25s",
-                 .values = {{"target", "random"},
-                            {"wipe", "{ pick: [false, true, consensus, data, half] }", "false"}},
-                 .out = "target",
-                 .after = NemesisSpec::After::replace,
-                 .destroys = [](const Params& params) { return wipe_of(params) != Wipe::none; }}});
+     .nemesis = {
+         .every = "8s..25s",
+         .values = {{"target", "random"},
+                    {"wipe", "{ pick: [false, true, consensus, data, half] }", "false"}},
+         .out = "target",
+         .after = NemesisSpec::After::replace,
+         .destroys = [](const Params& params) { return wipe_of(params).wipe != Wipe::none; }}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::restart

@@ -1,7 +1,5 @@
 // Fails a whole site: its power (every host in it crashes, and starts again when it is over) or its
 // network (nothing goes in or out; hosts within it still reach one another).
-#include <algorithm>
-
 #include "sim/faults/fault.hpp"
 #include "sim/kernel/network/network.hpp"
 
@@ -9,16 +7,10 @@ namespace rejoin::sim::faults::site_down {
 namespace {
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
-  const auto& name = params.get<std::string>("site");
   std::vector<std::string> known;
   for (const auto& site : schedule.topology.sites) known.push_back(site.name);
   if (known.empty()) return ValueProblem("the scenario has no `topology`", "site");
-  if (std::find(known.begin(), known.end(), name) != known.end()) return std::nullopt;
-  std::string out = "there is no site `" + name + "`";
-  const std::string near = nearest_name(name, known);
-  if (!near.empty()) return ValueProblem(out + ": did you mean `" + near + "`?", "site");
-  for (std::size_t i = 0; i < known.size(); ++i) out += (i == 0 ? ", only " : ", ") + known[i];
-  return ValueProblem(out, "site");
+  return needs_known_name(params, "site", known);
 }
 
 Injection crash(Kernel& kernel, const std::vector<Address>& hosts) {

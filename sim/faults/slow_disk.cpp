@@ -23,7 +23,7 @@ std::optional<ValueProblem> problem(const Params& params, const Schedule&) {
 }
 
 std::string says(const Params& params) {
-  std::string out = "the disk of " + says_hosts(params, "target") + says_file(params);
+  std::string out = says_disk(params);
   const auto factor = params.get<std::int64_t>("factor");
   const DurationRange extra = params.get<DurationRange>("extra");
   if (factor != 1) out += " is " + std::to_string(factor) + " times slower";

@@ -1,8 +1,6 @@
 // Scenario parameters that handlers, libraries and `judged-by` have in common.
 #pragma once
 
-#include <string_view>
-
 #include "model/params.hpp"
 
 namespace rejoin::sim::hosting {

@@ -1,32 +1,19 @@
 #include <algorithm>
 
-#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::acknowledged_writes_survive {
 
 namespace {
 
-class AcknowledgedWritesSurvive final : public Invariant {
- public:
-  AcknowledgedWritesSurvive() : Invariant(FactSet{0}) {}
-
-  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    for (const auto& [key, history] : world.keys()) {
-      if (history.acknowledged.empty()) continue;
-      const std::vector<NodeId> owners = world.live_owners(history.partition);
-      if (owners.empty()) continue;  // nobody is there who could hold it
-      count_judgement();
-      if (const Operation* lost = lost_write(world, history, owners)) {
-        report(at, event, finding(world, at, *lost, owners));
-      }
+class AcknowledgedWritesSurvive final : public AcknowledgedKeys {
+  void check(const World& world, const Key& /*key*/, const KeyHistory& history,
+             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) override {
+    if (const Operation* lost = lost_write(world, history, owners)) {
+      report(at, event, finding(world, at, *lost, owners));
     }
   }
 
-  [[nodiscard]] std::string why_vacuous() const override {
-    return "no partition with an acknowledged write had a live owner at the end";
-  }
-
- private:
   // The newest acknowledged write that no live owner holds, nor anything that may replace it: a
   // version that is not older, or the absence that a delete, newer or concurrent, leaves behind.
   // Or the newest delete, when older values are all that is left.

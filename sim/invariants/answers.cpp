@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 
+#include "model/text/listing.hpp"
 #include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
@@ -28,9 +29,8 @@ void add_writer(const Value& value, const Operation& read, const World& world, A
   for (const RequestId id : out.observed) {
     if (wrote_it(*world.find_write(id))) return;
   }
-  const auto history = world.keys().find(read.key);
-  if (history != world.keys().end()) {
-    const auto& writes = history->second.writes;
+  if (const KeyHistory* const history = world.history_of(read.key)) {
+    const auto& writes = history->writes;
     const auto write = std::find_if(writes.begin(), writes.end(), wrote_it);
     if (write != writes.end()) {
       out.observed.push_back(write->id);
@@ -70,9 +70,7 @@ Value elements_of(std::span<const RequestId> changes, const World& world) {
     const Operation& change = *world.find_write(id);
     if (change.kind == OperationKind::add) elements.insert(change.value);
   }
-  Value out;
-  for (const Value& element : elements) out += (out.empty() ? "" : ", ") + element;
-  return out;
+  return join(elements);
 }
 
 // The last change is named first, also when what it had added was discarded since.
@@ -126,14 +124,12 @@ bool is_merged(OperationKind kind) {
 }  // namespace
 
 std::optional<Answer> belied(const Operation& read, const World& world) {
-  if (read.kind != OperationKind::read) return std::nullopt;
-  if (read.result != ResultKind::value && read.result != ResultKind::not_found) return std::nullopt;
-  const auto history = world.keys().find(read.key);
-  const bool merged =
-      history != world.keys().end() && is_merged(history->second.writes.front().kind);
+  if (!is_answered_read(read)) return std::nullopt;
+  const KeyHistory* const history = world.history_of(read.key);
+  const bool merged = history != nullptr && is_merged(history->writes.front().kind);
   // A system of somebody else names nobody: its sets and counters are judged by what they hold.
   if (merged && world.is_fixed() && read.observed.empty()) return std::nullopt;
-  Answer answer = merged ? of_merged(read, history->second, world) : of_values(read, world);
+  Answer answer = merged ? of_merged(read, *history, world) : of_values(read, world);
   if (answer.wrong.empty()) return std::nullopt;
   return answer;
 }

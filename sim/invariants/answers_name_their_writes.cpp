@@ -1,3 +1,4 @@
+#include <algorithm>
 #include "sim/invariants/answers.hpp"
 #include "sim/invariants/evidence.hpp"
 
@@ -11,23 +12,16 @@ class AnswersNameTheirWrites final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.told).operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     count_judgement();
     const NodeId server = server_of(read);
     if (&event.told == &event.fact || !is_new(server, read.key)) return;
     const std::optional<Answer> answer = belied(read, world);
     if (!answer) return;
     Evidence evidence;
-    for (const auto* const ids : {&read.observed, &answer->observed}) {
-      for (const RequestId id : *ids) {
-        const bool told =
-            ids == &answer->observed &&
-            std::find(read.observed.begin(), read.observed.end(), id) != read.observed.end();
-        if (const Operation* write = world.find_write(id); write != nullptr && !told) {
-          evidence.add(*write);
-        }
-      }
+    evidence.add_observed(read, world);
+    for (const RequestId id : answer->observed) {
+      if (std::ranges::count(read.observed, id) == 0) evidence.add(*world.find_write(id));
     }
     evidence.add(read);
     const std::string found =

@@ -13,8 +13,7 @@ class BoundedStaleness final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     if (world.newest_acknowledged_before(read).empty()) return;
     count_judgement();
     const Staleness behind = world.staleness(read);
@@ -22,10 +21,7 @@ class BoundedStaleness final : public Invariant {
     const NodeId server = server_of(read);
     if (!is_new(server, read.key)) return;
     Evidence evidence;
-    for (const RequestId id : read.observed) {
-      if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-    }
-    evidence.add(*behind.oldest);
+    evidence.add_observed(read, world).add(*behind.oldest);
     for (const Operation* newest : world.newest_acknowledged_before(read)) {
       if (newest->id != behind.oldest->id) evidence.add(*newest);
     }
@@ -74,12 +70,8 @@ class BoundedStaleness final : public Invariant {
       .fallback = "1",
       .help = "how many newer acknowledged versions a read may miss",
       .choices = {}},
-     {.name = "time",
-      .type = ParamType::duration,
-      .unit = {},
-      .fallback = "5s",
-      .help = "how long ago the first missed version may have been acknowledged",
-      .choices = {}}});
+     param("time", ParamType::duration, "5s",
+           "how long ago the first missed version may have been acknowledged")});
 
 }  // namespace
 

@@ -4,15 +4,15 @@
 #include <utility>
 #include <vector>
 
-#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::conflicts_accounted {
 
 namespace {
 
-class ConflictsAccounted final : public Invariant {
+class ConflictsAccounted final : public AcknowledgedKeys {
  public:
-  ConflictsAccounted() : Invariant(fact_set<fact::ConflictLost, fact::RecordWritten>()) {}
+  ConflictsAccounted() : AcknowledgedKeys(fact_set<fact::ConflictLost, fact::RecordWritten>()) {}
 
   void after(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
@@ -24,20 +24,6 @@ class ConflictsAccounted final : public Invariant {
     }
   }
 
-  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    for (const auto& [key, history] : world.keys()) {
-      if (history.acknowledged.empty()) continue;
-      const std::vector<NodeId> owners = world.live_owners(history.partition);
-      if (owners.empty()) continue;  // nobody is there who could account for it
-      count_judgement();
-      judge(world, key, history, owners, at, event);
-    }
-  }
-
-  [[nodiscard]] std::string why_vacuous() const override {
-    return "no partition with an acknowledged write had a live owner at the end";
-  }
-
  private:
   // A node may say of any write that it lost a conflict. There was one when its store had both, and
   // the one that lost was written by who had not seen the other. It tells of the conflict just
@@ -46,10 +32,8 @@ class ConflictsAccounted final : public Invariant {
     const auto told = told_.find({node, key});
     if (told == told_.end()) return;
     const ShadowRecord* const held = world.remembered(node, key);
-    const std::vector<RequestId> origins =
-        held == nullptr ? std::vector<RequestId>{} : held->origins();
-    const auto holds = [&origins](RequestId id) {
-      return std::find(origins.begin(), origins.end(), id) != origins.end();
+    const auto holds = [held](RequestId id) {
+      return held != nullptr && held->any_origin([id](RequestId origin) { return origin == id; });
     };
     std::erase_if(told->second, [&](const fact::ConflictLost& conflict) {
       const bool both =
@@ -60,8 +44,8 @@ class ConflictsAccounted final : public Invariant {
     if (told->second.empty()) told_.erase(told);
   }
 
-  void judge(const World& world, const Key& key, const KeyHistory& history,
-             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) {
+  void check(const World& world, const Key& key, const KeyHistory& history,
+             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) override {
     const Operation* vanished = nullptr;
     std::uint64_t count = 0;
     for (const std::size_t position : history.acknowledged) {
@@ -114,17 +98,14 @@ class ConflictsAccounted final : public Invariant {
     bool replaced_everywhere = true;
     for (const NodeId owner : owners) {
       const ShadowRecord* held = world.remembered(owner, key);
-      const std::vector<RequestId> origins =
-          held == nullptr ? std::vector<RequestId>{} : held->origins();
-      if (std::find(origins.begin(), origins.end(), write.id) != origins.end()) return true;
-      // Nothing is what a delete leaves, in the end: of that delete, too.
-      const bool gone = deleted_since || write.kind == OperationKind::remove;
-      const bool replaced =
-          held == nullptr ? gone
-                          : std::any_of(origins.begin(), origins.end(), [&](RequestId origin) {
-                              return world.older(write.id, origin);
-                            });
-      replaced_everywhere = replaced_everywhere && replaced;
+      if (held == nullptr) {
+        // A delete leaves nothing in the end, not even its own tombstone.
+        replaced_everywhere &= deleted_since || write.kind == OperationKind::remove;
+        continue;
+      }
+      if (held->any_origin([&](RequestId id) { return id == write.id; })) return true;
+      replaced_everywhere &=
+          held->any_origin([&](RequestId id) { return world.older(write.id, id); });
     }
     return replaced_everywhere;
   }

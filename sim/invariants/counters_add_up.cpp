@@ -1,30 +1,16 @@
-#include <algorithm>
-
 #include "sim/invariants/answers.hpp"
-#include "sim/invariants/evidence.hpp"
-#include "sim/invariants/judged_reads.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::counters_add_up {
 
 namespace {
 
-class CountersAddUp final : public Invariant {
+class CountersAddUp final : public MergedReads {
  public:
-  explicit CountersAddUp(const Params& params)
-      : Invariant(fact_set<fact::OperationReturned>()), reads_(params) {}
+  explicit CountersAddUp(const Params& params) : MergedReads(OperationKind::increment, params) {}
 
-  void after(const FactEvent& event, const World& world) override {
-    const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read || read.direct) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
-    const auto history = world.keys().find(read.key);
-    if (history == world.keys().end()) return;
-    const auto& writes = history->second.writes;
-    const bool counts = std::any_of(writes.begin(), writes.end(), [](const Operation& write) {
-      return write.kind == OperationKind::increment;
-    });
-    if (!counts) return;
-    count_judgement();
+  void check(const FactEvent& event, const Operation& read, const std::vector<Operation>& writes,
+             const World& world) override {
     const auto bounds = bounds_of(read, writes, world);
     const bool absent = read.result == ResultKind::not_found;
     const std::optional<std::int64_t> seen = absent ? 0 : number_of(read.value);
@@ -65,15 +51,13 @@ class CountersAddUp final : public Invariant {
     for (const Operation& write : writes) {
       if (write.kind != OperationKind::increment || write.invoked > *read.returned) continue;
       const std::int64_t by = number_of(write.value).value_or(0);
-      const bool meets = reads_.show_all(read) && world.levels_meet(write.level, read.level);
+      const bool meets = must_be_complete(read) && world.levels_meet(write.level, read.level);
       const bool must = meets && write.returned && *write.returned < read.invoked;
       if (must || by < 0) least += by;
       if (must || by > 0) most += by;
     }
     return {least, most};
   }
-
-  const JudgedReads reads_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<CountersAddUp>(
@@ -83,7 +67,7 @@ class CountersAddUp final : public Invariant {
     "began, at levels that overlap (W + R > N), always count. Changes that were under way, or "
     "whose outcome is unknown, may count or not. Jepsen's counter checker has the same rule. With "
     "`reads`, any change may be missing from reads of other steps.",
-    false, {JudgedReads::param()});
+    false, {MergedReads::reads_param()});
 
 }  // namespace
 

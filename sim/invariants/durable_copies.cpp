@@ -1,30 +1,10 @@
-#include <algorithm>
-
-#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::durable_copies {
 
 namespace {
 
-class DurableCopies final : public Invariant {
- public:
-  DurableCopies() : Invariant(FactSet{0}) {}
-
-  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    for (const auto& [key, history] : world.keys()) {
-      if (history.acknowledged.empty()) continue;
-      const std::vector<NodeId> owners = world.live_owners(history.partition);
-      if (owners.empty()) continue;  // acknowledged-writes-survive tells whether a disk has it
-      count_judgement();
-      judge(world, key, owners, at, event);
-    }
-  }
-
-  [[nodiscard]] std::string why_vacuous() const override {
-    return "no partition with an acknowledged write had a live owner at the end";
-  }
-
- private:
+class DurableCopies final : public AcknowledgedKeys {
   static bool has_copy(const World& world, const Key& key, NodeId owner) {
     const ShadowRecord* held = world.stored(owner, key);
     if (held == nullptr) return world.missed_write(key, {}, kForever) == nullptr;
@@ -32,8 +12,8 @@ class DurableCopies final : public Invariant {
            world.missed_write(key, held->origins(), kForever) == nullptr;
   }
 
-  void judge(const World& world, const Key& key, const std::vector<NodeId>& owners,
-             MonotonicTime at, std::uint64_t event) {
+  void check(const World& world, const Key& key, const KeyHistory& /*history*/,
+             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) override {
     std::vector<NodeId> without;
     for (const NodeId owner : owners) {
       if (!has_copy(world, key, owner)) without.push_back(owner);

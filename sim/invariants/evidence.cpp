@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "model/text/excerpt.hpp"
+#include "model/text/listing.hpp"
+
 namespace rejoin::sim {
 
 namespace {
@@ -52,11 +54,7 @@ std::string quoted(const Value& value) {
 }
 
 Evidence& Evidence::add(MonotonicTime at, std::string_view who, std::string_view what) {
-  std::string line = to_seconds_text(at) + " ";
-  line += who;
-  line += ": ";
-  line += what;
-  lines_.emplace_back(at, std::move(line));
+  lines_.emplace_back(at, to_seconds_text(at) + " " + std::string(who) + ": " + std::string(what));
   return *this;
 }
 
@@ -64,6 +62,13 @@ Evidence& Evidence::add(const Operation& operation) {
   const std::string who = to_name(operation.id.client);
   add(operation.invoked, who, request_text(operation));
   if (operation.returned) add(*operation.returned, who, result_text(operation));
+  return *this;
+}
+
+Evidence& Evidence::add_observed(const Operation& read, const World& world) {
+  for (const RequestId id : read.observed) {
+    if (const Operation* seen = world.find_write(id)) add(*seen);
+  }
   return *this;
 }
 
@@ -95,9 +100,7 @@ Details& Details::add(std::string name, NodeId node) {
 }
 
 Details& Details::add(std::string name, const std::vector<NodeId>& nodes) {
-  std::string list;
-  for (const NodeId node : nodes) list += (list.empty() ? "" : ",") + to_name(node);
-  return add(std::move(name), std::move(list));
+  return add(std::move(name), join(nodes, ",", [](NodeId node) { return to_name(node); }));
 }
 
 Details& Details::add(const std::string& name, MonotonicTime time) {
@@ -115,9 +118,8 @@ Details& Details::write(const std::string& name, const Operation& write) {
 Details& Details::read(const Operation& read) {
   add("read", to_name(read.id)).add("result", std::string(to_name(read.result)));
   if (read.result == ResultKind::value) add("value", read.value);
-  std::string observed;
-  for (const RequestId id : read.observed) observed += (observed.empty() ? "" : ",") + to_name(id);
-  return observed.empty() ? *this : add("observed", std::move(observed));
+  if (read.observed.empty()) return *this;
+  return add("observed", join(read.observed, ",", [](RequestId id) { return to_name(id); }));
 }
 
 std::string stale_read_code(const Operation& read) {
@@ -161,13 +163,12 @@ std::string held_text(const ShadowRecord* record, const World& world) {
   return seen_text(record->origins(), world);
 }
 
+std::string write_cause_text(const fact::RecordWritten& written) {
+  return written.cause == fact::WriteCause::repair ? "a repair" : "a client's write";
+}
+
 std::string list_text(const std::vector<std::string>& items) {
-  std::string out;
-  for (std::size_t i = 0; i < items.size(); ++i) {
-    if (i > 0) out += i + 1 == items.size() ? " and " : ", ";
-    out += items[i];
-  }
-  return out;
+  return join_words(items);
 }
 
 std::string list_text(const std::vector<NodeId>& nodes) {
@@ -177,10 +178,7 @@ std::string list_text(const std::vector<NodeId>& nodes) {
 }
 
 std::string count_text(std::uint64_t count, std::string_view noun) {
-  std::string out = std::to_string(count) + " ";
-  out += noun;
-  if (count != 1) out += "s";
-  return out;
+  return std::to_string(count) + " " + std::string(noun) + (count == 1 ? "" : "s");
 }
 
 NodeId server_of(const Operation& read) {

@@ -28,6 +28,8 @@ class Evidence {
   Evidence& add(MonotonicTime at, std::string_view who, std::string_view what);
   // Its invocation and, unless it is open, its end. Of a write that the world knows better.
   Evidence& add(const Operation& operation);
+  // Each known write that the answer to `read` shows.
+  Evidence& add_observed(const Operation& read, const World& world);
   // What the node's store held for the key at that time.
   Evidence& add_held(MonotonicTime at, NodeId node, const Key& key, const World& world);
 
@@ -58,6 +60,12 @@ class Details {
   std::map<std::string, std::string> fields_;
 };
 
+// Whether the operation is a read that returned a value or NOT FOUND.
+[[nodiscard]] inline bool is_answered_read(const Operation& operation) {
+  return operation.kind == OperationKind::read &&
+         (operation.result == ResultKind::value || operation.result == ResultKind::not_found);
+}
+
 // The code of a read that missed a write: `not-found` if its answer shows no write at all, else
 // `old-version`. Both begin with `direct-` for a direct read.
 [[nodiscard]] std::string stale_read_code(const Operation& read);
@@ -72,6 +80,8 @@ class Details {
 [[nodiscard]] std::string seen_text(const std::vector<RequestId>& observed, const World& world);
 // What a node's store holds, in the words of seen_text.
 [[nodiscard]] std::string held_text(const ShadowRecord* record, const World& world);
+// `a repair` or `a client's write`.
+[[nodiscard]] std::string write_cause_text(const fact::RecordWritten& written);
 // `node-1, node-2 and node-3`.
 [[nodiscard]] std::string list_text(const std::vector<std::string>& items);
 [[nodiscard]] std::string list_text(const std::vector<NodeId>& nodes);

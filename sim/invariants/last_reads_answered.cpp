@@ -23,7 +23,7 @@ class LastReadsAnswered final : public Invariant {
   void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t event) override {
     for (const auto& [key, read] : last_) {
       count_judgement();
-      if (read.result == ResultKind::value || read.result == ResultKind::not_found) continue;
+      if (is_answered_read(read)) continue;
       const bool is_refused = read.result == ResultKind::unavailable;
       report(at, event,
              {.key = key,

@@ -234,13 +234,7 @@ class Linearizable final : public Invariant {
     "ignored. A read that returned several values, or a value that no client wrote, is a "
     "violation. So is a key for which the search ran out of memory; it is reported as "
     "undecided. The evidence is a smallest set of operations that contradict each other.",
-    false,
-    {{.name = "memory",
-      .type = ParamType::size,
-      .unit = {},
-      .fallback = "128MiB",
-      .help = "memory limit of the search for each key",
-      .choices = {}}});
+    false, {param("memory", ParamType::size, "128MiB", "memory limit of the search for each key")});
 
 }  // namespace
 

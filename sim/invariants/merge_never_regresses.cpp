@@ -24,8 +24,7 @@ class MergeNeverRegresses final : public Invariant {
     if (!is_new(node, written.key)) return;
     const Operation& newer = *world.find_write(*written.replaced);
     const Operation& older = *world.find_write(written.origin);
-    const std::string cause =
-        written.cause == fact::WriteCause::repair ? "a repair" : "a client's write";
+    const std::string cause = write_cause_text(written);
     Evidence evidence;
     evidence.add(older).add(newer).add(event.at, to_name(node),
                                        cause + " puts the " + version_text(older.id, world) +

@@ -19,8 +19,7 @@ class NoResurrection final : public Invariant {
     count_judgement();
     if (!written->stored || !world.older(written->origin, known->origin)) return;
     if (!is_new(node, written->key)) return;
-    const std::string cause =
-        written->cause == fact::WriteCause::repair ? "a repair" : "a client's write";
+    const std::string cause = write_cause_text(*written);
     Evidence evidence;
     evidence.add(*world.find_write(written->origin))
         .add(*world.find_write(known->origin))
@@ -46,8 +45,7 @@ class NoResurrection final : public Invariant {
     const auto* returned = std::get_if<fact::OperationReturned>(&event.fact);
     if (returned == nullptr) return;
     const Operation& read = returned->operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     const Operation* deleted = nullptr;
     bool judged = false;
     for (const Operation* newest : world.newest_acknowledged_before(read)) {

@@ -10,18 +10,14 @@ class NoStaleRead final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     if (!world.promises_freshness(read)) return;
     count_judgement();
     const Operation* missed = world.promise_broken_by(read);
     const NodeId server = server_of(read);
     if (missed == nullptr || !is_new(server, read.key)) return;
     Evidence evidence;
-    for (const RequestId id : read.observed) {
-      if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-    }
-    evidence.add(*missed).add(read);
+    evidence.add_observed(read, world).add(*missed).add(read);
     std::string says = read_text(read) + " returned ";
     says += returned_text(read, world);
     says += ", but should have seen the " + version_text(missed->id, world) +

@@ -81,8 +81,7 @@ class NoStaleReadAfterRepair final : public Invariant {
   }
 
   void judge(const FactEvent& event, const Operation& read, const World& world) {
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     if (!read.direct && read.level != Consistency::one) return;
     const NodeId node = server_of(read);
     const PartitionId partition = world.partition_of_key(read.key);
@@ -92,9 +91,7 @@ class NoStaleReadAfterRepair final : public Invariant {
     const Operation* missed = world.missed_write(read.key, read.observed, made->since);
     if (missed == nullptr || !is_new(node, read.key)) return;
     Evidence evidence;
-    for (const RequestId id : read.observed) {
-      if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-    }
+    evidence.add_observed(read, world);
     const std::string what = made->by_gate
                                  ? "opens " + to_name(partition) +
                                        " without a repair, and so claims that it was up to date "

@@ -26,7 +26,9 @@ class NoUnderReplicatedPartitions final : public Invariant {
       if (committed->term != world.node(event.source.node).leader_term) return;
       settled_ = committed->term;
       changed_ = event.at;
-    } else if (!same(members_, world.members()) || epoch_ != world.map().epoch) {
+    } else if (!std::ranges::equal(members_, world.members(), {}, &fact::MemberInfo::node,
+                                   &fact::MemberInfo::node) ||
+               epoch_ != world.map().epoch) {
       // What a process that has started replays is nothing new.
       members_ = world.members();
       epoch_ = world.map().epoch;
@@ -63,11 +65,6 @@ class NoUnderReplicatedPartitions final : public Invariant {
     std::size_t partitions = 0;
     std::size_t wanted = 0;
   };
-
-  static bool same(const std::vector<fact::MemberInfo>& a, const std::vector<fact::MemberInfo>& b) {
-    return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                      [](const auto& x, const auto& y) { return x.node == y.node; });
-  }
 
   static std::vector<NodeId> member_owners(const World& world, PartitionId partition) {
     std::vector<NodeId> out;

@@ -99,9 +99,9 @@ class ProgramsBehave final : public Invariant {
     report(at, event, {.says = error, .code = std::string(kInputError)});
   }
 
- private:
-  InputCheck input_;
+  [[nodiscard]] std::string why_vacuous() const override { return "no process was started"; }
 
+ private:
   // An answer that is no answer to what was asked. What the network has corrupted is nobody's.
   void on_rejected(const FactEvent& event, const fact::MessageRejected& rejected) {
     const bool is_answer = !event.source.client.is_none() && rejected.reason.starts_with("Client");
@@ -117,8 +117,7 @@ class ProgramsBehave final : public Invariant {
                                  .take()});
   }
 
- public:
-  [[nodiscard]] std::string why_vacuous() const override { return "no process was started"; }
+  InputCheck input_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<ProgramsBehave>(

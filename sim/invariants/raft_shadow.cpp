@@ -70,10 +70,9 @@ void RaftShadow::show_term(ShadowServer& server, Term term) {
 }
 
 void RaftShadow::absorb_process(const FactEvent& event) {
-  const bool started = std::holds_alternative<fact::ProcessStarted>(event.fact);
   const auto* wiped = std::get_if<fact::DiskWiped>(&event.fact);
   const NodeId node = event.source.node;
-  if (wiped == nullptr) up_[node] = started;
+
   for (auto at = servers_.lower_bound({node, {}}); at != servers_.end() && at->first.first == node;
        ++at) {
     ShadowServer& server = at->second;
@@ -83,24 +82,19 @@ void RaftShadow::absorb_process(const FactEvent& event) {
     server.term = Term();
     server.leads = false;
     server.uncommitted.clear();
-    server.up = up_[node];
   }
 }
 
 void RaftShadow::absorb(const FactEvent& event) {
   if (!kInterests.contains(event.fact.index()) || event.source.node.is_none()) return;
   if (event.source.twin) return;
-  if (std::holds_alternative<fact::ProcessStarted>(event.fact) ||
-      std::holds_alternative<fact::ProcessCrashed>(event.fact) ||
-      std::holds_alternative<fact::ProcessHalted>(event.fact) ||
-      std::holds_alternative<fact::DiskWiped>(event.fact)) {
+  if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped>(
+          event.fact)) {
     absorb_process(event);
     return;
   }
   const auto server_of_group = [&](GroupId group) -> ShadowServer& {
-    auto [at, is_new] = servers_.try_emplace({event.source.node, group});
-    if (is_new) at->second.up = up_[event.source.node];
-    return at->second;
+    return servers_[{event.source.node, group}];
   };
   if (const auto* appended = std::get_if<fact::EntryAppended>(&event.fact)) {
     ShadowServer& server = server_of_group(appended->group);

@@ -55,7 +55,6 @@ struct ShadowServer {
     MonotonicTime at{};
   };
 
-  bool up = false;
   Term term;  // highest that it showed in this life; 0 when it showed none
   bool leads = false;
   Term leads_term;
@@ -84,7 +83,6 @@ class RaftShadow {
   void show_term(ShadowServer& server, Term term);
 
   std::map<Id, ShadowServer> servers_;
-  std::map<NodeId, bool> up_;
 };
 
 }  // namespace rejoin::sim

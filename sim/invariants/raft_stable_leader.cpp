@@ -39,10 +39,8 @@ class RaftStableLeader final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     if (!watch_) return;
-    const bool judges_on = std::holds_alternative<fact::ProcessCrashed>(event.fact) ||
-                           std::holds_alternative<fact::ProcessHalted>(event.fact) ||
-                           std::holds_alternative<fact::MembersApplied>(event.fact);
-    if (!judges_on) return;
+    if (!is_any<fact::ProcessCrashed, fact::ProcessHalted, fact::MembersApplied>(event.fact))
+      return;
     const ShadowNode& leader = world.node(watch_->leader);
     if (!leader.up || !leader.member || !majority_is_up(world)) {
       give_up("the leader left, or lost its majority, within " + to_text(kWindow) + " of the heal");

@@ -41,9 +41,7 @@ class RepairIsBounded final : public Invariant {
       ++stored.times;
       stored.last = event.at;
     } else {
-      if (std::holds_alternative<fact::ProcessStarted>(event.fact) ||
-          std::holds_alternative<fact::ProcessCrashed>(event.fact) ||
-          std::holds_alternative<fact::ProcessHalted>(event.fact)) {
+      if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(event.fact)) {
         std::erase_if(under_way_, [&](const auto& each) { return each.first.first == node; });
       }
       if (!is_read(event.fact)) disturb(event.at);
@@ -189,12 +187,8 @@ class RepairIsBounded final : public Invariant {
       .fallback = "3",
       .help = "how often a node may repair the same version, or fetch records that change nothing",
       .choices = {}},
-     {.name = "longest",
-      .type = ParamType::duration,
-      .unit = {},
-      .fallback = "10s",
-      .help = "how long a repair may run once nothing else changes",
-      .choices = {}}});
+     param("longest", ParamType::duration, "10s",
+           "how long a repair may run once nothing else changes")});
 
 }  // namespace
 

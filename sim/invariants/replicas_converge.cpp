@@ -48,10 +48,6 @@ struct Found {
   std::vector<Lost> lost;
 };
 
-std::string live_text(const std::vector<RequestId>& live, const World& world) {
-  return live.empty() ? "nothing" : seen_text(live, world);
-}
-
 class ReplicasConverge final : public Invariant {
  public:
   ReplicasConverge() : Invariant(FactSet{0}) {}
@@ -202,8 +198,7 @@ class ReplicasConverge final : public Invariant {
     const std::uint64_t total = differences.missing + differences.stale + differences.diverged;
     std::string counts;
     const auto count = [&counts](std::uint64_t number, const char* what) {
-      if (number == 0) return;
-      counts += (counts.empty() ? "" : ", ") + std::to_string(number) + what;
+      if (number != 0) append_item(counts, std::to_string(number) + what);
     };
     count(differences.missing, " missing");
     count(differences.stale, " stale");
@@ -235,7 +230,7 @@ class ReplicasConverge final : public Invariant {
 
   static std::string difference_text(const World& world, const Difference& difference) {
     const Operation* const missed = difference.copy.missed;
-    std::string out = "holds " + live_text(difference.copy.live, world) + " for " + difference.key;
+    std::string out = "holds " + seen_text(difference.copy.live, world) + " for " + difference.key;
     bool hold_it = false;
     if (missed != nullptr) {
       out += ", though the " + version_text(missed->id, world) + " was acknowledged at " +
@@ -244,7 +239,7 @@ class ReplicasConverge final : public Invariant {
     }
     return out + "; " + list_text(difference.others) +
            (difference.others.size() == 1 ? " holds " : " hold ") +
-           (hold_it ? "it" : live_text(difference.held_there, world));
+           (hold_it ? "it" : seen_text(difference.held_there, world));
   }
 
   // One finding for all of their owners: none of them is the odd one out.
@@ -286,12 +281,10 @@ class ReplicasConverge final : public Invariant {
   static std::string held_instead(const World& world, const Lost& lost) {
     std::map<std::vector<RequestId>, std::vector<NodeId>> holders;
     for (const Copy& copy : lost.copies) holders[copy.live].push_back(copy.node);
-    std::string out;
-    for (const auto& [live, nodes] : holders) {
-      out += (out.empty() ? "" : ", ") + list_text(nodes) +
-             (nodes.size() == 1 ? " holds " : " hold ") + live_text(live, world);
-    }
-    return out;
+    return join(holders, ", ", [&world](const auto& each) {
+      const auto& [live, nodes] = each;
+      return list_text(nodes) + (nodes.size() == 1 ? " holds " : " hold ") + seen_text(live, world);
+    });
   }
 
   // Where else the write, or what is newer, still is.

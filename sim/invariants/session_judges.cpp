@@ -14,7 +14,7 @@ void SessionReads::after(const FactEvent& event, const World& world) {
 }
 
 void SessionReads::judge(const FactEvent& event, const Operation& read, const World& world) {
-  if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+  if (!is_answered_read(read)) return;
   const SessionVersion* missed = nullptr;
   bool judged = false;
   for (const SessionVersion& version : had_before(sessions_, read.id)) {
@@ -27,10 +27,7 @@ void SessionReads::judge(const FactEvent& event, const Operation& read, const Wo
   if (missed == nullptr || !is_new(server, read.key)) return;
   const std::string who = to_name(read.id.client);
   Evidence evidence;
-  for (const RequestId id : read.observed) {
-    if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-  }
-  evidence.add(*world.find_write(missed->version));
+  evidence.add_observed(read, world).add(*world.find_write(missed->version));
   if (missed->by != missed->version) {
     evidence.add(missed->at, who,
                  "receives " + seen_text({missed->version}, world) + " for " + read.key + " (" +
@@ -93,8 +90,7 @@ void SessionOrder::judge_store(const FactEvent& event, const fact::RecordWritten
   if (!is_new(node, written.key)) return;
   const RequestId earlier = arrives_late ? written.origin : held;
   const RequestId later = arrives_late ? held : written.origin;
-  const std::string cause =
-      written.cause == fact::WriteCause::repair ? "a repair" : "a client's write";
+  const std::string cause = write_cause_text(written);
   const std::string what =
       arrives_late ? "put " + seen_text({earlier}, world) + " in place of "
                    : "was refused, and " + seen_text({earlier}, world) + " kept, instead of ";
@@ -116,7 +112,7 @@ void SessionOrder::judge_store(const FactEvent& event, const fact::RecordWritten
 
 void SessionOrder::judge_siblings(const FactEvent& event, const Operation& read,
                                   const World& world) {
-  if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+  if (!is_answered_read(read)) return;
   if (read.observed.size() < 2) return;
   count_judgement();
   for (const RequestId earlier : read.observed) {

@@ -1,6 +1,7 @@
 #include "sim/invariants/session_shadow.hpp"
 
 #include <algorithm>
+#include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim {
 
@@ -21,10 +22,7 @@ void SessionShadow::absorb(const FactEvent& event, const World& world) {
   if (returned == nullptr) return;
   const Operation& operation = returned->operation;
   SessionVersion version{
-      .version = operation.id,
-      .by = operation.id,
-      .server = operation.served_by.is_none() ? operation.via : operation.served_by,
-      .at = event.at};
+      .version = operation.id, .by = operation.id, .server = server_of(operation), .at = event.at};
   const auto versions = [&]() -> Versions& {
     return sessions_[{operation.id.client, operation.session, operation.key}];
   };
@@ -64,9 +62,7 @@ const std::vector<SessionVersion>& SessionShadow::seen_before(RequestId operatio
 }
 
 bool obliged_by(const Operation& read, const SessionVersion& version) {
-  if (!read.direct) return true;
-  const NodeId server = read.served_by.is_none() ? read.via : read.served_by;
-  return server == version.server;
+  return !read.direct || server_of(read) == version.server;
 }
 
 bool misses(const Operation& read, RequestId version, const World& world) {

@@ -1,8 +1,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/invariants/evidence.hpp"
-#include "sim/invariants/judged_reads.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::sets_keep_elements {
 
@@ -25,30 +24,19 @@ std::string shown(const Value& elements, std::size_t count) {
   return elements.substr(0, elements.rfind(", ", kLong)) + ", ...: " + count_text(count, "element");
 }
 
-class SetsKeepElements final : public Invariant {
+class SetsKeepElements final : public MergedReads {
  public:
-  explicit SetsKeepElements(const Params& params)
-      : Invariant(fact_set<fact::OperationReturned>()), reads_(params) {}
+  explicit SetsKeepElements(const Params& params) : MergedReads(OperationKind::add, params) {}
 
-  void after(const FactEvent& event, const World& world) override {
-    const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read || read.direct) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
-    const auto history = world.keys().find(read.key);
-    if (history == world.keys().end()) return;
-    const auto& writes = history->second.writes;
-    const bool is_set = std::any_of(writes.begin(), writes.end(), [](const Operation& write) {
-      return write.kind == OperationKind::add;
-    });
-    if (!is_set) return;
-    count_judgement();
+  void check(const FactEvent& event, const Operation& read, const std::vector<Operation>& writes,
+             const World& world) override {
     const std::set<Value> seen =
         read.result == ResultKind::value ? elements_of(read.value) : std::set<Value>{};
     std::string problem;
     const Value* element_at_fault = nullptr;
     const Operation* witness = nullptr;
     for (const Operation& add : writes) {
-      if (!reads_.show_all(read)) break;
+      if (!must_be_complete(read)) break;
       if (!must_be_seen(add, read, writes, world) || seen.contains(add.value)) continue;
       problem = "lacks \"" + add.value + "\", which was added and never discarded";
       witness = &add;
@@ -97,8 +85,6 @@ class SetsKeepElements final : public Invariant {
              other.invoked <= *read.returned;
     });
   }
-
-  const JudgedReads reads_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<SetsKeepElements>(
@@ -109,7 +95,7 @@ class SetsKeepElements final : public Invariant {
     "added must not be there. Jepsen's set checker has the same rule. With `reads`, elements may "
     "be "
     "missing from reads of other steps.",
-    false, {JudgedReads::param()});
+    false, {MergedReads::reads_param()});
 
 }  // namespace
 

@@ -12,8 +12,7 @@ class SiblingsBounded final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read || read.observed.size() < 2) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read) || read.observed.size() < 2) return;
     count_judgement();
     const auto [kept, false_sibling] = comparable(read, world);
     const NodeId server = server_of(read);
@@ -23,10 +22,7 @@ class SiblingsBounded final : public Invariant {
         kept == false_sibling
             ? "it is the same version"
             : "the writer of the second had seen the first, or a version that replaced it";
-    for (const RequestId id : read.observed) {
-      if (const Operation* write = world.find_write(id)) evidence.add(*write);
-    }
-    evidence.add(read);
+    evidence.add_observed(read, world).add(read);
     report(event,
            {.node = server,
             .key = read.key,

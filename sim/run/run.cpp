@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "model/text/listing.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
 #include "sim/run/observers/activity.hpp"
@@ -19,11 +20,8 @@ namespace rejoin::sim {
 namespace {
 
 std::string sync_name(const SyncOptions& sync) {
-  std::string out;
-  for (const SyncOptions::Mechanism& mechanism : sync.mechanisms) {
-    out += (out.empty() ? "" : "+") + mechanism.name;
-  }
-  return out.empty() ? "none" : out;
+  return sync.mechanisms.empty() ? "none"
+                                 : join(sync.mechanisms, "+", &SyncOptions::Mechanism::name);
 }
 
 RunRecord describe_run(const Schedule& schedule) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/system.hpp"
+#include "model/text/listing.hpp"
 #include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -100,12 +101,6 @@ std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& reco
   if (record.judged.empty() && schedule.expect.metrics.empty()) {
     out.push_back("no invariant was checked");
   }
-  return out;
-}
-
-std::string join(const std::vector<std::string>& items, const char* separator = ", ") {
-  std::string out;
-  for (const std::string& item : items) out += (out.empty() ? "" : separator) + item;
   return out;
 }
 
@@ -206,7 +201,7 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
     blame_failed_program(record);
   } else if (!broken.empty()) {
     record.verdict = Verdict::fail;
-    record.verdict_says = "broke " + join({broken.begin(), broken.end()});
+    record.verdict_says = "broke " + join(broken);
   } else if (!record.unmet.empty()) {
     record.verdict = Verdict::fail;
     record.verdict_says = record.unmet.front();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "sim/scenario/builtin_data.hpp"
 #include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/path.hpp"
@@ -114,10 +115,10 @@ std::string file_beside(const std::string& from, const std::string& to) {
 
 std::string about_of(const BuiltinFile& file) {
   std::string out;
-  for (const std::string& line : split_lines(std::string(file.text))) {
+  for (const std::string& line : split_lines(file.text)) {
     if (!line.starts_with("# ")) break;
     if (line.starts_with("# yaml-language-server:")) continue;
-    out += (out.empty() ? "" : " ") + line.substr(2);
+    append_item(out, line.substr(2), " ");
   }
   for (const std::string_view end : {". ", "? "}) {
     if (const std::size_t at = out.find(end); at != std::string::npos) out.resize(at + 1);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <vector>
+#include "model/text/listing.hpp"
 
 namespace rejoin::sim {
 
@@ -24,8 +25,7 @@ std::string normal_path(std::string_view path) {
       kept.push_back(name);
     }
   }
-  std::string out;
-  for (const std::string_view name : kept) out.append(out.empty() ? "" : "/").append(name);
+  const std::string out = join(kept, "/");
   if (absolute) return "/" + out;
   return out.empty() && !path.empty() ? "." : out;
 }

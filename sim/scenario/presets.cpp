@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/params.hpp"
+#include "sim/scenario/format/form.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
@@ -17,11 +18,7 @@ namespace {
 
 const Vocabulary::Preset* preset_of(const Tree& item, const Vocabulary& vocabulary) {
   if (!item.is_map() || item.entries.size() != 1) return nullptr;
-  const std::string name = normal_name(item.entries[0].key);
-  const auto at =
-      std::find_if(vocabulary.presets.begin(), vocabulary.presets.end(),
-                   [&name](const auto& each) { return normal_name(each.name) == name; });
-  return at == vocabulary.presets.end() ? nullptr : &*at;
+  return find_named(vocabulary.presets, item.entries[0].key);
 }
 
 // What the file says stays. Reading before a write is for versions that track causality: where the

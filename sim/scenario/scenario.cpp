@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/print.hpp"
@@ -283,17 +284,15 @@ std::string described_by(const std::vector<Override>& overrides) {
   std::string changes;
   for (const Override& each : overrides) {
     if (normal_name(each.path) == "about") return {};
-    changes += (changes.empty() ? "" : ", ") + each.path + "=" + each.value;
+    append_item(changes, each.path + "=" + each.value);
   }
   return "As in the file, but with " + changes + ".";
 }
 
 // `--sync A` is A as it is by default, also over a file that sets parameters of A.
 void note_params_left(const Tree& was, const Tree& is, std::vector<std::string>& notes) {
-  std::string again;
-  for (const std::string& each : params_left(was, is)) {
-    again += (again.empty() ? "" : " ") + ("--set " + each);
-  }
+  const std::string again =
+      join(params_left(was, is), " ", [](const std::string& each) { return "--set " + each; });
   if (again.empty()) return;
   notes.push_back("`sync` resets its mechanisms to their defaults: `" + again +
                   "` keeps the file's values");

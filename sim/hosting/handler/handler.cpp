@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/system.hpp"
+#include "model/text/listing.hpp"
 #include "sim/hosting/handler/json_actions.hpp"
 #include "sim/hosting/handler/program.hpp"
 #include "sim/hosting/json_text.hpp"
@@ -34,14 +35,11 @@ class Handler final : public Replica {
   Handler& operator=(const Handler&) = delete;
 
   void start() override {
-    std::string nodes;
-    for (const NodeId node : machine_.nodes()) {
-      nodes += (nodes.empty() ? "" : ",") + std::to_string(node.value);
-    }
-    std::string settings;
-    for (const auto& [name, value] : settings_) {
-      settings += (settings.empty() ? "" : ",") + json_text(name) + ":" + json_scalar(value);
-    }
+    const std::string nodes =
+        join(machine_.nodes(), ",", [](NodeId node) { return std::to_string(node.value); });
+    const std::string settings = join(settings_, ",", [](const auto& each) {
+      return json_text(each.first) + ":" + json_scalar(each.second);
+    });
     tell("start", ",\"node\":" + std::to_string(machine_.node().value) + ",\"nodes\":[" + nodes +
                       "],\"settings\":{" + settings + "}");
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "model/hash.hpp"
+#include "model/text/listing.hpp"
 #include "sim/hosting/deep_json.hpp"
 
 namespace rejoin::sim {
@@ -150,14 +151,10 @@ const std::vector<ActionSpec>& action_specs() {
 
 std::string unknown_action(const std::string& name) {
   std::vector<std::string> known;
-  std::string all;
-  for (const ActionSpec& spec : action_specs()) {
-    known.emplace_back(spec.name);
-    all += (all.empty() ? "" : ", ") + std::string(spec.name);
-  }
+  for (const ActionSpec& spec : action_specs()) known.emplace_back(spec.name);
   const std::string near = nearest_name(name, known);
   return "it asked for `" + cut(name) + "`, which is no action" +
-         (near.empty() ? "" : "; did you mean `" + near + "`?") + " There are " + all;
+         (near.empty() ? "" : "; did you mean `" + near + "`?") + " There are " + join(known);
 }
 
 }  // namespace

@@ -84,12 +84,7 @@ class BuiltinNode final : public System {
                     (may_change ? kPairBytes * nodes : 0));
   }
 
-  [[nodiscard]] bool repairs() const override {
-    return std::ranges::any_of(options_.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
-      const MechanismSpec* const spec = Mechanisms::find(each.name);
-      return spec != nullptr && spec->repairs != nullptr && spec->repairs(each.params);
-    });
-  }
+  [[nodiscard]] bool repairs() const override { return has_repair(schedule_); }
   [[nodiscard]] std::optional<OperationMessage> interpret(MessageKind kind,
                                                           ByteView frame) const override {
     using Part = OperationMessage;
@@ -140,8 +135,7 @@ class BuiltinNode final : public System {
       }
     }
     const bool keeps_hints =
-        std::any_of(mechanisms.begin(), mechanisms.end(),
-                    [](const auto& each) { return each.name == "hinted-handoff"; });
+        std::ranges::count(mechanisms, "hinted-handoff", &SyncOptions::Mechanism::name) != 0;
     if (options_.coordinator.sloppy && !keeps_hints) {
       complain(
           "with coordinator.sloppy a write is stored for an owner that is down, but no "

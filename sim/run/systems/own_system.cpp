@@ -5,6 +5,7 @@
 
 #include "model/check.hpp"
 #include "model/system.hpp"
+#include "model/text/listing.hpp"
 #include "protocols/client/client.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -159,8 +160,7 @@ class OwnSystem final : public System {
                "remove `sync`");
     }
     for (const std::string& name : schedule_.check) {
-      const auto known = std::find(kOfSeveralValues.begin(), kOfSeveralValues.end(), name);
-      if (known == kOfSeveralValues.end()) continue;
+      if (std::ranges::count(kOfSeveralValues, name) == 0) continue;
       complain(name + " checks reads that return several values, but " + options_.name +
                    " returns only one",
                "linearizable, read-your-writes, monotonic-reads, or another");
@@ -296,12 +296,10 @@ std::string words_of(const SystemOptions& options) {
         out = spec->is_program ? text.substr(0, std::min(text.find(" -"), text.find(" {"))) : text;
       }
     } else if (text != param.fallback) {
-      more += (more.empty() ? "" : ", ") + std::string(param.name) + ": " + text;
+      append_item(more, std::string(param.name) + ": " + text);
     }
   }
-  for (const auto& [name, value] : options.settings) {
-    more += (more.empty() ? "" : ", ") + name + ": " + value;
-  }
+  for (const auto& [name, value] : options.settings) append_item(more, name + ": " + value);
   return more.empty() ? out : out + " (" + more + ")";
 }
 

@@ -180,7 +180,7 @@ std::string Answers::words() const {
     if (count == all) return name;
     const bool failed = result == ResultKind::unavailable || result == ResultKind::none;
     if (count == 0 || (mixed && !failed)) continue;
-    out += (out.empty() ? "" : ", ") + std::to_string(count) + " ";
+    append_item(out, std::to_string(count) + " ");
     if (mixed && out.find(" of ") == std::string::npos) out += "of " + std::to_string(all) + " ";
     out += name;
   }

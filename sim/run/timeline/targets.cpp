@@ -6,6 +6,7 @@
 
 #include "model/hash.hpp"
 #include "model/random.hpp"
+#include "model/text/listing.hpp"
 
 namespace rejoin::sim {
 namespace {
@@ -50,30 +51,6 @@ std::vector<NodeId> draw_from(const std::vector<NodeId>& candidates, std::size_t
   ranked.resize(std::min(count, ranked.size()));
   std::vector<NodeId> out;
   for (const auto& [rank, node] : ranked) out.push_back(node);
-  return out;
-}
-
-// The nodes in the site and in all that lies in it. Where a node is does not change when it moves
-// to another address.
-std::vector<NodeId> nodes_in(const std::string& site, const Moment& moment) {
-  const std::vector<TopologyOptions::Site>& sites = moment.schedule.topology.sites;
-  std::set<std::string> inside = {site};
-  for (bool grown = true; grown;) {
-    grown = false;
-    for (const TopologyOptions::Site& each : sites) {
-      if (inside.contains(each.within)) grown = inside.insert(each.name).second || grown;
-    }
-  }
-  std::vector<NodeId> out;
-  for (const TopologyOptions::Site& each : sites) {
-    if (!inside.contains(each.name)) continue;
-    for (const Address host : each.hosts) {
-      // A node of a schedule lives at the address of its number until it moves.
-      if (host.value >= 1 && host.value <= moment.schedule.cluster.nodes) {
-        out.emplace_back(host.value);
-      }
-    }
-  }
   return out;
 }
 
@@ -133,7 +110,7 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
       if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
       return nodes;
     case Who::zone:
-      return nodes_in(selector.argument, moment);
+      return nodes_in_site(moment.schedule, selector.argument);
     case Who::nodes:
     case Who::all:
       return nodes;
@@ -160,9 +137,8 @@ Selector told(Selector selector, std::vector<NodeId> nodes) {
       break;
   }
   std::stable_sort(nodes.begin(), nodes.end());
-  std::string names;
-  for (const NodeId node : nodes) names += (names.empty() ? "" : ", ") + to_name(node);
-  if (names.empty()) names = "nobody";
+  const std::string names =
+      nodes.empty() ? "nobody" : join(nodes, ", ", [](NodeId node) { return to_name(node); });
   if (!selector.argument.empty()) selector.argument += ' ';
   selector.argument += '(' + names + ')';
   return selector;
@@ -211,6 +187,26 @@ Among among(const std::vector<Selectors>& sets, const Moment& moment) {
 }
 
 }  // namespace
+
+std::vector<NodeId> nodes_in_site(const Schedule& schedule, const std::string& site) {
+  const std::vector<TopologyOptions::Site>& sites = schedule.topology.sites;
+  std::set<std::string> inside = {site};
+  for (bool grown = true; grown;) {
+    grown = false;
+    for (const TopologyOptions::Site& each : sites) {
+      if (inside.contains(each.within)) grown = inside.insert(each.name).second || grown;
+    }
+  }
+  std::vector<NodeId> out;
+  for (const TopologyOptions::Site& each : sites) {
+    if (!inside.contains(each.name)) continue;
+    for (const Address host : each.hosts) {
+      // A node of a schedule lives at the address of its number until it moves.
+      if (host.value >= 1 && host.value <= schedule.cluster.nodes) out.emplace_back(host.value);
+    }
+  }
+  return out;
+}
 
 std::vector<Address> resolve(const Selectors& selectors, const Moment& moment) {
   Selectors said;

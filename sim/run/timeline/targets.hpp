@@ -53,4 +53,8 @@ bool withhold_unless_tolerated(Targets& targets, const Moment& moment);
 // The nodes among them, without twins.
 [[nodiscard]] std::vector<NodeId> resolve_nodes(const Selectors& selectors, const Moment& moment);
 
+// The nodes in the site and in the sites nested in it. A node stays in its site when it moves to
+// another address.
+[[nodiscard]] std::vector<NodeId> nodes_in_site(const Schedule& schedule, const std::string& site);
+
 }  // namespace rejoin::sim

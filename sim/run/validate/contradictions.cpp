@@ -11,6 +11,8 @@
 
 #include "model/check.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/run/systems/cluster.hpp"
+#include "sim/run/timeline/targets.hpp"
 #include "sim/run/validate/step_times.hpp"
 
 namespace rejoin::sim {
@@ -209,28 +211,12 @@ class Search {
   const std::set<Address>& nodes_in(const std::string& site) {
     const auto [at, is_new] = sites_.try_emplace(site);
     if (!is_new) return at->second;
-    std::set<std::string> inside = {site};
-    const auto& sites = schedule_.topology.sites;
-    for (bool grown = true; grown;) {
-      grown = false;
-      for (const TopologyOptions::Site& each : sites) {
-        if (inside.contains(each.within)) grown = inside.insert(each.name).second || grown;
-      }
-    }
-    for (const TopologyOptions::Site& each : sites) {
-      if (!inside.contains(each.name)) continue;
-      for (const Address host : each.hosts) {
-        if (is_node(host)) at->second.insert(host);
-      }
-    }
+    for (const NodeId node : nodes_in_site(schedule_, site)) at->second.emplace(node.value);
     return at->second;
   }
 
   [[nodiscard]] bool is_node(Address host) const {
     return host.value >= 1 && host.value <= schedule_.cluster.nodes;
-  }
-  [[nodiscard]] bool is_founder(Address host) const {
-    return schedule_.cluster.founders == 0 || host.value <= schedule_.cluster.founders;
   }
 
   // Those that some step treats differently from others, and one of each kind of the others.
@@ -249,8 +235,7 @@ class Search {
         added += out.insert(Address(n)).second ? 1U : 0U;
       }
     };
-    const std::uint32_t founders =
-        schedule_.cluster.founders == 0 ? nodes : schedule_.cluster.founders;
+    const std::uint32_t founders = founder_count(schedule_);
     add_nodes(1, founders);
     add_nodes(founders + 1, nodes);
     for (std::uint32_t c = 1; c <= schedule_.cluster.clients; ++c) {
@@ -291,10 +276,14 @@ class Search {
     return out;
   }
 
+  static bool earlier(const StepTime& a, const StepTime& b) {
+    return std::tie(a.origin, a.since, a.step) < std::tie(b.origin, b.since, b.step);
+  }
+
   void judge(Address host) {
     std::map<std::string, std::vector<Held>> things;
     starts_.clear();
-    if (is_node(host) && !is_founder(host)) {
+    if (is_node(host) && host.value > founder_count(schedule_)) {
       things["process"].push_back({.hold = Hold::kills, .for_good = true});
     }
     for (const Stated& stated : stated_) {
@@ -307,13 +296,9 @@ class Search {
       if (!hit || std::get<action::Inject>(step.action).may_miss) continue;
       things[stated.thing].push_back(held_by(stated, at));
     }
-    const auto earlier = [](const StepTime& a, const StepTime& b) {
-      return std::tie(a.origin, a.since, a.step) < std::tie(b.origin, b.since, b.step);
-    };
     std::stable_sort(starts_.begin(), starts_.end(), earlier);
     for (auto& [thing, all] : things) {
-      std::stable_sort(all.begin(), all.end(),
-                       [&](const Held& a, const Held& b) { return earlier(a.from, b.from); });
+      std::ranges::stable_sort(all, earlier, &Held::from);
       for (Held& each : all) each.over_by = over_by(each);
       judge(host, thing, all);
     }
@@ -326,10 +311,7 @@ class Search {
       if (end.origin == held.from.origin) out = std::min(out, end.since);
     }
     if (held.hold != Hold::kills) return out;
-    const auto next = std::upper_bound(
-        starts_.begin(), starts_.end(), held.from, [](const StepTime& a, const StepTime& b) {
-          return std::tie(a.origin, a.since, a.step) < std::tie(b.origin, b.since, b.step);
-        });
+    const auto next = std::upper_bound(starts_.begin(), starts_.end(), held.from, earlier);
     if (next != starts_.end() && next->origin == held.from.origin) {
       out = std::min(out, next->since);
     }

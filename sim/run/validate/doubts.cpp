@@ -23,11 +23,7 @@ bool any_mechanism(const Schedule& schedule, Predicate predicate) {
 }
 
 void add_gate(const Schedule& schedule, std::vector<std::string>& out) {
-  if (schedule.node.sync.gate == GateMode::open) return;
-  const bool waits = any_mechanism(schedule, [](const MechanismSpec& spec, const Params& params) {
-    return spec.repairs != nullptr && spec.repairs(params);
-  });
-  if (waits) return;
+  if (schedule.node.sync.gate == GateMode::open || has_repair(schedule)) return;
   out.emplace_back(
       "`gate` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
       "partition, so the gate opens at once");
@@ -71,15 +67,11 @@ void add_tombstones(const Schedule& schedule, std::vector<std::string>& out) {
 // What puts one value in place of another without knowing which is newer.
 void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
   const auto& chosen = schedule.node.sync.mechanisms;
-  const bool copies = std::any_of(chosen.begin(), chosen.end(),
-                                  [](const auto& each) { return each.name == "hook-copy"; });
+  const bool copies = std::ranges::count(chosen, "hook-copy", &SyncOptions::Mechanism::name) != 0;
   for (const SyncOptions::Mechanism& each : chosen) {
     const MechanismSpec* const spec = Mechanisms::find(each.name);
-    const bool merges =
-        spec != nullptr &&
-        std::any_of(spec->conditions.begin(), spec->conditions.end(),
-                    [](const Condition& takes) { return takes.name == "versions"; });
-    if (!merges) continue;
+    if (spec == nullptr || std::ranges::count(spec->conditions, "versions", &Condition::name) == 0)
+      continue;
     if (schedule.node.store.versions == VersionScheme::none) {
       out.push_back("`" + each.name +
                     "` merges by version, but versions are off, so fetched data also replaces "
@@ -150,6 +142,12 @@ std::string crowding_in(const PartitionMap& map, const FailureDomains& domains) 
 }
 
 }  // namespace
+
+bool has_repair(const Schedule& schedule) {
+  return any_mechanism(schedule, [](const MechanismSpec& spec, const Params& params) {
+    return spec.repairs != nullptr && spec.repairs(params);
+  });
+}
 
 // A placement does not receive the topology, but a plugin may know it by node ids: so check the
 // map.

@@ -20,4 +20,7 @@ namespace rejoin::sim {
 // than it could. This holds for every sync strategy, so searches and comparisons report it too.
 [[nodiscard]] std::optional<std::string> placement_warning(const Schedule& schedule);
 
+// Whether a mechanism in `sync` repairs a node that returns or gains a partition.
+[[nodiscard]] bool has_repair(const Schedule& schedule);
+
 }  // namespace rejoin::sim

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "model/distribution.hpp"
+#include "model/text/listing.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/hints/respell.hpp"
 
@@ -187,8 +188,7 @@ const Form<LatencyOptions::Bucket> ScheduleReader::kBucket = {
 template <class T>
 std::vector<T> ScheduleReader::read_list(const Tree& list, std::string_view name,
                                          const Form<T>& form, std::string_view item_called) {
-  std::string keys;
-  for (const FormKey<T>& key : form) keys += (keys.empty() ? "" : ", ") + std::string(key.name);
+  const std::string keys = join(form, ", ", &FormKey<T>::name);
   std::vector<T> out;
   for (const Tree& item : one_or_many(list)) {
     if (list.is_list() && item.is_map()) {

@@ -124,15 +124,15 @@ Operate ScheduleReader::read_operate(const Entry& entry, OperationKind kind) {
 // What a counter is counted by, and what a set is given, are said where they are meant.
 void ScheduleReader::check_change(const Entry& entry, const Operate& operate) {
   if (changes_key(operate.kind)) operations_.push_back({entry.mark, operate.kind});
-  const bool map = entry.value.is_map();
+
   if (operate.kind == OperationKind::discard && operate.value.empty()) {
     problems_.add(entry.mark, "`discard` needs `element`: the element to remove from the set");
   }
-  const Tree* const by = map ? entry.value.find("by") : nullptr;
+  const Tree* const by = entry.value.find("by");
   if (by != nullptr && operate.kind != OperationKind::increment) {
     problems_.add(by->mark, "`by` applies only to `increment`");
   }
-  const Tree* const element = map ? entry.value.find("element") : nullptr;
+  const Tree* const element = entry.value.find("element");
   if (element != nullptr && operate.kind != OperationKind::add &&
       operate.kind != OperationKind::discard) {
     problems_.add(element->mark, "`element` applies only to `add` and `discard`");

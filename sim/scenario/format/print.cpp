@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/utf8.hpp"
 #include "sim/scenario/format/fields.hpp"
@@ -82,23 +83,21 @@ std::string scalar_text(const std::string& text, bool quoted = false) {
 }
 
 std::string flow(const Tree& tree) {
-  std::string out;
   switch (tree.kind) {
     case Tree::Kind::null:
       return "null";
     case Tree::Kind::scalar:
       return scalar_text(tree.text, tree.quoted);
     case Tree::Kind::list:
-      for (const Tree& item : tree.items) out += (out.empty() ? "" : ", ") + flow(item);
-      return "[" + out + "]";
+      return "[" + join(tree.items, ", ", flow) + "]";
     case Tree::Kind::map:
-      if (tree.entries.empty()) return "{}";
-      for (const Entry& entry : tree.entries) {
-        out += (out.empty() ? "" : ", ") + scalar_text(entry.key) + ": " + flow(entry.value);
-      }
-      return "{ " + out + " }";
+      break;
   }
-  return out;
+  if (tree.entries.empty()) return "{}";
+  const auto text = [](const Entry& entry) {
+    return scalar_text(entry.key) + ": " + flow(entry.value);
+  };
+  return "{ " + join(tree.entries, ", ", text) + " }";
 }
 
 // After `key:` or `-`, whose line has `used` columns: on that line if it fits, else below.

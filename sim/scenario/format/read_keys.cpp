@@ -5,10 +5,12 @@
 #include <set>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/keys.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/hints/respell.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 
@@ -16,19 +18,6 @@ namespace {
 
 constexpr std::size_t kKeysMax = 1'000'000;  // of a step
 constexpr std::size_t kKeyBytesMax = 1'024;
-
-// `key-` and 7 of `key-7`.
-struct NumberedKey {
-  std::string prefix;
-  std::int64_t number = 0;
-};
-std::optional<NumberedKey> numbered_key(std::string_view text) {
-  const std::size_t end = text.find_last_not_of("0123456789");
-  const std::size_t digits = end == std::string_view::npos ? 0 : end + 1;
-  const auto number = parse_integer(text.substr(digits));
-  if (!number) return std::nullopt;
-  return NumberedKey{std::string(text.substr(0, digits)), *number};
-}
 
 std::string range_text(const std::string& prefix, std::int64_t a, std::int64_t b) {
   return prefix + std::to_string(std::min(a, b)) + ".." + prefix + std::to_string(std::max(a, b));
@@ -46,8 +35,8 @@ std::optional<std::string> range_meant(const std::string& text, bool loose) {
       std::string high = text.substr(at + each.size());
       high.erase(0, std::min(high.find_first_not_of(around), high.size()));
       high.erase(high.find_last_not_of(around) + 1);
-      const auto first = numbered_key(low.substr(0, low.find_last_not_of(around) + 1));
-      const auto last = numbered_key(high);
+      const auto first = numbered_name(low.substr(0, low.find_last_not_of(around) + 1));
+      const auto last = numbered_name(high);
       if (!first || !last || first->prefix.empty() || first->number == last->number) continue;
       const std::size_t bracket = first->prefix.find_last_not_of("[{(") + 1;
       const bool in_brackets = last->prefix.empty() && bracket < first->prefix.size();
@@ -72,7 +61,7 @@ std::optional<TwoKeys> two_keys(const std::string& text) {
   for (std::size_t at = text.find_first_of(digits); at != std::string::npos;
        at = text.find_first_of(digits, at)) {
     at = std::min(text.find_first_not_of(digits, at), text.size());
-    const auto first = numbered_key(text.substr(0, at));
+    const auto first = numbered_name(text.substr(0, at));
     if (!first || first->prefix.empty()) continue;
     const std::size_t again = text.rfind(first->prefix);
     if (again == std::string::npos || again < at) continue;
@@ -87,10 +76,10 @@ std::optional<TwoKeys> two_keys(const std::string& text) {
 std::optional<std::string> range_near(const std::string& text) {
   const std::size_t dots = text.find("..");
   if (dots == std::string::npos) return std::nullopt;
-  const auto end_of = [](std::string end) -> std::optional<NumberedKey> {
+  const auto end_of = [](std::string end) -> std::optional<NumberedName> {
     const std::size_t digits = end.find_last_not_of("0123456789") + 1;
     while (digits + 1 < end.size() && end[digits] == '0') end.erase(digits, 1);
-    return numbered_key(end);
+    return numbered_name(end);
   };
   const auto first = end_of(plain(text.substr(0, dots)));
   const auto last =
@@ -108,13 +97,11 @@ std::vector<std::string> items_of(const std::string& text) {
   const bool commas = text.find_first_of(",;\n") != std::string::npos;
   const std::string_view separators = commas ? ",;\n" : " \t&|+/";
   std::vector<std::string> out;
-  for (std::size_t at = 0; at <= text.size();) {
-    const std::size_t end = std::min(text.find_first_of(separators, at), text.size());
-    std::string item = plain(std::string_view(text).substr(at, end - at));
+  for (const std::string& part : split_at(text, separators)) {
+    std::string item = plain(part);
     std::erase_if(
         item, [](char c) { return std::string_view("[](){}").find(c) != std::string_view::npos; });
     if (!item.empty() && item != "and" && item != "&") out.push_back(std::move(item));
-    at = end + 1;
   }
   return out;
 }
@@ -141,10 +128,8 @@ std::string keys_meant(std::string_view typed, bool loose) {
   if (items.size() < 2) return one(text);
   // `key 5` is `key-5`.
   const bool is_number = items[1].find_first_not_of("0123456789") == std::string::npos;
-  if (items.size() == 2 && is_number && !numbered_key(items[0])) return items[0] + "-" + items[1];
-  std::string out;
-  for (const std::string& item : items) out += (out.empty() ? "[" : ", ") + one(item);
-  return out + "]";
+  if (items.size() == 2 && is_number && !numbered_name(items[0])) return items[0] + "-" + items[1];
+  return "[" + join(items, ", ", one) + "]";
 }
 
 bool is_pattern(std::string_view text) {
@@ -152,11 +137,11 @@ bool is_pattern(std::string_view text) {
 }
 
 // The ends of a range; none: it is spelled like none.
-std::optional<std::pair<NumberedKey, std::int64_t>> range_of(const std::string& text) {
+std::optional<std::pair<NumberedName, std::int64_t>> range_of(const std::string& text) {
   const std::size_t dots = text.find("..");
   if (dots == std::string::npos) return std::nullopt;
-  auto first = numbered_key(text.substr(0, dots));
-  const auto last = numbered_key(text.substr(dots + 2));
+  auto first = numbered_name(text.substr(0, dots));
+  const auto last = numbered_name(text.substr(dots + 2));
   if (!first || !last || first->prefix.empty() || first->prefix != last->prefix) {
     return std::nullopt;
   }
@@ -185,7 +170,7 @@ std::set<std::string> notes_on_thousands(const std::vector<Tree>& items) {
   std::set<std::string> out;
   for (std::size_t at = 0; at + 1 < items.size(); ++at) {
     const Tree& head = items[at];
-    const auto key = numbered_key(head.text);
+    const auto key = numbered_name(head.text);
     if (head.quoted || !key || key->prefix.empty() || key->number > 999) continue;
     std::string typed = head.text;
     while (at + 1 < items.size() && is_group(items[at + 1]) &&
@@ -211,15 +196,10 @@ bool looks_like_several(const std::string& key) {
 
 std::vector<Key> ScheduleReader::read_keys(const Tree& keys) {
   std::vector<Key> out;
-  const auto add = [&](const Tree& text) {
+  for (const Tree& text : one_or_many(keys)) {
     const std::size_t before = out.size();
     add_keys(text, out);
     keys_known_ = keys_known_ && out.size() != before;
-  };
-  if (keys.is_list()) {
-    for (const Tree& item : keys.items) add(item);
-  } else {
-    add(keys);
   }
   if (keys.is_list() && keys.items.empty()) wrong(keys, "keys", "at least one key");
   if (!written_here_ && out.size() == 1) note_one_key(keys, out.front());
@@ -286,7 +266,7 @@ std::string ScheduleReader::hint_for_keys(const std::string& typed) const {
       const auto* const operate = std::get_if<action::Operate>(&step.action);
       if (operate == nullptr) continue;
       for (const Key& key : operate->keys) {
-        const auto number = numbered_key(key);
+        const auto number = numbered_name(key);
         if (!number || number->prefix != prefix) continue;
         least = most == 0 ? number->number : std::min(least, number->number);
         most = std::max(most, number->number);

@@ -1,6 +1,7 @@
 // `cluster.system`: what runs on the nodes, and what else a file may say of it.
 #include <algorithm>
 
+#include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/format/system_value.hpp"
@@ -30,7 +31,7 @@ Tree as_lines(const Entry& param, Problems& problems) {
       problems.add(item.mark, "each item of `" + param.key + "` must be one line of text",
                    is_headers ? "put it in quotes" : "");
     }
-    out.text += (out.text.empty() ? "" : "\n") + prefix + item.text;
+    append_item(out.text, prefix + item.text, "\n");
   };
   for (const Tree& item : value.items) add("", item);
   for (const Entry& entry : value.entries) {

@@ -2,11 +2,13 @@
 #include <set>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/format/selectors.hpp"
 #include "sim/scenario/hints/bit_units.hpp"
 #include "sim/scenario/hints/respell.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 
@@ -51,15 +53,9 @@ std::optional<std::int64_t> client_number(std::string_view text) {
 // `[node-1, node-2]` as a list; any other text as it is.
 ParamText as_written(const std::string& text) {
   if (!text.starts_with('[')) return {text};
-  std::vector<std::string> items(1);
-  for (const char c : text.substr(1, text.size() - 2)) {
-    if (c == ',') {
-      items.emplace_back();
-    } else if (c != ' ') {
-      items.back() += c;
-    }
-  }
-  return {std::move(items)};
+  std::string items = text.substr(1, text.size() - 2);
+  std::erase(items, ' ');
+  return {split_at(items, ",")};
 }
 
 // A host that a set before its own has named already; null: there is none.
@@ -109,9 +105,7 @@ std::string hint_for_list(const Tree& list, const ParamSpec& spec) {
   std::string out;
   for (Tree& item : sets.items) {
     if (!item.is_list()) item = make_list({item}, item.mark);
-    std::string names;
-    for (const Tree& name : item.items) names += (names.empty() ? "" : ", ") + name.text;
-    out += (out.empty() ? "[" : ", [") + names + "]";
+    append_item(out, "[" + join(item.items, ", ", &Tree::text) + "]");
   }
   const std::optional<ParamText> text = as_param_text(sets);
   if (sets.items.size() < 2 || !text || !parse_param(spec, *text)) return {};
@@ -362,8 +356,7 @@ std::map<std::string, Mark, std::less<>> ScheduleReader::marks_of(
     const Tree& value, const Vocabulary::Plugin& plugin) {
   std::map<std::string, Mark, std::less<>> out;
   for (const ParamSpec& spec : plugin.params) {
-    const Tree* const given = value.is_map() ? value.find(spec.name) : nullptr;
-    if (given != nullptr) out.emplace(spec.name, given->mark);
+    if (const Tree* const given = value.find(spec.name)) out.emplace(spec.name, given->mark);
   }
   const bool alone = value.is_scalar() || value.is_list();
   if (alone && !plugin.params.empty()) out.emplace(plugin.params.front().name, value.mark);

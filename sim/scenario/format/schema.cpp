@@ -4,6 +4,7 @@
 #include <map>
 
 #include "model/distribution.hpp"
+#include "model/text/listing.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/format/schema_values.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
@@ -189,13 +190,13 @@ Json sync(const Vocabulary& vocabulary) {
   Properties mechanisms;
   for (const auto& plugin : vocabulary.mechanisms) {
     if (plugin.name == "none") continue;
-    names += (names.empty() ? "" : "|") + plugin.name;
+    append_item(names, plugin.name, "|");
     mechanisms.emplace_back(
         plugin.name,
         described(any_of({nothing(), schema::of_params(plugin.params, true)}), plugin.help));
   }
   for (const auto& preset : vocabulary.presets) {
-    names += (names.empty() ? "" : "|") + preset.name;
+    append_item(names, preset.name, "|");
     mechanisms.emplace_back(preset.name, described(nothing(), preset.help));
   }
   Json offered = Json::array({"none"});  // by editors, which make nothing of a pattern

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/hints/respell.hpp"
@@ -21,7 +22,7 @@ using Awaited = trigger::When::What;
 std::string lasting(const std::vector<Vocabulary::Plugin>& faults) {
   std::string names;
   for (const Vocabulary::Plugin& fault : faults) {
-    if (fault.ends) names += (names.empty() ? "" : ", ") + fault.name;
+    if (fault.ends) append_item(names, fault.name);
   }
   return "faults with a duration: " + names;
 }

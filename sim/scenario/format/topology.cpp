@@ -20,8 +20,7 @@ std::vector<std::string> names_of(const std::vector<Site>& sites) {
 }
 
 std::optional<std::size_t> index_of(const std::vector<Site>& sites, std::string_view name) {
-  const auto at =
-      std::find_if(sites.begin(), sites.end(), [&](const Site& site) { return site.name == name; });
+  const auto at = std::ranges::find(sites, name, &Site::name);
   if (at == sites.end()) return std::nullopt;
   return static_cast<std::size_t>(at - sites.begin());
 }

@@ -1,5 +1,6 @@
 #include "sim/scenario/hints/mistaken_file.hpp"
 
+#include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
 
 namespace rejoin::sim {
@@ -20,12 +21,9 @@ std::string value_of(std::string_view json, std::string_view key) {
 }  // namespace
 
 std::string which_of(const std::vector<std::string>& files) {
-  std::string out;
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    out += i == 0 ? "did you mean " : i + 1 == files.size() ? " or " : ", ";
-    out += "`" + files[i] + "`";
-  }
-  return out.empty() ? out : out + "?";
+  std::vector<std::string> names;
+  for (const std::string& file : files) names.push_back("`" + file + "`");
+  return names.empty() ? "" : "did you mean " + join_words(names, "or") + "?";
 }
 
 std::string hint_for_builtin(const std::string& name, bool typed) {

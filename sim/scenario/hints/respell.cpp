@@ -6,9 +6,11 @@
 #include <vector>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/form.hpp"
 #include "sim/scenario/hints/bit_units.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 
@@ -242,24 +244,9 @@ std::string without_end(const std::string& text) {
 
 // `a, b`, `a b` and `a; b` as `[a, b]`.
 std::string as_list(const std::string& text) {
-  std::string out;
-  std::string item;
-  std::size_t items = 0;
-  const auto end_item = [&] {
-    if (item.empty() || item == "and") return item.clear();
-    out += (items++ == 0 ? "" : ", ") + as_name(item);
-    item.clear();
-  };
-  constexpr std::string_view between = ", ;[]()&|/+";
-  for (const char c : text) {
-    if (between.find(c) != std::string_view::npos) {
-      end_item();
-    } else {
-      item += c;
-    }
-  }
-  end_item();
-  return items > 1 ? "[" + out + "]" : text;
+  std::vector<std::string> items = split_at(text, ", ;[]()&|/+");
+  std::erase_if(items, [](const std::string& item) { return item.empty() || item == "and"; });
+  return items.size() > 1 ? "[" + join(items, ", ", as_name) + "]" : text;
 }
 
 // `node-1..node-3` as `[node-1, node-2, node-3]`, where a few are few.
@@ -267,20 +254,15 @@ std::string one_by_one(const std::string& text) {
   constexpr std::int64_t few = 9;
   const std::size_t dots = text.find("..");
   if (dots == std::string::npos) return text;
-  const std::string low = text.substr(0, dots);
-  const std::size_t digits = low.find_last_not_of("0123456789") + 1;
-  const std::string name = low.substr(0, digits);
-  const auto first = parse_integer(low.substr(digits));
-  const auto last = parse_integer(text.substr(std::min(dots + 2 + digits, text.size())));
-  if (!first || !last || *last <= *first || *last - *first >= few ||
-      text.substr(dots + 2, digits) != name) {
-    return text;
-  }
+  const auto first = numbered_name(text.substr(0, dots));
+  const auto last = numbered_name(text.substr(dots + 2));
+  if (!first || !last || first->prefix != last->prefix) return text;
+  if (last->number <= first->number || last->number - first->number >= few) return text;
   std::string out;
-  for (std::int64_t n = *first; n <= *last; ++n) {
-    out += (out.empty() ? "[" : ", ") + name + std::to_string(n);
+  for (std::int64_t n = first->number; n <= last->number; ++n) {
+    append_item(out, first->prefix + std::to_string(n));
   }
-  return out + "]";
+  return "[" + out + "]";
 }
 
 std::string_view line_of(const Mark& mark) {

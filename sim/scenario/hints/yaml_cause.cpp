@@ -141,9 +141,7 @@ class Scanner {
 std::optional<Cause> unclosed(const std::shared_ptr<const Source>& source, std::size_t gave_up) {
   const auto found = Scanner(source->lines).scan(gave_up);
   if (!found) return std::nullopt;
-  const auto mark = [&](const Place& at) {
-    return Mark{source, static_cast<int>(at.line + 1), static_cast<int>(at.column + 1)};
-  };
+  const auto mark = [&](const Place& at) { return mark_at(source, at.line, at.column); };
   const char open = found->open.bracket;
   const std::string what = std::string("`") + open + "`";
   const bool is_quote = open == '"' || open == '\'';
@@ -212,33 +210,35 @@ std::optional<std::size_t> dash_without_space(std::string_view line) {
 std::optional<Cause> no_structure(const std::shared_ptr<const Source>& source, std::size_t at) {
   const std::vector<std::string>& lines = source->lines;
   const auto indentation = [&](std::size_t line) { return lines[line].find_first_not_of(' '); };
-  const auto mark = [&](std::size_t line, std::size_t column) {
-    return Mark{source, static_cast<int>(line + 1), static_cast<int>(column + 1)};
-  };
+
   for (std::size_t n = std::min(at + 1, lines.size()); n-- > 0 && n + 3 > at;) {
     if (const auto colon = colon_without_space(lines[n])) {
-      return Cause{mark(n, *colon), "a space is missing after this `:`", {}};
+      return Cause{mark_at(source, n, *colon), "a space is missing after this `:`", {}};
     }
     if (const auto dash = dash_without_space(lines[n])) {
-      return Cause{mark(n, *dash), "a space is missing after this `-`", {}};
+      return Cause{mark_at(source, n, *dash), "a space is missing after this `-`", {}};
     }
     const auto odd = find_lookalike(lines[n]);
     if (!odd) {
       // A text that goes on is indented more than what follows it.
       const bool may_be_key = n < at && at < lines.size() && indentation(n) == indentation(at);
       const auto words = may_be_key ? words_alone(lines[n]) : std::nullopt;
-      if (words) return no_key(mark(n, *words), std::string_view(lines[n]).substr(*words));
+      if (words)
+        return no_key(mark_at(source, n, *words), std::string_view(lines[n]).substr(*words));
       continue;
     }
     const bool begins = lines[n].find_first_not_of(' ') == odd->at;
-    if (odd->plain == ":") return Cause{mark(n, odd->at), "this character is not `:`", {}};
+    if (odd->plain == ":")
+      return Cause{mark_at(source, n, odd->at), "this character is not `:`", {}};
     if (odd->plain == "-" && begins)
-      return Cause{mark(n, odd->at), "this character is not `-`", {}};
+      return Cause{mark_at(source, n, odd->at), "this character is not `-`", {}};
     if (odd->plain == " " && begins) {
-      return Cause{mark(n, odd->at), "this character is not a space", "indent with spaces"};
+      return Cause{mark_at(source, n, odd->at), "this character is not a space",
+                   "indent with spaces"};
     }
     if (odd->plain == "\"" || odd->plain == "'") {
-      return Cause{mark(n, odd->at), "this character is not an ASCII quote", "write \" or '"};
+      return Cause{mark_at(source, n, odd->at), "this character is not an ASCII quote",
+                   "write \" or '"};
     }
   }
   return std::nullopt;

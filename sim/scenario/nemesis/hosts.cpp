@@ -15,7 +15,6 @@ struct Group {
   std::uint32_t roving = 0;
   bool many = false;
   bool others = false;
-  bool empty = true;
 
   [[nodiscard]] std::uint32_t size() const {
     return static_cast<std::uint32_t>(nodes.size()) + drawn + roving;
@@ -36,7 +35,7 @@ void add_site(const std::string& name, const Schedule& schedule, std::set<NodeId
 
 void add(const Selector& selector, const Schedule& schedule, Group& out) {
   using Kind = Selector::Kind;
-  out.empty = false;
+
   switch (selector.kind) {
     case Kind::node:
       out.nodes.insert(selector.node);
@@ -105,13 +104,9 @@ NodesHit hit_by(std::vector<Group> groups, bool sets, const Schedule& schedule) 
   return out;
 }
 
-std::vector<Tree> items_of(const Tree& value) {
-  return value.is_list() ? value.items : std::vector<Tree>{value};
-}
-
 Group group_of(const Tree& value, const Schedule& schedule) {
   Group out;
-  for (const Tree& item : items_of(value)) {
+  for (const Tree& item : one_or_many(value)) {
     if (const auto selector = parse_selector(item.text)) add(*selector, schedule, out);
   }
   return out;
@@ -126,7 +121,7 @@ std::vector<NodeId> everyone(const Schedule& schedule) {
 std::vector<NodeId> chosen(const Selector& selector, const std::vector<NodeId>& pool,
                            const Schedule& schedule, const DrawKey& key) {
   using Kind = Selector::Kind;
-  const std::vector<NodeId> all = everyone(schedule);
+  std::vector<NodeId> all = everyone(schedule);
   const bool anyone = pool.size() == all.size();
   const std::size_t half = (all.size() - 1) / 2;
   switch (selector.kind) {
@@ -137,11 +132,8 @@ std::vector<NodeId> chosen(const Selector& selector, const std::vector<NodeId>& 
     case Kind::majority: {
       // The complement of the minority of the same key.
       const std::vector<NodeId> rest = anyone ? draw_nodes(pool, half, key) : pool;
-      std::vector<NodeId> out;
-      for (const NodeId node : all) {
-        if (std::find(rest.begin(), rest.end(), node) == rest.end()) out.push_back(node);
-      }
-      return out;
+      std::erase_if(all, [&](NodeId node) { return std::ranges::count(rest, node) != 0; });
+      return all;
     }
     default:
       return {};
@@ -186,7 +178,7 @@ Tree name_hosts(const Tree& value, const std::vector<NodeId>& pool, const Schedu
     }
     return out;
   }
-  for (const Tree& item : items_of(value)) {
+  for (const Tree& item : one_or_many(value)) {
     const auto selector = item.is_scalar() ? parse_selector(item.text) : parse_selector("");
     const std::vector<NodeId> nodes =
         selector ? chosen(*selector, pool, schedule, key) : std::vector<NodeId>{};

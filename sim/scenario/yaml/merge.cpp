@@ -11,6 +11,7 @@
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/format/system_value.hpp"
+#include "sim/scenario/yaml/text.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
 namespace rejoin::sim {
@@ -146,18 +147,6 @@ Tree merge_clusters(const Tree& base, const Tree& over, const Vocabulary& vocabu
   const Tree* const was = base.find("system");
   const Tree* const is = over.find("system");
   if (was != nullptr && is != nullptr) out.set("system", merge_system(*was, *is, vocabulary));
-  return out;
-}
-
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> out(1);
-  for (const char c : text) {
-    if (c == separator) {
-      out.emplace_back();
-    } else {
-      out.back() += c;
-    }
-  }
   return out;
 }
 
@@ -297,7 +286,7 @@ Tree normal_sync(const Tree& sync) {
     out.items.push_back(make_map(std::move(name), mark, std::move(params)));
   };
   const auto by_name = [&](const Tree& names) {
-    for (std::string& name : split(names.text, '+')) {
+    for (std::string& name : split_at(names.text, "+")) {
       name.erase(0, std::min(name.find_first_not_of(' '), name.size()));  // `A + B`
       name.erase(name.find_last_not_of(' ') + 1);
       mechanism(std::move(name), names.mark, make_map({}, names.mark));
@@ -324,8 +313,7 @@ std::vector<std::string> params_left(const Tree& was, const Tree& is) {
     if (old.entries.empty()) continue;
     const Entry& mechanism = old.entries.front();
     const auto same = std::find_if(now.items.begin(), now.items.end(), [&](const Tree& each) {
-      return !each.entries.empty() &&
-             normal_name(each.entries.front().key) == normal_name(mechanism.key);
+      return !each.entries.empty() && same_name(each.entries.front().key, mechanism.key);
     });
     if (same == now.items.end()) continue;
     for (const Entry& param : mechanism.value.entries) {
@@ -341,7 +329,7 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
                     Problems& problems) {
   std::optional<Tree> value = parse_override(change, problems);
   if (!value) return;
-  std::vector<std::string> path = split(change.path, '.');
+  std::vector<std::string> path = split_at(change.path, ".");
   if (std::find(path.begin(), path.end(), "") != path.end() || path.size() > kDepthMax) {
     problems.add(value->mark, "`" + change.path + "` is not a valid path",
                  "a path is keys joined by dots, such as timeline.T4.after");

@@ -9,6 +9,7 @@
 #include "model/hash.hpp"
 #include "model/params.hpp"
 #include "model/random.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 
@@ -32,22 +33,6 @@ std::int64_t duration_step(Duration min, Duration max) {
     if (min.count() % unit == 0 && max.count() % unit == 0) return unit / 1000;
   }
   return 1;
-}
-
-// The number at the end of a name, such as that of `node-3`; none without one.
-struct Numbered {
-  std::string prefix;
-  std::int64_t number = 0;
-};
-std::optional<Numbered> numbered(std::string_view text) {
-  std::size_t digits = 0;
-  while (digits < text.size() && text[text.size() - 1 - digits] >= '0' &&
-         text[text.size() - 1 - digits] <= '9') {
-    ++digits;
-  }
-  const auto number = parse_integer(text.substr(text.size() - digits));
-  if (!number) return std::nullopt;
-  return Numbered{std::string(text.substr(0, text.size() - digits)), *number};
 }
 
 // Values from `min` to `max` in steps; count 0 when they are the wrong way round.
@@ -93,8 +78,8 @@ std::optional<Countable> parse_range(std::string_view text) {
     return counted(min->ppm, max->ppm, 1,
                    [](std::int64_t v) { return to_text(ParamValue(Rate{v})); });
   }
-  const auto min = numbered(low);
-  const auto max = numbered(high);
+  const auto min = numbered_name(low);
+  const auto max = numbered_name(high);
   if (!min || !max || min->prefix != max->prefix) return std::nullopt;
   return counted(min->number, max->number, 1,
                  [prefix = min->prefix](std::int64_t v) { return prefix + std::to_string(v); });

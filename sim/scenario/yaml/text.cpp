@@ -1,10 +1,13 @@
 #include "sim/scenario/yaml/text.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <utility>
 
 #include "model/text/utf8.hpp"
+
+#include "model/params.hpp"
 
 namespace rejoin::sim {
 
@@ -147,24 +150,27 @@ std::optional<std::string> decoded(std::string_view bytes) {
   return out;
 }
 
-std::vector<std::string> split_lines(const std::string& text) {
+std::vector<std::string> split_at(std::string_view text, std::string_view separators) {
   std::vector<std::string> out;
-  std::size_t begin = 0;
-  while (begin <= text.size()) {
-    std::size_t end = text.find('\n', begin);
-    if (end == std::string::npos) end = text.size();
-    out.push_back(text.substr(begin, end - begin));
+  for (std::size_t begin = 0; begin <= text.size();) {
+    const std::size_t end = std::min(text.find_first_of(separators, begin), text.size());
+    out.emplace_back(text.substr(begin, end - begin));
     begin = end + 1;
   }
   return out;
 }
 
+std::optional<NumberedName> numbered_name(std::string_view text) {
+  const std::size_t digits = text.find_last_not_of("0123456789") + 1;
+  const auto number = parse_integer(text.substr(digits));
+  if (!number) return std::nullopt;
+  return NumberedName{std::string(text.substr(0, digits)), *number};
+}
+
 bool check_text(const std::shared_ptr<Source>& source, Problems& problems) {
   for (std::size_t n = 0; n < source->lines.size(); ++n) {
     std::string& line = source->lines[n];
-    const auto at = [&](std::size_t i) {
-      return Mark{source, static_cast<int>(n + 1), static_cast<int>(i + 1)};
-    };
+
     bool indentation = true;
     bool tab_before = false;
     for (std::size_t i = 0; i < line.size();) {
@@ -173,13 +179,14 @@ bool check_text(const std::shared_ptr<Source>& source, Problems& problems) {
       const std::uint8_t byte = byte_at(line, i);
       if (length == 0 || (byte < 0x20 && c != '\t') || byte == 0x7f) {
         line = as_utf8(line, "?");  // as it is shown
-        complain_of_byte(at(i), byte, problems);
+        complain_of_byte(mark_at(source, n, i), byte, problems);
         return false;
       }
       if (indentation && c != ' ' && c != '\t' && c != '#') {
         indentation = false;
         if (tab_before) {
-          problems.add(at(line.find('\t')), "a tab in the indentation", "indent with spaces");
+          problems.add(mark_at(source, n, line.find('\t')), "a tab in the indentation",
+                       "indent with spaces");
           return false;
         }
       }

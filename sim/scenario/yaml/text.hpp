@@ -1,6 +1,7 @@
 // From the bytes of a file to text: encodings, line ends, and bytes that no text has.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,7 +20,18 @@ namespace rejoin::sim {
 // of these stay, for check_text. None: UTF-16 or UTF-32 that is damaged.
 [[nodiscard]] std::optional<std::string> decoded(std::string_view bytes);
 
-[[nodiscard]] std::vector<std::string> split_lines(const std::string& text);
+// The parts of `text` between any of the `separators`, empty ones included.
+[[nodiscard]] std::vector<std::string> split_at(std::string_view text, std::string_view separators);
+[[nodiscard]] inline std::vector<std::string> split_lines(std::string_view text) {
+  return split_at(text, "\n");
+}
+
+// A name that ends in a number: `key-` and 7 of `key-7`.
+struct NumberedName {
+  std::string prefix;
+  std::int64_t number = 0;
+};
+[[nodiscard]] std::optional<NumberedName> numbered_name(std::string_view text);
 
 // Complains about the first thing that YAML would misread or report obscurely: a byte that is not
 // text, or tabs as indentation. True: there is none.

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/utf8.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 
@@ -221,34 +223,22 @@ namespace {
 std::string list_of_known(std::string_view name, const std::vector<std::string>& known) {
   constexpr std::size_t name_max = 200;
   if (name.size() > name_max) return {};
-  std::string out;
-  std::size_t items = 0;
-  for (std::size_t at = 0; at < name.size();) {
-    const std::size_t end = std::min(name.find_first_of(" ,;", at), name.size());
-    if (end != at) {
-      const std::string near = nearest_name(name.substr(at, end - at), known);
-      if (near.empty()) return {};
-      out += (items++ == 0 ? "[" : ", ") + near;
-    }
-    at = end + 1;
+  std::vector<std::string> items;
+  for (const std::string& word : split_at(name, " ,;")) {
+    if (word.empty()) continue;
+    items.push_back(nearest_name(word, known));
+    if (items.back().empty()) return {};
   }
-  return items > 1 ? out + "]" : "";
+  return items.size() > 1 ? "[" + join(items) + "]" : "";
 }
 
 }  // namespace
 
 std::string known_hint(std::string_view name, const std::vector<std::string>& known) {
+  if (known.empty()) return "none are defined";
   std::string near = list_of_known(name, known);
   if (near.empty()) near = nearest_name(name, known);
-  std::string out = near.empty() ? "" : "did you mean `" + near + "`? ";
-  out += "expected one of: ";
-  bool first = true;
-  for (const std::string& each : known) {
-    if (!first) out += ", ";
-    first = false;
-    out += each;
-  }
-  return known.empty() ? "none are defined" : out;
+  return (near.empty() ? "" : "did you mean `" + near + "`? ") + "expected one of: " + join(known);
 }
 
 }  // namespace rejoin::sim

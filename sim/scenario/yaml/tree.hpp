@@ -33,6 +33,11 @@ struct Mark {
 
 // `file:line:column`
 [[nodiscard]] std::string to_text(const Mark& mark);
+// From a line and a column that count from 0.
+[[nodiscard]] inline Mark mark_at(const std::shared_ptr<const Source>& source, std::size_t line,
+                                  std::size_t column) {
+  return {source, static_cast<int>(line + 1), static_cast<int>(column + 1)};
+}
 
 struct Entry;
 
