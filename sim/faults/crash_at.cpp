@@ -7,8 +7,7 @@ namespace {
 
 Boundary boundary_of(const Params& params) {
   const auto& name = params.get<std::string>("boundary");
-  return static_cast<Boundary>(std::find(kBoundaryNames.begin(), kBoundaryNames.end(), name) -
-                               kBoundaryNames.begin());
+  return static_cast<Boundary>(std::ranges::find(kBoundaryNames, name) - kBoundaryNames.begin());
 }
 
 Injection inject(FaultSite& site) {

@@ -15,8 +15,7 @@ namespace {
 
 bool shows(const Operation& read, const Value& value) {
   if (read.result != ResultKind::value) return false;
-  return read.value == value ||
-         std::find(read.others.begin(), read.others.end(), value) != read.others.end();
+  return read.value == value || std::ranges::find(read.others, value) != read.others.end();
 }
 
 // ---- Values that are written whole -----------------------------------------------------------

@@ -87,9 +87,8 @@ class ConflictsAccounted final : public AcknowledgedKeys {
     const auto lost = lost_.find(key);
     if (lost != lost_.end()) {
       // What a counted one had replaced went with it.
-      const bool counted = std::any_of(lost->second.begin(), lost->second.end(), [&](RequestId id) {
-        return id == write.id || world.older(write.id, id);
-      });
+      const bool counted = std::ranges::any_of(
+          lost->second, [&](RequestId id) { return id == write.id || world.older(write.id, id); });
       if (counted) return true;
     }
     const bool deleted_since =

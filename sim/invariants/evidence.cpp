@@ -79,8 +79,7 @@ Evidence& Evidence::add_held(MonotonicTime at, NodeId node, const Key& key, cons
 
 std::vector<std::string> Evidence::lines() const {
   auto sorted = lines_;
-  std::stable_sort(sorted.begin(), sorted.end(),
-                   [](const auto& a, const auto& b) { return a.first < b.first; });
+  std::ranges::stable_sort(sorted, [](const auto& a, const auto& b) { return a.first < b.first; });
   std::vector<std::string> out;
   for (auto& [at, line] : sorted) out.push_back(std::move(line));
   return out;

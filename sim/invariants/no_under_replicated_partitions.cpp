@@ -79,9 +79,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const NodeId leader = world.leader();
     if (leader.is_none()) return "there was no leader at the end to move partitions";
     const auto& members = world.members();
-    const auto within_reach = std::count_if(members.begin(), members.end(), [&](const auto& m) {
-      return world.node(m.node).up && can_talk(leader, m.node);
-    });
+    const auto within_reach = std::ranges::count_if(
+        members, [&](const auto& m) { return world.node(m.node).up && can_talk(leader, m.node); });
     if (static_cast<std::size_t>(within_reach) * 2 <= members.size()) {
       return "the leader could not reach a majority of the members after all faults had ended";
     }

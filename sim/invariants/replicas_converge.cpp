@@ -158,9 +158,8 @@ class ReplicasConverge final : public Invariant {
                       Found& found) {
     std::vector<Copy> copies = copies_of(world, owners, key);
     const auto equals = [&](const std::vector<RequestId>& live) {
-      return static_cast<std::size_t>(std::count_if(
-          copies.begin(), copies.end(),
-          [&](const Copy& copy) { return copy.missed == nullptr && copy.live == live; }));
+      return static_cast<std::size_t>(std::ranges::count_if(
+          copies, [&](const Copy& copy) { return copy.missed == nullptr && copy.live == live; }));
     };
     const Copy* right = nullptr;
     for (const Copy& copy : copies) {

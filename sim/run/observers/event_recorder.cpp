@@ -199,8 +199,7 @@ void EventRecorder::on_event(const TraceEvent& event) {
   auto found = std::find_if(waiting.begin(), waiting.end(),
                             [frame](const UnderWay& each) { return each.frame == frame; });
   if (found == waiting.end()) {
-    found = std::find_if(waiting.begin(), waiting.end(),
-                         [](const UnderWay& each) { return each.corrupted; });
+    found = std::ranges::find_if(waiting, [](const UnderWay& each) { return each.corrupted; });
   }
   if (found == waiting.end()) return;
   if (RunEvents::Message* const message = find(found->serial)) {
@@ -214,11 +213,9 @@ void EventRecorder::on_event(const TraceEvent& event) {
 EventRecorder::UnderWay* EventRecorder::find_tagged(const Link& link, const Tag& tag) {
   const auto known = under_way_.find(link);
   if (known == under_way_.end()) return nullptr;
-  const auto found =
-      std::find_if(known->second.begin(), known->second.end(), [&tag](const UnderWay& each) {
-        return each.kind == tag.kind && each.identity == tag.identity &&
-               each.attempt == tag.attempt;
-      });
+  const auto found = std::ranges::find_if(known->second, [&tag](const UnderWay& each) {
+    return each.kind == tag.kind && each.identity == tag.identity && each.attempt == tag.attempt;
+  });
   return found == known->second.end() ? nullptr : &*found;
 }
 
@@ -340,9 +337,7 @@ void EventRecorder::on_end(const RunRecord& record) {
       for (const Operation* write : world_.newest_acknowledged(history)) add_ghost(id, *write);
     }
   }
-  std::stable_sort(
-      events_.ghosts.begin(), events_.ghosts.end(),
-      [](const RunEvents::Ghost& a, const RunEvents::Ghost& b) { return a.at < b.at; });
+  std::ranges::stable_sort(events_.ghosts, {}, &RunEvents::Ghost::at);
   times_.finish(record.virtual_end);
   events_.spans = times_.spans();
   events_.hidden.spans += times_.joined();

@@ -45,8 +45,7 @@ void LastPhase::begin() {
       resolve(schedule_.limits.core,
               {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = kLabel});
   for (const auto& [node, past] : past_) {
-    const bool named =
-        std::find(hosts.begin(), hosts.end(), kernel_.address_of(node)) != hosts.end();
+    const bool named = std::ranges::find(hosts, kernel_.address_of(node)) != hosts.end();
     if (named && past.started) core_.push_back(node);
   }
   (void)revive();

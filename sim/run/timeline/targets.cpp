@@ -77,8 +77,7 @@ std::vector<Address> twins_of(const std::vector<NodeId>& nodes, Who kind, const 
 }
 
 std::vector<NodeId> without(std::vector<NodeId> nodes, const std::vector<NodeId>& out) {
-  std::erase_if(nodes,
-                [&](NodeId node) { return std::find(out.begin(), out.end(), node) != out.end(); });
+  std::erase_if(nodes, [&](NodeId node) { return std::ranges::find(out, node) != out.end(); });
   return nodes;
 }
 

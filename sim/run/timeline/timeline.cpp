@@ -88,8 +88,7 @@ bool Timeline::holds(std::size_t step, const trigger::When& when) const {
   if (when.what == What::committed_index) return committed_.value >= when.count;
   if (when.what != What::leader) return false;
   if (state.awaits.empty()) {
-    return std::any_of(world_.nodes().begin(), world_.nodes().end(),
-                       [](const auto& item) { return item.second.leader; });
+    return std::ranges::any_of(world_.nodes(), [](const auto& item) { return item.second.leader; });
   }
   return std::any_of(state.awaits.begin(), state.awaits.end(), [this](const Awaited& awaited) {
     return !awaited.node.is_none() && world_.leader() == awaited.node;

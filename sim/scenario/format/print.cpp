@@ -25,9 +25,8 @@ const std::vector<std::string_view> kOrder = {
 const std::vector<std::string_view> kStepOrder = {"label", "at", "after", "when"};
 
 std::size_t rank(std::string_view key, const std::vector<std::string_view>& order) {
-  const auto at = std::find_if(order.begin(), order.end(), [&](std::string_view each) {
-    return normal_name(each) == normal_name(key);
-  });
+  const auto at = std::ranges::find_if(
+      order, [&](std::string_view each) { return same_name(each, key); });
   return static_cast<std::size_t>(at - order.begin());
 }
 

@@ -151,9 +151,8 @@ std::optional<std::pair<NumberedName, std::int64_t>> range_of(const std::string&
 // Whether it has characters that look like others: `key-٣`, but not a name in that script.
 bool is_odd(std::string_view key) {
   const std::string plain_key = with_plain_characters(key);
-  const bool has_letters = std::any_of(plain_key.begin(), plain_key.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0x80U) != 0;
-  });
+  const bool has_letters = std::ranges::any_of(
+      plain_key, [](char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; });
   while (const auto odd = find_lookalike(key)) {
     if (!odd->of_script || !has_letters) return true;
     key.remove_prefix(odd->at + odd->bytes);

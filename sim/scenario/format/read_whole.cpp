@@ -43,8 +43,7 @@ void ScheduleReader::check_keys() {
     }
     const auto* const workload = std::get_if<action::Workload>(&step.action);
     const bool writes =
-        workload != nullptr &&
-        std::any_of(workload->mix.begin(), workload->mix.end(), [](const auto& each) {
+        workload != nullptr && std::ranges::any_of(workload->mix, [](const auto& each) {
           return makes_keys(each.first) && each.second.ppm != 0;
         });
     if (writes) written.insert(workload->keys.begin(), workload->keys.end());

@@ -411,11 +411,10 @@ void ScheduleReader::check_ends() {
   if (!problems_.empty()) return;
   for (const Use& use : waits_) {
     const auto& inject = std::get<action::Inject>(step_of(use.name)->action);
-    const bool ended =
-        std::any_of(schedule_.timeline.begin(), schedule_.timeline.end(), [&](const Step& step) {
-          const auto* const end = std::get_if<action::End>(&step.action);
-          return end != nullptr && end->label == use.name;
-        });
+    const bool ended = std::ranges::any_of(schedule_.timeline, [&](const Step& step) {
+      const auto* const end = std::get_if<action::End>(&step.action);
+      return end != nullptr && end->label == use.name;
+    });
     if (inject.lasts || ended) continue;
     problems_.add(use.mark, "nothing ends the fault of step `" + use.name + "`",
                   "give it a duration, such as `for: 5s`, or write a step `end: " + use.name + "`");

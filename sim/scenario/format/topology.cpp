@@ -51,9 +51,8 @@ Groups joined_for_free(const TopologyOptions& topology) {
   for (std::size_t s = 0; s < topology.sites.size(); ++s) {
     const Site& site = topology.sites[s];
     const auto holder = index_of(topology.sites, site.within);
-    const bool declared =
-        std::any_of(topology.links.begin(), topology.links.end(),
-                    [&](const Link& link) { return joins(link, site.name, site.within); });
+    const bool declared = std::ranges::any_of(
+        topology.links, [&](const Link& link) { return joins(link, site.name, site.within); });
     if (holder && !declared) out.join(s, *holder);
   }
   return out;

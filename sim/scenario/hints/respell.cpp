@@ -97,9 +97,8 @@ std::string with_words(const std::string& text, const std::array<Words, N>& word
       continue;
     }
     const std::string word = text.substr(at, end - at);
-    const auto* const known = std::find_if(words.begin(), words.end(), [&](const Words& each) {
-      return each.first == in_small_letters(word);
-    });
+    const auto* const known = std::ranges::find_if(
+        words, [&](const Words& each) { return each.first == in_small_letters(word); });
     out += known != words.end() ? std::string(known->second) : word;
     at = end;
   }

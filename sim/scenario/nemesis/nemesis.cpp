@@ -112,8 +112,7 @@ class Reader {
   void read_presets(const Tree& presets) {
     for (const Tree& item : one_or_many(presets)) {
       const std::string name = item.is_scalar() ? normal_name(item.text) : "";
-      if (std::find(kNemesisPresets.begin(), kNemesisPresets.end(), name) !=
-          kNemesisPresets.end()) {
+      if (std::ranges::find(kNemesisPresets, name) != kNemesisPresets.end()) {
         add_preset(name, item.mark);
       } else if (item.is_scalar()) {
         complain(item.mark, "unknown preset `" + item.text + "`",
@@ -311,9 +310,8 @@ class Reader {
       complain(entry.mark, "`" + fault.name + "` needs `" + std::string(spec.name) +
                                "`: " + std::string(spec.help));
     }
-    const bool placed =
-        std::all_of(fault.values.begin(), fault.values.end(),
-                    [](const NemesisFault::Value& value) { return value.draw.count != 0; });
+    const bool placed = std::ranges::all_of(
+        fault.values, [](const NemesisFault::Value& value) { return value.draw.count != 0; });
     if (!placed) {
       complain(
           entry.mark,

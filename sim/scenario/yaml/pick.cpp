@@ -121,9 +121,8 @@ void resolve(Tree& tree, const std::string& path, const Choose& choose, Problems
 }  // namespace
 
 std::optional<Alternatives> alternatives_of(const Tree& what, bool lists, Problems& problems) {
-  const bool items = std::all_of(what.items.begin(), what.items.end(), [&](const Tree& item) {
-    return item.is_scalar() || (lists && item.is_list());
-  });
+  const bool items = std::ranges::all_of(
+      what.items, [&](const Tree& item) { return item.is_scalar() || (lists && item.is_list()); });
   if (what.is_list() && !what.items.empty() && items) {
     return Alternatives{
         .count = what.items.size(), .is_list = true, .at = [all = what.items](std::uint64_t i) {
