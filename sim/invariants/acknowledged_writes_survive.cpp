@@ -69,11 +69,11 @@ class AcknowledgedWritesSurvive final : public AcknowledgedKeys {
 
 [[maybe_unused]] const bool registered = register_invariant<AcknowledgedWritesSurvive>(
     "acknowledged-writes-survive", "the newest acknowledged version of a key is never lost",
-    "Checked at the end, for each key with an acknowledged write and a live owner. At least "
-    "one owner that is up and a member must durably hold the newest acknowledged version, or "
-    "a newer or concurrent one; if several are newest, each of them. A deleted key needs no "
-    "copy. But if an owner still holds what was deleted, or holds it again, another owner "
-    "must know of the delete.",
+    "Checked at the end of the run, for each key that has an acknowledged write and a live owner "
+    "(an owner that is up and a member). At least one live owner must durably store the newest "
+    "acknowledged version, or a newer or concurrent one. If several versions are newest, this "
+    "applies to each. A deleted key needs no copy, but if an owner still or again stores the "
+    "deleted value, another owner must have a record of the delete.",
     true);
 
 }  // namespace

@@ -40,12 +40,12 @@ class AnswersNameTheirWrites final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<AnswersNameTheirWrites>(
     "answers-name-their-writes", "a read returns what was written, and names the right write",
-    "Checked at every answer of a read, in every run that checks anything. Each value is "
-    "written only once, so it identifies its write. The server must name that write, and the "
-    "write must have been to the same key. For a tombstone it must name a delete of the key. "
-    "For a set, the additions that it names must be the elements; for a counter, the "
-    "increments that it names, with earlier ones of the same clients, must add up to the "
-    "value. All other invariants identify writes by their values.");
+    "Checked on every answered read, in every run that checks any invariant. Values are unique, so "
+    "a value identifies the write that produced it. The server must attribute the value to that "
+    "write, and the write must be to the same key. A tombstone must be attributed to a delete of "
+    "the key. For a set, the reported additions must match the elements. For a counter, the "
+    "reported increments and all earlier increments by the same clients must add up to the value. "
+    "All other invariants identify writes by value.");
 
 }  // namespace
 

@@ -54,9 +54,9 @@ class AppliedExactlyOnce final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<AppliedExactlyOnce>(
     "applied-exactly-once", "a client's request takes effect only once in the log",
-    "Checked at each command with a request id that takes effect. A retry can be in the log "
-    "several times, and a server replays its log after a restart, but only one entry of a "
-    "request may take effect. Raft dissertation, section 6.3.");
+    "Checked whenever a command with a request id is applied. Retries can put a request into the "
+    "log several times, and servers replay the log after a restart, but only one log entry per "
+    "request may take effect. See the Raft dissertation, section 6.3.");
 
 }  // namespace
 

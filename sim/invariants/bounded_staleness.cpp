@@ -58,20 +58,20 @@ class BoundedStaleness final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<BoundedStaleness>(
     "bounded-staleness", "reads lag by at most a given number of versions and a given time",
-    "Checked at every answer of a read, for keys with a write that was acknowledged before "
-    "the read began. `versions` limits how many newer versions had been acknowledged by then, "
-    "and `time` how long ago the first of them was. Both limits hold for every read. NOT "
-    "FOUND without a tombstone counts as the state after the latest delete, or before any "
-    "write. Versions are ordered by the history of the clients.",
+    "Checked on every answered read of a key with a write that was acknowledged before the read "
+    "began. `versions` limits the number of newer versions that were acknowledged by then, and "
+    "`time` limits the age of the oldest of them. Every read must meet both limits. NOT FOUND "
+    "without a tombstone is treated as the state after the latest delete, or before the first "
+    "write. Versions are ordered by the client history.",
     false,
     {{.name = "versions",
       .type = ParamType::integer,
       .unit = "versions",
       .fallback = "1",
-      .help = "how many newer acknowledged versions a read may miss",
+      .help = "maximum number of newer acknowledged versions that a read may miss",
       .choices = {}},
      param("time", ParamType::duration, "5s",
-           "how long ago the first missed version may have been acknowledged")});
+           "maximum time since the oldest missed version was acknowledged")});
 
 }  // namespace
 

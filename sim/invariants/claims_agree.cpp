@@ -50,8 +50,8 @@ class ClaimsAgree final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<ClaimsAgree>(
     "claims-agree", "all nodes report the same value for a subject, such as the leader of a term",
-    "Checked at each claim that an external system makes, against the first claim about the same "
-    "subject, such as the leader of a term or the entry at an index.");
+    "Checked whenever an external system makes a claim. The value must equal that of the first "
+    "claim about the same subject, such as the leader of a term or the entry at a log index.");
 
 }  // namespace
 

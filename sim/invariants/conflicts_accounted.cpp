@@ -115,13 +115,12 @@ class ConflictsAccounted final : public AcknowledgedKeys {
 
 [[maybe_unused]] const bool registered = register_invariant<ConflictsAccounted>(
     "conflicts-accounted", "no acknowledged write vanishes silently",
-    "Checked at the end, for each key with an acknowledged write and a live owner. Each "
-    "acknowledged write must be stored by a live owner, or have been replaced by something "
-    "newer on every live owner (by nothing, after a delete), or have been counted as lost by "
-    "a merge (ConflictLost), itself or what had replaced it. The count is valid only if the "
-    "store had held both writes, and the writer of the lost one had not seen the other. Rules "
-    "that drop concurrent writes without counting them, such as last write wins, break this "
-    "invariant.",
+    "Checked at the end of the run, for each key that has an acknowledged write and a live owner. "
+    "Each acknowledged write must meet one of three conditions: a live owner stores it; every live "
+    "owner has replaced it with a newer version, or removed it after a delete; or a merge reported "
+    "it, or a version that replaced it, as lost (ConflictLost). Such a report counts only if the "
+    "store held both writes and the writer of the lost one had not seen the other. Conflict rules "
+    "that silently drop concurrent writes, such as last write wins, violate this invariant.",
     true);
 
 }  // namespace

@@ -62,11 +62,11 @@ class CountersAddUp final : public MergedReads {
 
 [[maybe_unused]] const bool registered = register_invariant<CountersAddUp>(
     "counters-add-up", "a counter equals the sum of its increments: none is lost or counted twice",
-    "Checked at every read of a counter, except direct reads. The value must lie between the "
-    "lowest and the highest possible sum. Changes that were acknowledged before the read "
-    "began, at levels that overlap (W + R > N), always count. Changes that were under way, or "
-    "whose outcome is unknown, may count or not. Jepsen's counter checker has the same rule. With "
-    "`reads`, any change may be missing from reads of other steps.",
+    "Checked on every read of a counter, except direct reads. The value must lie between the "
+    "lowest and the highest possible sum. An increment must be included if it was acknowledged "
+    "before the read began and the consistency levels overlap (W + R > N). An increment that is in "
+    "flight, or whose outcome is unknown, may or may not be included. Jepsen's counter checker "
+    "uses the same rule. If `reads` names a step, reads in other steps may miss any increment.",
     false, {MergedReads::reads_param()});
 
 }  // namespace

@@ -48,11 +48,11 @@ class DurableCopies final : public AcknowledgedKeys {
 
 [[maybe_unused]] const bool registered = register_invariant<DurableCopies>(
     "durable-copies", "at the end, each acknowledged key has a durable copy on every live owner",
-    "Checked at the end, for each key with an acknowledged write and a live owner. Every "
-    "owner in the newest map that is up and a member must hold a durable copy, up to "
-    "`cluster.replication` copies. A copy may lack no acknowledged version; one that is "
-    "concurrent with the newest version counts. For a deleted key, holding nothing counts as "
-    "a copy.",
+    "Checked at the end of the run, for each key that has an acknowledged write and a live owner. "
+    "Every owner in the newest map that is up and a member must store a durable copy, up to "
+    "`cluster.replication` copies. A copy must not be older than any acknowledged version; a copy "
+    "that is concurrent with the newest version is accepted. For a deleted key, an owner that "
+    "stores nothing also counts as having a copy.",
     true);
 
 }  // namespace

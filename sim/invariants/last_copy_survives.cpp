@@ -84,11 +84,11 @@ class LastCopySurvives final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<LastCopySurvives>(
     "last-copy-survives", "no node drops the last durable copy of an acknowledged write",
-    "Checked whenever a store drops a partition that has durable copies of acknowledged "
-    "writes, or replaces such a copy by an older version or an older delete. Another node, up "
-    "or down, must durably hold the same version or a newer one, unless the key was deleted "
-    "later or concurrently. A wiped disk is a fault and not a decision of the node, so it is "
-    "not checked.");
+    "Checked whenever a store drops a partition that contains durable copies of acknowledged "
+    "writes, or replaces such a copy with an older version or an older delete. Another node, "
+    "whether up or down, must durably store the same or a newer version, unless the key has a "
+    "later or concurrent delete. Disk wipes are not checked, because they are injected faults "
+    "rather than decisions of the node.");
 
 }  // namespace
 

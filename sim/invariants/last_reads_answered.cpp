@@ -43,9 +43,9 @@ class LastReadsAnswered final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<LastReadsAnswered>(
     "last-reads-answered", "the last read of each key is answered, with a value or with NOT FOUND",
-    "Checked at the end, for each key that was read. A system that never recovers gives no wrong "
-    "answer, so it passes every other check of reads. Let the timeline end with reads, some time "
-    "after the last fault.",
+    "Checked at the end of the run, for each key that was read. A system that never recovers "
+    "returns no wrong answers, so it passes every other check on reads. End the timeline with "
+    "reads, some time after the last fault.",
     true);
 
 }  // namespace

@@ -227,13 +227,13 @@ class Linearizable final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<Linearizable>(
     "linearizable", "each key behaves as an atomic register (Herlihy and Wing 1990)",
-    "Checked at the end, for each key with an answered read that was not direct; each "
-    "operation counts as a check. Counters and sets have invariants of their own, "
-    "counters-add-up and sets-keep-elements. Writes and deletes without an acknowledgement may "
-    "have taken effect at any time, or never. Reads that were refused or got no answer are "
-    "ignored. A read that returned several values, or a value that no client wrote, is a "
-    "violation. So is a key for which the search ran out of memory; it is reported as "
-    "undecided. The evidence is a smallest set of operations that contradict each other.",
+    "Checked at the end of the run, for each key with an answered read other than a direct read. "
+    "Each operation counts as one check. Counters and sets are covered by counters-add-up and "
+    "sets-keep-elements instead. An unacknowledged write or delete may have taken effect at any "
+    "time, or never. Rejected and unanswered reads are ignored. A read that returns several "
+    "values, or a value that no client wrote, is a violation. If the search runs out of memory for "
+    "a key, that is also a violation, reported as undecided. The evidence is a minimal set of "
+    "conflicting operations.",
     false, {param("memory", ParamType::size, "128MiB", "memory limit of the search for each key")});
 
 }  // namespace

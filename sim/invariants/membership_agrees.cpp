@@ -82,10 +82,10 @@ class MembershipAgrees final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<MembershipAgrees>(
     "membership-agrees", "at the end, every live member has applied the same member list",
-    "Checked at the end when two or more members are up. Each of them must have applied the "
-    "same list as the one at the highest log index: the same nodes, incarnations and "
-    "addresses. A member that has applied no list since it started breaks this. Nodes that "
-    "are not members need not know the list.",
+    "Checked at the end of the run if at least two members are up. Each of them must have applied "
+    "the member list with the highest log index: the same nodes, incarnations and addresses. A "
+    "member that has not applied any list since it started violates this invariant. Nodes that are "
+    "not members are not checked.",
     true);
 
 }  // namespace

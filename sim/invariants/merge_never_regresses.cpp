@@ -47,10 +47,9 @@ class MergeNeverRegresses final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<MergeNeverRegresses>(
     "merge-never-regresses", "no store replaces a version with an older one",
-    "Checked whenever a store that holds a version gets another one from a client or a "
-    "repair, whether it takes or refuses it. A version is older than another if its client "
-    "had the acknowledgement before the other write began, or if the other's context contains "
-    "it.");
+    "Checked whenever a store that already holds a version of a key receives another one from a "
+    "client or a repair, whether it accepts or rejects it. Version A is older than version B if A "
+    "was acknowledged before the write of B began, or if the causal context of B contains A.");
 
 }  // namespace
 

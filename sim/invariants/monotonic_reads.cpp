@@ -17,12 +17,11 @@ class MonotonicReads final : public SessionReads {
 
 [[maybe_unused]] const bool registered = register_invariant<MonotonicReads>(
     "monotonic-reads", "a session never reads an older version than it has already read",
-    "Checked at every answer of a read, for keys of which the session had seen a version "
-    "before the read began; for a direct read, only if the same node had returned that "
-    "version. The answer must not consist of older versions alone, and NOT FOUND after a "
-    "value needs a delete that explains it. Versions that were never acknowledged count, too. "
-    "A session ends when one of its operations times out. A session guarantee of Terry et al. "
-    "1994.");
+    "Checked on every answered read of a key for which the session had already seen a version, "
+    "including an unacknowledged one. A direct read is checked only against versions that the same "
+    "node returned. The read must not return only older versions, and NOT FOUND after a value must "
+    "be explained by a delete. A session ends when one of its operations times out. This is one of "
+    "the session guarantees of Terry et al. 1994.");
 
 }  // namespace
 

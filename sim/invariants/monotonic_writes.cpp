@@ -18,11 +18,11 @@ class MonotonicWrites final : public SessionOrder {
 [[maybe_unused]] const bool registered = register_invariant<MonotonicWrites>(
     "monotonic-writes",
     "a session's writes to a key take effect in the order in which it made them",
-    "Checked whenever two versions of one session meet in a store, and at every answer with "
-    "several versions. No store may replace the later write by the earlier one, or refuse the "
-    "later one because of it, and no read may return both as concurrent. The earlier write "
-    "was acknowledged before the later one began. A session guarantee of Terry et al. 1994, "
-    "for one key at a time.");
+    "Checked whenever a store compares two versions written by the same session, and on every read "
+    "that returns several versions. It applies if the earlier write was acknowledged before the "
+    "later one began. A store must not replace the later write with the earlier one or reject it "
+    "in favour of the earlier one, and a read must not return the two as concurrent. This is one "
+    "of the session guarantees of Terry et al. 1994, applied to each key separately.");
 
 }  // namespace
 

@@ -66,7 +66,7 @@ class NoDuplicateNodes final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<NoDuplicateNodes>(
     "no-duplicate-nodes", "no node is a member twice, and no two members share an address",
-    "Checked at each member list that a node applies.");
+    "Checked whenever a node applies a member list.");
 
 }  // namespace
 

@@ -80,10 +80,10 @@ class NoResurrection final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<NoResurrection>(
     "no-resurrection", "a deleted key does not come back",
-    "Checked at every answer of a read of a key whose newest acknowledged version is a "
-    "delete: it must not return a value that was written before the delete. Also checked in "
-    "each store that has applied a delete, even after it has forgotten the tombstone: it must "
-    "not store an older version again, unless its disk was wiped.");
+    "Checked on every answered read of a key whose newest acknowledged version is a delete: the "
+    "read must not return a value written before the delete. Also checked in each store that has "
+    "applied a delete, even after the tombstone is collected: the store must not accept an older "
+    "version again, unless its disk was wiped.");
 
 }  // namespace
 

@@ -42,10 +42,10 @@ class NoStaleRead final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<NoStaleRead>(
     "no-stale-read",
     "a read returns nothing older than a write acknowledged before the read was invoked",
-    "Checked at every answer (a value or NOT FOUND) of a direct read, and of a read through a "
-    "coordinator if the levels guarantee fresh data: acknowledged by W replicas and read from "
-    "R, with W + R greater than the number of owners in the newest map. Reads with no such "
-    "write before them are not checked. Versions are ordered by the history of the clients.");
+    "Checked on every direct read that returns a value or NOT FOUND. A read through a coordinator "
+    "is checked if the consistency levels guarantee fresh data: the write was acknowledged by W "
+    "replicas, the read uses R, and W + R exceeds the number of owners in the newest map. Reads "
+    "that follow no such write are not checked. Versions are ordered by the client history.");
 
 }  // namespace
 

@@ -127,12 +127,12 @@ class NoStaleReadAfterRepair final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<NoStaleReadAfterRepair>(
     "no-stale-read-after-repair",
     "after a repair, a node serves data at least as fresh as the start of that repair",
-    "Checked at every direct read, and every read at level one, that is answered by a node "
-    "which had reported the key's partition repaired before the read began. After "
-    "RepairCompleted the data must be as fresh as when the repair started. After a node "
-    "opened its gate without a repair, it must be as fresh as when the process started or the "
-    "cluster admitted the node, or as the later time that the node names. The report counts "
-    "until the process ends or the node no longer owns the partition.");
+    "Checked on every direct read and every read at level one, if the answering node had reported "
+    "the key's partition as repaired before the read began. After RepairCompleted, the data must "
+    "be at least as fresh as the start of that repair. If the node lifted its read fence without a "
+    "repair, the data must be as fresh as the latest of three times: the start of the process, the "
+    "node's admission to the cluster, and the time that the node reports. A report remains in "
+    "force until the process ends or the node stops owning the partition.");
 
 }  // namespace
 

@@ -137,12 +137,12 @@ class NoUnderReplicatedPartitions final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<NoUnderReplicatedPartitions>(
     "no-under-replicated-partitions",
     "at the end, every partition has enough owners, and all of them are members",
-    "Checked at the end for each partition. Its owners in the newest map must include as many "
-    "members as `cluster.replication` asks for, or all members if there are fewer. Members "
-    "count whether they are up or down. Not checked if the leader could not change the map: "
-    "it reached no majority, had committed nothing in its term, or had too few members with "
-    "`shortage: refuse`. Nor is it checked until `rebalance-delay` and half a second have "
-    "passed since the last change of members, leader or map.",
+    "Checked at the end of the run, for each partition. Its owners in the newest map must include "
+    "`cluster.replication` members, or all members if there are fewer. Members count whether they "
+    "are up or down. The check is skipped if the leader could not change the map: it could not "
+    "reach a majority, had committed nothing in its term, or had too few members under `shortage: "
+    "refuse`. It is also skipped if the members, the leader or the map changed within "
+    "`rebalance-delay` plus half a second of the end.",
     true);
 
 }  // namespace

@@ -139,11 +139,11 @@ class OneMapAnEpoch final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<OneMapAnEpoch>(
     "one-map-an-epoch",
     "each epoch has one partition map, and no running node acts on an older map",
-    "Checked at each map that a node applies, owner by owner. No other node may have applied "
-    "a different map of the same epoch, and this node no map of a later epoch, except before "
-    "a restart, after which it may replay older maps. Also checked at each client's write "
-    "that a node stores: the node must own the partition by the last map that it applied, or "
-    "by a later one, which a coordinator may have applied first.");
+    "Checked whenever a node applies a partition map. The owners must be identical to those in "
+    "every other map applied for the same epoch. The node must not have applied a later epoch "
+    "since it started; after a restart it may replay older maps. Also checked whenever a node "
+    "stores a client write: the node must own the partition in the last map that it applied, or in "
+    "a later map, which a coordinator may have applied first.");
 
 }  // namespace
 

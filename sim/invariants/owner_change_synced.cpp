@@ -170,14 +170,14 @@ class OwnerChangeSynced final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<OwnerChangeSynced>(
     "owner-change-synced", "each change of owners is followed by exactly one completed repair",
-    "Checked at each completed repair that reports a partition as fully repaired. Since the "
-    "last such repair by the same mechanism on this node, the owners of the partition must "
-    "have changed, or the node must have started or been admitted again. Also checked at the "
-    "end, for each member that is up and still owns a partition that it gained: it must have "
-    "completed a repair that began after the gain, whatever leaders and processes came and "
-    "went. A partition is gained by any map after the node's first one, or by the first one "
-    "if the cluster had maps before. Periodic passes report nothing and are not checked. A "
-    "mechanism that never repairs breaks this invariant.",
+    "Checked whenever a repair reports a partition as fully repaired. Since the previous full "
+    "repair by the same mechanism on that node, the partition's owners must have changed, or the "
+    "node must have restarted or been readmitted. Also checked at the end of the run: each live "
+    "member that still owns a partition that it gained must have completed a repair that began "
+    "after the gain, regardless of leader changes and restarts. Any map after a node's first can "
+    "give it a partition in this sense, and so can the first if the cluster had earlier maps. "
+    "Periodic passes report no full repair and are not checked. A mechanism that never repairs "
+    "violates this invariant.",
     true);
 
 }  // namespace

@@ -240,12 +240,13 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<RaftAcknowledgedEntriesSurvive>(
     "raft-acknowledged-entries-survive",
     "a server keeps the log entries that it has acknowledged, across restarts and snapshots",
-    "Checked whenever a leader commits entries because enough servers have them, itself "
-    "included. Each of these servers must have the entries, and must have completed a sync "
-    "since it appended them. From then on its log and snapshot must reach that far through "
-    "every restart, and no snapshot may be installed that is behind what the server had "
-    "committed. A server with a wiped disk is a new server. Not checked once a fault has made "
-    "a disk lie or lose bits. Raft, figure 2: updated on stable storage before responding.");
+    "Checked whenever a leader commits entries because enough servers, including itself, have "
+    "them. Each of those servers must have the entries, and must have completed a sync since "
+    "appending them. From then on, its log and snapshot must cover those entries across every "
+    "restart, and it must not install a snapshot that ends before its commit index. A server with "
+    "a wiped disk counts as a new server. A server is no longer checked once a fault has silently "
+    "corrupted its disk or lost synced data. See the Raft paper, figure 2: state is updated on "
+    "stable storage before responding.");
 
 }  // namespace
 

@@ -129,10 +129,10 @@ class RaftElectionSafety final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftElectionSafety>(
     "raft-election-safety", "a term has at most one leader, and no server votes twice in it",
-    "Checked at each BecameLeader and each durable vote, for each group and term. A server is "
-    "one incarnation of a node. Votes that elect a leader must be durable before it leads: a "
-    "server that crashes could forget its vote and vote again. Raft, figures 2 and 3: "
-    "Election Safety.");
+    "Checked on each BecameLeader and each durable vote, per group and term. Each incarnation of a "
+    "node is a separate server. The votes that elect a leader must be durable before it takes "
+    "office, because a server that crashes could otherwise forget its vote and vote again. See "
+    "Election Safety in the Raft paper, figures 2 and 3.");
 
 }  // namespace
 

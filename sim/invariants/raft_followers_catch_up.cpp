@@ -103,11 +103,11 @@ class RaftFollowersCatchUp final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<RaftFollowersCatchUp>(
     "raft-followers-catch-up",
     "at the end, every member that the leader can reach has applied the committed entries",
-    "Checked at the end, once all faults are over, for each other member that is up and can "
-    "exchange messages with the leader. It must have applied the cluster's log as far as the "
-    "leader has committed it. Entries committed in the last 5 s may still be missing, and all "
-    "entries on a member that started or was cut off in the last 5 s. Not checked if faults "
-    "last until the end of the run.",
+    "Checked at the end of the run, after all faults have ended, for each follower that is a "
+    "member, is up and can exchange messages with the leader. It must have applied the cluster log "
+    "up to the leader's commit index. Entries committed in the last 5 s may still be missing, and "
+    "a member that started or was cut off in the last 5 s may lack any entry. The check is skipped "
+    "if faults last until the end of the run.",
     true);
 
 }  // namespace

@@ -113,9 +113,9 @@ class RaftLeaderCompleteness final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftLeaderCompleteness>(
     "raft-leader-completeness", "a leader has every entry committed in an earlier term",
-    "Checked at each BecameLeader against the entries that any server had committed in an "
-    "earlier term, and at each commit against leaders of later terms. Raft, figure 3: Leader "
-    "Completeness.");
+    "Checked on each BecameLeader, against all entries that any server committed in an earlier "
+    "term, and on each commit, against the leaders of later terms. See Leader Completeness in the "
+    "Raft paper, figure 3.");
 
 }  // namespace
 

@@ -147,10 +147,10 @@ class RaftLeaderExists final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftLeaderExists>(
     "raft-leader-exists", "at the end, a live majority has one leader, which can commit",
-    "Checked at the end if a majority of the members is up. One of them must lead in the "
-    "highest term that any of them has seen. It must have committed an entry in that term, "
-    "and leave none of its entries uncommitted for 5 s. Once it has led for 5 s, no other "
-    "node may still lead in an older term.",
+    "Checked at the end of the run if a majority of the members is up. One of them must be the "
+    "leader of the highest term that any of them has seen. The leader must have committed an entry "
+    "in that term, and none of its entries may have remained uncommitted for 5 s. Once it has been "
+    "leader for 5 s, no other node may still act as leader of an older term.",
     true);
 
 }  // namespace

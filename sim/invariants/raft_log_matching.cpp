@@ -91,8 +91,9 @@ class RaftLogMatching final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<RaftLogMatching>(
     "raft-log-matching",
     "two logs with an entry of the same index and term are the same up to that entry",
-    "Checked at each appended entry: entries with the same index and term must have the same "
-    "content, and the entries before them the same term. Raft, figure 3: Log Matching.");
+    "Checked whenever an entry is appended. Entries with the same index and term must have the "
+    "same content, and their preceding entries must have the same term. See Log Matching in the "
+    "Raft paper, figure 3.");
 
 }  // namespace
 

@@ -145,11 +145,12 @@ class RaftStableLeader final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftStableLeader>(
     "raft-stable-leader", "a minority that was cut off does not depose the leader when it returns",
-    "Checked for 10 s after each `heal`, if at that moment the leader of the highest term is "
-    "a member, a majority of the members is up, and the leader was elected since the last "
-    "fault or has led for 5 s since it. It must neither step down nor be replaced. The check "
-    "ends when the leader crashes or is removed, when a majority is down, or at any new fault "
-    "except a restart. Raft dissertation, sections 4.2.3 and 9.6.",
+    "Checked for 10 s after each `heal`, provided that at that moment the leader of the highest "
+    "term is a member, a majority of the members is up, and the leader either was elected after "
+    "the last fault or has led for 5 s since it. The leader must not step down or be replaced. The "
+    "check ends early if the leader crashes or is removed, if a majority is no longer up, or if "
+    "any fault other than a restart is injected. See the Raft dissertation, sections 4.2.3 and "
+    "9.6.",
     true);
 
 }  // namespace

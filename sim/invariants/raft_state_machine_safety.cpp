@@ -90,9 +90,9 @@ class RaftStateMachineSafety final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftStateMachineSafety>(
     "raft-state-machine-safety", "all servers apply the same entries, in order",
-    "Checked at each applied entry: no other server may have applied a different entry at "
-    "that index, and this server, since it started, none at that index or a later one. Raft, "
-    "figure 3: State Machine Safety.");
+    "Checked whenever an entry is applied. No other server may have applied a different entry at "
+    "that index, and this server must not have applied that index or a later one since it started. "
+    "See State Machine Safety in the Raft paper, figure 3.");
 
 }  // namespace
 

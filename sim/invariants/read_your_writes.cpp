@@ -15,11 +15,11 @@ class ReadYourWrites final : public SessionReads {
 
 [[maybe_unused]] const bool registered = register_invariant<ReadYourWrites>(
     "read-your-writes", "a session reads its own write, or a newer or concurrent version",
-    "Checked at every answer of a read, for keys that the session had written or deleted with "
-    "an acknowledgement before the read began; for a direct read, only if the same node had "
-    "answered that write. The answer must not consist of older versions alone, and NOT FOUND "
-    "needs a delete that explains it. A session ends when one of its operations times out. A "
-    "session guarantee of Terry et al. 1994.");
+    "Checked on every answered read of a key that the session wrote or deleted, if that operation "
+    "was acknowledged before the read began. A direct read is checked only against writes that the "
+    "same node acknowledged. The read must not return only older versions, and NOT FOUND must be "
+    "explained by a delete. A session ends when one of its operations times out. This is one of "
+    "the session guarantees of Terry et al. 1994.");
 
 }  // namespace
 

@@ -173,22 +173,22 @@ class RepairIsBounded final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RepairIsBounded>(
     "repair-is-bounded", "repairs finish once nothing else changes",
-    "Checked at the end, for the time after the last write, fault, start or stop of a "
-    "process, and change of members or map. No repair may then run for longer than `longest`. "
-    "No node may store the same version of a key by repair more than `rounds` times, or fetch "
-    "records of a partition more often than that without any change. There are finitely many "
-    "versions, so repairs that never stop changing something repeat one. Periodic comparisons "
-    "that find no difference are always allowed. Repairs that keep failing are not checked, "
-    "because the run does not record whether a source could be reached.",
+    "Checked at the end of the run, for the period after the last write, fault, process start or "
+    "stop, and change of members or map. In that period no repair may run for longer than "
+    "`longest`. Repairs on one node may store the same version of a key at most `rounds` times, "
+    "and may fetch records of a partition without changing anything at most `rounds` times. The "
+    "number of versions is finite, so repairs that change data forever must repeat one. Periodic "
+    "comparisons that find no difference are always allowed. Repairs that keep failing are not "
+    "checked, because the run does not record whether a source was reachable.",
     true,
     {{.name = "rounds",
       .type = ParamType::integer,
       .unit = "times",
       .fallback = "3",
-      .help = "how often a node may repair the same version, or fetch records that change nothing",
+      .help = "maximum repairs on a node that store the same version or change nothing",
       .choices = {}},
      param("longest", ParamType::duration, "10s",
-           "how long a repair may run once nothing else changes")});
+           "maximum duration of a repair once the cluster is idle")});
 
 }  // namespace
 

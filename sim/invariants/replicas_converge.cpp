@@ -302,11 +302,11 @@ class ReplicasConverge final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<ReplicasConverge>(
     "replicas-converge", "at the end, all live replicas of a partition hold the same data",
-    "Checked at the end for each partition with two or more owners, by the newest map, that "
-    "are up and members. They must hold the same version of each key, and none may lack an "
-    "acknowledged write. A tombstone counts as nothing. There is one violation for each node "
-    "that differs from the others, and one for all keys whose last acknowledged write no live "
-    "replica holds, with counts and examples.",
+    "Checked at the end of the run, for each partition with at least two owners in the newest map "
+    "that are up and members. They must store the same version of each key, and none may lack an "
+    "acknowledged write. A tombstone is equivalent to an absent key. One violation is reported for "
+    "each node that differs from the others, and one for all keys whose last acknowledged write is "
+    "on no live replica. Each includes counts and examples.",
     true);
 
 }  // namespace

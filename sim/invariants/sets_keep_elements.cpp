@@ -89,12 +89,11 @@ class SetsKeepElements final : public MergedReads {
 
 [[maybe_unused]] const bool registered = register_invariant<SetsKeepElements>(
     "sets-keep-elements", "a set holds what was added and not discarded, and nothing else",
-    "Checked at every read of a set, except direct reads. Elements whose addition was "
-    "acknowledged before the read began, at levels that overlap (W + R > N), must be there, "
-    "unless a discard of the element began before the read returned. Elements that nobody "
-    "added must not be there. Jepsen's set checker has the same rule. With `reads`, elements may "
-    "be "
-    "missing from reads of other steps.",
+    "Checked on every read of a set, except direct reads. An element must be present if its "
+    "addition was acknowledged before the read began and the consistency levels overlap (W + R > "
+    "N), unless a discard of it began before the read returned. An element that was never added "
+    "must be absent. Jepsen's set checker uses the same rule. If `reads` names a step, reads in "
+    "other steps may miss any element.",
     false, {MergedReads::reads_param()});
 
 }  // namespace

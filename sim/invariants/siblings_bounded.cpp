@@ -59,11 +59,11 @@ class SiblingsBounded final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<SiblingsBounded>(
     "siblings-bounded", "a read returns no more versions than were really concurrent",
-    "Checked at every answer with several versions, tombstones included. No two of them may "
-    "be the same. No writer of one may have read another, or what had replaced it, because "
-    "its write was meant to replace that. A write without a read before it is concurrent with "
-    "everything in the store, whatever the clocks say. Versions that a store keeps but no "
-    "read returns are not checked.");
+    "Checked on every read that returns several versions, including tombstones. The versions must "
+    "be distinct. The writer of one must not have read another, or a version that replaced it, "
+    "because a write supersedes the versions that its writer read. A blind write is concurrent "
+    "with everything in the store, regardless of clocks. Versions that a store keeps but no read "
+    "returns are not checked.");
 
 }  // namespace
 

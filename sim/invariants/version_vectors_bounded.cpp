@@ -63,10 +63,10 @@ class VersionVectorsBounded final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<VersionVectorsBounded>(
     "version-vectors-bounded", "version vectors grow with the replicas, not with clients or writes",
-    "Checked at each record with a version vector that a store takes. A vector may have one "
-    "entry for each node that any map has named as an owner of the partition, and one more "
-    "for each time that such a node lost its data. More entries mean that something else is "
-    "counted, such as every client. Vectors then grow forever (actor explosion).");
+    "Checked whenever a store accepts a record with a version vector. The vector may have one "
+    "entry for each node that has owned the partition in any map, plus one for each time such a "
+    "node lost its data. More entries mean that the vector tracks other actors, such as clients, "
+    "and will grow without bound (actor explosion).");
 
 }  // namespace
 

@@ -27,12 +27,13 @@ class WritesFollowReads final : public SessionOrder {
 [[maybe_unused]] const bool registered = register_invariant<WritesFollowReads>(
     "writes-follow-reads",
     "a write takes effect after the versions of the key that its session had read",
-    "Checked whenever a write meets, in a store, a version that its session had read before "
-    "it, or an older one, and at every answer with several versions. No store may replace the "
-    "write by what was read, or refuse the write because of it, and no read may return both "
-    "as concurrent. What was read must really be older: acknowledged before the write began, "
-    "or in its context. Otherwise the two are concurrent, and nothing is checked. A session "
-    "guarantee of Terry et al. 1994, for one key at a time.");
+    "Checked whenever a store compares a write with a version that the write's session had read "
+    "earlier, or with an older version, and on every read that returns several versions. A store "
+    "must not replace the write with that version or reject the write in its favour, and a read "
+    "must not return the two as concurrent. This applies only if the version is strictly older: it "
+    "was acknowledged before the write began, or is in the write's causal context. Otherwise the "
+    "two are concurrent and are not checked. This is one of the session guarantees of Terry et al. "
+    "1994, applied to each key separately.");
 
 }  // namespace
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "model/params.hpp"
-#include "sim/scenario/format/form.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
