@@ -49,13 +49,10 @@ std::string opening_comment(const Source& source) {
   for (const std::string& line : source.lines) {
     if (line == "---" && out.empty()) continue;
     if (!line.starts_with("#")) break;
-    std::string text =
-        line.substr(line.find_first_not_of('#') == std::string::npos ? line.size()
-                                                                     : line.find_first_not_of('#'));
+    std::string text = line.substr(std::min(line.find_first_not_of('#'), line.size()));
     if (text.starts_with(" ")) text.erase(0, 1);
     if (text.starts_with("yaml-language-server:")) continue;
-    if (!out.empty()) out += '\n';
-    out += text;
+    append_item(out, text, "\n");
   }
   return out;
 }

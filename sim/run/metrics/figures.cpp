@@ -26,8 +26,7 @@ struct Interval {
 };
 
 Duration covered(std::vector<Interval> intervals) {
-  std::stable_sort(intervals.begin(), intervals.end(),
-                   [](const Interval& a, const Interval& b) { return a.from < b.from; });
+  std::ranges::stable_sort(intervals, {}, &Interval::from);
   Duration out{};
   MonotonicTime reached{};
   for (const Interval& each : intervals) {

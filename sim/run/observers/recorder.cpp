@@ -4,6 +4,7 @@
 
 #include "model/check.hpp"
 #include "model/system.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/metrics.hpp"
 #include "sim/run/observers/event_recorder.hpp"
@@ -249,8 +250,7 @@ void Recorder::after_fact(MonotonicTime at, const FactSource& source, const Fact
     // One that was acknowledged before the other began has no claim; a later one has, whatever
     // clocks made of it.
     if (!world_.older(lost->lost, lost->kept)) hidden_.insert(lost->lost);
-  } else if (std::holds_alternative<fact::ProcessCrashed>(fact) ||
-             std::holds_alternative<fact::ProcessHalted>(fact)) {
+  } else if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
     absences_[source.node].push_back({.from = at, .until = {}});
   } else if (std::holds_alternative<fact::ProcessStarted>(fact) && !source.node.is_none()) {
     std::vector<Span>& absences = absences_[source.node];
@@ -386,15 +386,12 @@ void Recorder::count_lost() {
 void Recorder::count_unread() {
   std::map<Key, const Operation*> last;
   for (const Operation& operation : record_.history) {
-    const bool is_answer =
-        operation.result == ResultKind::value || operation.result == ResultKind::not_found;
-    if (operation.kind == OperationKind::read && is_answer) last[operation.key] = &operation;
+    if (is_answered_read(operation)) last[operation.key] = &operation;
   }
   for (const auto& [key, read] : last) {
-    const auto history = world_.keys().find(key);
-    if (history == world_.keys().end()) continue;
-    const auto& writes = history->second.writes;
-    const bool is_register = std::all_of(writes.begin(), writes.end(), [](const Operation& write) {
+    const KeyHistory* const history = world_.history_of(key);
+    if (history == nullptr) continue;
+    const bool is_register = std::ranges::all_of(history->writes, [](const Operation& write) {
       return write.kind == OperationKind::write || write.kind == OperationKind::remove;
     });
     if (is_register && world_.missed_by(*read) != nullptr) ++counts_["lost_writes"];

@@ -144,8 +144,7 @@ class OwnReplica final : public Process, public Machine {
   }
 
   void on_refused(Address by, MessageKind /*kind*/) override {
-    const auto at = std::find_if(options_.nodes.begin(), options_.nodes.end(),
-                                 [by](const NodeAddress& each) { return each.address == by; });
+    const auto at = std::ranges::find(options_.nodes, by, &NodeAddress::address);
     if (at == options_.nodes.end()) return;
     tell([] { return std::string("a refusal"); },
          [node = at->node](Replica& replica) { replica.on_refused(node); });
@@ -327,8 +326,7 @@ class OwnReplica final : public Process, public Machine {
 
   [[nodiscard]] Address address_of(NodeId node) const {
     if (node == kServices && has_services_) return Address(kServices.value);
-    const auto at = std::find_if(options_.nodes.begin(), options_.nodes.end(),
-                                 [node](const NodeAddress& each) { return each.node == node; });
+    const auto at = std::ranges::find(options_.nodes, node, &NodeAddress::node);
     return at == options_.nodes.end() ? Address{} : at->address;
   }
 

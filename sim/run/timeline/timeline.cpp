@@ -371,8 +371,7 @@ bool Timeline::matches(std::size_t step, const trigger::When& when, const FactSo
       return f != nullptr && f->label == when.text;
     }
     case What::crashed:
-      return of_node && (std::holds_alternative<fact::ProcessCrashed>(fact) ||
-                         std::holds_alternative<fact::ProcessHalted>(fact));
+      return of_node && is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact);
     case What::halted:
       return std::holds_alternative<fact::ProcessHalted>(fact) && of_node;
     case What::storage_corrupt:

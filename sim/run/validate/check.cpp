@@ -78,8 +78,7 @@ class Checker {
 
   // Complete, nothing else, and of the types that are declared (which defaults show).
   void check_invariant(const std::string& name, const Params& params) {
-    const auto& chosen = schedule_.check;
-    if (std::find(chosen.begin(), chosen.end(), name) == chosen.end()) {
+    if (std::ranges::count(schedule_.check, name) == 0) {
       return complain("parameters of " + name + ", which is not checked");
     }
     const InvariantSpec* spec = Invariants::find(name);

@@ -42,25 +42,20 @@ struct Held {
   std::uint32_t roving = 0;
 };
 
-Tree step_of(const std::string& label, const Mark& mark, MonotonicTime at, const std::string& fault,
-             Tree params, std::optional<Duration> lasts) {
-  Tree out = make_map({}, mark);
-  const auto put = [&](std::string key, Tree value) {
-    out.entries.push_back({std::move(key), mark, std::move(value)});
-  };
-  put("label", make_scalar(label, mark));
-  put("at", make_scalar(rejoin::to_text(at.time_since_epoch()), mark));
-  put(fault, std::move(params));
-  if (lasts) put("for", make_scalar(rejoin::to_text(*lasts), mark));
-  put("may-miss", make_scalar("true", mark));
-  return out;
-}
-
 // A row of the table.
 Tree plain_step(const std::string& label, const Mark& mark, MonotonicTime at) {
   return make_map({{"label", mark, make_scalar(label, mark)},
                    {"at", mark, make_scalar(rejoin::to_text(at.time_since_epoch()), mark)}},
                   mark);
+}
+
+Tree step_of(const std::string& label, const Mark& mark, MonotonicTime at, const std::string& fault,
+             Tree params, std::optional<Duration> lasts) {
+  Tree out = plain_step(label, mark, at);
+  out.entries.push_back({fault, mark, std::move(params)});
+  if (lasts) out.set("for", make_scalar(rejoin::to_text(*lasts), mark));
+  out.set("may-miss", make_scalar("true", mark));
+  return out;
 }
 
 // The same step, when that happens.
@@ -97,9 +92,7 @@ bool is_end(const Step& later, const std::string& label, const action::Inject& i
     return false;
   }
   const NodesHit started = nodes_hit(ParamValue(other->params.get<Selectors>("target")), schedule);
-  return std::includes(started.nodes.begin(), started.nodes.end(), hit.nodes.begin(),
-                       hit.nodes.end()) &&
-         hit.roving == 0;
+  return std::ranges::includes(started.nodes, hit.nodes) && hit.roving == 0;
 }
 
 std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& vocabulary) {
@@ -248,10 +241,8 @@ class Drawer {
     const std::uint32_t most = expendable(schedule_);
     const auto away = static_cast<std::uint32_t>(taken.size()) + roving;
     if (roving != 0 || away >= most) return;  // nobody can be spared
-    std::vector<NodeId> left;
-    for (const NodeId node : founders()) {
-      if (!taken.contains(node)) left.push_back(node);
-    }
+    std::vector<NodeId> left = founders();
+    std::erase_if(left, [&taken](NodeId node) { return taken.contains(node); });
     const bool alone = away == 0 && wants_alone(wanted);
     if (alone && wanted == Epoch::Kind::roving) {
       epoch.kind = Epoch::Kind::roving;
@@ -302,15 +293,10 @@ class Drawer {
 
   // ---- Who strikes alone ----
 
-  [[nodiscard]] static bool may_destroy(const NemesisFault& fault) {
-    const NemesisSpec& spec = fault.plugin->nemesis;
-    return fault.plugin->destroys || spec.destroys != nullptr ||
-           spec.after == NemesisSpec::After::wipe;
-  }
   // The alternatives of its victims that are known at run time only, few enough.
   [[nodiscard]] std::vector<Tree> roving(const NemesisFault& fault) const {
     std::vector<Tree> out;
-    if (may_destroy(fault) || fault.plugin->nemesis.after != NemesisSpec::After::nothing)
+    if (may_destroy(*fault.plugin) || fault.plugin->nemesis.after != NemesisSpec::After::nothing)
       return out;
     for (const NemesisFault::Value& value : fault.values) {
       if (value.param != fault.plugin->nemesis.out || !value.draw.is_list) continue;
@@ -326,7 +312,7 @@ class Drawer {
   }
   [[nodiscard]] bool can_be_alone(const NemesisFault& fault, Epoch::Kind kind) const {
     if (kind == Epoch::Kind::victims) return false;
-    if (kind == Epoch::Kind::loss) return may_destroy(fault);
+    if (kind == Epoch::Kind::loss) return may_destroy(*fault.plugin);
     return fault.plugin->nemesis.alone || !roving(fault).empty();
   }
   [[nodiscard]] bool wants_alone(Epoch::Kind kind) const {
@@ -460,10 +446,7 @@ class Drawer {
       params.entries.push_back({name, fault.mark, std::move(concrete)});
     }
     const NodesHit hit = nodes_hit(victims, schedule_);
-    if (!anyone && (hit.roving != 0 ||
-                    !std::includes(pool.begin(), pool.end(), hit.nodes.begin(), hit.nodes.end()))) {
-      return;
-    }
+    if (!anyone && (hit.roving != 0 || !std::ranges::includes(pool, hit.nodes))) return;
     std::optional<Duration> lasts;
     if (fault.lasts) {
       lasts = strike.lasts;
@@ -496,7 +479,7 @@ class Drawer {
     }
     if (hit.roving != 0) return;
     if (spec.restarts && lasts) {
-      restart(label + "-halfway", fault.mark, strike.at + rounded_draw(*lasts / 2), victims, false);
+      restart(label + "-halfway", fault.mark, strike.at + rounded_draw(*lasts / 2), victims);
     }
     if (followed) follow(label, strike, values, victims, lasts.value_or(0ns));
   }
@@ -509,27 +492,22 @@ class Drawer {
     const After after = strike.fault.plugin->nemesis.after;
     if (after == After::replace) {
       if (!destroys(strike.fault, values)) return;
-      Tree params = make_map({{"target", mark, victims},
-                              {"wipe", mark, make_scalar("true", mark)},
-                              {"if-down", mark, make_scalar("true", mark)}},
-                             mark);
-      return put(
-          label + "-replace", over + kUntilWipe,
-          step_of(label + "-replace", mark, over + kUntilWipe, "restart", std::move(params), {}));
+      return restart(label + "-replace", mark, over + kUntilWipe, victims, {"wipe", "if-down"});
     }
-    restart(label + "-restart", mark, over + kUntilRestart, victims, false);
+    restart(label + "-restart", mark, over + kUntilRestart, victims);
     if (after != After::wipe) return;
     const std::string apart = label + "-apart";
     put(apart, over,
         step_of(apart, mark, over, "isolate", make_map({{"target", mark, victims}}, mark),
                 kUntilWipe + kUntilRestart));
-    restart(label + "-wipe", mark, over + kUntilWipe, victims, true);
+    restart(label + "-wipe", mark, over + kUntilWipe, victims, {"wipe"});
   }
 
+  // `flags`: the parameters of the restart that are true.
   void restart(const std::string& label, const Mark& mark, MonotonicTime at, const Tree& victims,
-               bool wipe) {
+               std::initializer_list<std::string_view> flags = {}) {
     Tree params = make_map({{"target", mark, victims}}, mark);
-    if (wipe) params.entries.push_back({"wipe", mark, make_scalar("true", mark)});
+    for (const std::string_view flag : flags) params.set(flag, make_scalar("true", mark));
     put(label, at, step_of(label, mark, at, "restart", std::move(params), {}));
   }
 

@@ -86,8 +86,7 @@ class Reader {
     }
     check(section);
     if (failed_) return std::nullopt;
-    std::stable_sort(out_.faults.begin(), out_.faults.end(),
-                     [](const auto& a, const auto& b) { return a.name < b.name; });
+    std::ranges::stable_sort(out_.faults, {}, &NemesisFault::name);
     return std::move(out_);
   }
 
@@ -150,10 +149,6 @@ class Reader {
   static bool takes_out(const Vocabulary::Plugin& plugin) {
     return !plugin.nemesis.out.empty() || plugin.nemesis.alone || plugin.destroys ||
            plugin.nemesis.destroys != nullptr;
-  }
-  static bool may_destroy(const Vocabulary::Plugin& plugin) {
-    return plugin.destroys || plugin.nemesis.destroys != nullptr ||
-           plugin.nemesis.after == NemesisSpec::After::wipe;
   }
 
   void put(NemesisFault fault) {
@@ -231,7 +226,7 @@ class Reader {
     for (const Entry& each : entry.value.entries) read_fault_key(each, fault);
     if (!known && entry.value.find("every") == nullptr) {
       complain(entry.mark, "`" + name + "` needs `every`: the time between two injections",
-               plugin->nemesis.exempt.empty() ? "" : std::string(plugin->nemesis.exempt));
+               std::string(plugin->nemesis.exempt));
     }
     check_fault(fault, entry);
     put(std::move(fault));
@@ -304,9 +299,7 @@ class Reader {
   void check_fault(const NemesisFault& fault, const Entry& entry) {
     for (const ParamSpec& spec : fault.plugin->params) {
       if (!spec.fallback.empty()) continue;
-      const bool given = std::any_of(fault.values.begin(), fault.values.end(),
-                                     [&](const auto& value) { return value.param == spec.name; });
-      if (given) continue;
+      if (std::ranges::count(fault.values, spec.name, &NemesisFault::Value::param) != 0) continue;
       complain(entry.mark, "`" + fault.name + "` needs `" + std::string(spec.name) +
                                "`: " + std::string(spec.help));
     }
@@ -411,8 +404,7 @@ class Reader {
                      (most == 1 ? " node" : " nodes") + " unavailable at once, but `" +
                      value.param + "` names more",
                  "a majority of the voters and of each partition's owners must stay available; "
-                 "mode: unbounded "
-                 "has no such limit");
+                 "mode: unbounded has no such limit");
       }
     }
   }
@@ -448,6 +440,11 @@ class Reader {
 };
 
 }  // namespace
+
+bool may_destroy(const Vocabulary::Plugin& fault) {
+  return fault.destroys || fault.nemesis.destroys != nullptr ||
+         fault.nemesis.after == NemesisSpec::After::wipe;
+}
 
 Params params_of(const Vocabulary::Plugin& fault, const DrawnValues& values) {
   Params out = default_params(fault.params);

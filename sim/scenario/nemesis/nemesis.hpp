@@ -99,4 +99,7 @@ using DrawnValues = std::vector<std::pair<std::string, Tree>>;
 // owners of any partition.
 [[nodiscard]] std::uint32_t expendable(const Schedule& schedule);
 
+// Whether the fault destroys stored data with some values of its parameters.
+[[nodiscard]] bool may_destroy(const Vocabulary::Plugin& fault);
+
 }  // namespace rejoin::sim
