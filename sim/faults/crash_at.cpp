@@ -7,8 +7,7 @@ namespace {
 
 Boundary boundary_of(const Params& params) {
   const auto& name = params.get<std::string>("boundary");
-  return static_cast<Boundary>(std::find(kBoundaryNames.begin(), kBoundaryNames.end(), name) -
-                               kBoundaryNames.begin());
+  return static_cast<Boundary>(std::ranges::find(kBoundaryNames, name) - kBoundaryNames.begin());
 }
 
 Injection inject(FaultSite& site) {
@@ -48,9 +47,7 @@ std::string says(const Params& params) {
                       "count only messages with this name"),
                 param("nth", ParamType::integer, "1", "which message or sync, counted from 1"),
                 param("down", ParamType::duration, "1s", "time from the crash to the restart"),
-                param("of", ParamType::choice, "machine",
-                      "the scope of the crash; the page cache survives a process crash",
-                      {"machine", "process"})},
+                crash_scope_param()},
      .ends = true,
      .of_nodes = true,
      .does = "crash",

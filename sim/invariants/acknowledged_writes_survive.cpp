@@ -1,32 +1,19 @@
 #include <algorithm>
 
-#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::acknowledged_writes_survive {
 
 namespace {
 
-class AcknowledgedWritesSurvive final : public Invariant {
- public:
-  AcknowledgedWritesSurvive() : Invariant(FactSet{0}) {}
-
-  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    for (const auto& [key, history] : world.keys()) {
-      if (history.acknowledged.empty()) continue;
-      const std::vector<NodeId> owners = world.live_owners(history.partition);
-      if (owners.empty()) continue;  // nobody is there who could hold it
-      count_judgement();
-      if (const Operation* lost = lost_write(world, history, owners)) {
-        report(at, event, finding(world, at, *lost, owners));
-      }
+class AcknowledgedWritesSurvive final : public AcknowledgedKeys {
+  void check(const World& world, const Key& /*key*/, const KeyHistory& history,
+             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) override {
+    if (const Operation* lost = lost_write(world, history, owners)) {
+      report(at, event, finding(world, at, *lost, owners));
     }
   }
 
-  [[nodiscard]] std::string why_vacuous() const override {
-    return "no partition with an acknowledged write had a live owner at the end";
-  }
-
- private:
   // The newest acknowledged write that no live owner holds, nor anything that may replace it: a
   // version that is not older, or the absence that a delete, newer or concurrent, leaves behind.
   // Or the newest delete, when older values are all that is left.
@@ -82,11 +69,11 @@ class AcknowledgedWritesSurvive final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<AcknowledgedWritesSurvive>(
     "acknowledged-writes-survive", "the newest acknowledged version of a key is never lost",
-    "Checked at the end, for each key with an acknowledged write and a live owner. At least "
-    "one owner that is up and a member must durably hold the newest acknowledged version, or "
-    "a newer or concurrent one; if several are newest, each of them. A deleted key needs no "
-    "copy. But if an owner still holds what was deleted, or holds it again, another owner "
-    "must know of the delete.",
+    "Checked at the end of the run, for each key that has an acknowledged write and a live owner "
+    "(an owner that is up and a member). At least one live owner must durably store the newest "
+    "acknowledged version, or a newer or concurrent one. If several versions are newest, this "
+    "applies to each. A deleted key needs no copy, but if an owner still or again stores the "
+    "deleted value, another owner must have a record of the delete.",
     true);
 
 }  // namespace

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include "sim/invariants/answers.hpp"
 #include "sim/invariants/evidence.hpp"
 
@@ -11,23 +12,16 @@ class AnswersNameTheirWrites final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.told).operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     count_judgement();
     const NodeId server = server_of(read);
     if (&event.told == &event.fact || !is_new(server, read.key)) return;
     const std::optional<Answer> answer = belied(read, world);
     if (!answer) return;
     Evidence evidence;
-    for (const auto* const ids : {&read.observed, &answer->observed}) {
-      for (const RequestId id : *ids) {
-        const bool told =
-            ids == &answer->observed &&
-            std::find(read.observed.begin(), read.observed.end(), id) != read.observed.end();
-        if (const Operation* write = world.find_write(id); write != nullptr && !told) {
-          evidence.add(*write);
-        }
-      }
+    evidence.add_observed(read, world);
+    for (const RequestId id : answer->observed) {
+      if (std::ranges::count(read.observed, id) == 0) evidence.add(*world.find_write(id));
     }
     evidence.add(read);
     const std::string found =
@@ -46,12 +40,12 @@ class AnswersNameTheirWrites final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<AnswersNameTheirWrites>(
     "answers-name-their-writes", "a read returns what was written, and names the right write",
-    "Checked at every answer of a read, in every run that checks anything. Each value is "
-    "written only once, so it identifies its write. The server must name that write, and the "
-    "write must have been to the same key. For a tombstone it must name a delete of the key. "
-    "For a set, the additions that it names must be the elements; for a counter, the "
-    "increments that it names, with earlier ones of the same clients, must add up to the "
-    "value. All other invariants identify writes by their values.");
+    "Checked on every answered read, in every run that checks any invariant. Values are unique, so "
+    "a value identifies the write that produced it. The server must attribute the value to that "
+    "write, and the write must be to the same key. A tombstone must be attributed to a delete of "
+    "the key. For a set, the reported additions must match the elements. For a counter, the "
+    "reported increments and all earlier increments by the same clients must add up to the value. "
+    "All other invariants identify writes by value.");
 
 }  // namespace
 

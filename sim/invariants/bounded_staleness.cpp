@@ -13,8 +13,7 @@ class BoundedStaleness final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     if (world.newest_acknowledged_before(read).empty()) return;
     count_judgement();
     const Staleness behind = world.staleness(read);
@@ -22,10 +21,7 @@ class BoundedStaleness final : public Invariant {
     const NodeId server = server_of(read);
     if (!is_new(server, read.key)) return;
     Evidence evidence;
-    for (const RequestId id : read.observed) {
-      if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-    }
-    evidence.add(*behind.oldest);
+    evidence.add_observed(read, world).add(*behind.oldest);
     for (const Operation* newest : world.newest_acknowledged_before(read)) {
       if (newest->id != behind.oldest->id) evidence.add(*newest);
     }
@@ -62,24 +58,20 @@ class BoundedStaleness final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<BoundedStaleness>(
     "bounded-staleness", "reads lag by at most a given number of versions and a given time",
-    "Checked at every answer of a read, for keys with a write that was acknowledged before "
-    "the read began. `versions` limits how many newer versions had been acknowledged by then, "
-    "and `time` how long ago the first of them was. Both limits hold for every read. NOT "
-    "FOUND without a tombstone counts as the state after the latest delete, or before any "
-    "write. Versions are ordered by the history of the clients.",
+    "Checked on every answered read of a key with a write that was acknowledged before the read "
+    "began. `versions` limits the number of newer versions that were acknowledged by then, and "
+    "`time` limits the age of the oldest of them. Every read must meet both limits. NOT FOUND "
+    "without a tombstone is treated as the state after the latest delete, or before the first "
+    "write. Versions are ordered by the client history.",
     false,
     {{.name = "versions",
       .type = ParamType::integer,
       .unit = "versions",
       .fallback = "1",
-      .help = "how many newer acknowledged versions a read may miss",
+      .help = "maximum number of newer acknowledged versions that a read may miss",
       .choices = {}},
-     {.name = "time",
-      .type = ParamType::duration,
-      .unit = {},
-      .fallback = "5s",
-      .help = "how long ago the first missed version may have been acknowledged",
-      .choices = {}}});
+     param("time", ParamType::duration, "5s",
+           "maximum time since the oldest missed version was acknowledged")});
 
 }  // namespace
 

@@ -1,30 +1,10 @@
-#include <algorithm>
-
-#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/key_invariants.hpp"
 
 namespace rejoin::sim::invariants::durable_copies {
 
 namespace {
 
-class DurableCopies final : public Invariant {
- public:
-  DurableCopies() : Invariant(FactSet{0}) {}
-
-  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
-    for (const auto& [key, history] : world.keys()) {
-      if (history.acknowledged.empty()) continue;
-      const std::vector<NodeId> owners = world.live_owners(history.partition);
-      if (owners.empty()) continue;  // acknowledged-writes-survive tells whether a disk has it
-      count_judgement();
-      judge(world, key, owners, at, event);
-    }
-  }
-
-  [[nodiscard]] std::string why_vacuous() const override {
-    return "no partition with an acknowledged write had a live owner at the end";
-  }
-
- private:
+class DurableCopies final : public AcknowledgedKeys {
   static bool has_copy(const World& world, const Key& key, NodeId owner) {
     const ShadowRecord* held = world.stored(owner, key);
     if (held == nullptr) return world.missed_write(key, {}, kForever) == nullptr;
@@ -32,8 +12,8 @@ class DurableCopies final : public Invariant {
            world.missed_write(key, held->origins(), kForever) == nullptr;
   }
 
-  void judge(const World& world, const Key& key, const std::vector<NodeId>& owners,
-             MonotonicTime at, std::uint64_t event) {
+  void check(const World& world, const Key& key, const KeyHistory& /*history*/,
+             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) override {
     std::vector<NodeId> without;
     for (const NodeId owner : owners) {
       if (!has_copy(world, key, owner)) without.push_back(owner);
@@ -68,11 +48,11 @@ class DurableCopies final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<DurableCopies>(
     "durable-copies", "at the end, each acknowledged key has a durable copy on every live owner",
-    "Checked at the end, for each key with an acknowledged write and a live owner. Every "
-    "owner in the newest map that is up and a member must hold a durable copy, up to "
-    "`cluster.replication` copies. A copy may lack no acknowledged version; one that is "
-    "concurrent with the newest version counts. For a deleted key, holding nothing counts as "
-    "a copy.",
+    "Checked at the end of the run, for each key that has an acknowledged write and a live owner. "
+    "Every owner in the newest map that is up and a member must store a durable copy, up to "
+    "`cluster.replication` copies. A copy must not be older than any acknowledged version; a copy "
+    "that is concurrent with the newest version is accepted. For a deleted key, an owner that "
+    "stores nothing also counts as having a copy.",
     true);
 
 }  // namespace

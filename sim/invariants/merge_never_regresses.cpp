@@ -24,8 +24,7 @@ class MergeNeverRegresses final : public Invariant {
     if (!is_new(node, written.key)) return;
     const Operation& newer = *world.find_write(*written.replaced);
     const Operation& older = *world.find_write(written.origin);
-    const std::string cause =
-        written.cause == fact::WriteCause::repair ? "a repair" : "a client's write";
+    const std::string cause = write_cause_text(written);
     Evidence evidence;
     evidence.add(older).add(newer).add(event.at, to_name(node),
                                        cause + " puts the " + version_text(older.id, world) +
@@ -48,10 +47,9 @@ class MergeNeverRegresses final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<MergeNeverRegresses>(
     "merge-never-regresses", "no store replaces a version with an older one",
-    "Checked whenever a store that holds a version gets another one from a client or a "
-    "repair, whether it takes or refuses it. A version is older than another if its client "
-    "had the acknowledgement before the other write began, or if the other's context contains "
-    "it.");
+    "Checked whenever a store that already holds a version of a key receives another one from a "
+    "client or a repair, whether it accepts or rejects it. Version A is older than version B if A "
+    "was acknowledged before the write of B began, or if the causal context of B contains A.");
 
 }  // namespace
 

@@ -10,18 +10,14 @@ class NoStaleRead final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     if (!world.promises_freshness(read)) return;
     count_judgement();
     const Operation* missed = world.promise_broken_by(read);
     const NodeId server = server_of(read);
     if (missed == nullptr || !is_new(server, read.key)) return;
     Evidence evidence;
-    for (const RequestId id : read.observed) {
-      if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-    }
-    evidence.add(*missed).add(read);
+    evidence.add_observed(read, world).add(*missed).add(read);
     std::string says = read_text(read) + " returned ";
     says += returned_text(read, world);
     says += ", but should have seen the " + version_text(missed->id, world) +
@@ -46,10 +42,10 @@ class NoStaleRead final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<NoStaleRead>(
     "no-stale-read",
     "a read returns nothing older than a write acknowledged before the read was invoked",
-    "Checked at every answer (a value or NOT FOUND) of a direct read, and of a read through a "
-    "coordinator if the levels guarantee fresh data: acknowledged by W replicas and read from "
-    "R, with W + R greater than the number of owners in the newest map. Reads with no such "
-    "write before them are not checked. Versions are ordered by the history of the clients.");
+    "Checked on every direct read that returns a value or NOT FOUND. A read through a coordinator "
+    "is checked if the consistency levels guarantee fresh data: the write was acknowledged by W "
+    "replicas, the read uses R, and W + R exceeds the number of owners in the newest map. Reads "
+    "that follow no such write are not checked. Versions are ordered by the client history.");
 
 }  // namespace
 

@@ -81,8 +81,7 @@ class NoStaleReadAfterRepair final : public Invariant {
   }
 
   void judge(const FactEvent& event, const Operation& read, const World& world) {
-    if (read.kind != OperationKind::read) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read)) return;
     if (!read.direct && read.level != Consistency::one) return;
     const NodeId node = server_of(read);
     const PartitionId partition = world.partition_of_key(read.key);
@@ -92,9 +91,7 @@ class NoStaleReadAfterRepair final : public Invariant {
     const Operation* missed = world.missed_write(read.key, read.observed, made->since);
     if (missed == nullptr || !is_new(node, read.key)) return;
     Evidence evidence;
-    for (const RequestId id : read.observed) {
-      if (const Operation* seen = world.find_write(id)) evidence.add(*seen);
-    }
+    evidence.add_observed(read, world);
     const std::string what = made->by_gate
                                  ? "opens " + to_name(partition) +
                                        " without a repair, and so claims that it was up to date "
@@ -130,12 +127,12 @@ class NoStaleReadAfterRepair final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<NoStaleReadAfterRepair>(
     "no-stale-read-after-repair",
     "after a repair, a node serves data at least as fresh as the start of that repair",
-    "Checked at every direct read, and every read at level one, that is answered by a node "
-    "which had reported the key's partition repaired before the read began. After "
-    "RepairCompleted the data must be as fresh as when the repair started. After a node "
-    "opened its gate without a repair, it must be as fresh as when the process started or the "
-    "cluster admitted the node, or as the later time that the node names. The report counts "
-    "until the process ends or the node no longer owns the partition.");
+    "Checked on every direct read and every read at level one, if the answering node had reported "
+    "the key's partition as repaired before the read began. After RepairCompleted, the data must "
+    "be at least as fresh as the start of that repair. If the node lifted its read fence without a "
+    "repair, the data must be as fresh as the latest of three times: the start of the process, the "
+    "node's admission to the cluster, and the time that the node reports. A report remains in "
+    "force until the process ends or the node stops owning the partition.");
 
 }  // namespace
 

@@ -26,7 +26,9 @@ class NoUnderReplicatedPartitions final : public Invariant {
       if (committed->term != world.node(event.source.node).leader_term) return;
       settled_ = committed->term;
       changed_ = event.at;
-    } else if (!same(members_, world.members()) || epoch_ != world.map().epoch) {
+    } else if (!std::ranges::equal(members_, world.members(), {}, &fact::MemberInfo::node,
+                                   &fact::MemberInfo::node) ||
+               epoch_ != world.map().epoch) {
       // What a process that has started replays is nothing new.
       members_ = world.members();
       epoch_ = world.map().epoch;
@@ -64,11 +66,6 @@ class NoUnderReplicatedPartitions final : public Invariant {
     std::size_t wanted = 0;
   };
 
-  static bool same(const std::vector<fact::MemberInfo>& a, const std::vector<fact::MemberInfo>& b) {
-    return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                      [](const auto& x, const auto& y) { return x.node == y.node; });
-  }
-
   static std::vector<NodeId> member_owners(const World& world, PartitionId partition) {
     std::vector<NodeId> out;
     for (const NodeId owner : world.map().owners_of(partition)) {
@@ -82,9 +79,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const NodeId leader = world.leader();
     if (leader.is_none()) return "there was no leader at the end to move partitions";
     const auto& members = world.members();
-    const auto within_reach = std::count_if(members.begin(), members.end(), [&](const auto& m) {
-      return world.node(m.node).up && can_talk(leader, m.node);
-    });
+    const auto within_reach = std::ranges::count_if(
+        members, [&](const auto& m) { return world.node(m.node).up && can_talk(leader, m.node); });
     if (static_cast<std::size_t>(within_reach) * 2 <= members.size()) {
       return "the leader could not reach a majority of the members after all faults had ended";
     }
@@ -141,12 +137,12 @@ class NoUnderReplicatedPartitions final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<NoUnderReplicatedPartitions>(
     "no-under-replicated-partitions",
     "at the end, every partition has enough owners, and all of them are members",
-    "Checked at the end for each partition. Its owners in the newest map must include as many "
-    "members as `cluster.replication` asks for, or all members if there are fewer. Members "
-    "count whether they are up or down. Not checked if the leader could not change the map: "
-    "it reached no majority, had committed nothing in its term, or had too few members with "
-    "`shortage: refuse`. Nor is it checked until `rebalance-delay` and half a second have "
-    "passed since the last change of members, leader or map.",
+    "Checked at the end of the run, for each partition. Its owners in the newest map must include "
+    "`cluster.replication` members, or all members if there are fewer. Members count whether they "
+    "are up or down. The check is skipped if the leader could not change the map: it could not "
+    "reach a majority, had committed nothing in its term, or had too few members under `shortage: "
+    "refuse`. It is also skipped if the members, the leader or the map changed within "
+    "`rebalance-delay` plus half a second of the end.",
     true);
 
 }  // namespace

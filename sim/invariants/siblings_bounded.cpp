@@ -12,8 +12,7 @@ class SiblingsBounded final : public Invariant {
 
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
-    if (read.kind != OperationKind::read || read.observed.size() < 2) return;
-    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    if (!is_answered_read(read) || read.observed.size() < 2) return;
     count_judgement();
     const auto [kept, false_sibling] = comparable(read, world);
     const NodeId server = server_of(read);
@@ -23,10 +22,7 @@ class SiblingsBounded final : public Invariant {
         kept == false_sibling
             ? "it is the same version"
             : "the writer of the second had seen the first, or a version that replaced it";
-    for (const RequestId id : read.observed) {
-      if (const Operation* write = world.find_write(id)) evidence.add(*write);
-    }
-    evidence.add(read);
+    evidence.add_observed(read, world).add(read);
     report(event,
            {.node = server,
             .key = read.key,
@@ -63,11 +59,11 @@ class SiblingsBounded final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<SiblingsBounded>(
     "siblings-bounded", "a read returns no more versions than were really concurrent",
-    "Checked at every answer with several versions, tombstones included. No two of them may "
-    "be the same. No writer of one may have read another, or what had replaced it, because "
-    "its write was meant to replace that. A write without a read before it is concurrent with "
-    "everything in the store, whatever the clocks say. Versions that a store keeps but no "
-    "read returns are not checked.");
+    "Checked on every read that returns several versions, including tombstones. The versions must "
+    "be distinct. The writer of one must not have read another, or a version that replaced it, "
+    "because a write supersedes the versions that its writer read. A blind write is concurrent "
+    "with everything in the store, regardless of clocks. Versions that a store keeps but no read "
+    "returns are not checked.");
 
 }  // namespace
 

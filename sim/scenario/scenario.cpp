@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/print.hpp"
@@ -48,13 +49,10 @@ std::string opening_comment(const Source& source) {
   for (const std::string& line : source.lines) {
     if (line == "---" && out.empty()) continue;
     if (!line.starts_with("#")) break;
-    std::string text =
-        line.substr(line.find_first_not_of('#') == std::string::npos ? line.size()
-                                                                     : line.find_first_not_of('#'));
+    std::string text = line.substr(std::min(line.find_first_not_of('#'), line.size()));
     if (text.starts_with(" ")) text.erase(0, 1);
     if (text.starts_with("yaml-language-server:")) continue;
-    if (!out.empty()) out += '\n';
-    out += text;
+    append_item(out, text, "\n");
   }
   return out;
 }
@@ -283,17 +281,15 @@ std::string described_by(const std::vector<Override>& overrides) {
   std::string changes;
   for (const Override& each : overrides) {
     if (normal_name(each.path) == "about") return {};
-    changes += (changes.empty() ? "" : ", ") + each.path + "=" + each.value;
+    append_item(changes, each.path + "=" + each.value);
   }
   return "As in the file, but with " + changes + ".";
 }
 
 // `--sync A` is A as it is by default, also over a file that sets parameters of A.
 void note_params_left(const Tree& was, const Tree& is, std::vector<std::string>& notes) {
-  std::string again;
-  for (const std::string& each : params_left(was, is)) {
-    again += (again.empty() ? "" : " ") + ("--set " + each);
-  }
+  const std::string again =
+      join(params_left(was, is), " ", [](const std::string& each) { return "--set " + each; });
   if (again.empty()) return;
   notes.push_back("`sync` resets its mechanisms to their defaults: `" + again +
                   "` keeps the file's values");

@@ -88,8 +88,7 @@ bool Timeline::holds(std::size_t step, const trigger::When& when) const {
   if (when.what == What::committed_index) return committed_.value >= when.count;
   if (when.what != What::leader) return false;
   if (state.awaits.empty()) {
-    return std::any_of(world_.nodes().begin(), world_.nodes().end(),
-                       [](const auto& item) { return item.second.leader; });
+    return std::ranges::any_of(world_.nodes(), [](const auto& item) { return item.second.leader; });
   }
   return std::any_of(state.awaits.begin(), state.awaits.end(), [this](const Awaited& awaited) {
     return !awaited.node.is_none() && world_.leader() == awaited.node;
@@ -372,8 +371,7 @@ bool Timeline::matches(std::size_t step, const trigger::When& when, const FactSo
       return f != nullptr && f->label == when.text;
     }
     case What::crashed:
-      return of_node && (std::holds_alternative<fact::ProcessCrashed>(fact) ||
-                         std::holds_alternative<fact::ProcessHalted>(fact));
+      return of_node && is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact);
     case What::halted:
       return std::holds_alternative<fact::ProcessHalted>(fact) && of_node;
     case What::storage_corrupt:

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/hints/respell.hpp"
@@ -21,7 +22,7 @@ using Awaited = trigger::When::What;
 std::string lasting(const std::vector<Vocabulary::Plugin>& faults) {
   std::string names;
   for (const Vocabulary::Plugin& fault : faults) {
-    if (fault.ends) names += (names.empty() ? "" : ", ") + fault.name;
+    if (fault.ends) append_item(names, fault.name);
   }
   return "faults with a duration: " + names;
 }
@@ -410,11 +411,10 @@ void ScheduleReader::check_ends() {
   if (!problems_.empty()) return;
   for (const Use& use : waits_) {
     const auto& inject = std::get<action::Inject>(step_of(use.name)->action);
-    const bool ended =
-        std::any_of(schedule_.timeline.begin(), schedule_.timeline.end(), [&](const Step& step) {
-          const auto* const end = std::get_if<action::End>(&step.action);
-          return end != nullptr && end->label == use.name;
-        });
+    const bool ended = std::ranges::any_of(schedule_.timeline, [&](const Step& step) {
+      const auto* const end = std::get_if<action::End>(&step.action);
+      return end != nullptr && end->label == use.name;
+    });
     if (inject.lasts || ended) continue;
     problems_.add(use.mark, "nothing ends the fault of step `" + use.name + "`",
                   "give it a duration, such as `for: 5s`, or write a step `end: " + use.name + "`");

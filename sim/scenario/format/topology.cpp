@@ -20,8 +20,7 @@ std::vector<std::string> names_of(const std::vector<Site>& sites) {
 }
 
 std::optional<std::size_t> index_of(const std::vector<Site>& sites, std::string_view name) {
-  const auto at =
-      std::find_if(sites.begin(), sites.end(), [&](const Site& site) { return site.name == name; });
+  const auto at = std::ranges::find(sites, name, &Site::name);
   if (at == sites.end()) return std::nullopt;
   return static_cast<std::size_t>(at - sites.begin());
 }
@@ -52,9 +51,8 @@ Groups joined_for_free(const TopologyOptions& topology) {
   for (std::size_t s = 0; s < topology.sites.size(); ++s) {
     const Site& site = topology.sites[s];
     const auto holder = index_of(topology.sites, site.within);
-    const bool declared =
-        std::any_of(topology.links.begin(), topology.links.end(),
-                    [&](const Link& link) { return joins(link, site.name, site.within); });
+    const bool declared = std::ranges::any_of(
+        topology.links, [&](const Link& link) { return joins(link, site.name, site.within); });
     if (holder && !declared) out.join(s, *holder);
   }
   return out;
