@@ -6,8 +6,7 @@
 #include "model/params.hpp"
 #include "model/text/lookalikes.hpp"
 #include "model/text/printable.hpp"
-#include "reports/comparison/comparison.hpp"
-#include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/terminal.hpp"
 
@@ -54,7 +53,7 @@ void print_error(std::string_view text) {
   std::fflush(stdout);  // in the order in which they were said
   const std::string safe = escape_controls(text);
   std::fwrite(safe.data(), 1, safe.size(), stderr);
-  error_lines() += reports::lines_on_screen(safe, report_width());
+  error_lines() += reports::rows_on_screen(safe, report_width());
 }
 
 bool wants_colour() {

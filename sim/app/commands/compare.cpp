@@ -7,6 +7,7 @@
 #include "reports/comparison/comparison.hpp"
 #include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
+#include "reports/terminal/screen.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/strategies.hpp"
@@ -86,8 +87,9 @@ ExitStatus execute(const CompareCommand& command) {
   }
   const reports::Analysis analysis = reports::analyse(record);
   if (!outputs.takes_standard_output()) {
-    // 35 lines in all. Notes on results, the baseline and the browser may follow the report.
-    const std::size_t room = 35 - std::min<std::size_t>(error_lines() + 4, 35);
+    // Notes on results, the baseline and the browser may follow the report.
+    const std::size_t room =
+        reports::kScreenRows - std::min(error_lines() + 4, reports::kScreenRows);
     reports::ComparisonTextOptions text{.colour = wants_colour(), .width = report_width()};
     if (!command.verbose) text.max_lines = room;
     print(reports::comparison_text(record, analysis, text));
