@@ -6,15 +6,15 @@
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
-#include "reports/terminal/abridged.hpp"
+#include "reports/terminal/screen.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
 namespace {
 
-// A screen has 35 lines. The rest is left for two errors with their hints.
-constexpr std::size_t kSummaryLines = 31;
+// The rest of the screen is left for two errors with their hints.
+constexpr std::size_t kSummaryLines = kScreenRows - 4;
 constexpr std::size_t kSummaryBlocks = 2;
 
 void add_table(Page& page, const Table& table) {
@@ -185,14 +185,14 @@ std::string entries_text(const std::vector<Entry>& entries, std::size_t blocks, 
 
 std::string next_text(const CampaignRecord& record, const CampaignTextOptions& options) {
   Page page(options.width, options.colour);
+  std::vector<NextCommand> next;
   if (!record.groups.empty() && !record.groups.front().saved.empty()) {
-    page.verbatim("Next: " + command_for("explain", record.groups.front().saved), 0);
+    next.push_back({command_for("explain", record.groups.front().saved)});
   }
   const std::size_t count = record.unreached.size();
-  page.verbatim(
-      "Add -v for the full report" +
-          (count == 0 ? "." : ", with " + counted(count, "situation") + " that no seed reached."),
-      0, Paint::dim);
+  const std::string more =
+      count == 0 ? "" : ", with " + counted(count, "situation") + " that no seed reached";
+  put_next_lines(page, next, "Add -v for the full report" + more + ".");
   return "\n" + page.take();
 }
 
@@ -220,21 +220,15 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   const auto entries = campaign_report::entries_of(record);
   const auto wanted = static_cast<std::size_t>(
       std::ranges::count(entries, true, &campaign_report::Entry::needs_block));
-  std::size_t blocks = std::min(wanted, campaign_report::kSummaryBlocks);
-  std::size_t shown = std::min(entries.size(), blocks + lines);
+  const std::size_t blocks = std::min(wanted, campaign_report::kSummaryBlocks);
+  const std::size_t shown = std::min(entries.size(), blocks + lines);
   // Give up the second block first, then the single lines, and then the next command.
-  for (;;) {
-    const std::string out =
-        verdict + campaign_report::entries_text(entries, blocks, shown, options);
-    if (height_of(out + next) <= lines) return out + next;
-    if (blocks > 1) {
-      --blocks;
-    } else if (shown > std::max<std::size_t>(blocks, 1)) {
-      --shown;
-    } else {
-      return out;
-    }
-  }
+  return most_detailed(shown + 1, lines, options.width, [&](std::size_t detail) {
+    const std::size_t whole = detail > shown ? blocks : std::min<std::size_t>(blocks, 1);
+    const std::size_t count = std::min(std::max<std::size_t>(detail, 1), shown);
+    return verdict + campaign_report::entries_text(entries, whole, count, options) +
+           (detail == 0 ? "" : next);
+  });
 }
 
 }  // namespace rejoin::reports

@@ -189,8 +189,6 @@ struct ComparisonTextOptions {
 };
 [[nodiscard]] std::string comparison_text(const ComparisonRecord& record, const Analysis& analysis,
                                           const ComparisonTextOptions& options);
-// A line that is wider than the terminal counts several times.
-[[nodiscard]] std::size_t lines_on_screen(std::string_view text, std::size_t width);
 [[nodiscard]] std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis);
 // A row a run: strategy, what was varied, seed, verdict, what broke, every metric (RFC 4180).
 [[nodiscard]] std::string comparison_csv(const ComparisonRecord& record);

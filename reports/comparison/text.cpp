@@ -10,6 +10,7 @@
 #include <limits>
 
 #include "reports/comparison/tables.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports {
 
@@ -35,10 +36,10 @@ class ComparisonText {
       if (!table.rows.empty()) page_.table(table);
       for (const Cell& note : notes) page_.paragraph(note.text, 2, 2, note.paint);
     }
-    page_.section("Next");
-    for (const auto& [purpose, command] : reproductions()) step(purpose, command);
-    step("Write an HTML report, and a table for a pull request:",
-         compare_command(record_) + " --out html --out markdown");
+    std::vector<NextCommand> next = reproductions();
+    next.push_back({compare_command(record_) + " --out html --out markdown",
+                    "Write an HTML report, and a table for a pull request."});
+    put_next(page_, next);
     page_.blank();
     verdict();
     return page_.take();
@@ -51,15 +52,10 @@ class ComparisonText {
     table();
     page_.blank();
     warnings();
-    const auto failures = reproductions();
-    const std::string again = compare_command(record_) + " -v";
-    if (analysis_.failed && !failures.empty()) {
-      step("Add -v for the full report. " + failures[0].first, failures[0].second);
-    } else if (again.size() <= 3 * width_ && detail_ >= kRowsForLongSentences) {
-      step("For the full report, with confidence intervals:", again);
-    } else {
-      say("Add -v for the full report, with confidence intervals.");
-    }
+    std::vector<NextCommand> next;
+    if (analysis_.failed) next = reproductions();
+    next.resize(std::min<std::size_t>(next.size(), 1));
+    put_next_lines(page_, next, "Add -v for the full report, with confidence intervals.");
     return page_.take();
   }
 
@@ -72,13 +68,7 @@ class ComparisonText {
   void say(const std::string& text, Paint paint = Paint::plain, const std::string& ending = "") {
     const std::size_t most =
         detail_ < kRowsForLongSentences ? 1 : std::max<std::size_t>(2, detail_ / 4);
-    std::string shown = text + ending;
-    if (wrap(shown, width_ - 2).size() > most) {
-      std::vector<std::string> lines = wrap(text, width_ - 2 - 4 - ending.size());
-      lines.resize(std::min(most, lines.size()));
-      shown = fmt::format("{} ...{}", fmt::join(lines, " "), ending);
-    }
-    page_.paragraph(shown, 0, 2, paint);
+    page_.paragraph(abridged(text, most, width_ - 2, ending), 0, 2, paint);
   }
 
   void say_some(const std::vector<std::string>& sentences, Paint paint) {
@@ -87,11 +77,6 @@ class ComparisonText {
       const std::size_t omitted = i + 1 == shown ? sentences.size() - shown : 0;
       say(sentences[i], paint, omitted == 0 ? "" : fmt::format(" [{} more with -v]", omitted));
     }
-  }
-
-  void step(const std::string& purpose, const std::string& command) {
-    say(purpose);
-    page_.verbatim(command, 2, Paint::strong);
   }
 
   void verdict() {
@@ -203,18 +188,19 @@ class ComparisonText {
 
   // Commands that repeat a run that failed the comparison, each with its purpose. If there is no
   // such run, one that violated an invariant that was not guaranteed.
-  [[nodiscard]] std::vector<std::pair<std::string, std::string>> reproductions() const {
-    std::vector<std::pair<std::string, std::string>> out;
+  [[nodiscard]] std::vector<NextCommand> reproductions() const {
+    std::vector<NextCommand> out;
     for (std::size_t s = 0; s < record_.strategies.size(); ++s) {
       const Outcome& all = analysis_.strategies[s].all;
       const auto worst = std::ranges::max_element(all.broken, {}, &BrokenSummary::promised);
       if (worst != all.broken.end() &&
           (worst->promised != 0 || (!analysis_.failed && out.empty()))) {
-        out.emplace_back("Reproduce the violation of " + worst->invariant + ":",
-                         command_of(record_, s, worst->first_cell, worst->first_seed));
+        out.push_back({command_of(record_, s, worst->first_cell, worst->first_seed),
+                       "Reproduce the violation of " + worst->invariant + ".", "reproduce"});
       } else if (!all.failed.empty()) {
         const RunPosition at = first_ending(record_, s, all.failed.begin()->first);
-        out.emplace_back("Reproduce an invalid run:", command_of(record_, s, at.cell, at.seed));
+        out.push_back(
+            {command_of(record_, s, at.cell, at.seed), "Reproduce an invalid run.", "reproduce"});
       }
     }
     return out;
@@ -229,25 +215,13 @@ class ComparisonText {
 
 }  // namespace
 
-std::size_t lines_on_screen(std::string_view text, std::size_t width) {
-  std::size_t lines = 0;
-  for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
-    lines += std::max<std::size_t>(1, (display_width(text.substr(0, end)) + width - 1) / width);
-    text.remove_prefix(end + 1);
-  }
-  return lines;
-}
-
 std::string comparison_text(const ComparisonRecord& record, const Analysis& analysis,
                             const ComparisonTextOptions& options) {
   if (!options.max_lines) return ComparisonText(record, analysis, options).full();
-  std::size_t detail = std::max<std::size_t>(1, *options.max_lines);
-  for (; detail > 1; --detail) {
-    const std::string plain =
-        ComparisonText(record, analysis, {.width = options.width}, detail).brief();
-    if (lines_on_screen(plain, options.width) <= *options.max_lines) break;
-  }
-  return ComparisonText(record, analysis, options, detail).brief();
+  return most_detailed(
+      *options.max_lines, *options.max_lines, options.width, [&](std::size_t rows) {
+        return ComparisonText(record, analysis, options, std::max<std::size_t>(rows, 1)).brief();
+      });
 }
 
 }  // namespace rejoin::reports

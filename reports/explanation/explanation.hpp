@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/records/explanation.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports {
 
@@ -29,10 +30,6 @@ struct ExplanationOptions {
 
 // The paragraphs of each part, with its conclusion first. A part that is missing has none.
 struct ExplanationWords {
-  struct Next {
-    std::string command;
-    std::string why;
-  };
   std::string headline{};
   std::vector<std::string> failure{};
   std::vector<std::string> faults{};
@@ -40,7 +37,7 @@ struct ExplanationWords {
   std::vector<std::string> chain{};
   std::vector<std::string> twin{};
   std::vector<std::string> notes{};
-  std::vector<Next> next{};
+  std::vector<NextCommand> next{};
 };
 [[nodiscard]] ExplanationWords explanation_words(const Explanation& explanation,
                                                  const ExplanationOptions& options);

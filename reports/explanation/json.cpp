@@ -73,9 +73,7 @@ struct AsJson {
             {"steps", of(it.contrast.steps)},
             {"operations", of(it.contrast.operations)}};
   }
-  static Json of(const ExplanationWords::Next& it) {
-    return {{"command", it.command}, {"why", it.why}};
-  }
+  static Json of(const NextCommand& it) { return {{"command", it.command}, {"why", it.purpose}}; }
   static Json of(const ExplanationWords& it) {
     return {{"headline", it.headline}, {"failure", it.failure}, {"faults", it.faults},
             {"weather", it.weather},   {"chain", it.chain},     {"twin", it.twin},

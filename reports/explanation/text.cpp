@@ -1,11 +1,8 @@
 // An explanation for a terminal: the full report, and the summary that fits on one screen.
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <span>
 
 #include "reports/explanation/explanation.hpp"
-#include "reports/terminal/abridged.hpp"
 
 namespace rejoin::reports {
 namespace explaining {
@@ -13,8 +10,8 @@ namespace {
 
 // Of faults and of steps; JSON and the page have them all.
 constexpr std::size_t kRowsMax = 12;
-// A screen has 35 lines. The rest is left for the names of the files that were written.
-constexpr std::size_t kSummaryLines = 31;
+// The rest of the screen is left for the names of the files that were written.
+constexpr std::size_t kSummaryLines = kScreenRows - 4;
 
 void put_paragraphs(Page& page, const std::vector<std::string>& texts) {
   for (const std::string& text : texts) page.paragraph(text, 2);
@@ -105,35 +102,31 @@ void put_pairs(Page& page, const std::string& title, const std::vector<Explanati
                    2, 2, Paint::dim);
 }
 
-// Removes the least important link: the earliest one of the least important kind.
-void drop_link(std::vector<Explanation::Link>& links) {
+// Drops the earliest links of the least important kinds, until at most `count` are left.
+std::vector<Explanation::Link> main_links(std::vector<Explanation::Link> links, std::size_t count) {
   static constexpr std::string_view kByImportance[] = {"violation", "fault", "lost",  "evidence",
                                                        "client",    "write", "state", "message"};
-  links.erase(std::ranges::max_element(links, {}, [](const Explanation::Link& link) {
-    return std::ranges::find(kByImportance, link.kind);
-  }));
+  const auto rank = [](const auto& link) { return std::ranges::find(kByImportance, link.kind); };
+  while (links.size() > count) links.erase(std::ranges::max_element(links, {}, rank));
+  return links;
 }
 
 // At most 24 lines.
 std::string conclusions(const Explanation& all, const ExplanationWords& words,
                         const ExplanationOptions& options) {
-  Page page(options.width, options.colour);
-  const auto put = [&](const std::vector<std::string>& texts, std::size_t lines) {
-    if (!texts.empty()) page.paragraph(abridged(texts.front(), lines, options.width - 2), 2);
+  Screen screen(options.width, options.colour);
+  const auto put = [&screen](const std::vector<std::string>& texts, std::size_t lines) {
+    if (!texts.empty()) screen.add(texts.front(), {.most = lines});
   };
-  const auto put_all = [&](const auto& texts, std::size_t lines) {
-    if (!texts.empty()) put({fmt::to_string(fmt::join(texts, " "))}, lines);
-  };
-  page.paragraph(abridged(all.scenario + ", " + words.headline, 2, options.width - 2), 0, 2,
-                 Paint::strong);
+  screen.add(all.scenario + ", " + words.headline, {.paint = Paint::strong, .most = 2});
   put(words.failure, 3);
   put(words.chain, 4);
   put(words.faults, 3);
   put(words.twin, 2);
   put(words.weather, 5);
-  if (!words.failure.empty()) put_all(std::span(words.failure).subspan(1), 2);
-  put_all(words.notes, 3);
-  return page.take();
+  if (words.failure.size() > 1) put({join(std::span(words.failure).subspan(1), " ")}, 2);
+  if (!words.notes.empty()) put({join(words.notes, " ")}, 3);
+  return screen.text();
 }
 
 }  // namespace
@@ -168,32 +161,23 @@ std::string explanation_text(const Explanation& explanation, const ExplanationOp
     explaining::put_pairs(page, "request", contrast.operations);
   }
   begin("Notes", words.notes);
-  if (!words.next.empty()) page.section("Next");
-  for (const ExplanationWords::Next& next : words.next) {
-    page.verbatim(next.command, 2);
-    page.paragraph(next.why, 6, 6, Paint::dim);
-  }
+  put_next(page, words.next);
   return page.take();
 }
 
 std::string explanation_summary(const Explanation& explanation, const ExplanationOptions& options) {
   const ExplanationWords words = explanation_words(explanation, options);
   const std::string head = explaining::conclusions(explanation, words, options);
-  std::vector<Explanation::Link> links = explanation.chain.links;
+  auto links = explaining::main_links(explanation.chain.links, explaining::kRowsMax);
   for (Explanation::Link& link : links) link.says = abridged(link.says, 2, options.width * 3 / 4);
-  while (links.size() > explaining::kRowsMax) explaining::drop_link(links);
-  for (;; explaining::drop_link(links)) {
-    Page page(options.width, options.colour);
-    if (!links.empty()) explaining::put_links(page, links);
-    page.blank();
-    for (const auto& next :
-         std::span(words.next).first(std::min<std::size_t>(words.next.size(), 2))) {
-      page.verbatim("Next: " + next.command, 0);
-    }
-    if (explanation.failure) page.verbatim("Add -v for the full report.", 0, Paint::dim);
-    std::string out = head + "\n" + page.take();
-    if (links.empty() || height_of(out) <= explaining::kSummaryLines) return out;
-  }
+  return most_detailed(
+      links.size(), explaining::kSummaryLines, options.width, [&](std::size_t count) {
+        Page page(options.width, options.colour);
+        explaining::put_links(page, explaining::main_links(links, count));
+        page.blank();
+        put_next_lines(page, words.next, explanation.failure ? "Add -v for the full report." : "");
+        return head + "\n" + page.take();
+      });
 }
 
 }  // namespace rejoin::reports

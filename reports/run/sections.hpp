@@ -39,13 +39,8 @@ using ViolationGroups = std::map<std::pair<bool, std::string>, std::vector<const
 // The command that repeats one of several trials.
 [[nodiscard]] std::string trial_command(const RunRecord& trial, const TextOptions& options);
 
-struct Suggestion {
-  std::string label;
-  std::string command;
-  std::string purpose;
-};
 // Commands to try next, the most useful first. Never empty.
-[[nodiscard]] std::vector<Suggestion> suggestions(const RunRecord& record,
-                                                  const TextOptions& options);
+[[nodiscard]] std::vector<NextCommand> suggestions(const RunRecord& record,
+                                                   const TextOptions& options);
 
 }  // namespace rejoin::reports

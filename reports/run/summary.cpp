@@ -130,28 +130,25 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   add_causes(head, trials, {.most = 4});
   for (const std::string& caveat : caveats_of(trials)) head.add(caveat, {.paint = Paint::warn});
 
-  Screen tail(options.width, options.colour);
-  tail.blank();
-  tail.add(digest_line(trials), {.indent = 2});
+  Page end(options.width, options.colour);
+  end.paragraph(digest_line(trials), 2);
   if (!record.file.empty()) {
-    tail.blank();
-    tail.add("Next", {.paint = Paint::strong});
     const bool one_trial = !is_single && record.verdict != Verdict::pass;
     const std::string again =
         one_trial ? trial_command(record, options) : command_of(record, options, options.sync_flag);
-    tail.command("full report", again + " -v");
-    if (is_single) {
-      const Suggestion next = suggestions(record, options).front();
-      tail.command(next.label, next.command);
-    }
+    std::vector<NextCommand> next = {{.command = again + " -v", .label = "full report"}};
+    if (is_single) next.push_back(suggestions(record, options).front());
+    end.blank();
+    put_next_lines(end, next);
   }
+  const std::string tail = "\n" + end.take();
   const auto without = [](std::size_t all, std::size_t part) { return all - std::min(all, part); };
-  rows = without(rows, tail.rows());
+  rows = without(rows, rows_on_screen(tail, options.width));
   const bool has_timeline = is_single && !record.transitions.empty();
   head.fit(without(rows, has_timeline ? kRowsForTimeline : 0));
   const std::string timeline =
       has_timeline ? timeline_excerpt(record, options, without(rows, head.rows() + 1)) : "";
-  return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail.text();
+  return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail;
 }
 
 FileSummaries::FileSummaries(std::size_t files, std::size_t rows)

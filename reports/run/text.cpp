@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <range/v3/view/take.hpp>
 #include <set>
 
 #include "reports/metric.hpp"
@@ -228,18 +227,15 @@ void put_faults(Page& page, const RunRecord& record) {
   page.paragraph("\"1 of 3\" means that 1 of 3 steps had an effect.", 2, 2, Paint::dim);
 }
 
-void put_next(Page& page, const RunRecord& record, const TextOptions& options) {
-  if (record.file.empty()) return;
-  std::vector<Suggestion> all = suggestions(record, options);
+std::vector<NextCommand> next_commands(const RunRecord& record, const TextOptions& options) {
+  if (record.file.empty()) return {};
+  std::vector<NextCommand> all = suggestions(record, options);
   if (record.verdict != Verdict::pass) {
     const std::string again = command_of(record, options, options.sync_flag);
-    all.insert(all.begin(), {"reproduce", again, "Repeat this run exactly."});
+    all.insert(all.begin(), {again, "Repeat this run exactly."});
   }
-  page.section("Next");
-  for (const Suggestion& next : all | ranges::views::take(3)) {
-    page.verbatim(next.command, 2, Paint::strong);
-    page.paragraph(next.purpose, 6);
-  }
+  all.resize(std::min<std::size_t>(all.size(), 3));
+  return all;
 }
 
 // The end of what programs wrote: all of it is in a trace.
@@ -286,26 +282,27 @@ std::string command_of(const RunRecord& record, const TextOptions& options,
   return program_words() + " run " + record.file + sync_flag + options.flags;
 }
 
-std::vector<Suggestion> suggestions(const RunRecord& record, const TextOptions& options) {
+std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions& options) {
   const auto with_sync = [&](const std::string& sync) {
     const std::string command = command_of(record, options, " --sync " + sync);
     return command.find(" --no-expect") == std::string::npos ? command + " --no-expect" : command;
   };
-  std::vector<Suggestion> out;
+  std::vector<NextCommand> out;
   if (!options.other_sync.empty()) {
-    out.push_back({"with repair", with_sync(options.other_sync),
+    out.push_back({with_sync(options.other_sync),
                    fmt::format("Run the same events with repair. For its guarantees, see `{} list "
                                "mechanism {}`.",
-                               program_words(), options.other_sync)});
+                               program_words(), options.other_sync),
+                   "with repair"});
   } else if (record.system.empty() && record.sync != "none" && options.none_runs) {
-    out.push_back({"no repair", with_sync("none"), "Run the same events without repair."});
+    out.push_back({with_sync("none"), "Run the same events without repair.", "no repair"});
   }
   const std::string again = command_of(record, options, options.sync_flag);
   const std::string filter = trace_filter(record);
   const std::string subject =
       filter.empty() ? "" : " that concerns " + filter.substr(filter.find('=') + 1);
-  out.push_back({"trace", again + " --trace" + filter, "Print every event" + subject + "."});
-  out.push_back({"in browser", again + " --open", "Open this report in a browser, with diagrams."});
+  out.push_back({again + " --trace" + filter, "Print every event" + subject + ".", "trace"});
+  out.push_back({again + " --open", "Open this report in a browser, with diagrams."});
   return out;
 }
 
@@ -329,7 +326,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
                              counted(record.events, "event"), to_seconds_text(record.virtual_end),
                              static_cast<double>(record.wall_ns) / 1e6),
                  2);
-  put_next(page, record, options);
+  put_next(page, next_commands(record, options));
   page.blank();
   page.paragraph(verdict.text, 0, 2, verdict.paint);
   return page.take();

@@ -225,22 +225,20 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
   const std::ptrdiff_t count = std::ssize(all.rows);
   const std::ptrdiff_t focus = focus_of(record);
   // Causes precede a failure, so about three quarters of the steps shown do.
-  const auto render = [&](std::ptrdiff_t size, bool colour) {
-    const std::ptrdiff_t first =
-        std::max<std::ptrdiff_t>(std::min(focus + 1 + size / 4, count) - size, 0);
-    Page page(options.width, colour);
-    page.section(size == count ? "Timeline"
-                               : fmt::format("Timeline (steps {}-{} of {}; -v shows all)",
-                                             first + 1, first + size, count));
-    page.table({all.columns, {all.rows.begin() + first, all.rows.begin() + first + size}});
-    page.paragraph(key, 2, 2, Paint::dim);
-    return page.take();
-  };
-  for (auto size = std::min(count, static_cast<std::ptrdiff_t>(rows)); size > 0; --size) {
-    if (rows_on_screen(render(size, false), options.width) <= rows)
-      return render(size, options.colour);
-  }
-  return {};
+  return most_detailed(
+      std::min(all.rows.size(), rows), rows, options.width, [&](std::size_t steps) {
+        if (steps == 0) return std::string();
+        const auto size = static_cast<std::ptrdiff_t>(steps);
+        const std::ptrdiff_t first =
+            std::max<std::ptrdiff_t>(std::min(focus + 1 + size / 4, count) - size, 0);
+        Page page(options.width, options.colour);
+        page.section(size == count ? "Timeline"
+                                   : fmt::format("Timeline (steps {}-{} of {}; -v shows all)",
+                                                 first + 1, first + size, count));
+        page.table({all.columns, {all.rows.begin() + first, all.rows.begin() + first + size}});
+        page.paragraph(key, 2, 2, Paint::dim);
+        return page.take();
+      });
 }
 
 }  // namespace rejoin::reports

@@ -1,8 +1,7 @@
 #include "reports/terminal/screen.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <range/v3/view/take.hpp>
 
 namespace rejoin::reports {
 
@@ -14,26 +13,56 @@ std::string cut_to_width(std::string_view text, std::size_t width) {
   return std::string(text.substr(0, end)) + "...";
 }
 
+std::string abridged(std::string_view text, std::size_t rows, std::size_t width,
+                     const std::string& ending) {
+  std::vector<std::string> lines = wrap(as_one_line(text) + ending, width);
+  if (lines.size() > rows) {
+    lines.resize(rows);
+    const std::size_t room = width - ending.size();
+    lines.back() = cut_to_width(wrap(lines.back(), room - 4).front() + " ...", room) + ending;
+  }
+  return join(lines, " ", [width](const std::string& line) { return cut_to_width(line, width); });
+}
+
 std::size_t rows_on_screen(std::string_view text, std::size_t width) {
   std::size_t rows = 0;
   while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    rows += std::max<std::size_t>((display_width(line) + width - 1) / width, 1);
+    std::string line(text.substr(0, text.find('\n')));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
+    for (auto at = line.find('\x1b'); at != line.npos; at = line.find('\x1b', at)) {
+      line.erase(at, std::min(line.find('m', at), line.size()) + 1 - at);
+    }
+    rows += std::max<std::size_t>((display_width(line) + width - 1) / width, 1);
   }
   return rows;
 }
 
-void Screen::add(std::string_view text, const Style& style) {
-  Block block{.lines = wrap(as_one_line(text), width_ - style.indent - 2), .style = style};
-  block.style.most = std::min(style.most, block.lines.size());
-  blocks_.push_back(std::move(block));
+std::string most_detailed(std::size_t detail, std::size_t rows, std::size_t width,
+                          const std::function<std::string(std::size_t)>& render) {
+  std::string text = render(detail);
+  while (detail > 0 && rows_on_screen(text, width) > rows) text = render(--detail);
+  return text;
 }
 
-void Screen::command(std::string_view label, std::string_view text) {
-  const std::string line = as_one_line(fmt::format("  {:<11}  {}", label, text));
-  const std::size_t height = rows_on_screen(line, width_);
-  blocks_.push_back({{line}, {.least = height, .most = height}, true});
+void put_next(Page& page, const std::vector<NextCommand>& commands) {
+  if (!commands.empty()) page.section("Next");
+  for (const NextCommand& next : commands) {
+    page.verbatim(next.command, 2, Paint::strong);
+    page.paragraph(next.purpose, 6);
+  }
+}
+
+void put_next_lines(Page& page, const std::vector<NextCommand>& commands, std::string_view hint) {
+  for (const NextCommand& next : commands | ranges::views::take(2)) {
+    page.verbatim((next.label.empty() ? "Next: " : "Next (" + next.label + "): ") + next.command,
+                  0);
+  }
+  if (!hint.empty()) page.verbatim(hint, 0, Paint::dim);
+}
+
+void Screen::add(std::string_view text, const Style& style) {
+  Block& block = blocks_.emplace_back(Block{as_one_line(text), style});
+  block.style.most = std::min(style.most, wrap(block.text, width_ - style.indent - 2).size());
 }
 
 std::size_t Screen::rows() const {
@@ -55,13 +84,11 @@ void Screen::fit(std::size_t rows_max) {
 
 std::string Screen::text() const {
   Page page(width_, colour_);
-  for (const auto& [lines, style, is_command] : blocks_) {
-    for (std::size_t i = 0; i < std::min(style.most, lines.size()); ++i) {
-      const std::size_t indent = style.indent + (i == 0 ? 0 : 2);
-      const bool is_cut = i + 1 == style.most && i + 1 < lines.size();
-      const std::string line = lines[i] + (is_cut ? " ..." : "");
-      page.verbatim(is_command ? line : cut_to_width(line, width_ - indent), indent, style.paint);
-    }
+  for (const auto& [text, style] : blocks_) {
+    if (style.most == 0) continue;
+    const std::size_t hanging = style.indent + 2;
+    page.paragraph(abridged(text, style.most, width_ - hanging), style.indent, hanging,
+                   style.paint);
   }
   return page.take();
 }

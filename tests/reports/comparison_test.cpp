@@ -10,6 +10,7 @@
 
 #include "model/random.hpp"
 #include "reports/comparison/words.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports::comparison_test {
 namespace {
@@ -457,7 +458,7 @@ TEST_CASE("the short comparison fits its height and keeps every kind of failure 
   for (const std::size_t height : {24U, 31U}) {
     const std::string text = comparison_text(record, analysis, {.max_lines = height});
     INFO(text);
-    CHECK(lines_on_screen(text, 100) <= height);
+    CHECK(rows_on_screen(text, 100) <= height);
     for (const char* const part :
          {"FAIL hand", "did not end", "violated no-resurrection", "missed a threshold",
           "[89 more with -v]", "worse than the baseline", "Stopped after", "never converged",

@@ -5,7 +5,7 @@
 
 #include "reports/campaign/campaign.hpp"
 #include "reports/explanation/explanation.hpp"
-#include "reports/terminal/abridged.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports::summary_of_search_test {
 namespace {
@@ -18,7 +18,7 @@ std::string long_text() {
 
 void check_summary(const std::string& text, const std::vector<std::string>& parts) {
   INFO(text);
-  CHECK(height_of(text) <= 31);
+  CHECK(rows_on_screen(text, 100) <= 31);
   std::istringstream in(text);
   for (std::string line; std::getline(in, line);) CHECK(display_width(line) <= 100);
   for (const std::string& part : parts) CHECK_MESSAGE(text.find(part) != text.npos, part);
@@ -59,6 +59,17 @@ TEST_CASE("abridged text keeps its start, and never needs more lines than it was
   CHECK(abridged("one two three", 1, 13) == "one two three");
   CHECK(abridged("one two three", 1, 12) == "one two ...");
   CHECK(wrap(abridged(std::string(50, 'x') + " y z", 1, 12), 12).size() == 1);
+  CHECK(abridged("one two three four", 1, 16, " [2]") == "one two ... [2]");
+}
+
+TEST_CASE("a summary gives up detail until it fits, and its colours take no room") {
+  const auto render = [](std::size_t detail) {
+    Page page(10, true);
+    page.verbatim(std::string(10 * detail, 'x'), 0, Paint::bad);
+    return page.take();
+  };
+  CHECK(most_detailed(9, 3, 10, render) == render(3));
+  CHECK(most_detailed(9, 0, 10, render) == render(0));
 }
 
 TEST_CASE("the summary of a search fits on a screen, however much it found") {
@@ -86,7 +97,7 @@ TEST_CASE("the summary of a search fits on a screen, however much it found") {
 
 TEST_CASE("the summary of a passing search keeps the warnings that qualify it") {
   CampaignRecord record = passing_search();
-  CHECK(height_of(campaign_summary(record, {.files = 30})) == 1);
+  CHECK(rows_on_screen(campaign_summary(record, {.files = 30}), 100) == 1);
   add_warnings(record);
   record.stopped = "reached the time limit";
   for (const std::size_t files : {1U, 30U}) {
