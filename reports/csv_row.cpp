@@ -22,8 +22,8 @@ bool is_number(std::string_view text) {
 bool is_formula(std::string_view text) {
   constexpr std::string_view kStarts[] = {"=",  "+",      "-",      "@",      "\t",    "\r",
                                           "\n", "\uFF1D", "\uFF0B", "\uFF0D", "\uFF20"};
-  return std::any_of(std::begin(kStarts), std::end(kStarts),
-                     [text](std::string_view start) { return text.starts_with(start); }) &&
+  return std::ranges::any_of(kStarts,
+                             [text](std::string_view start) { return text.starts_with(start); }) &&
          !is_number(text);
 }
 
@@ -36,8 +36,7 @@ CsvRows& CsvRows::field(std::string_view text) {
   // RFC 4180, 2: fields with a comma, a quote or a line break are quoted, quotes doubled. Where a
   // comma is the decimal point, spreadsheets split at semicolons.
   if (text.find_first_of(",;\t\"\r\n") == std::string_view::npos) {
-    out_ += guard;
-    out_ += text;
+    out_.append(guard).append(text);
     return *this;
   }
   out_ += '"';
@@ -48,11 +47,6 @@ CsvRows& CsvRows::field(std::string_view text) {
   }
   out_ += '"';
   return *this;
-}
-
-void CsvRows::end_row() {
-  out_ += "\r\n";
-  first_ = true;
 }
 
 }  // namespace rejoin::reports

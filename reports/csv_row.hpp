@@ -6,6 +6,8 @@
 //    apostrophe. Numbers stay as they are.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -21,7 +23,14 @@ class CsvRows {
   CsvRows& field(Number number) {
     return field(std::string_view(std::to_string(number)));
   }
-  void end_row();
+  // An absent number is an empty field.
+  CsvRows& field(std::optional<std::int64_t> number) { return number ? field(*number) : field(""); }
+  // Adds the fields, and ends the row.
+  void end_row(const auto&... fields) {
+    (field(fields), ...);
+    out_ += "\r\n";
+    first_ = true;
+  }
   [[nodiscard]] std::string take() { return std::move(out_); }
 
  private:

@@ -1,43 +1,21 @@
 #include "reports/markup.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/utf8.hpp"
 
 namespace rejoin::reports {
 
-std::string one_line(std::string_view text) {
-  std::string out(text);
-  std::replace_if(
-      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return escape_line(out);
-}
-
-std::string xml_text(std::string_view given) {
-  const std::string text = escape_controls(as_utf8(given, "\uFFFD"));
-  std::string out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::string_view one = std::string_view(text).substr(at, utf8_length(text.substr(at, 4)));
-    at += one.size();
-    if (one == "&") {
-      out += "&amp;";
-    } else if (one == "<") {
-      out += "&lt;";
-    } else if (one == ">") {
-      out += "&gt;";
-    } else if (one == "\"") {
-      out += "&quot;";
-    } else if (one == "\uFFFE" || one == "\uFFFF") {
-      out += '?';
-    } else {
-      out += one;
-    }
-  }
-  return out;
-}
-
 namespace {
+
+// The entity for a character that XML and HTML reserve in content, or else the character.
+std::string_view entity_of(std::string_view one) {
+  return one == "&" ? "&amp;" : one == "<" ? "&lt;" : one == ">" ? "&gt;" : one;
+}
 
 constexpr std::string_view kMarkdown = "|\\`*_[]~";
 
@@ -52,26 +30,38 @@ bool begins_reference(std::string_view text, std::size_t at) {
 
 }  // namespace
 
+std::string one_line(std::string_view text) {
+  std::string out(text);
+  std::ranges::replace_if(
+      out, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  return escape_line(out);
+}
+
+std::string xml_text(std::string_view given) {
+  const std::string text = escape_controls(as_utf8(given, "\uFFFD"));
+  std::string out;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::string_view one = std::string_view(text).substr(at, utf8_length(text.substr(at, 4)));
+    at += one.size();
+    const bool is_forbidden = one == "\uFFFE" || one == "\uFFFF";
+    out += is_forbidden ? "?" : one == "\"" ? "&quot;" : entity_of(one);
+  }
+  return out;
+}
+
 std::string markdown_cell(std::string_view given) {
   const std::string text = one_line(given);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (kMarkdown.find(c) != std::string_view::npos) {
-      out += '\\';
-      out += c;
-    } else if (c == '<') {
-      out += "&lt;";
-    } else if (c == '>') {
-      out += "&gt;";
-    } else if (c == '&') {
-      out += "&amp;";
-    } else {
-      out += c;
-      if (begins_reference(text, i)) out += "&#8203;";  // a space of no width
-    }
+    if (kMarkdown.find(text[i]) != std::string_view::npos) out += '\\';
+    out += entity_of(std::string_view(text).substr(i, 1));
+    if (begins_reference(text, i)) out += "&#8203;";  // a space of no width
   }
   return out;
+}
+
+std::string markdown_row(const std::vector<std::string>& cells) {
+  return "| " + join(cells, " | ", markdown_cell) + " |\n";
 }
 
 std::string markdown_code(std::string_view text) {
@@ -95,6 +85,18 @@ std::string markdown_block(std::string_view text) {
   }
   const std::string fence(longest + 1, '`');
   return fence + "\n" + escape_controls(text) + "\n" + fence + "\n";
+}
+
+std::string svg_text(double x, double y, std::string_view text, std::string_view attributes) {
+  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\"{}{}>{}</text>\n", x, y,
+                     attributes.empty() ? "" : " ", attributes, xml_text(text));
+}
+
+std::string svg_line(double x1, double y1, double x2, double y2, std::string_view colour,
+                     std::string_view attributes) {
+  return fmt::format(
+      "<line x1=\"{:.1f}\" y1=\"{:.1f}\" x2=\"{:.1f}\" y2=\"{:.1f}\" stroke=\"{}\"{}{}/>\n", x1, y1,
+      x2, y2, colour, attributes.empty() ? "" : " ", attributes);
 }
 
 }  // namespace rejoin::reports

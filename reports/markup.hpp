@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace rejoin::reports {
 
@@ -18,10 +19,20 @@ namespace rejoin::reports {
 /// or names a person or an issue. Source: GitHub Flavored Markdown, sections 2.4 and 4.10.
 [[nodiscard]] std::string markdown_cell(std::string_view text);
 
-/// The same as code that can be copied from there.
+/// One row of a table, whose cells are escaped with markdown_cell.
+[[nodiscard]] std::string markdown_row(const std::vector<std::string>& cells);
+
+/// Like markdown_cell, for code that can be copied from there.
 [[nodiscard]] std::string markdown_code(std::string_view text);
 
 /// A block of code, whatever is in the text. Source: the same, section 4.5.
 [[nodiscard]] std::string markdown_block(std::string_view text);
+
+/// Elements of SVG, each on its own line. `attributes` is markup, and is not escaped.
+[[nodiscard]] std::string svg_text(double x, double y, std::string_view text,
+                                   std::string_view attributes = "");
+[[nodiscard]] std::string svg_line(double x1, double y1, double x2, double y2,
+                                   std::string_view colour = "#000",
+                                   std::string_view attributes = "");
 
 }  // namespace rejoin::reports

@@ -78,9 +78,8 @@ std::int64_t middle(const std::vector<std::int64_t>& sorted) {
 
 std::optional<Interval> median_interval(std::vector<Paired> values) {
   // By value, so that medians are found by counting; ties by seed change no median.
-  std::sort(values.begin(), values.end(), [](const Paired& a, const Paired& b) {
-    return a.value != b.value ? a.value < b.value : a.seed < b.seed;
-  });
+  std::ranges::sort(values, {},
+                    [](const Paired& each) { return std::pair(each.value, each.seed); });
   std::map<std::size_t, std::size_t> seeds;  // to their ranks among those that there are
   for (const Paired& each : values) seeds.emplace(each.seed, 0);
   if (seeds.size() < kPairsForInterval) return std::nullopt;

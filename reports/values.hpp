@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "model/time.hpp"
@@ -11,6 +12,12 @@ namespace rejoin::reports {
 // Since the run began, in nanoseconds of virtual time.
 [[nodiscard]] inline std::int64_t ns(MonotonicTime time) {
   return time.time_since_epoch().count();
+}
+
+// Absent if the run has no such metric, or the metric has no value.
+[[nodiscard]] std::optional<std::int64_t> metric_value(const auto& run, const std::string& name) {
+  const auto found = run.metrics.find(name);
+  return found == run.metrics.end() ? std::nullopt : found->second;
 }
 
 // Of a run or a campaign: its system, or the sync strategy of the built-in node.

@@ -1,5 +1,5 @@
 // A search for GitHub Actions: annotations, and the Markdown summary of the step.
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
@@ -26,7 +26,7 @@ std::string percent_encoded(std::string_view text, std::string_view reserved) {
 std::string annotation(const Problem& problem) {
   return fmt::format("::error file={},title={}::{}\n", percent_encoded(problem.file, kInProperty),
                      percent_encoded(problem.title, kInProperty),
-                     percent_encoded(fmt::to_string(fmt::join(problem.block, "\n")), kInMessage));
+                     percent_encoded(join(problem.block, "\n"), kInMessage));
 }
 
 std::string markdown_of(const CampaignRecord& record) {
@@ -73,13 +73,11 @@ std::string campaign_github(const std::vector<CampaignRecord>& records) {
                                     lines.size() - kShown + 1);
     lines.resize(kShown);
   }
-  return fmt::to_string(fmt::join(lines, ""));
+  return join(lines, "");
 }
 
 std::string campaign_markdown(const std::vector<CampaignRecord>& records) {
-  std::string out;
-  for (const CampaignRecord& record : records) out += campaign_report::markdown_of(record);
-  return out;
+  return join(records, "", campaign_report::markdown_of);
 }
 
 }  // namespace rejoin::reports

@@ -1,29 +1,16 @@
 // Searches and their history as JSON, for scripts and for the pages (page/src/data.ts).
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "model/release.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/campaign/project_history.hpp"
 #include "reports/campaign/wording.hpp"
-#include "reports/values.hpp"
+#include "reports/json.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
 namespace {
-
-using Json = nlohmann::ordered_json;
-
-std::string dumped(const Json& json, int indent = 2) {
-  return json.dump(indent, ' ', false, Json::error_handler_t::replace);
-}
-
-Json array_of(const auto& items, const auto& convert) {
-  Json out = Json::array();
-  for (const auto& item : items) out.push_back(convert(item));
-  return out;
-}
 
 Json turn_json(const FailureTurn& turn) {
   return {{"kind", to_name(turn.kind)}, {"campaign", turn.campaign}, {"commit", turn.commit}};
@@ -112,7 +99,7 @@ Json page_failure_json(const FailureGroup& group) {
           {"mutant", group.mutant},
           {"file", group.saved},
           {"command", group.reproduce},
-          {"shrunk", group.shrunk_to.empty() ? Json() : Json(group.shrunk_to)}};
+          {"shrunk", or_null(group.shrunk_to)}};
 }
 
 Json planted_json(const PlantedBug& bug) {
@@ -223,18 +210,18 @@ Json folder_json(const ProjectHistory& each) {
 }  // namespace campaign_report
 
 std::string campaign_json(const std::vector<CampaignRecord>& records) {
-  const auto all = campaign_report::array_of(records, campaign_report::record_json);
-  return campaign_report::dumped(records.size() == 1 ? all.front() : all) + "\n";
+  const auto all = array_of(records, campaign_report::record_json);
+  return dumped(records.size() == 1 ? all.front() : all, 2) + "\n";
 }
 
 std::string campaign_page_json(const CampaignRecord& record, std::string_view version) {
-  return campaign_report::dumped(campaign_report::page_json(record, version), -1);
+  return dumped(campaign_report::page_json(record, version));
 }
 
 std::string project_history_json(const std::vector<ProjectHistory>& all, const std::string& top) {
-  const auto folders = campaign_report::array_of(all, campaign_report::folder_json);
-  return campaign_report::dumped(
-             {{"kind", "history"}, {"rejoin", kVersion}, {"file", top}, {"folders", folders}}) +
+  const auto folders = array_of(all, campaign_report::folder_json);
+  return dumped({{"kind", "history"}, {"rejoin", kVersion}, {"file", top}, {"folders", folders}},
+                2) +
          "\n";
 }
 

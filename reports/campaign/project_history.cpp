@@ -19,13 +19,13 @@ std::string remark_on(const PastCampaign& campaign) {
     out = fmt::format("{} of {} merged from {}.", grouped(campaign.merged),
                       counted(campaign.chunks, "chunk"), campaign.engine);
   }
-  if (campaign.lost != 0) out += " " + counted(campaign.lost, "attempt") + " lost.";
-  if (!campaign.stopped.empty()) out += " Stopped early: " + campaign.stopped + ".";
+  if (campaign.lost != 0) append_item(out, counted(campaign.lost, "attempt") + " lost.", " ");
+  if (!campaign.stopped.empty()) append_item(out, "Stopped early: " + campaign.stopped + ".", " ");
   if (campaign.merged < campaign.chunks && campaign.state != "running" &&
       campaign.state != "superseded") {
     out += " To resume it, run the same command at the same commit, with the same program.";
   }
-  return out.starts_with(' ') ? out.substr(1) : out;
+  return out;
 }
 
 void add_campaigns(Page& page, const ProjectHistory& history) {
@@ -36,8 +36,7 @@ void add_campaigns(Page& page, const ProjectHistory& history) {
                {"seeds run", Align::right},
                {"failed", Align::right},
                {"share", Align::right},
-               {"seeds/s", Align::right}},
-              {}};
+               {"seeds/s", Align::right}}};
   for (const PastCampaign& each : history.campaigns) {
     const double rate = per_second(each);
     const double share =

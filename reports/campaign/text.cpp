@@ -1,5 +1,5 @@
 // A search for a terminal: the full report, and the summary that fits on one screen.
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -30,7 +30,7 @@ void add_block(Page& page, const Problem& problem) {
 
 void add_failures(Page& page, const CampaignRecord& record) {
   using enum ReplayedFailure::Outcome;
-  Table saved{{{"result"}, {"file"}}, {}};
+  Table saved{{{"result"}, {"file"}}};
   for (const ReplayedFailure& each : record.replayed) {
     saved.rows.push_back(
         {{problem_of(record, each).title, each.outcome == mended ? Paint::good : Paint::bad},
@@ -45,7 +45,7 @@ void add_failures(Page& page, const CampaignRecord& record) {
   }
   if (record.groups.empty()) return;
   page.section("Failures");
-  Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}, {}};
+  Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}};
   for (const FailureGroup& each : record.groups) {
     found.rows.push_back({{grouped(each.count)}, {std::to_string(each.first_seed)}, {each.slug}});
   }
@@ -58,11 +58,11 @@ void add_coverage(Page& page, const CampaignRecord& record) {
     return Cell{grouped(count), count == 0 ? Paint::warn : Paint::plain};
   };
   page.section("Coverage");
-  Table checks{{{"invariant"}, {"checks", Align::right}}, {}};
+  Table checks{{{"invariant"}, {"checks", Align::right}}};
   for (const auto& [name, count] : record.judged) checks.rows.push_back({{name}, cell(count)});
   page.table(checks);
 
-  Table faults{{{"fault"}, {"injected", Align::right}}, {}};
+  Table faults{{{"fault"}, {"injected", Align::right}}};
   if (!record.missed.empty()) faults.columns.push_back({"no target", Align::right});
   auto injected = record.injected;
   auto missed = record.missed;
@@ -73,9 +73,9 @@ void add_coverage(Page& page, const CampaignRecord& record) {
   }
   add_table(page, faults);
 
-  Table phases{{{"phase of the target"}, {"faults", Align::right}, {"never injected"}}, {}};
+  Table phases{{{"phase of the target"}, {"faults", Align::right}, {"never injected"}}};
   for (const PhaseRow& row : phase_rows(record)) {
-    const std::string never = fmt::to_string(fmt::join(row.never, ", "));
+    const std::string never = join(row.never);
     phases.rows.push_back(
         {{row.phase}, {grouped(row.injected)}, {row.injected == 0 ? "all" : never, Paint::warn}});
   }
@@ -85,7 +85,7 @@ void add_coverage(Page& page, const CampaignRecord& record) {
     page.paragraph(guidance, 2);
   }
 
-  Table unreached{{{"no seed reached"}, {"how to reach it"}}, {}};
+  Table unreached{{{"no seed reached"}, {"how to reach it"}}};
   for (const Unreached& each : record.unreached) {
     unreached.rows.push_back({{each.what, Paint::warn}, {each.how}});
   }
@@ -99,14 +99,12 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   Page page(options.width, options.colour);
   const auto add = [&](const Texts& texts, std::size_t lines, Paint paint) {
     if (brief && !texts.empty()) {
-      const std::string all = fmt::to_string(fmt::join(texts, " "));
-      return page.paragraph(abridged(all, lines, options.width), 0, 0, paint);
+      return page.paragraph(abridged(join(texts, " "), lines, options.width), 0, 0, paint);
     }
     for (const std::string& text : texts) page.paragraph(text, 0, 0, paint);
   };
-  std::string verdict = verdict_of(record);
-  const Paint paint = verdict == "pass" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
-  for (char& letter : verdict) letter = static_cast<char>(letter - 'a' + 'A');
+  const std::string verdict = upper_case(verdict_of(record));
+  const Paint paint = verdict == "PASS" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
   const std::string subject = record.scenario + ", " + what_ran(record);
   add({fmt::format("{} {}, {}", verdict, brief ? abridged(subject, 1, options.width) : subject,
                    result_text(record))},
@@ -128,13 +126,10 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
     page.verbatim(not_replayed_text(record, true), 0, Paint::warn);
   }
   if (!brief) return page.take();
-  Texts missed;
-  for (const auto& [name, count] : record.missed) {
-    missed.push_back(fmt::format("{} ({})", name, counted(count, "time")));
-  }
-  if (!missed.empty()) {
-    add({fmt::format("Faults that had no target: {}.", fmt::join(missed, ", "))}, 1, Paint::warn);
-  }
+  const std::string missed = join(record.missed, ", ", [](const auto& fault) {
+    return fault.first + " (" + counted(fault.second, "time") + ")";
+  });
+  if (!missed.empty()) add({"Faults that had no target: " + missed + "."}, 1, Paint::warn);
   if (const std::size_t count = record.warnings.size(); count != 0) {
     add({(count == 1 ? "Warning: " : fmt::format("Warning (1 of {}): ", count)) +
          record.warnings.front()},

@@ -4,7 +4,6 @@
 #include <set>
 #include <string>
 
-#include "model/check.hpp"
 #include "model/params.hpp"
 #include "reports/comparison/parts.hpp"
 
@@ -41,11 +40,8 @@ BaselineSummary against(const ComparisonRecord& record, std::size_t strategy,
   out.interval = found.interval;
   const std::vector<Paired> differences = differences_of(now, then, seeds);
   out.signs = signs_of(differences);
-  std::vector<std::int64_t> changed;
-  for (const Paired& each : differences) {
-    if (each.value != 0) changed.push_back(each.value);
-  }
-  std::sort(changed.begin(), changed.end());
+  std::vector<std::int64_t> changed = sorted_of(differences);
+  std::erase(changed, 0);
   if (!changed.empty()) out.by = nearest_rank(changed, 50);
   out.change = found.all_equal ? Change::same : Change::different;
   return out;
@@ -61,15 +57,9 @@ bool is_slight(const BaselineSummary& each) {
 Change change_of(const BaselineSummary& each) {
   if (is_slight(each)) return Change::slight;
   const bool more = each.signs.more > each.signs.less;
-  switch (better_of(each.metric)) {
-    case Better::less:
-      return more ? Change::worse : Change::better;
-    case Better::more:
-      return more ? Change::better : Change::worse;
-    case Better::neither:
-      return Change::different;
-  }
-  CHECK_THAT(false);
+  const Better better = better_of(each.metric);
+  if (better == Better::neither) return Change::different;
+  return more == (better == Better::more) ? Change::better : Change::worse;
 }
 
 // Holm 1979: the least likely first, each against 5% shared among those that are left; from the
@@ -81,10 +71,7 @@ void judge(Analysis& analysis) {
   for (BaselineSummary& each : analysis.baseline) {
     if (analysis.shows(each.metric) && each.change != Change::same) judged.push_back(&each);
   }
-  std::stable_sort(judged.begin(), judged.end(),
-                   [](const BaselineSummary* a, const BaselineSummary* b) {
-                     return chance_of(a->signs) < chance_of(b->signs);
-                   });
+  std::ranges::stable_sort(judged, {}, [](const auto* each) { return chance_of(each->signs); });
   std::size_t left = judged.size();
   bool told = true;
   for (BaselineSummary* const each : judged) {
@@ -120,10 +107,8 @@ void compare_with_baseline(const ComparisonRecord& record, const std::set<std::s
   if (!record.baseline) return;
   const ComparisonBaseline& baseline = *record.baseline;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-    const auto at = std::find_if(baseline.strategies.begin(), baseline.strategies.end(),
-                                 [&](const std::string& name) {
-                                   return normal_name(name) == normal_name(record.strategies[s]);
-                                 });
+    const auto at =
+        std::ranges::find(baseline.strategies, normal_name(record.strategies[s]), normal_name);
     if (at == baseline.strategies.end()) {
       analysis.baseline_lacks.push_back(record.strategies[s]);
       continue;

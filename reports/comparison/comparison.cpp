@@ -1,7 +1,5 @@
 #include "reports/comparison/comparison.hpp"
 
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <set>
 #include <span>
@@ -9,6 +7,7 @@
 
 #include "model/check.hpp"
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/shell_word.hpp"
 
@@ -173,17 +172,13 @@ void judge_thresholds(const ComparisonRecord& record, Analysis& analysis) {
     const std::vector<std::string>& only = threshold.strategies;
     bool any = false;
     for (std::size_t s = 0; s < record.strategies.size(); ++s) {
-      const bool asked =
-          only.empty() || std::any_of(only.begin(), only.end(), [&](const std::string& name) {
-            return normal_name(name) == normal_name(record.strategies[s]);
-          });
-      if (!asked) continue;
+      const std::string name = normal_name(record.strategies[s]);
+      if (!only.empty() && std::ranges::count(only, name, normal_name) == 0) continue;
       any = true;
       judge_threshold(record, threshold, s, analysis);
     }
     if (any) continue;
-    analysis.idle_thresholds.push_back(
-        fmt::format("{} of {}", threshold.metric, fmt::join(only, ", ")));
+    analysis.idle_thresholds.push_back(threshold.metric + " of " + join(only));
   }
 }
 
@@ -235,6 +230,12 @@ std::vector<std::int64_t> sorted_of(const MetricValues& values) {
   }
   std::sort(out.begin(), out.end());
   return out;
+}
+
+std::vector<std::int64_t> sorted_of(const std::vector<Paired>& differences) {
+  MetricValues values;
+  for (const Paired& each : differences) values.emplace_back(each.value);
+  return sorted_of(values);
 }
 
 std::vector<Paired> differences_of(const MetricValues& values, const MetricValues& reference,
@@ -293,9 +294,7 @@ MetricSummary summarise(const MetricValues& values, const MetricValues& referenc
   std::vector<Paired> pairs = differences_of(values, reference, seeds);
   out.pairs = pairs.size();
   if (pairs.empty()) return out;
-  std::vector<std::int64_t> differences;
-  for (const Paired& each : pairs) differences.push_back(each.value);
-  std::sort(differences.begin(), differences.end());
+  const std::vector<std::int64_t> differences = sorted_of(pairs);
   out.all_equal = differences.front() == 0 && differences.back() == 0;
   out.difference = middle(differences);
   out.interval = median_interval(std::move(pairs));
@@ -325,13 +324,10 @@ Analysis analyse(const ComparisonRecord& record) {
   add_fits(record, out);
   judge_thresholds(record, out);
   compare_with_baseline(record, metrics, out);
-  for (const StrategySummary& strategy : out.strategies) {
-    out.failed = out.failed || !strategy.all.kept_its_word();
-  }
-  for (const ThresholdSummary& each : out.thresholds) out.failed = out.failed || !each.held;
-  for (const BaselineSummary& each : out.baseline) {
-    out.failed = out.failed || each.change == Change::worse;
-  }
+  const auto is_sound = [](const StrategySummary& each) { return each.all.kept_its_word(); };
+  out.failed = !std::ranges::all_of(out.strategies, is_sound) ||
+               !std::ranges::all_of(out.thresholds, &ThresholdSummary::held) ||
+               std::ranges::count(out.baseline, Change::worse, &BaselineSummary::change) != 0;
   return out;
 }
 

@@ -1,8 +1,10 @@
 // The runs of a comparison as CSV (RFC 4180), for spreadsheets.
 #include <set>
 
+#include "model/text/listing.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/csv_row.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -11,8 +13,7 @@ namespace {
 std::string names_of(const std::vector<BrokenInvariant>& broken, bool promised) {
   std::string out;
   for (const BrokenInvariant& each : broken) {
-    if (promised && !each.promised) continue;
-    out += (out.empty() ? "" : " ") + each.invariant;
+    if (!promised || each.promised) append_item(out, each.invariant, " ");
   }
   return out;
 }
@@ -34,11 +35,7 @@ std::string comparison_csv(const ComparisonRecord& record) {
       csv.field(seed);
       csv.field(run.end == RunEnd::whole ? to_name(run.verdict) : to_name(run.end));
       csv.field(names_of(run.broken, false)).field(names_of(run.broken, true));
-      for (const std::string& metric : metrics) {
-        const auto found = run.metrics.find(metric);
-        const bool known = found != run.metrics.end() && found->second;
-        csv.field(known ? std::to_string(*found->second) : "");
-      }
+      for (const std::string& metric : metrics) csv.field(metric_value(run, metric));
       csv.end_row();
     }
   }

@@ -42,8 +42,7 @@ std::vector<std::vector<Sample>> samples_of(const ComparisonRecord& record, std:
 
 bool is_sized(const VariedPath& varied) {
   return varied.values.size() > 1 &&
-         std::all_of(varied.sizes.begin(), varied.sizes.end(),
-                     [](const auto& size) { return size && *size > 0; });
+         std::ranges::all_of(varied.sizes, [](const auto& size) { return size && *size > 0; });
 }
 
 // Copies behind, on average over each of `slots` slots, in thousandths. Slots of runs are powers of
@@ -82,7 +81,7 @@ std::vector<std::uint64_t> median_curve(const std::vector<const ComparedRun*>& r
   for (std::size_t i = 0; i < slots; ++i) {
     std::vector<std::int64_t> at;
     for (const auto& curve : curves) at.push_back(curve[i]);
-    std::sort(at.begin(), at.end());
+    std::ranges::sort(at);
     out.push_back(static_cast<std::uint64_t>(nearest_rank(at, 50)));
   }
   return out;

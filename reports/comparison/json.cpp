@@ -2,8 +2,8 @@
 //
 // A value that was never reached is null. A difference in which only one side has a value is "inf"
 // or "-inf", because JSON has no infinite numbers.
-#include <nlohmann/json.hpp>
 
+#include "reports/json.hpp"
 #include "model/json_depth.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
@@ -13,22 +13,8 @@ namespace rejoin::reports {
 namespace comparison_documents {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 // The page gets only the metrics that it shows.
 enum class Reader : std::uint8_t { script, page };
-
-// An array with the result of `make` for each item.
-template <class Items, class Make>
-Json each_of(const Items& items, const Make& make) {
-  Json out = Json::array();
-  for (const auto& item : items) out.push_back(make(item));
-  return out;
-}
-
-std::string dump(const Json& json, int indent) {
-  return json.dump(indent, ' ', false, Json::error_handler_t::replace) + "\n";
-}
 
 Json number(const std::optional<std::int64_t>& value) {
   return value && *value != kNever ? Json(*value) : Json();
@@ -56,16 +42,8 @@ Json summary_json(const MetricSummary& summary) {
           {"inconclusive", summary.inconclusive()}};
 }
 
-Json summaries_json(const std::map<std::string, MetricSummary>& summaries) {
-  Json out = Json::object();
-  for (const auto& [name, summary] : summaries) out[name] = summary_json(summary);
-  return out;
-}
-
 Json path_json(const VariedPath& each) {
-  const Json sizes =
-      each_of(each.sizes, [](const auto& size) { return size ? Json(*size) : Json(); });
-  return {{"path", each.path}, {"values", each.values}, {"sizes", sizes}};
+  return {{"path", each.path}, {"values", each.values}, {"sizes", array_of(each.sizes, or_null)}};
 }
 
 Json fit_json(const FitSummary& each) {
@@ -85,12 +63,6 @@ Json fit_json(const FitSummary& each) {
 Json cells_json(const ComparisonRecord& record) {
   Json out = Json::array();
   for (std::size_t cell = 0; cell < record.cells(); ++cell) out.push_back(record.name_of(cell));
-  return out;
-}
-
-Json metrics_json(const ComparedRun& run) {
-  Json out = Json::object();
-  for (const auto& [name, value] : run.metrics) out[name] = number(value);
   return out;
 }
 
@@ -115,9 +87,9 @@ Json run_json(const ComparisonRecord& record, std::size_t strategy, const RunPos
           {"verdict", to_name(at.run.verdict)},
           {"says", at.run.says},
           {"digest", at.run.digest},
-          {"broken", each_of(at.run.broken, broken)},
-          {"stale_copies", each_of(at.run.lags, lag)},
-          {"metrics", metrics_json(at.run)},
+          {"broken", array_of(at.run.broken, broken)},
+          {"stale_copies", array_of(at.run.lags, lag)},
+          {"metrics", object_of(at.run.metrics, number)},
           {"command", command_of(record, strategy, at.cell, at.seed)}};
 }
 
@@ -127,22 +99,21 @@ Json strategy_json(const ComparisonRecord& record, const Analysis& analysis, std
     return all.contains(end) ? all.at(end) : 0;
   };
   const auto promises = [](const Outcome& cell) { return to_name(cell.promises()); };
-  const auto summaries = [](const Outcome& cell) { return summaries_json(cell.metrics); };
+  const auto summaries = [](const Outcome& cell) { return object_of(cell.metrics, summary_json); };
   const auto run = [&](const RunPosition& at) { return run_json(record, s, at); };
-  return {
-      {"name", strategy.name},
-      {"front", strategy.all.front},
-      {"front_by_cell", each_of(strategy.cells, [](const Outcome& cell) { return cell.front; })},
-      {"promises", promises(strategy.all)},
-      {"promises_by_cell", each_of(strategy.cells, promises)},
-      {"died", failed(RunEnd::died)},
-      {"unbounded", failed(RunEnd::unbounded)},
-      {"cut_short", failed(RunEnd::cut_short)},
-      {"vacuous", failed(RunEnd::vacuous)},
-      {"broken", each_of(strategy.all.broken, broken_json)},
-      {"summary", summaries(strategy.all)},
-      {"cells", each_of(strategy.cells, summaries)},
-      {"runs", each_of(positions_of(record, s), run)}};
+  return {{"name", strategy.name},
+          {"front", strategy.all.front},
+          {"front_by_cell", array_of(strategy.cells, &Outcome::front)},
+          {"promises", promises(strategy.all)},
+          {"promises_by_cell", array_of(strategy.cells, promises)},
+          {"died", failed(RunEnd::died)},
+          {"unbounded", failed(RunEnd::unbounded)},
+          {"cut_short", failed(RunEnd::cut_short)},
+          {"vacuous", failed(RunEnd::vacuous)},
+          {"broken", array_of(strategy.all.broken, broken_json)},
+          {"summary", summaries(strategy.all)},
+          {"cells", array_of(strategy.cells, summaries)},
+          {"runs", array_of(positions_of(record, s), run)}};
 }
 
 std::string unit_of(const std::string& metric) {
@@ -172,13 +143,13 @@ Json page_outcome(const Outcome& outcome, const Analysis& analysis) {
   std::map<std::string, MetricSummary> metrics = outcome.metrics;
   std::erase_if(metrics, [&](const auto& each) { return !analysis.shows(each.first); });
   const Json copies =
-      each_of(outcome.curve, [](auto value) { return static_cast<double>(value) / 1'000; });
+      array_of(outcome.curve, [](auto value) { return static_cast<double>(value) / 1'000; });
   return {{"invalid", invalid},
-          {"broken", each_of(outcome.broken, broken_json)},
+          {"broken", array_of(outcome.broken, broken_json)},
           {"front", outcome.front},
           {"promises", to_name(outcome.promises())},
           {"peak", outcome.peak},
-          {"summary", summaries_json(metrics)},
+          {"summary", object_of(metrics, summary_json)},
           {"curve", {{"slot_ns", analysis.slot.count()}, {"copies", copies}}}};
 }
 
@@ -188,14 +159,14 @@ Json page_strategy(const ComparisonRecord& record, const Analysis& analysis, std
     cells.push_back(page_outcome(analysis.strategies[s].in(cell), analysis));
   }
   const auto broken = [](const auto& each) { return each.invariant + (each.promised ? "!" : ""); };
-  const Json points = each_of(positions_of(record, s), [&](const RunPosition& at) {
+  const Json points = array_of(positions_of(record, s), [&](const RunPosition& at) {
     Json metrics = Json::object();
     for (const auto& name : analysis.metrics) metrics[name] = number(metric_of(at.run, name));
     return Json{{"seed", at.seed},
                 {"cell", at.cell},
                 {"verdict", to_name(at.run.verdict)},
                 {"invalid", at.run.end == RunEnd::whole ? "" : at.run.says},
-                {"broken", each_of(at.run.broken, broken)},
+                {"broken", array_of(at.run.broken, broken)},
                 {"metrics", std::move(metrics)},
                 {"command", command_of(record, s, at.cell, at.seed) + " --open"}};
   });
@@ -255,16 +226,16 @@ Json document(const ComparisonRecord& record, const Analysis& analysis, Reader r
           {"commit", record.commit},
           {"fingerprint", record.fingerprint},
           {"verdict", analysis.failed ? "fail" : "pass"},
-          {"reasons", each_of(reasons_of(record, analysis), reason)},
+          {"reasons", array_of(reasons_of(record, analysis), reason)},
           {"reference", record.strategies[record.reference]},
           {"first_seed", record.first_seed},
           {"seeds", record.seeds},
           {"seeds_asked", record.seeds_asked},
           {"stopped", record.stopped},
-          {"vary", each_of(record.vary, path_json)},
+          {"vary", array_of(record.vary, path_json)},
           {"cells", cells_json(record)},
           {"strategies", std::move(strategies)},
-          {"fits", each_of(analysis.fits, fit_json)},
+          {"fits", array_of(analysis.fits, fit_json)},
           {"thresholds", thresholds_json(record, analysis, reader)},
           {"baseline", changes_json(record, analysis, reader)}};
 }
@@ -278,44 +249,44 @@ constexpr int kMetricsVersion = 2;
 namespace docs = comparison_documents;
 
 std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis) {
-  return docs::dump(docs::document(record, analysis, docs::Reader::script), 1);
+  return dumped(docs::document(record, analysis, docs::Reader::script), 1) + "\n";
 }
 
 std::string comparison_page(const ComparisonRecord& record, const Analysis& analysis) {
   const auto metric = [&](const std::string& name) { return docs::page_metric(record, name); };
-  docs::Json out = docs::document(record, analysis, docs::Reader::page);
+  Json out = docs::document(record, analysis, docs::Reader::page);
   out.update({{"kind", "comparison"},
               {"about", record.about},
               {"subject", record.subject},
-              {"metrics", docs::each_of(analysis.metrics, metric)}});
-  return docs::dump(out, -1);
+              {"metrics", array_of(analysis.metrics, metric)}});
+  return dumped(out) + "\n";
 }
 
 std::string baseline_json(const ComparisonRecord& record) {
-  docs::Json runs = docs::each_of(record.runs, [](const ComparedRun& run) {
-    return docs::Json{{"ended", run.end == RunEnd::whole},
-                      {"digest", run.digest},
-                      {"metrics", docs::metrics_json(run)}};
+  Json runs = array_of(record.runs, [](const ComparedRun& run) {
+    return Json{{"ended", run.end == RunEnd::whole},
+                {"digest", run.digest},
+                {"metrics", object_of(run.metrics, docs::number)}};
   });
-  return docs::dump({{"kind", "rejoin-baseline"},
-                     {"format", docs::kBaselineFormat},
-                     {"metrics_version", docs::kMetricsVersion},
-                     {"scenario", record.scenario},
-                     {"fingerprint", record.fingerprint},
-                     {"commit", record.commit},
-                     {"first_seed", record.first_seed},
-                     {"seeds", record.seeds},
-                     {"strategies", record.strategies},
-                     {"cells", docs::cells_json(record)},
-                     {"runs", std::move(runs)}},
-                    1);
+  const Json out = {{"kind", "rejoin-baseline"},
+                    {"format", docs::kBaselineFormat},
+                    {"metrics_version", docs::kMetricsVersion},
+                    {"scenario", record.scenario},
+                    {"fingerprint", record.fingerprint},
+                    {"commit", record.commit},
+                    {"first_seed", record.first_seed},
+                    {"seeds", record.seeds},
+                    {"strategies", record.strategies},
+                    {"cells", docs::cells_json(record)},
+                    {"runs", std::move(runs)}};
+  return dumped(out, 1) + "\n";
 }
 
 tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) {
   if (find_deep_json(text)) return tl::unexpected("is " + std::string(kJsonTooDeep));
   SavedBaseline out;
   try {
-    const docs::Json file = docs::Json::parse(text);
+    const Json file = Json::parse(text);
     if (file.at("kind") != "rejoin-baseline") {
       return tl::unexpected(std::string("is not a rejoin baseline"));
     }
@@ -331,7 +302,7 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
     file.at("seeds").get_to(baseline.seeds);
     file.at("strategies").get_to(baseline.strategies);
     file.at("cells").get_to(baseline.cells);
-    for (const docs::Json& each : file.at("runs")) {
+    for (const Json& each : file.at("runs")) {
       ComparedRun& run = baseline.runs.emplace_back();
       run.end = each.at("ended").get<bool>() ? RunEnd::whole : RunEnd::died;
       each.at("digest").get_to(run.digest);
@@ -346,7 +317,7 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
         baseline.runs.size() / rows != baseline.seeds) {
       return tl::unexpected(std::string("is damaged: it has the wrong number of runs"));
     }
-  } catch (const docs::Json::exception& error) {
+  } catch (const Json::exception& error) {
     return tl::unexpected("is damaged: " + std::string(error.what()));
   }
   return out;

@@ -14,10 +14,7 @@ constexpr double kDoubt = 0.05;
 char sign_of(const std::vector<Paired>& differences) {
   const Signs signs = signs_of(differences);
   if (signs.less + signs.more + signs.same < kPairsForInterval) {
-    std::vector<std::int64_t> values;
-    for (const Paired& each : differences) values.push_back(each.value);
-    std::sort(values.begin(), values.end());
-    const std::int64_t median = values.empty() ? 0 : middle(values);
+    const std::int64_t median = differences.empty() ? 0 : middle(sorted_of(differences));
     return median == 0 ? '=' : median < 0 ? '<' : '>';
   }
   if (chance_of(signs) > kDoubt) return '=';

@@ -18,6 +18,7 @@ namespace rejoin::reports {
                                                     const std::string& name);
 // Those that there are, in ascending order.
 [[nodiscard]] std::vector<std::int64_t> sorted_of(const MetricValues& values);
+[[nodiscard]] std::vector<std::int64_t> sorted_of(const std::vector<Paired>& differences);
 // Where both have one.
 [[nodiscard]] std::vector<Paired> differences_of(const MetricValues& values,
                                                  const MetricValues& reference, std::size_t seeds);

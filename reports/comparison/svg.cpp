@@ -23,16 +23,6 @@ constexpr double kTitle = 34;
 constexpr double kLeftOfChart = 80;
 constexpr const char* kCentred = "text-anchor=\"middle\"";
 
-std::string text_at(double x, double y, const std::string& text, std::string_view more = "") {
-  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\"{}{}>{}</text>\n", x, y,
-                     more.empty() ? "" : " ", more, xml_text(text));
-}
-std::string line_between(double x1, double y1, double x2, double y2, std::string_view more) {
-  return fmt::format(
-      "<line x1=\"{:.1f}\" y1=\"{:.1f}\" x2=\"{:.1f}\" y2=\"{:.1f}\" stroke=\"{}\"/>\n", x1, y1, x2,
-      y2, more);
-}
-
 // A shape a strategy, so that print without colour tells them apart; from the ninth on with a ring.
 std::string mark_at(std::size_t which, double x, double y, bool filled) {
   constexpr const char* kStar =
@@ -124,20 +114,20 @@ std::int64_t end_of(const MetricSummary& summary, const std::optional<std::int64
 
 // The title, both axes and the labels of the vertical axis.
 std::string chart_frame(const std::string& title, const Axis& up, const std::string& metric) {
-  std::string out = text_at(kLeftOfChart, up.high - kTitle + 16, title, "font-weight=\"bold\"");
-  out += line_between(kLeftOfChart, up.low, kPlot, up.low, "#000");
-  out += line_between(kLeftOfChart, up.low, kLeftOfChart, up.high, "#000");
+  std::string out = svg_text(kLeftOfChart, up.high - kTitle + 16, title, "font-weight=\"bold\"");
+  out += svg_line(kLeftOfChart, up.low, kPlot, up.low);
+  out += svg_line(kLeftOfChart, up.low, kLeftOfChart, up.high);
   for (const std::int64_t tick : labels_of(up)) {
     const double y = up.at(tick);
-    out += line_between(kLeftOfChart - 4, y, kLeftOfChart, y, "#000");
-    out += text_at(kLeftOfChart - 6, y + 4, value_text(metric, tick), "text-anchor=\"end\"");
+    out += svg_line(kLeftOfChart - 4, y, kLeftOfChart, y);
+    out += svg_text(kLeftOfChart - 6, y + 4, value_text(metric, tick), "text-anchor=\"end\"");
   }
   return out;
 }
 
 std::string legend_row(std::size_t strategy, double top, bool filled, const std::string& name) {
   const double y = top + kTitle + 8 + kRow * static_cast<double>(strategy);
-  return mark_at(strategy, kPlot + 30, y - 4, filled) + text_at(kPlot + 44, y, name);
+  return mark_at(strategy, kPlot + 30, y - 4, filled) + svg_text(kPlot + 44, y, name);
 }
 
 // Staleness against repair cost, with lines from p10 to p90 in both directions.
@@ -165,20 +155,20 @@ std::string scatter(const Analysis& analysis, std::size_t cell, double top) {
   out += chart_frame(metric_words(stale) + " by " + metric_words(cost) + ": medians, p10 to p90",
                      up, stale);
   for (const std::int64_t tick : labels_of(across)) {
-    out += line_between(across.at(tick), bottom, across.at(tick), bottom + 4, "#000");
-    out += text_at(across.at(tick), bottom + 16, value_text(cost, tick), kCentred);
+    out += svg_line(across.at(tick), bottom, across.at(tick), bottom + 4);
+    out += svg_text(across.at(tick), bottom + 16, value_text(cost, tick), kCentred);
   }
-  out += text_at((kLeftOfChart + kPlot) / 2, bottom + 32, metric_words(cost) + " (log)", kCentred);
+  out += svg_text((kLeftOfChart + kPlot) / 2, bottom + 32, metric_words(cost) + " (log)", kCentred);
   for (std::size_t i = 0; i < drawn.size(); ++i) {
     const double x = across.at(costs[3 * i + 1]);
     const double y = up.at(stales[3 * i + 1]);
-    out += line_between(across.at(costs[3 * i]), y, across.at(costs[3 * i + 2]), y, "#777");
-    out += line_between(x, up.at(stales[3 * i]), x, up.at(stales[3 * i + 2]), "#777");
+    out += svg_line(across.at(costs[3 * i]), y, across.at(costs[3 * i + 2]), y, "#777");
+    out += svg_line(x, up.at(stales[3 * i]), x, up.at(stales[3 * i + 2]), "#777");
     out += mark_at(drawn[i], x, y, analysis.strategies[drawn[i]].in(cell).kept_its_word());
   }
   const double below = top + kTitle + 12 + kRow * static_cast<double>(analysis.strategies.size());
-  out += text_at(kPlot + 24, below, "* on the Pareto front");
-  return out + text_at(kPlot + 24, below + kRow, "hollow: guarantee violated");
+  out += svg_text(kPlot + 24, below, "* on the Pareto front");
+  return out + svg_text(kPlot + 24, below + kRow, "hollow: guarantee violated");
 }
 
 // Paired differences with their intervals, a row a strategy. One that is endless, since only one of
@@ -202,24 +192,24 @@ std::string forest(const ComparisonRecord& record, const Analysis& analysis, std
     return (left + right) / 2 +
            (right - left) / 2 * static_cast<double>(value) / static_cast<double>(reach);
   };
-  std::string out = text_at(10, top + 16,
-                            metric_words(metric) + ": difference from " +
-                                record.strategies[record.reference] + ", 95% interval",
-                            "font-weight=\"bold\"");
+  std::string out = svg_text(10, top + 16,
+                             metric_words(metric) + ": difference from " +
+                                 record.strategies[record.reference] + ", 95% interval",
+                             "font-weight=\"bold\"");
   double y = top + kTitle;
   const double bottom = y + kRow * static_cast<double>(rows.size());
-  out += line_between(at(0), y - 4, at(0), bottom, "#777");
+  out += svg_line(at(0), y - 4, at(0), bottom, "#777");
   for (const std::size_t s : rows) {
     const StrategySummary& strategy = analysis.strategies[s];
     const MetricSummary& of = *summary_of(strategy.in(cell), metric);
     const double row = y + kRow / 2;
-    out += text_at(10, row + 4, strategy.name);
-    out += line_between(at(of.interval->low), row, at(of.interval->high), row, "#000");
+    out += svg_text(10, row + 4, strategy.name);
+    out += svg_line(at(of.interval->low), row, at(of.interval->high), row);
     out += mark_at(s, at(*of.difference), row, strategy.in(cell).kept_its_word());
     y += kRow;
   }
   for (const std::int64_t tick : {-reach, std::int64_t{0}, reach}) {
-    out += text_at(at(tick), bottom + 14, signed_text(metric, tick), kCentred);
+    out += svg_text(at(tick), bottom + 14, signed_text(metric, tick), kCentred);
   }
   top = bottom + 30;
   return out;
@@ -259,7 +249,7 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
   const Axis up = axis_of(bottom, top + kTitle, values, metric);
   std::string out = chart_frame(metric_words(metric) + " by " + varied.path, up, metric);
   for (std::size_t i = 0; i < across.size(); ++i) {
-    out += text_at(across[i], bottom + 16, varied.values[i], kCentred);
+    out += svg_text(across[i], bottom + 16, varied.values[i], kCentred);
   }
   for (std::size_t s = 0; s < analysis.strategies.size(); ++s) {
     const StrategySummary& strategy = analysis.strategies[s];
@@ -290,15 +280,15 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
 std::string comparison_svg(const ComparisonRecord& record, const Analysis& analysis) {
   std::string body;
   double top = 10;
-  body += text_at(10, top + 14,
-                  fmt::format("{}: {}, starting at {}", record.scenario,
-                              counted(record.seeds, "seed"), record.first_seed),
-                  "font-size=\"15\" font-weight=\"bold\"");
+  body += svg_text(10, top + 14,
+                   fmt::format("{}: {}, starting at {}", record.scenario,
+                               counted(record.seeds, "seed"), record.first_seed),
+                   "font-size=\"15\" font-weight=\"bold\"");
   top += 30;
   const double legend = kTitle + 16 + kRow * static_cast<double>(analysis.strategies.size() + 2);
   for (std::size_t cell = 0; cell < record.cells(); ++cell) {
     if (record.cells() > 1) {
-      body += text_at(10, top + 14, "with " + record.name_of(cell), "font-size=\"14\"");
+      body += svg_text(10, top + 14, "with " + record.name_of(cell), "font-size=\"14\"");
       top += kRow;
     }
     body += scatter(analysis, cell, top);

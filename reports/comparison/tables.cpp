@@ -1,7 +1,6 @@
 #include "reports/comparison/tables.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
@@ -23,7 +22,7 @@ using OutcomeColumns = std::vector<OutcomeColumn>;
 Table outcome_table(const ComparisonRecord& record, const std::vector<OutcomeRow>& rows,
                     const OutcomeColumns& columns) {
   const bool varies = record.cells() > 1;
-  Table out{{{record.subject}}, {}};
+  Table out{{{record.subject}}};
   if (varies)
     out.columns.push_back({record.vary.size() > 1 ? "configuration" : record.vary[0].path});
   for (const OutcomeColumn& column : columns) out.columns.push_back({column.title, column.align});
@@ -191,15 +190,12 @@ struct ComparisonSections {
                          {"p10..p90", Align::right},
                          {"difference", Align::right},
                          {"95% interval", Align::right},
-                         {""}},
-                        {}});
+                         {""}}});
     for (const OutcomeRow& row : rows) {
       const MetricSummary& of = row.outcome->of(metric);
       Cell verdict = difference_verdict(of, record.seeds);
-      if (of.never != 0) {
-        verdict.text +=
-            fmt::format("{}never in {} of {}", verdict.text.empty() ? "" : "; ", of.never, of.n);
-      }
+      if (of.never != 0)
+        append_item(verdict.text, fmt::format("never in {} of {}", of.never, of.n), "; ");
       const auto with_sign = [&unit](std::int64_t value) { return signed_figure(unit, value); };
       table.rows.push_back(
           {{name_in_cell(record, row.strategy->name, row.index), Paint::strong},
@@ -229,8 +225,7 @@ struct ComparisonSections {
                                                                    {"metric"},
                                                                    {"exponent", Align::right},
                                                                    {"95% interval", Align::right},
-                                                                   {""}},
-                                                                  {}});
+                                                                   {""}}});
     std::set<std::string> errors;
     for (const FitSummary& each : analysis.fits) {
       if (each.path != path) continue;
@@ -249,7 +244,7 @@ struct ComparisonSections {
   void thresholds() {
     if (analysis.thresholds.empty() && analysis.idle_thresholds.empty()) return;
     Table& table =
-        add("Thresholds", {{{"threshold"}, {record.subject}, {"actual", Align::right}, {""}}, {}});
+        add("Thresholds", {{{"threshold"}, {record.subject}, {"actual", Align::right}, {""}}});
     for (const ThresholdSummary& each : analysis.thresholds) {
       table.rows.push_back({{threshold_text(*each.threshold)},
                             {name_in_cell(record, each.strategy, each.cell)},
@@ -270,8 +265,7 @@ struct ComparisonSections {
                          {"now", Align::right},
                          {"difference", Align::right},
                          {"95% interval", Align::right},
-                         {""}},
-                        {}});
+                         {""}}});
     for (const BaselineSummary& each : analysis.baseline) {
       if (each.change == Change::same || !analysis.shows(each.metric)) continue;
       Cell verdict = change_cell(each.change);
@@ -307,11 +301,11 @@ Table narrow_table(const ComparisonRecord& record, const std::vector<OutcomeRow>
   Table out = outcome_table(record, rows, columns);
   if (record.cells() == 1) return out;
   // Only the values and the last part of each path: whole paths are too wide.
-  std::vector<std::string> names;
-  for (const auto& each : record.vary) names.push_back(each.path.substr(each.path.rfind('.') + 1));
-  out.columns[1].title = fmt::to_string(fmt::join(names, ", "));
+  out.columns[1].title = join(record.vary, ", ", [](const VariedPath& each) {
+    return each.path.substr(each.path.rfind('.') + 1);
+  });
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    out.rows[i][1].text = fmt::to_string(fmt::join(record.values_of(rows[i].index), ", "));
+    out.rows[i][1].text = join(record.values_of(rows[i].index));
   }
   return out;
 }

@@ -68,7 +68,8 @@ class ComparisonText {
   void say(const std::string& text, Paint paint = Paint::plain, const std::string& ending = "") {
     const std::size_t most =
         detail_ < kRowsForLongSentences ? 1 : std::max<std::size_t>(2, detail_ / 4);
-    page_.paragraph(abridged(text, most, width_ - 2, ending), 0, 2, paint);
+    const bool is_full = detail_ == std::numeric_limits<std::size_t>::max();
+    page_.paragraph(is_full ? text : abridged(text, most, width_ - 2, ending), 0, 2, paint);
   }
 
   void say_some(const std::vector<std::string>& sentences, Paint paint) {
@@ -108,10 +109,8 @@ class ComparisonText {
       }
     }
     if (!best.empty() && (systems || record_.strategies.size() > 1)) {
-      say(fmt::format("{}: {}.",
-                      systems ? "No violations" : "Best trade-offs (*, the Pareto front)",
-                      fmt::join(best, ", ")),
-          Paint::strong);
+      const std::string title = systems ? "No violations" : "Best trade-offs (*, the Pareto front)";
+      say(title + ": " + join(best) + ".", Paint::strong);
     }
     std::vector<std::string> growth;
     for (const FitSummary& each : analysis_.fits) {
@@ -174,11 +173,9 @@ class ComparisonText {
     std::vector<std::string> list;
     for (const auto& [invariant, names] : violators) {
       const bool by_all = names.size() > 1 && names.size() == record_.strategies.size();
-      list.push_back(invariant +
-                     (by_all ? " (all)" : fmt::format(" ({})", fmt::join(names, ", "))));
+      list.push_back(invariant + " (" + (by_all ? "all" : join(names)) + ")");
     }
-    if (!list.empty())
-      say(fmt::format("Violated, but not guaranteed: {}.", fmt::join(list, ", ")), Paint::warn);
+    if (!list.empty()) say("Violated, but not guaranteed: " + join(list) + ".", Paint::warn);
     say_some(skipped_thresholds(analysis_), Paint::warn);
     // The note on an older baseline is the last one, and the one that must not be cut.
     std::vector<std::string> gaps = baseline_gaps(analysis_);

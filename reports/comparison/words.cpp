@@ -1,10 +1,8 @@
 #include "reports/comparison/words.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 
 #include "reports/shell_word.hpp"
@@ -17,7 +15,7 @@ constexpr const char* kEndless = "\u221e";
 
 // Three digits that matter, and no more than three behind the point.
 std::string digits_of(double value) {
-  const double size = value < 0 ? -value : value;
+  const double size = std::abs(value);
   if (size >= 100) return grouped(static_cast<std::int64_t>(value + (value < 0 ? -0.5 : 0.5)));
   if (size < 0.0005) return value < 0 ? ">-0.001" : "<0.001";
   return fmt::format("{:.{}f}", value, size >= 10 ? 1 : size >= 1 ? 2 : 3);
@@ -90,14 +88,12 @@ std::string signed_figure(const Unit& unit, std::int64_t value) {
 std::string broken_promises(const Outcome& outcome) {
   std::vector<std::string> out;
   for (const auto& [end, runs] : outcome.failed) {
-    std::string name(to_name(end));
-    for (char& c : name) c = static_cast<char>(std::toupper(c));
-    out.push_back(in_runs(name, runs, outcome.runs));
+    out.push_back(in_runs(upper_case(to_name(end)), runs, outcome.runs));
   }
   for (const BrokenSummary& each : outcome.broken) {
     if (each.promised != 0) out.push_back(in_runs(each.invariant, each.promised, outcome.runs));
   }
-  return fmt::to_string(fmt::join(out, ", "));
+  return join(out);
 }
 
 std::string_view to_name(Promises promises) {
@@ -122,7 +118,7 @@ std::string broken_besides(const Outcome& outcome) {
     const std::uint64_t runs = each.runs - each.promised;
     if (runs != 0) out.push_back(in_runs(each.invariant, runs, outcome.runs));
   }
-  return fmt::to_string(fmt::join(out, ", "));
+  return join(out);
 }
 
 std::string cell_words(const ComparisonRecord& record, std::size_t cell) {
@@ -196,10 +192,10 @@ std::string baseline_tally(const Analysis& analysis) {
 
 std::string fit_caveats(const Fit& fit) {
   constexpr double kPoorFit = 1.3;
-  const std::string zeros = fit.left_out == 0 ? "" : counted(fit.left_out, "zero") + " ignored";
-  if (fit.off < kPoorFit) return zeros;
-  return fmt::format("{}{}not a power law: off by {:.1f}x", zeros, zeros.empty() ? "" : "; ",
-                     fit.off);
+  std::string out = fit.left_out == 0 ? "" : counted(fit.left_out, "zero") + " ignored";
+  if (fit.off >= kPoorFit)
+    append_item(out, fmt::format("not a power law: off by {:.1f}x", fit.off), "; ");
+  return out;
 }
 
 std::string threshold_text(const Threshold& threshold) {
@@ -322,11 +318,11 @@ std::string headline_of(const ComparisonRecord& record, const Analysis& analysis
 }
 
 std::string compare_command(const ComparisonRecord& record) {
-  const std::string names = fmt::to_string(fmt::join(record.strategies, ","));
   std::string out = program_words() + " compare " + shell_word(record.file);
-  if (!record.flag.empty()) out += " " + record.flag + " " + shell_word(names);
+  if (!record.flag.empty())
+    out += " " + record.flag + " " + shell_word(join(record.strategies, ","));
   for (const VariedPath& each : record.vary) {
-    out += " --vary " + shell_word(fmt::format("{}={}", each.path, fmt::join(each.values, ",")));
+    out += " --vary " + shell_word(each.path + "=" + join(each.values, ","));
   }
   out += record.all_flags;
   if (record.reference != 0) {

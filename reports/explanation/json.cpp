@@ -1,13 +1,11 @@
 // An explanation for scripts and for the page (page/src/views/explanation.ts).
-#include <nlohmann/json.hpp>
 
+#include "reports/json.hpp"
 #include "reports/explanation/explanation.hpp"
 
 namespace rejoin::reports {
 namespace explaining {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 // A struct, so that each overload sees all the others.
 struct AsJson {
@@ -17,15 +15,12 @@ struct AsJson {
   }
   template <class T>
   static Json of(const std::vector<T>& values) {
-    Json out = Json::array();
-    for (const T& value : values) out.push_back(of(value));
-    return out;
+    return array_of(values, [](const T& value) { return of(value); });
   }
-  static Json of(MonotonicTime at) { return at.time_since_epoch().count(); }
   static Json of(const Explanation::Failure& it) {
     return {{"name", it.name},
             {"says", it.says},
-            {"at_ns", of(it.at)},
+            {"at_ns", ns(it.at)},
             {"event", it.event},
             {"expected", it.expected}};
   }
@@ -38,29 +33,29 @@ struct AsJson {
   static Json of(const Explanation::Fault& it) {
     return {{"label", it.label},
             {"what", it.what},
-            {"at_ns", of(it.at)},
+            {"at_ns", or_null(it.at)},
             {"role", need_name(it.need)},
             {"without", of(it.without)}};
   }
   static Json of(const Explanation::Point& it) {
     return {{"event", it.event},
-            {"at_ns", of(it.at)},
+            {"at_ns", ns(it.at)},
             {"passed", it.passed},
             {"undecided", it.undecided}};
   }
   static Json of(const Explanation::Turn& it) {
     return {{"event", it.event},
-            {"at_ns", of(it.at)},
+            {"at_ns", ns(it.at)},
             {"before", it.before},
             {"after", it.after},
             {"what", it.what}};
   }
   static Json of(const Explanation::DecisiveStep& it) {
     return {
-        {"label", it.label}, {"what", it.what}, {"at_ns", of(it.at)}, {"without", of(it.without)}};
+        {"label", it.label}, {"what", it.what}, {"at_ns", ns(it.at)}, {"without", of(it.without)}};
   }
   static Json of(const Explanation::Link& it) {
-    return {{"at_ns", of(it.at)}, {"event", it.event}, {"kind", it.kind}, {"says", it.says}};
+    return {{"at_ns", ns(it.at)}, {"event", it.event}, {"kind", it.kind}, {"says", it.says}};
   }
   static Json of(const Explanation::Pair& it) {
     return {
@@ -86,26 +81,26 @@ struct AsJson {
 
 std::string explanation_json(const Explanation& explanation, const ExplanationOptions& options) {
   using explaining::AsJson;
-  const explaining::Json out = {{"kind", "explanation"},
-                                {"rejoin", options.version},
-                                {"scenario", explanation.scenario},
-                                {"file", explanation.file},
-                                {"seed", explanation.seed},
-                                {"failure", AsJson::of(explanation.failure)},
-                                {"failures", AsJson::of(explanation.failures)},
-                                {"faults", AsJson::of(explanation.faults)},
-                                {"causes", explanation.causes},
-                                {"weathers", explanation.weathers},
-                                {"curve", AsJson::of(explanation.curve)},
-                                {"last_chance", AsJson::of(explanation.last_chance)},
-                                {"halved", AsJson::of(explanation.halved)},
-                                {"decisive_step", AsJson::of(explanation.step)},
-                                {"chain", AsJson::of(explanation.chain.links)},
-                                {"twin", AsJson::of(explanation.twin)},
-                                {"runs", explanation.runs},
-                                {"interrupted", explanation.interrupted},
-                                {"says", AsJson::of(explanation_words(explanation, options))}};
-  return out.dump(2, ' ', false, explaining::Json::error_handler_t::replace) + "\n";
+  const Json out = {{"kind", "explanation"},
+                    {"rejoin", options.version},
+                    {"scenario", explanation.scenario},
+                    {"file", explanation.file},
+                    {"seed", explanation.seed},
+                    {"failure", AsJson::of(explanation.failure)},
+                    {"failures", AsJson::of(explanation.failures)},
+                    {"faults", AsJson::of(explanation.faults)},
+                    {"causes", explanation.causes},
+                    {"weathers", explanation.weathers},
+                    {"curve", AsJson::of(explanation.curve)},
+                    {"last_chance", AsJson::of(explanation.last_chance)},
+                    {"halved", AsJson::of(explanation.halved)},
+                    {"decisive_step", AsJson::of(explanation.step)},
+                    {"chain", AsJson::of(explanation.chain.links)},
+                    {"twin", AsJson::of(explanation.twin)},
+                    {"runs", explanation.runs},
+                    {"interrupted", explanation.interrupted},
+                    {"says", AsJson::of(explanation_words(explanation, options))}};
+  return dumped(out, 2) + "\n";
 }
 
 }  // namespace rejoin::reports

@@ -19,8 +19,7 @@ void put_paragraphs(Page& page, const std::vector<std::string>& texts) {
 
 void put_faults(Page& page, const std::vector<Explanation::Fault>& faults) {
   Table table{
-      .columns = {{"step"}, {"time", Align::right}, {"fault"}, {"role"}, {"without this fault"}},
-      .rows = {}};
+      .columns = {{"step"}, {"time", Align::right}, {"fault"}, {"role"}, {"without this fault"}}};
   std::vector<std::string> others;
   for (const Explanation::Fault& fault : faults) {
     const bool matters = fault.need != Explanation::Need::unneeded;
@@ -43,11 +42,10 @@ void put_faults(Page& page, const std::vector<Explanation::Fault>& faults) {
 
 void put_curve(Page& page, const Explanation& all) {
   constexpr std::uint32_t kBarColumns = 30;
-  Table table{.columns = {{"after event", Align::right},
-                          {"time", Align::right},
-                          {"pass", Align::right},
-                          {"of " + std::to_string(all.weathers)}},
-              .rows = {}};
+  Table table{{{"after event", Align::right},
+               {"time", Align::right},
+               {"pass", Align::right},
+               {"of " + std::to_string(all.weathers)}}};
   for (std::size_t i = 0; i < all.curve.size(); ++i) {
     const Explanation::Point& point = all.curve[i];
     const auto is_like = [&](std::size_t other) {
@@ -71,7 +69,7 @@ void put_curve(Page& page, const Explanation& all) {
 }
 
 void put_links(Page& page, const std::vector<Explanation::Link>& links) {
-  Table table{.columns = {{"", Align::right}, {""}, {""}}, .rows = {}};
+  Table table{{{"", Align::right}, {""}, {""}}};
   for (const Explanation::Link& link : links) {
     const bool is_bad = link.kind == "fault" || link.kind == "lost" || link.kind == "violation";
     table.rows.push_back(
@@ -82,7 +80,7 @@ void put_links(Page& page, const std::vector<Explanation::Link>& links) {
 
 void put_pairs(Page& page, const std::string& title, const std::vector<Explanation::Pair>& pairs) {
   if (pairs.empty()) return;
-  Table table{.columns = {{title}, {"this run"}, {"counterfactual run"}}, .rows = {}};
+  Table table{{{title}, {"this run"}, {"counterfactual run"}}};
   std::size_t shown = 0;
   for (const Explanation::Pair& pair : pairs) {
     if (shown == kRowsMax || (pairs.size() > kRowsMax && !pair.differs)) continue;

@@ -1,5 +1,5 @@
 // The conclusions of an explanation, in sentences that claim no more than was measured.
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -13,13 +13,8 @@ namespace {
 
 using Texts = std::vector<std::string>;
 
-std::string listed(const Texts& items) {
-  if (items.size() < 2) return items.empty() ? "" : items.front();
-  return fmt::format("{} and {}", fmt::join(items.begin(), items.end() - 1, ", "), items.back());
-}
-
 std::string steps_text(const Texts& labels) {
-  return (labels.size() == 1 ? "step " : "steps ") + listed(labels);
+  return (labels.size() == 1 ? "step " : "steps ") + join_words(labels);
 }
 
 Texts of_failure(const Explanation& all, const Explanation::Failure& failure) {
@@ -30,7 +25,7 @@ Texts of_failure(const Explanation& all, const Explanation::Failure& failure) {
   }
   if (failure.expected) out.emplace_back("The scenario expects this failure.");
   if (!others.empty())
-    out.push_back("The run also fails with " + listed(others) + " (choose with --failure).");
+    out.push_back("The run also fails with " + join_words(others) + " (choose with --failure).");
   return out;
 }
 
@@ -39,10 +34,8 @@ std::string of_causes(const Explanation& all) {
   if (all.faults.empty()) return "No fault is necessary: the timeline injects none.";
   if (cause.empty()) return "No fault is necessary: the run still fails with all of them removed.";
   if (all.causes.size() > 1) {
-    Texts sets;
-    for (const Texts& each : all.causes) sets.push_back(steps_text(each));
-    return fmt::format("Each of these minimal sets of faults causes the failure: {}.",
-                       fmt::join(sets, "; "));
+    return "Each of these minimal sets of faults causes the failure: " +
+           join(all.causes, "; ", steps_text) + ".";
   }
   if (cause.size() == 1)
     return "The fault in " + steps_text(cause) + " causes the failure by itself.";
@@ -76,7 +69,7 @@ Texts of_faults(const Explanation& all) {
   if (!pinned.empty())
     out.push_back(
         "Steps that wait for the effect of a removed fault ran at their original times: " +
-        listed(pinned) + ".");
+        join_words(pinned) + ".");
   return out;
 }
 

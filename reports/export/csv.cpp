@@ -46,11 +46,7 @@ std::string metrics_csv(const std::vector<std::vector<RunRecord>>& files) {
     csv.field(to_name(record.verdict)).field(to_hex(record.digest));
     csv.field(ns(record.virtual_end)).field(record.events).field(record.messages);
     csv.field(record.bytes).field(record.violations.size());
-    for (const std::string& name : names) {
-      const auto metric = record.metrics.find(name);
-      const bool known = metric != record.metrics.end() && metric->second.has_value();
-      csv.field(known ? std::to_string(*metric->second) : "");
-    }
+    for (const std::string& name : names) csv.field(metric_value(record, name));
     if (any_own) csv.field(record.system);
     csv.end_row();
   }
@@ -63,11 +59,9 @@ std::string steps_csv(const std::vector<RunRecord>& trials) {
   for (const RunRecord& record : trials) {
     for (const Transition& step : record.transitions) {
       for (const NodeSnapshot& node : step.nodes) {
-        csv.field(record.scenario).field(record.seed).field(step.label).field(ns(step.at));
-        csv.field(ns(step.completed)).field(step.what).field(to_name(node.node));
-        csv.field(to_name(node.state)).field(yes(node.leader)).field(node.keys);
-        csv.field(node.stale_keys).field(node.missing_keys);
-        csv.end_row();
+        csv.end_row(record.scenario, record.seed, step.label, ns(step.at), ns(step.completed),
+                    step.what, to_name(node.node), to_name(node.state), yes(node.leader), node.keys,
+                    node.stale_keys, node.missing_keys);
       }
     }
   }
@@ -80,14 +74,11 @@ std::string reads_csv(const std::vector<RunRecord>& trials) {
                        "direct", "result", "stale", "value", "expected_value", "why"});
   for (const RunRecord& record : trials) {
     for (const ReadRecord& read : record.reads) {
-      const Operation& operation = read.operation;
-      csv.field(record.scenario).field(record.seed).field(operation.label);
-      csv.field(ns(operation.invoked));
-      csv.field(operation.returned ? std::to_string(ns(*operation.returned)) : "");
-      csv.field(operation.key).field(operation.via.is_none() ? "" : to_name(operation.via));
-      csv.field(yes(operation.direct)).field(result_name(operation)).field(yes(read.stale));
-      csv.field(operation.value).field(read.expected_value).field(read.why);
-      csv.end_row();
+      const Operation& op = read.operation;
+      csv.end_row(record.scenario, record.seed, op.label, ns(op.invoked),
+                  op.returned ? std::to_string(ns(*op.returned)) : "", op.key,
+                  op.via.is_none() ? "" : to_name(op.via), yes(op.direct), result_name(op),
+                  yes(read.stale), op.value, read.expected_value, read.why);
     }
   }
   return csv.take();

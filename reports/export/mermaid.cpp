@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -21,8 +23,7 @@ std::string escaped(std::string_view given) {
     const bool word_before = i > 0 && (std::isalnum(static_cast<unsigned char>(text[i - 1])) != 0);
     const bool word_after =
         i + 3 < text.size() && (std::isalnum(static_cast<unsigned char>(text[i + 3])) != 0);
-    if (c == '#' || c == ';' || c == '<' || c == '>' || c == '&' || c == '%' || c == '{' ||
-        c == '}' || c == '"' || c == '`') {
+    if (std::string_view("#;<>&%{}\"`").find(c) != std::string_view::npos) {
       out += fmt::format("#{};", static_cast<int>(c));
     } else if (!word_before && !word_after && text.substr(i, 3) == "end") {
       out += "#101;";
@@ -48,15 +49,10 @@ std::optional<Target> target_of(const RunRecord& record, const RunEvents& events
     return Target{violation.event, host, violation.key,
                   violation.invariant + " violated at " + to_seconds_text(violation.at)};
   }
-  const auto last = std::max_element(
-      events.messages.begin(), events.messages.end(),
-      [&events](const RunEvents::Message& a, const RunEvents::Message& b) {
-        const auto rank = [&events](const RunEvents::Message& m) {
-          const bool client = m.to >= events.nodes && m.to < events.nodes + events.clients;
-          return client ? m.arrive_event : 0;
-        };
-        return rank(a) < rank(b);
-      });
+  const auto last = std::ranges::max_element(events.messages, {}, [&events](const auto& m) {
+    const bool client = m.to >= events.nodes && m.to < events.nodes + events.clients;
+    return client ? m.arrive_event : 0;
+  });
   if (last == events.messages.end() || last->arrive_event == 0) return std::nullopt;
   return Target{last->arrive_event, last->to,
                 last->key == RunEvents::kNone ? "" : events.keys[last->key],
@@ -89,16 +85,14 @@ class Diagram {
 
   std::string draw(std::size_t messages_max) {
     add_messages();
-    std::sort(lines_.begin(), lines_.end(), [](const Line& a, const Line& b) {
-      return a.event != b.event ? a.event < b.event : a.order < b.order;
-    });
+    std::ranges::sort(lines_, {},
+                      [](const Line& line) { return std::pair(line.event, line.order); });
     const std::size_t gone = lines_.size() > messages_max ? lines_.size() - messages_max : 0;
     lines_.erase(lines_.begin(), lines_.begin() + static_cast<std::ptrdiff_t>(gone));
     const std::uint64_t first = lines_.empty() ? 0 : lines_.front().event;
     add_facts(first);
     add_ghosts();
-    std::stable_sort(lines_.begin(), lines_.end(),
-                     [](const Line& a, const Line& b) { return a.event < b.event; });
+    std::ranges::stable_sort(lines_, {}, &Line::event);
     return put(gone);
   }
 
@@ -114,9 +108,7 @@ class Diagram {
       if (is_past(m)) all.push_back(&m);
     }
     const auto keep = [&all](auto wanted) {
-      std::vector<const RunEvents::Message*> kept;
-      std::copy_if(all.begin(), all.end(), std::back_inserter(kept), wanted);
-      if (!kept.empty()) all = std::move(kept);
+      if (std::ranges::any_of(all, wanted)) std::erase_if(all, std::not_fn(wanted));
     };
     keep([](const auto* m) {
       return m->purpose == Purpose::foreground || m->purpose == Purpose::repair;
@@ -141,20 +133,22 @@ class Diagram {
 
   void add_facts(std::uint64_t first) {
     constexpr std::size_t kFactsMax = 20;
+    static const std::map<std::string, std::string> kLifeEvents = {{"ProcessCrashed", "crashes"},
+                                                                   {"ProcessStarted", "starts"},
+                                                                   {"ProcessHalted", "halts"},
+                                                                   {"DiskWiped", "loses its disk"}};
     std::size_t shown = 0;
     for (auto fact = events_.facts.rbegin(); fact != events_.facts.rend(); ++fact) {
       const std::string& kind = events_.fact_kinds[fact->kind];
-      const bool of_life = kind == "ProcessCrashed" || kind == "ProcessStarted" ||
-                           kind == "ProcessHalted" || kind == "DiskWiped";
       const bool removed = kind == "MemberRemoved" && fact->host != RunEvents::kNone &&
                            events_.strings[fact->text].find("on_leader: true") != std::string::npos;
-      if (!(of_life || removed) || fact->host == RunEvents::kNone || fact->event < first ||
-          fact->event > target_.event || shown == kFactsMax) {
+      if (!(kLifeEvents.contains(kind) || removed) || fact->host == RunEvents::kNone ||
+          fact->event < first || fact->event > target_.event || shown == kFactsMax) {
         continue;
       }
       ++shown;
       const std::string says =
-          removed ? "removes " + removed_in(events_.strings[fact->text]) : says_of(kind);
+          removed ? "removes " + removed_in(events_.strings[fact->text]) : kLifeEvents.at(kind);
       lines_.push_back({fact->event, 0,
                         fmt::format("Note over h{}: {}", fact->host,
                                     escaped(says + ", " + to_seconds_text(fact->at))),
@@ -167,13 +161,6 @@ class Diagram {
     if (at == std::string::npos) return "a member";
     const std::size_t from = at + 6;
     return text.substr(from, text.find_first_of(",}", from) - from);
-  }
-
-  static std::string says_of(const std::string& kind) {
-    if (kind == "ProcessCrashed") return "crashes";
-    if (kind == "ProcessStarted") return "starts";
-    if (kind == "ProcessHalted") return "halts";
-    return "loses its disk";
   }
 
   void add_ghosts() {
@@ -192,10 +179,7 @@ class Diagram {
 
   [[nodiscard]] std::string put(std::size_t gone) const {
     std::set<std::uint32_t> hosts;
-    for (const Line& line : lines_) {
-      hosts.insert(line.from);
-      hosts.insert(line.to);
-    }
+    for (const Line& line : lines_) hosts.insert({line.from, line.to});
     const std::uint32_t end = target_.host != RunEvents::kNone ? target_.host
                               : hosts.empty()                  ? 0
                                                                : *hosts.begin();
@@ -220,6 +204,36 @@ class Diagram {
 };
 
 }  // namespace
+
+std::vector<std::uint64_t> causal_past(const RunEvents& events, std::uint64_t event,
+                                       std::uint32_t host) {
+  std::vector<std::uint64_t> past(events.hosts.size(), 0);
+  if (host >= past.size()) return std::vector<std::uint64_t>(events.hosts.size(), event);
+  past[host] = event;
+  std::vector<std::vector<const RunEvents::Message*>> arrivals(past.size());
+  for (const RunEvents::Message& message : events.messages) {
+    if (message.arrived) arrivals[message.to].push_back(&message);
+  }
+  for (auto& list : arrivals) {
+    std::ranges::sort(list, {},
+                      [](const auto* m) { return std::pair(m->arrive_event, m->serial); });
+  }
+  // Each arrival is taken once, as the bound of its host rises; bounds only rise.
+  std::vector<std::size_t> taken(past.size(), 0);
+  std::vector<std::uint32_t> work{host};
+  while (!work.empty()) {
+    const std::uint32_t at = work.back();
+    work.pop_back();
+    const auto& list = arrivals[at];
+    for (; taken[at] < list.size() && list[taken[at]]->arrive_event <= past[at]; ++taken[at]) {
+      const RunEvents::Message& message = *list[taken[at]];
+      if (message.send_event <= past[message.from]) continue;
+      past[message.from] = message.send_event;
+      work.push_back(message.from);
+    }
+  }
+  return past;
+}
 
 std::string mermaid_diagram(const RunRecord& record, const RunEvents& events,
                             std::size_t messages_max) {

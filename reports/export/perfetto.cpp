@@ -1,17 +1,14 @@
 #include <algorithm>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <optional>
 
 #include "reports/export/pictures.hpp"
+#include "reports/json.hpp"
 #include "reports/run/run_page.hpp"
-#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 constexpr std::int64_t kSliceMax = 1'000;  // ns
 // Threads of a process: the protocols, by purpose, and these.
@@ -90,8 +87,7 @@ class Writer {
       slices.push_back({ns(message.sent), &message, false});
       if (message.arrived) slices.push_back({ns(*message.arrived), &message, true});
     }
-    std::stable_sort(slices.begin(), slices.end(),
-                     [](const Slice& a, const Slice& b) { return a.at < b.at; });
+    std::ranges::stable_sort(slices, {}, &Slice::at);
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<std::size_t>> threads;
     std::map<std::uint64_t, std::int64_t> sent;  // by serial
     for (std::size_t i = 0; i < slices.size(); ++i) {
@@ -253,7 +249,7 @@ std::string perfetto_json(const RunRecord& record, const RunEvents& events) {
                       {"digest", to_hex(record.digest)},
                       {"messages left out", events.hidden.messages},
                       {"facts left out", events.hidden.facts}};
-  return out.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return dumped(out) + "\n";
 }
 
 }  // namespace rejoin::reports

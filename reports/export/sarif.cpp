@@ -1,17 +1,17 @@
 #include "reports/export/sarif.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <string_view>
 
 #include "reports/campaign/campaign.hpp"
+#include "reports/json.hpp"
 
 namespace rejoin::reports {
 
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 // Ways of failing that are no invariant's.
 const std::vector<SarifRule>& other_rules() {
@@ -42,10 +42,8 @@ std::vector<SarifRule> rules_of(const std::vector<SarifFailure>& failures, const
   std::vector<SarifRule> out = tool.invariants;
   out.insert(out.end(), other_rules().begin(), other_rules().end());
   for (const SarifFailure& failure : failures) {
-    const bool known = std::any_of(out.begin(), out.end(), [&failure](const SarifRule& rule) {
-      return rule.name == failure.rule;
-    });
-    if (!known) out.push_back({failure.rule, failure.rule, ""});
+    if (std::ranges::count(out, failure.rule, &SarifRule::name) != 0) continue;
+    out.push_back({failure.rule, failure.rule, ""});
   }
   return out;
 }
@@ -64,20 +62,12 @@ std::string message_text(std::string_view text) {
 
 // RFC 3986, section 2.3: what stands for itself in any part of a path.
 std::string percent_encoded(std::string_view path) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   constexpr std::string_view kPlain = "-._~/";
   std::string out;
   for (const char c : path) {
     const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                        kPlain.find(c) != std::string_view::npos;
-    if (plain) {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out += '%';
-    out += kDigits[byte >> 4U];
-    out += kDigits[byte & 15U];
+    out += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
   }
   return out;
 }
@@ -157,13 +147,10 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
   for (const ReplayedFailure& each : record.replayed) {
     if (each.outcome == ReplayedFailure::Outcome::mended) continue;
     // Seeds that showed it again have told of it.
-    const bool told = std::any_of(record.groups.begin(), record.groups.end(),
-                                  [&each](const auto& group) { return group.slug == each.slug; });
+    const bool told = std::ranges::count(record.groups, each.slug, &FailureGroup::slug) != 0;
     if (told && each.outcome == ReplayedFailure::Outcome::fails) continue;
-    SarifFailure& failure = out.emplace_back();
-    failure.rule = rule_of(each.slug, tool);
-    failure.signature = each.slug;
-    failure.says = each.says;
+    out.push_back({rule_of(each.slug, tool), each.slug, each.says});
+    SarifFailure& failure = out.back();
     if (each.outcome == ReplayedFailure::Outcome::differs) {
       failure.signature += "-differs";
       failure.says = "a saved failure fails in another way: " + each.says;
@@ -177,28 +164,15 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
   }
 }
 
-void add_never_judged(const CampaignRecord& record, std::vector<SarifFailure>& out) {
-  for (const std::string& name : never_judged(record)) {
-    SarifFailure& failure = out.emplace_back();
-    failure.rule = "never-judged";
-    failure.signature = "never-judged-" + name;
-    failure.says = never_judged_text(record, name);
-  }
-}
-
 }  // namespace
 
 std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& tool) {
   const std::vector<SarifRule> rules = rules_of(failures, tool);
-  Json described = Json::array();
-  for (const SarifRule& rule : rules) described.push_back(rule_json(rule));
-  Json results = Json::array();
-  for (const SarifFailure& failure : failures) {
-    const auto rule = std::find_if(rules.begin(), rules.end(), [&failure](const SarifRule& each) {
-      return each.name == failure.rule;
-    });
-    results.push_back(result_json(failure, static_cast<std::size_t>(rule - rules.begin()), tool));
-  }
+  const Json described = array_of(rules, rule_json);
+  const Json results = array_of(failures, [&](const SarifFailure& failure) {
+    const auto rule = std::ranges::find(rules, failure.rule, &SarifRule::name);
+    return result_json(failure, static_cast<std::size_t>(rule - rules.begin()), tool);
+  });
   const Json out{
       {"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
       {"version", "2.1.0"},
@@ -207,7 +181,7 @@ std::string sarif(const std::vector<SarifFailure>& failures, const SarifTool& to
            {{{"tool",
               {{"driver", {{"name", "rejoin"}, {"version", tool.version}, {"rules", described}}}}},
              {"results", results}}})}};
-  return out.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return dumped(out, 2) + "\n";
 }
 
 std::string campaign_sarif(const std::vector<CampaignRecord>& records, const SarifTool& tool) {
@@ -215,10 +189,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
   for (const CampaignRecord& record : records) {
     const std::size_t first = all.size();
     for (const FailureGroup& group : record.groups) {
-      SarifFailure& failure = all.emplace_back();
-      failure.rule = group.what;
-      failure.signature = group.slug;
-      failure.says = group.says;
+      SarifFailure& failure = all.emplace_back(SarifFailure{group.what, group.slug, group.says});
       if (!group.mutant) failure.seed = group.first_seed;
       failure.count = group.count;
       failure.saved = group.saved;
@@ -226,11 +197,11 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
       failure.reproduce = group.reproduce;
     }
     add_replayed(record, tool, all);
-    add_never_judged(record, all);
-    if (std::string why = why_inconclusive(record); !why.empty()) {
-      SarifFailure& failure = all.emplace_back();
-      failure.rule = failure.signature = "inconclusive";
-      failure.says = std::move(why);
+    for (const std::string& name : never_judged(record)) {
+      all.push_back({"never-judged", "never-judged-" + name, never_judged_text(record, name)});
+    }
+    if (const std::string why = why_inconclusive(record); !why.empty()) {
+      all.push_back({"inconclusive", "inconclusive", why});
     }
     for (std::size_t i = first; i < all.size(); ++i) {
       all[i].scenario = record.scenario;

@@ -24,17 +24,11 @@ struct Item {
   friend auto operator<=>(const Item&, const Item&) = default;
 };
 
-// A host's name ends at a space.
-std::string host_name(const std::string& name) {
-  std::string out = name;
-  std::replace(out.begin(), out.end(), ' ', '-');
-  return out;
-}
-
 class Log {
  public:
-  explicit Log(const RunEvents& events) : clocks_(events.hosts.size()) {
-    for (const std::string& host : events.hosts) names_.push_back(host_name(host));
+  explicit Log(const RunEvents& events) : names_(events.hosts), clocks_(events.hosts.size()) {
+    // A host's name ends at a space.
+    for (std::string& name : names_) std::ranges::replace(name, ' ', '-');
   }
 
   void add(std::uint32_t host, const Clock* received, const std::string& what) {
@@ -98,9 +92,7 @@ std::string shiviz_log(const RunRecord& record, RunEvents events, const ShivizLi
                 (lost ? " (" + events.fates[message.fate] + "): " : ": ") + text);
     sent[message.serial] = log.clock(message.from);
   }
-  std::string out(kParser);
-  out += "\n\n";
-  return out += log.take();
+  return std::string(kParser) + "\n\n" + log.take();
 }
 
 }  // namespace rejoin::reports

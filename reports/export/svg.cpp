@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "reports/export/pictures.hpp"
 #include "reports/markup.hpp"
@@ -30,7 +31,7 @@ bool is_down(NodeState state) {
 class Strip {
  public:
   Strip(const RunRecord& record, const RunEvents& events) : record_(record), events_(events) {
-    end_ = std::max<std::int64_t>(1, record.virtual_end.time_since_epoch().count());
+    end_ = std::max<std::int64_t>(1, ns(record.virtual_end));
     for (const auto& spans : events.spans) {
       for (const RunEvents::NodeSpan& span : spans) worst_ = std::max(worst_, behind(span.what));
     }
@@ -48,10 +49,10 @@ class Strip {
         "</pattern></defs>\n"
         "<rect width=\"{0}\" height=\"{1}\" fill=\"#fff\"/>\n",
         kWidth, height, xml_text("Staleness of each node over time: " + record_.scenario));
-    text(kLeft, 18,
-         record_.scenario + ", seed " + std::to_string(record_.seed) +
-             (record_.system.empty() ? ", sync: " : ", ") + what_ran(record_),
-         "font-weight=\"bold\"");
+    out_ += svg_text(kLeft, 18,
+                     record_.scenario + ", seed " + std::to_string(record_.seed) +
+                         (record_.system.empty() ? ", sync: " : ", ") + what_ran(record_),
+                     "font-weight=\"bold\"");
     draw_steps(height);
     for (std::uint32_t node = 0; node < events_.nodes; ++node) draw_node(node);
     draw_axis(height);
@@ -61,14 +62,9 @@ class Strip {
 
  private:
   [[nodiscard]] double x(MonotonicTime at) const {
-    const auto time = std::clamp<std::int64_t>(at.time_since_epoch().count(), 0, end_);
+    const auto time = std::clamp<std::int64_t>(ns(at), 0, end_);
     return kLeft +
            static_cast<double>(time) / static_cast<double>(end_) * (kWidth - kLeft - kRight);
-  }
-
-  void text(double left, double base, const std::string& says, const std::string& how = "") {
-    out_ += fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" {}>{}</text>\n", left, base, how,
-                        xml_text(says));
   }
 
   // Light for few, dark for many: it reads in grey, too.
@@ -86,27 +82,23 @@ class Strip {
     double free = 0;
     for (const Transition& step : record_.transitions) {
       const double at = x(step.at);
-      out_ += fmt::format(
-          "<line x1=\"{0:.1f}\" x2=\"{0:.1f}\" y1=\"{1}\" y2=\"{2}\" "
-          "stroke=\"#999\" stroke-dasharray=\"2 3\"/>\n",
-          at, kTop - 8, height - kFoot);
+      out_ += svg_line(at, kTop - 8, at, height - kFoot, "#999", "stroke-dasharray=\"2 3\"");
       // Labels of steps that fall on each other step up.
       const bool fits = at >= free;
-      text(at, fits ? kTop - 14 : kTop - 28, step.label, "text-anchor=\"middle\"");
+      out_ += svg_text(at, fits ? kTop - 14 : kTop - 28, step.label, "text-anchor=\"middle\"");
       if (fits) free = at + 8.0 * static_cast<double>(step.label.size());
     }
   }
 
   void draw_node(std::uint32_t node) {
     const double y = kTop + kNodeHeight * static_cast<double>(node);
-    text(kLeft - 10, y + kBar * 0.5 + 4, events_.hosts[node], "text-anchor=\"end\"");
+    out_ += svg_text(kLeft - 10, y + kBar * 0.5 + 4, events_.hosts[node], "text-anchor=\"end\"");
     const auto& spans = events_.spans[node];
     for (std::size_t i = 0; i < spans.size();) {
       const std::size_t next = last_of_piece(spans, i);
-      const auto worst = std::max_element(
-          spans.begin() + static_cast<std::ptrdiff_t>(i),
-          spans.begin() + static_cast<std::ptrdiff_t>(next),
-          [](const auto& a, const auto& b) { return behind(a.what) < behind(b.what); });
+      const auto piece = std::span(spans).subspan(i, next - i);
+      const auto worst =
+          std::ranges::max_element(piece, {}, [](auto& span) { return behind(span.what); });
       const double from = x(spans[i].from);
       const double to = x(spans[next - 1].to);
       const bool lies = worst->claims && behind(worst->what) != 0 && !is_down(worst->what.state);
@@ -116,9 +108,7 @@ class Strip {
           lies ? " stroke=\"#000\" stroke-width=\"1.5\"" : "");
       const std::string says = says_of(behind(worst->what) == 0 ? spans[i].what : worst->what);
       if (to - from > 7.0 * static_cast<double>(says.size())) {
-        const double share = static_cast<double>(behind(worst->what)) /
-                             static_cast<double>(std::max<std::uint64_t>(1, worst_));
-        const bool dark = !is_down(worst->what.state) && share > 0.5;
+        const bool dark = !is_down(worst->what.state) && 2 * behind(worst->what) > worst_;
         const std::string how = dark ? "fill=\"#fff\"" : "fill=\"#111\"";
         if (is_down(worst->what.state)) {
           out_ += fmt::format(
@@ -126,7 +116,7 @@ class Strip {
               "fill=\"#fff\"/>\n",
               from + 3, y + 4, 6.4 * static_cast<double>(says.size()) + 6);
         }
-        text(from + 6, y + kBar * 0.5 + 4, says, how);
+        out_ += svg_text(from + 6, y + kBar * 0.5 + 4, says, how);
       }
       i = next;
     }
@@ -154,35 +144,31 @@ class Strip {
     return std::to_string(behind(node)) + " behind";
   }
 
+  void mark(double left, double top, const std::string& title) {
+    out_ += fmt::format("<path d=\"M{:.1f} {:.1f}l5 9h-10z\" fill=\"#8f1d1d\"{}\n", left, top,
+                        title.empty() ? "/>" : "><title>" + xml_text(title) + "</title></path>");
+  }
+
   void draw_reads(std::uint32_t node, double y) {
     std::size_t shown = 0;
     for (const Operation& read : record_.history) {
       const bool stale = events_.stale_reads.contains(read.id);
       if (!stale || read.served_by != NodeId(node + 1) || shown == kMarksMax) continue;
       ++shown;
-      const double at = x(read.returned.value_or(read.invoked));
-      out_ += fmt::format(
-          "<path d=\"M{:.1f} {:.1f}l5 9h-10z\" fill=\"#8f1d1d\"><title>{}</title>"
-          "</path>\n",
-          at, y + kBar + 2,
-          xml_text("stale read of " + read.key + " at " +
-                   to_seconds_text(read.returned.value_or(read.invoked))));
+      const MonotonicTime at = read.returned.value_or(read.invoked);
+      mark(x(at), y + kBar + 2, "stale read of " + read.key + " at " + to_seconds_text(at));
     }
   }
 
   void draw_axis(int height) {
     const double y = height - kFoot + 4;
-    out_ += fmt::format("<line x1=\"{}\" x2=\"{}\" y1=\"{:.1f}\" y2=\"{:.1f}\" stroke=\"#333\"/>\n",
-                        kLeft, kWidth - kRight, y, y);
+    out_ += svg_line(kLeft, y, kWidth - kRight, y, "#333");
     // About six, in whole units.
     Duration step = 1us;
     for (int i = 0; step * 6 < Duration(end_); ++i) step = i % 3 == 1 ? step / 2 * 5 : step * 2;
     for (MonotonicTime at{}; at.time_since_epoch() <= Duration(end_); at += step) {
-      out_ += fmt::format(
-          "<line x1=\"{0:.1f}\" x2=\"{0:.1f}\" y1=\"{1:.1f}\" y2=\"{2:.1f}\" "
-          "stroke=\"#333\"/>\n",
-          x(at), y, y + 5);
-      text(x(at), y + 18, to_seconds_text(at), "text-anchor=\"middle\"");
+      out_ += svg_line(x(at), y, x(at), y + 5, "#333");
+      out_ += svg_text(x(at), y + 18, to_seconds_text(at), "text-anchor=\"middle\"");
     }
   }
 
@@ -194,7 +180,7 @@ class Strip {
           "<rect x=\"{:.1f}\" y=\"{:.1f}\" width=\"16\" height=\"12\" fill=\"{}\" "
           "stroke=\"#777\" stroke-width=\"0.5\"/>\n",
           at, y, fill_of);
-      text(at + 22, y + 10, says);
+      out_ += svg_text(at + 22, y + 10, says);
       at += 40 + 6.6 * static_cast<double>(says.size());
     };
     NodeSnapshot sample;
@@ -203,13 +189,13 @@ class Strip {
     if (worst_ != 0) item(fill(sample), fmt::format("stale or missing keys, up to {}", worst_));
     item("url(#down)", "down");
     if (!events_.stale_reads.empty()) {
-      out_ +=
-          fmt::format("<path d=\"M{:.1f} {:.1f}l5 9h-10z\" fill=\"#8f1d1d\"/>\n", at + 6, y + 1);
-      text(at + 18, y + 10, "a stale read");
+      mark(at + 6, y + 1, "");
+      out_ += svg_text(at + 18, y + 10, "a stale read");
     }
-    text(kLeft, y + 30,
-         "Virtual time. Dashed lines mark steps. An outlined node serves reads although it is "
-         "behind.");
+    out_ += svg_text(
+        kLeft, y + 30,
+        "Virtual time. Dashed lines mark steps. An outlined node serves reads although it is "
+        "behind.");
   }
 
   const RunRecord& record_;

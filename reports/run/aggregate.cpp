@@ -4,6 +4,7 @@
 
 #include "model/check.hpp"
 #include "reports/statistics.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -15,27 +16,12 @@ void put_big_endian(Bytes& out, std::uint64_t word) {
   }
 }
 
-Spread spread_of(std::vector<std::int64_t> values, std::uint64_t absent) {
-  Spread out{.count = values.size(), .absent = absent};
-  if (values.empty()) return out;
-  for (const std::int64_t value : values) out.mean += static_cast<double>(value);
-  out.mean /= static_cast<double>(values.size());
-  std::sort(values.begin(), values.end());
-  out.min = values.front();
-  out.p50 = nearest_rank(values, 50);
-  out.p90 = nearest_rank(values, 90);
-  out.p99 = nearest_rank(values, 99);
-  out.max = values.back();
-  return out;
-}
-
 }  // namespace
 
 std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials) {
   std::vector<const RunRecord*> out;
   for (const RunRecord& trial : trials) out.push_back(&trial);
-  std::stable_sort(out.begin(), out.end(),
-                   [](const RunRecord* a, const RunRecord* b) { return a->seed < b->seed; });
+  std::ranges::stable_sort(out, {}, &RunRecord::seed);
   return out;
 }
 
@@ -58,22 +44,46 @@ Hash128 digest_of(const std::vector<RunRecord>& trials) {
 }
 
 std::map<std::string, Spread> spreads(const std::vector<RunRecord>& trials) {
-  std::map<std::string, std::pair<std::vector<std::int64_t>, std::uint64_t>> values;
+  std::map<std::string, Spread> out;
+  std::map<std::string, std::vector<std::int64_t>> present;
   for (const RunRecord* trial : in_seed_order(trials)) {
     for (const auto& [name, value] : trial->metrics) {
-      auto& [present, absent] = values[name];
-      if (value) {
-        present.push_back(*value);
-      } else {
-        ++absent;
-      }
+      ++(value ? out[name].count : out[name].absent);
+      if (value) present[name].push_back(*value);
     }
   }
-  std::map<std::string, Spread> out;
-  for (auto& [name, found] : values) {
-    out.emplace(name, spread_of(std::move(found.first), found.second));
+  for (auto& [name, values] : present) {
+    Spread& spread = out[name];
+    for (const std::int64_t value : values) spread.mean += static_cast<double>(value);
+    spread.mean /= static_cast<double>(values.size());
+    std::ranges::sort(values);
+    spread.min = values.front();
+    spread.p50 = nearest_rank(values, 50);
+    spread.p90 = nearest_rank(values, 90);
+    spread.p99 = nearest_rank(values, 99);
+    spread.max = values.back();
   }
   return out;
+}
+
+TrialSums sums_of(const std::vector<RunRecord>& trials) {
+  TrialSums sums;
+  for (const RunRecord* trial : in_seed_order(trials)) {
+    sums.virtual_ns += ns(trial->virtual_end);
+    sums.wall_ns += trial->wall_ns;
+    sums.events += trial->events;
+    sums.messages += trial->messages;
+    sums.bytes += trial->bytes;
+    for (std::size_t p = 0; p < kPurposeCount; ++p) {
+      sums.messages_by_purpose[p] += trial->messages_by_purpose[p];
+      sums.bytes_by_purpose[p] += trial->bytes_by_purpose[p];
+    }
+    for (const auto& [name, count] : trial->judged) sums.judged[name] += count;
+    for (const auto& [name, why] : trial->unjudged) sums.unjudged.try_emplace(name, why);
+    for (const auto& [name, count] : trial->injected) sums.injected[name] += count;
+  }
+  std::erase_if(sums.unjudged, [&](const auto& each) { return sums.judged[each.first] != 0; });
+  return sums;
 }
 
 std::vector<FaultTotal> fault_totals(const RunRecord& record) {

@@ -3,6 +3,7 @@
 // Trials are always taken in order of seed, whatever order they were run in.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -30,6 +31,20 @@ struct Spread {
 // Of one run its own; of several hash128 over their digests (16 bytes each, big-endian) in order.
 [[nodiscard]] Hash128 digest_of(const std::vector<RunRecord>& trials);
 [[nodiscard]] std::map<std::string, Spread> spreads(const std::vector<RunRecord>& trials);
+
+struct TrialSums {
+  std::int64_t virtual_ns = 0;
+  std::int64_t wall_ns = 0;
+  std::uint64_t events = 0;
+  std::uint64_t messages = 0;
+  std::uint64_t bytes = 0;
+  std::array<std::uint64_t, kPurposeCount> messages_by_purpose{};
+  std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
+  std::map<std::string, std::uint64_t> judged;
+  std::map<std::string, std::string> unjudged;  // in no trial; why, in the first
+  std::map<std::string, std::uint64_t> injected;
+};
+[[nodiscard]] TrialSums sums_of(const std::vector<RunRecord>& trials);
 
 // All steps of a run that injected a fault, as far as their counts are of one thing.
 struct FaultTotal {

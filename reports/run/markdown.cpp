@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <range/v3/algorithm/any_of.hpp>
+#include <range/v3/view/join.hpp>
+#include <range/v3/view/take.hpp>
 
 #include "reports/markup.hpp"
 #include "reports/run/aggregate.hpp"
@@ -16,25 +18,14 @@ namespace {
 constexpr std::size_t kViolationsMax = 10;
 constexpr std::size_t kReadsMax = 10;
 
-class Rows {
- public:
-  explicit Rows(const std::vector<std::string>& titles) {
-    row(titles);
-    row(std::vector<std::string>(titles.size(), "---"));
-  }
-  void add(std::vector<std::string> cells) {
-    for (std::string& cell : cells) cell = markdown_cell(cell);
-    row(cells);
-  }
-  [[nodiscard]] std::string take() { return std::move(out_) + "\n"; }
+std::string markdown_header(const std::vector<std::string>& titles) {
+  return markdown_row(titles) + markdown_row(std::vector<std::string>(titles.size(), "---"));
+}
 
- private:
-  void row(const std::vector<std::string>& cells) {
-    for (const std::string& cell : cells) out_ += "| " + cell + " ";
-    out_ += "|\n";
-  }
-  std::string out_;
-};
+// Ends a table that shows at most `most` of `all` rows.
+std::string markdown_end(std::size_t all, std::size_t most) {
+  return all > most ? fmt::format("\n{} more are not listed.\n\n", all - most) : "\n";
+}
 
 std::string says_of(const NodeSnapshot& node, bool shows_keys) {
   if (node.state == NodeState::unstarted) return "not started";
@@ -48,9 +39,8 @@ std::string says_of(const NodeSnapshot& node, bool shows_keys) {
 }
 
 std::string metric_of(const RunRecord& record, const std::string& name) {
-  const auto found = record.metrics.find(name);
-  if (found == record.metrics.end() || !found->second) return "-";
-  return grouped(*found->second);
+  const auto value = metric_value(record, name);
+  return value ? grouped(*value) : "-";
 }
 
 std::string steps_of(const RunRecord& record) {
@@ -59,42 +49,37 @@ std::string steps_of(const RunRecord& record) {
   for (const NodeSnapshot& node : record.transitions.front().nodes) {
     titles.push_back(to_name(node.node));
   }
-  Rows rows(titles);
+  std::string rows = markdown_header(titles);
   for (const Transition& step : record.transitions) {
     std::vector<std::string> cells = {step.label, to_seconds_text(step.at), step.what};
     for (const NodeSnapshot& node : step.nodes) cells.push_back(says_of(node, record.shows_keys));
     cells.resize(titles.size());
-    rows.add(std::move(cells));
+    rows += markdown_row(cells);
   }
-  return rows.take();
+  return rows + "\n";
 }
 
 std::string reads_of(const RunRecord& record) {
-  Rows rows({"wrong read", "at", "result", "should have been", "why"});
+  std::string rows = markdown_header({"wrong read", "at", "result", "should have been", "why"});
   std::size_t wrong = 0;
   for (const ReadRecord& read : record.reads) {
     if (!read.stale || ++wrong > kReadsMax) continue;
     const Operation& operation = read.operation;
-    rows.add({operation.key, to_name(operation.served_by), result_name(operation),
-              read.expected_value, read.why});
+    rows += markdown_row({operation.key, to_name(operation.served_by), result_name(operation),
+                          read.expected_value, read.why});
   }
   if (wrong == 0) return "";
-  const std::string rest =
-      wrong > kReadsMax ? fmt::format("{} more are not listed.\n\n", wrong - kReadsMax) : "";
-  return rows.take() + rest;
+  return rows + markdown_end(wrong, kReadsMax);
 }
 
 std::string violations_of(const RunRecord& record) {
   if (record.violations.empty()) return "";
-  Rows rows({"invariant", "expected", "time", "message"});
-  const std::size_t shown = std::min(kViolationsMax, record.violations.size());
-  for (std::size_t i = 0; i < shown; ++i) {
-    const Violation& violation = record.violations[i];
-    rows.add({violation.invariant, violation.expected ? "yes" : "no", to_seconds_text(violation.at),
-              violation.says});
+  std::string rows = markdown_header({"invariant", "expected", "time", "message"});
+  for (const Violation& violation : record.violations | ranges::views::take(kViolationsMax)) {
+    rows += markdown_row({violation.invariant, violation.expected ? "yes" : "no",
+                          to_seconds_text(violation.at), violation.says});
   }
-  const std::size_t rest = record.violations.size() - shown;
-  return rows.take() + (rest == 0 ? "" : fmt::format("{} more are not listed.\n\n", rest));
+  return rows + markdown_end(record.violations.size(), kViolationsMax);
 }
 
 std::string one_run(const RunRecord& record) {
@@ -102,44 +87,44 @@ std::string one_run(const RunRecord& record) {
       fmt::format("### {}, seed {}: {}\n\n{}\n\n", markdown_cell(record.scenario), record.seed,
                   to_name(record.verdict), markdown_cell(verdict_sentence(record)));
   out += steps_of(record) + reads_of(record) + violations_of(record);
-  if (!record.system.empty()) {
-    Rows cost({"system", "bytes", "missing reads", "stale reads", "digest"});
-    cost.add({record.system, grouped(record.bytes), metric_of(record, "missing_reads"),
-              metric_of(record, "stale_reads"), to_hex(record.digest)});
-    return out + cost.take();
+  std::vector<std::string> titles = {"sync",          "repair bytes", "bytes",
+                                     "missing reads", "stale reads",  "digest"};
+  std::vector<std::string> cells = {what_ran(record),
+                                    metric_of(record, "repair_bytes"),
+                                    grouped(record.bytes),
+                                    metric_of(record, "missing_reads"),
+                                    metric_of(record, "stale_reads"),
+                                    to_hex(record.digest)};
+  if (!record.system.empty()) {  // only the built-in node reports repair traffic
+    titles[0] = "system";
+    titles.erase(titles.begin() + 1);
+    cells.erase(cells.begin() + 1);
   }
-  Rows cost({"sync", "repair bytes", "bytes", "missing reads", "stale reads", "digest"});
-  cost.add({record.sync, metric_of(record, "repair_bytes"), grouped(record.bytes),
-            metric_of(record, "missing_reads"), metric_of(record, "stale_reads"),
-            to_hex(record.digest)});
-  return out + cost.take();
+  return out + markdown_header(titles) + markdown_row(cells) + "\n";
 }
 
 }  // namespace
 
 std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
   if (files.size() == 1 && files.front().size() == 1) return one_run(files.front().front());
-  const bool any_own = std::any_of(files.begin(), files.end(), [](const auto& trials) {
-    return std::any_of(trials.begin(), trials.end(),
-                       [](const RunRecord& record) { return !record.system.empty(); });
-  });
-  Rows rows({"scenario", "seed", any_own ? "system or sync" : "sync", "verdict", "message",
-             "repair bytes", "missing reads", "stale reads", "digest"});
+  auto records = files | ranges::views::join;
+  const bool any_own = ranges::any_of(records, [](const auto& run) { return !run.system.empty(); });
+  std::string rows =
+      markdown_header({"scenario", "seed", any_own ? "system or sync" : "sync", "verdict",
+                       "message", "repair bytes", "missing reads", "stale reads", "digest"});
   std::size_t runs = 0;
   std::size_t passed = 0;
-  for (const auto& trials : files) {
-    for (const RunRecord& record : trials) {
-      ++runs;
-      passed += record.verdict == Verdict::pass ? 1 : 0;
-      rows.add({record.scenario, std::to_string(record.seed), what_ran(record),
-                std::string(to_name(record.verdict)), verdict_sentence(record),
-                metric_of(record, "repair_bytes"), metric_of(record, "missing_reads"),
-                metric_of(record, "stale_reads"), to_hex(record.digest)});
-    }
+  for (const RunRecord& record : records) {
+    ++runs;
+    passed += record.verdict == Verdict::pass ? 1 : 0;
+    rows += markdown_row({record.scenario, std::to_string(record.seed), what_ran(record),
+                          std::string(to_name(record.verdict)), verdict_sentence(record),
+                          metric_of(record, "repair_bytes"), metric_of(record, "missing_reads"),
+                          metric_of(record, "stale_reads"), to_hex(record.digest)});
   }
   return fmt::format("### {}: {} as expected, {} not\n\n", counted(runs, "run"), passed,
                      runs - passed) +
-         rows.take();
+         rows + "\n";
 }
 
 }  // namespace rejoin::reports

@@ -56,11 +56,10 @@ std::string whom(const Operation& read) {
 
 // Values are unique, so the value names the write.
 const Operation* write_of(const RunRecord& record, const Key& key, const std::string& value) {
-  const auto found =
-      std::find_if(record.history.begin(), record.history.end(), [&](const Operation& operation) {
-        return operation.kind == OperationKind::write && operation.key == key &&
-               operation.value == value;
-      });
+  const auto found = std::ranges::find_if(record.history, [&](const Operation& operation) {
+    return operation.kind == OperationKind::write && operation.key == key &&
+           operation.value == value;
+  });
   return found == record.history.end() ? nullptr : &*found;
 }
 
@@ -131,10 +130,9 @@ void put_by_step(Page& page, const std::vector<const ReadRecord*>& right, std::s
     }
     std::map<ResultKind, std::uint64_t> results;
     for (const ReadRecord* read : reads) ++results[read->operation.result];
-    std::string counts;
-    for (const auto& [result, count] : results) {
-      counts += fmt::format("{}{} {}", counts.empty() ? "" : ", ", grouped(count), name_of(result));
-    }
+    const std::string counts = join(results, ", ", [](const auto& each) {
+      return fmt::format("{} {}", grouped(each.second), name_of(each.first));
+    });
     page.paragraph(fmt::format("{}: {} {} ({})", step, counted(reads.size(), "read"), kind, counts),
                    2, 4, paint);
   }

@@ -2,19 +2,17 @@
 
 #include <algorithm>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <set>
 #include <vector>
 
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
+#include "reports/json.hpp"
 #include "reports/metric.hpp"
-#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 std::int64_t index_or_none(std::uint32_t index) {
   return index == RunEvents::kNone ? -1 : std::int64_t{index};
@@ -24,12 +22,6 @@ Json with_room(Json object = Json::object()) {
   constexpr std::size_t kMembersMax = 64;
   object.get_ref<Json::object_t&>().reserve(kMembersMax);
   return object;
-}
-Json text_or_null(const std::string& text) {
-  return text.empty() ? Json() : Json(text);
-}
-Json node_or_null(NodeId node) {
-  return node.is_none() ? Json() : Json(to_name(node));
 }
 
 std::string_view to_name(RunEvents::HeldCause cause) {
@@ -52,46 +44,36 @@ std::string kind_name(const Operation& operation) {
 
 // ---- Steps and nodes -----------------------------------------------------------------------
 
-// -1: the nodes of this system do not say what they hold.
-std::int64_t keys_of(const NodeSnapshot& node, const RunRecord& record) {
-  return record.shows_keys ? static_cast<std::int64_t>(node.keys) : -1;
+// `keys` is -1 if the nodes of this system do not report their keys.
+Json snapshot_json(const NodeSnapshot& node, const RunRecord& record) {
+  return {{"state", to_name(node.state)},
+          {"leader", node.leader},
+          {"keys", record.shows_keys ? static_cast<std::int64_t>(node.keys) : -1},
+          {"stale", node.stale_keys},
+          {"missing", node.missing_keys}};
 }
 
 Json labels_json(const RunRecord& record) {
-  Json out = Json::array();
-  for (const Transition& step : record.transitions) {
-    Json nodes = Json::array();
-    for (const NodeSnapshot& node : step.nodes) {
-      nodes.push_back({{"state", to_name(node.state)},
-                       {"leader", node.leader},
-                       {"keys", keys_of(node, record)},
-                       {"stale", node.stale_keys},
-                       {"missing", node.missing_keys}});
-    }
-    out.push_back({{"label", step.label},
-                   {"at", ns(step.at)},
-                   {"completed", ns(step.completed)},
-                   {"what", step.what},
-                   {"nodes", std::move(nodes)}});
-  }
-  return out;
+  const auto snapshot = [&record](const NodeSnapshot& node) { return snapshot_json(node, record); };
+  return array_of(record.transitions, [&](const Transition& step) {
+    return Json{{"label", step.label},
+                {"at", ns(step.at)},
+                {"completed", ns(step.completed)},
+                {"what", step.what},
+                {"nodes", array_of(step.nodes, snapshot)}};
+  });
 }
 
 Json nodes_json(const RunRecord& record, const RunEvents& events) {
+  const auto span_json = [&record](const RunEvents::NodeSpan& span) {
+    Json out = {{"from", ns(span.from)}, {"to", ns(span.to)}};
+    out.update(snapshot_json(span.what, record));
+    out["claims"] = span.claims;
+    return out;
+  };
   Json out = Json::array();
   for (std::uint32_t n = 0; n < events.nodes; ++n) {
-    Json spans = Json::array();
-    for (const RunEvents::NodeSpan& span : events.spans[n]) {
-      spans.push_back({{"from", ns(span.from)},
-                       {"to", ns(span.to)},
-                       {"state", to_name(span.what.state)},
-                       {"leader", span.what.leader},
-                       {"keys", keys_of(span.what, record)},
-                       {"stale", span.what.stale_keys},
-                       {"missing", span.what.missing_keys},
-                       {"claims", span.claims}});
-    }
-    out.push_back({{"name", events.hosts[n]}, {"spans", std::move(spans)}});
+    out.push_back({{"name", events.hosts[n]}, {"spans", array_of(events.spans[n], span_json)}});
   }
   return out;
 }
@@ -130,26 +112,23 @@ std::set<Key> chosen_keys(const RunRecord& record, const RunEvents& events,
 }
 
 Json operation_json(const Operation& operation, const RunEvents& events) {
-  Json observed = Json::array();
-  for (const RequestId id : operation.observed) observed.push_back(to_name(id));
   const auto stale = events.stale_reads.find(operation.id);
   const bool is_stale = stale != events.stale_reads.end();
-  return {
-      {"id", to_name(operation.id)},
-      {"client", to_name(operation.id.client)},
-      {"kind", kind_name(operation)},
-      {"key", operation.key},
-      {"invoked", ns(operation.invoked)},
-      {"returned", operation.returned ? Json(ns(*operation.returned)) : Json()},
-      {"result", result_name(operation)},
-      {"value", text_or_null(operation.value)},
-      {"via", node_or_null(operation.served_by.is_none() ? operation.via : operation.served_by)},
-      {"level", operation.level > kLastConsistency ? "" : to_name(operation.level)},
-      {"observed", std::move(observed)},
-      {"label", text_or_null(operation.label)},
-      {"stale", is_stale},
-      {"missed", is_stale ? Json(to_name(stale->second.missed)) : Json()},
-      {"why", is_stale ? Json(stale->second.why) : Json()}};
+  return {{"id", to_name(operation.id)},
+          {"client", to_name(operation.id.client)},
+          {"kind", kind_name(operation)},
+          {"key", operation.key},
+          {"invoked", ns(operation.invoked)},
+          {"returned", or_null(operation.returned)},
+          {"result", result_name(operation)},
+          {"value", or_null(operation.value)},
+          {"via", or_null(operation.served_by.is_none() ? operation.via : operation.served_by)},
+          {"level", operation.level > kLastConsistency ? "" : to_name(operation.level)},
+          {"observed", array_of(operation.observed, [](RequestId id) { return to_name(id); })},
+          {"label", or_null(operation.label)},
+          {"stale", is_stale},
+          {"missed", is_stale ? Json(to_name(stale->second.missed)) : Json()},
+          {"why", is_stale ? Json(stale->second.why) : Json()}};
 }
 
 // Of one key alone there may be more than fit: what went wrong, then what was first.
@@ -174,6 +153,15 @@ Json operations_json(const RunRecord& record, const RunEvents& events, const Pag
   return out;
 }
 
+Json held_json(const RunEvents::Held& each) {
+  return {{"from", ns(each.from)},
+          {"to", ns(each.to)},
+          {"origin", each.origin.is_none() ? Json() : Json(to_name(each.origin))},
+          {"deleted", each.deleted},
+          {"cause", to_name(each.cause)},
+          {"durable_from", or_null(each.durable_from)}};
+}
+
 Json stores_json(const RunEvents& events, const std::set<Key>& keys) {
   Json out = Json::array();
   for (const Key& key : keys) {
@@ -181,20 +169,10 @@ Json stores_json(const RunEvents& events, const std::set<Key>& keys) {
     if (store == events.stores.end()) continue;
     Json replicas = Json::array();
     for (std::uint32_t n = 1; n <= events.nodes; ++n) {
-      Json held = Json::array();
       const auto list = store->second.replicas.find(NodeId(n));
-      if (list != store->second.replicas.end()) {
-        for (const RunEvents::Held& each : list->second) {
-          held.push_back(
-              {{"from", ns(each.from)},
-               {"to", ns(each.to)},
-               {"origin", each.origin.is_none() ? Json() : Json(to_name(each.origin))},
-               {"deleted", each.deleted},
-               {"cause", to_name(each.cause)},
-               {"durable_from", each.durable_from ? Json(ns(*each.durable_from)) : Json()}});
-        }
-      }
-      replicas.push_back({{"node", events.hosts[n - 1]}, {"held", std::move(held)}});
+      const bool holds = list != store->second.replicas.end();
+      replicas.push_back({{"node", events.hosts[n - 1]},
+                          {"held", holds ? array_of(list->second, held_json) : Json::array()}});
     }
     out.push_back({{"key", key},
                    {"partition", to_name(store->second.partition)},
@@ -210,8 +188,8 @@ Json violations_json(const RunRecord& record, const PageLimits& limits) {
     out.push_back({{"invariant", violation.invariant},
                    {"at", ns(violation.at)},
                    {"event", violation.event},
-                   {"node", node_or_null(violation.node)},
-                   {"key", text_or_null(violation.key)},
+                   {"node", or_null(violation.node)},
+                   {"key", or_null(violation.key)},
                    {"expected", violation.expected},
                    {"says", violation.says},
                    {"evidence", violation.evidence}});
@@ -252,27 +230,20 @@ class Strings {
   Json list_ = Json::array();
 };
 
-template <class Row, class Value>
-Json column(const std::vector<Row>& rows, Value value) {
-  Json out = Json::array();
-  for (const Row& row : rows) out.push_back(value(row));
-  return out;
-}
-
 Json messages_json(const RunEvents& events, const Strings& strings) {
   using Message = RunEvents::Message;
-  const auto of = [&events](auto value) { return column(events.messages, value); };
+  const auto of = [&events](auto value) { return array_of(events.messages, value); };
   Json out = with_room();
   out["sent"] = of([](const Message& m) { return ns(m.sent); });
-  out["arrived"] = of([](const Message& m) { return m.arrived ? Json(ns(*m.arrived)) : Json(); });
-  out["from"] = of([](const Message& m) { return m.from; });
-  out["to"] = of([](const Message& m) { return m.to; });
-  out["kind"] = of([](const Message& m) { return m.kind; });
+  out["arrived"] = of([](const Message& m) { return or_null(m.arrived); });
+  out["from"] = of(&Message::from);
+  out["to"] = of(&Message::to);
+  out["kind"] = of(&Message::kind);
   out["purpose"] = of([](const Message& m) { return static_cast<int>(m.purpose); });
-  out["bytes"] = of([](const Message& m) { return m.bytes; });
-  out["fate"] = of([](const Message& m) { return m.fate; });
+  out["bytes"] = of(&Message::bytes);
+  out["fate"] = of(&Message::fate);
   out["key"] = of([](const Message& m) { return index_or_none(m.key); });
-  out["send_event"] = of([](const Message& m) { return m.send_event; });
+  out["send_event"] = of(&Message::send_event);
   out["arrive_event"] =
       of([](const Message& m) { return m.arrived ? Json(m.arrive_event) : Json(); });
   out["text"] = of([&strings](const Message& m) { return strings.of(m.text); });
@@ -281,27 +252,23 @@ Json messages_json(const RunEvents& events, const Strings& strings) {
 
 Json facts_json(const RunEvents& events, const Strings& strings) {
   using Fact = RunEvents::FactRow;
-  const auto of = [&events](auto value) { return column(events.facts, value); };
+  const auto of = [&events](auto value) { return array_of(events.facts, value); };
   Json out = with_room();
   out["at"] = of([](const Fact& f) { return ns(f.at); });
-  out["event"] = of([](const Fact& f) { return f.event; });
+  out["event"] = of(&Fact::event);
   out["host"] = of([](const Fact& f) { return index_or_none(f.host); });
-  out["kind"] = of([](const Fact& f) { return f.kind; });
+  out["kind"] = of(&Fact::kind);
   out["text"] = of([&strings](const Fact& f) { return strings.of(f.text); });
   out["key"] = of([](const Fact& f) { return index_or_none(f.key); });
   return out;
 }
 
-Json ghosts_json(const RunEvents& events) {
-  Json out = Json::array();
-  for (const RunEvents::Ghost& ghost : events.ghosts) {
-    out.push_back({{"at", ns(ghost.at)},
-                   {"from", ghost.from},
-                   {"to", ghost.to},
-                   {"key", index_or_none(ghost.key)},
-                   {"says", ghost.says}});
-  }
-  return out;
+Json ghost_json(const RunEvents::Ghost& ghost) {
+  return {{"at", ns(ghost.at)},
+          {"from", ghost.from},
+          {"to", ghost.to},
+          {"key", index_or_none(ghost.key)},
+          {"says", ghost.says}};
 }
 
 Json head_json(const RunRecord& record, const RunPageOptions& options) {
@@ -324,18 +291,6 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
           {"command", options.command}};
 }
 
-Json metric_words_json(const RunRecord& record) {
-  Json out = Json::object();
-  for (const auto& [name, value] : record.metrics) out[name] = metric_words(name);
-  return out;
-}
-
-Json metrics_json(const RunRecord& record) {
-  Json out = Json::object();
-  for (const auto& [name, value] : record.metrics) out[name] = value ? Json(*value) : Json();
-  return out;
-}
-
 }  // namespace
 
 std::string verdict_sentence(const RunRecord& record) {
@@ -349,14 +304,10 @@ std::string verdict_sentence(const RunRecord& record) {
   for (const Violation& violation : record.violations) {
     const auto known = kFailures.find(violation.invariant);
     const std::string name =
-        known == kFailures.end() ? violation.invariant + " violation" : known->second;
+        "the " + (known == kFailures.end() ? violation.invariant + " violation" : known->second);
     if (std::ranges::count(failures, name) == 0) failures.push_back(name);
   }
-  std::string out = "reproduced the " + failures.front();
-  for (std::size_t i = 1; i < failures.size(); ++i) {
-    out += (i + 1 == failures.size() ? " and the " : ", the ") + failures[i];
-  }
-  return out + " that it expects";
+  return "reproduced " + join_words(failures) + " that it expects";
 }
 
 std::string result_name(const Operation& operation) {
@@ -400,27 +351,25 @@ std::string run_page_json(const RunRecord& record, RunEvents events,
   out["violations"] = violations_json(record, limits);
   out["messages"] = messages_json(events, strings);
   out["kinds"] = events.kinds;
-  Json purposes = Json::array();
   for (std::size_t p = 0; p < kPurposeCount; ++p) {
-    purposes.push_back(to_name(static_cast<Purpose>(p)));
+    out["purposes"].push_back(to_name(static_cast<Purpose>(p)));
   }
-  out["purposes"] = std::move(purposes);
   out["fates"] = events.fates;
   out["keys"] = events.keys;
   out["strings"] = strings.list();
   out["facts"] = facts_json(events, strings);
   out["fact_kinds"] = events.fact_kinds;
-  out["ghosts"] = ghosts_json(events);
+  out["ghosts"] = array_of(events.ghosts, ghost_json);
   out["hidden"] = {{"messages", events.hidden.messages},
                    {"facts", events.hidden.facts},
                    {"operations", record.history.size() - out["operations"].size()},
                    {"violations", record.violations.size() - out["violations"].size()},
                    {"spans", events.hidden.spans},
                    {"ghosts", events.hidden.ghosts}};
-  out["metrics"] = metrics_json(record);
-  out["metric_words"] = metric_words_json(record);
-  // Keys and values are bytes to us; what is not UTF-8 is replaced rather than fatal.
-  return out.dump(-1, ' ', false, Json::error_handler_t::replace);
+  out["metrics"] = object_of(record.metrics, or_null);
+  out["metric_words"] = Json::object();
+  for (const auto& [name, value] : record.metrics) out["metric_words"][name] = metric_words(name);
+  return dumped(out);
 }
 
 }  // namespace rejoin::reports

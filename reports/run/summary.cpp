@@ -70,13 +70,11 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
 
 // Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
-  std::map<std::string, std::uint64_t> checks;
   std::map<std::string, std::uint64_t> effective;          // steps, by fault
   std::vector<std::pair<std::string, std::size_t>> kinds;  // a warning, and how many end like it
   std::map<std::string, std::size_t> by_ending;
   std::set<std::string> seen;
   for (const RunRecord& trial : trials) {
-    for (const auto& [name, count] : trial.judged) checks[name] += count;
     for (const FaultTotal& total : fault_totals(trial)) {
       effective[total.fault] += total.effective;
     }
@@ -99,13 +97,13 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   }
   if (kinds.size() > kWarningsInSummary) out.emplace_back("The full report lists more warnings.");
   const auto add_zeros = [&out](std::string_view title, const auto& counts) {
-    std::vector<std::string> names;
+    std::string names;
     for (const auto& [name, count] : counts) {
-      if (count == 0) names.push_back(name);
+      if (count == 0) append_item(names, name);
     }
-    if (!names.empty()) out.push_back(fmt::format("{}: {}", title, fmt::join(names, ", ")));
+    if (!names.empty()) out.push_back(fmt::format("{}: {}", title, names));
   };
-  add_zeros("Invariants that had nothing to check", checks);
+  add_zeros("Invariants that had nothing to check", sums_of(trials).judged);
   add_zeros("Faults that had no effect", effective);
   return out;
 }

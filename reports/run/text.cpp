@@ -71,11 +71,10 @@ void put_list(Page& page, std::string_view title, const std::vector<std::string>
 }
 
 void put_traffic(Page& page, const RunRecord& record) {
-  Table table;
-  table.columns = {{record.system.empty() ? "purpose" : ""},
-                   {"messages", Align::right},
-                   {"bytes", Align::right},
-                   {"", Align::right}};
+  Table table{{{record.system.empty() ? "purpose" : ""},
+               {"messages", Align::right},
+               {"bytes", Align::right},
+               {"", Align::right}}};
   const auto row = [&table](std::string_view name, std::uint64_t messages, std::uint64_t bytes) {
     table.rows.push_back({{std::string(name)},
                           {grouped(messages)},
@@ -189,8 +188,7 @@ void put_cost(Page& page, const RunRecord& record) {
 
 void put_invariants(Page& page, const RunRecord& record) {
   if (record.judged.empty()) return;
-  Table table;
-  table.columns = {{"invariant"}, {"checks", Align::right}, {"outcome"}};
+  Table table{{{"invariant"}, {"checks", Align::right}, {"outcome"}}};
   for (const auto& [name, checks] : record.judged) {
     table.rows.push_back({{name}, {grouped(checks)}, invariant_outcome(record, name, checks)});
   }
@@ -202,10 +200,9 @@ void put_faults(Page& page, const RunRecord& record) {
   if (record.faults.empty()) return;
   const std::vector<FaultTotal> totals = fault_totals(record);
   // Of what is done in a moment there is no more to say than what it touched.
-  const bool lasting = std::any_of(totals.begin(), totals.end(),
-                                   [](const FaultTotal& total) { return total.of != total.unit; });
-  Table table;
-  table.columns = {{"fault"}, {"steps", Align::right}, {"affected"}};
+  const bool lasting =
+      std::ranges::any_of(totals, [](const FaultTotal& total) { return total.of != total.unit; });
+  Table table{{{"fault"}, {"steps", Align::right}, {"affected"}}};
   if (lasting) table.columns.push_back({"effect"});
   bool idle = false;
   for (const FaultTotal& total : totals) {
@@ -243,8 +240,7 @@ void put_log(Page& page, const RunRecord& record) {
   constexpr std::size_t kLines = 12;
   if (record.log.empty()) return;
   const std::size_t shown = std::min(kLines, record.log.size());
-  Table table;
-  table.columns = {{"time", Align::right}, {"node"}, {"line"}};
+  Table table{{{"time", Align::right}, {"node"}, {"line"}}};
   for (auto line = record.log.end() - static_cast<std::ptrdiff_t>(shown); line != record.log.end();
        ++line) {
     table.rows.push_back({{to_seconds_text(line->at)}, {to_name(line->node)}, {line->text}});
@@ -258,8 +254,7 @@ void put_log(Page& page, const RunRecord& record) {
 }  // namespace
 
 Cell verdict_cell(Verdict verdict) {
-  std::string name(to_name(verdict));
-  for (char& letter : name) letter = static_cast<char>(letter - 'a' + 'A');
+  const std::string name = upper_case(to_name(verdict));
   if (verdict == Verdict::pass) return {name, Paint::good};
   return {name, verdict == Verdict::fail ? Paint::bad : Paint::warn};
 }

@@ -6,6 +6,7 @@
 
 #include "reports/run/sections.hpp"
 #include "reports/terminal/spark.hpp"
+#include "reports/values.hpp"
 
 namespace rejoin::reports {
 
@@ -46,17 +47,16 @@ Cell node_cell(const NodeSnapshot& node, bool shows_keys) {
 }
 
 std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
-  const bool wrong = std::any_of(
-      record.reads.begin(), record.reads.end(),
-      [&step](const ReadRecord& read) { return read.stale && read.operation.label == step.label; });
+  const bool wrong = std::ranges::any_of(record.reads, [&step](const ReadRecord& read) {
+    return read.stale && read.operation.label == step.label;
+  });
   return {{step.label, Paint::strong},
           {to_seconds_text(step.at)},
           {step.what, wrong ? Paint::bad : Paint::plain}};
 }
 
 Table small_table(const RunRecord& record) {
-  Table table;
-  table.columns = {{"step"}, {"time", Align::right}, {"event"}};
+  Table table{{{"step"}, {"time", Align::right}, {"event"}}};
   // A node may come later: columns are of every node that any row knows.
   std::map<NodeId, std::size_t> column;
   for (const Transition& step : record.transitions) {
@@ -84,24 +84,20 @@ std::string outstanding(const Transition& step, bool shows_keys) {
     node.leader = false;  // has its own column
     groups[node_text(node, shows_keys)].push_back(to_name(node.node));
   }
-  std::string out;
-  for (const auto& [text, nodes] : groups) {
-    out += (out.empty() ? "" : "; ") + name_ranges(nodes) + ": " + text;
-  }
-  return out;
+  return join(groups, "; ",
+              [](const auto& each) { return name_ranges(each.second) + ": " + each.first; });
 }
 
 Table large_table(const RunRecord& record) {
-  Table table;
-  table.columns = {{"step"},
-                   {"time", Align::right},
-                   {"event"},
-                   {"leader"},
-                   {"up", Align::right},
-                   {"down", Align::right},
-                   {"behind", Align::right},
-                   {"keys per node", Align::right},
-                   {"down or behind"}};
+  Table table{{{"step"},
+               {"time", Align::right},
+               {"event"},
+               {"leader"},
+               {"up", Align::right},
+               {"down", Align::right},
+               {"behind", Align::right},
+               {"keys per node", Align::right},
+               {"down or behind"}}};
   for (const Transition& step : record.transitions) {
     std::vector<std::string> leaders;
     std::uint64_t up = 0;
@@ -170,13 +166,12 @@ void put_staleness(Page& page, const RunRecord& record) {
   const std::size_t slots = (copies.size() + kSigns - 1) / kSigns;
   if (slots == 0) return;
   const std::vector<std::uint64_t> signs = joined(copies, slots);
-  const std::uint64_t most = *std::max_element(signs.begin(), signs.end());
+  const std::uint64_t most = *std::ranges::max_element(signs);
   if (most == 0) return;
   std::string line;
   for (const std::uint64_t value : signs) line += spark(value, most);
   // The curve has averages, which flatten a short peak.
-  const auto metric = record.metrics.find("stale_copies_max");
-  const std::int64_t peak = metric == record.metrics.end() ? 0 : metric->second.value_or(0);
+  const std::int64_t peak = metric_value(record, "stale_copies_max").value_or(0);
   page.paragraph(fmt::format("Stale or missing copies over time (peak: {}; {} per character):",
                              grouped(std::max(most, static_cast<std::uint64_t>(peak))),
                              to_seconds_text(MonotonicTime(curve.slot * static_cast<int>(slots)))),

@@ -20,8 +20,7 @@ void put_verdicts(Page& page, const std::vector<const RunRecord*>& trials) {
   std::map<Verdict, Seeds> seeds;
   for (const RunRecord* trial : trials)
     seeds[trial->verdict].push_back(std::to_string(trial->seed));
-  Table table;
-  table.columns = {{"verdict"}, {"trials", Align::right}, {"seeds"}};
+  Table table{{{"verdict"}, {"trials", Align::right}, {"seeds"}}};
   for (const auto& [verdict, which] : seeds) {
     Cell name = verdict_cell(verdict);
     name.text = to_name(verdict);
@@ -46,12 +45,11 @@ void put_violations(Page& page, const std::vector<const RunRecord*>& trials) {
     }
   }
   if (found.empty()) return;
-  Table table;
-  table.columns = {{"invariant"},
-                   {"violations", Align::right},
-                   {"expected"},
-                   {"trials", Align::right},
-                   {"seeds"}};
+  Table table{{{"invariant"},
+               {"violations", Align::right},
+               {"expected"},
+               {"trials", Align::right},
+               {"seeds"}}};
   for (const auto& [which, entry] : found) {
     table.rows.push_back({{which.second, which.first ? Paint::warn : Paint::bad},
                           {grouped(entry.count)},
@@ -89,13 +87,12 @@ std::string rounded(const std::string& name, double mean) {
 void put_metrics(Page& page, const std::vector<RunRecord>& trials) {
   const std::map<std::string, Spread> all = spreads(trials);
   if (all.empty()) return;
-  Table table;
-  table.columns = {{"metric"},
-                   {"trials", Align::right},
-                   {"mean", Align::right},
-                   {"p50", Align::right},
-                   {"p99", Align::right},
-                   {"max", Align::right}};
+  Table table{{{"metric"},
+               {"trials", Align::right},
+               {"mean", Align::right},
+               {"p50", Align::right},
+               {"p99", Align::right},
+               {"max", Align::right}}};
   for (const auto& [name, spread] : all) {
     std::vector<Cell> cells = {{name}, {grouped(spread.count)}};
     if (spread.count == 0) {
@@ -157,17 +154,12 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
   put_lines(page, "Missed expectations", ordered, &RunRecord::unmet, Paint::bad);
   put_lines(page, "Warnings", ordered, &RunRecord::warnings, Paint::warn);
   put_metrics(page, trials);
-  std::uint64_t events = 0;
-  std::int64_t wall_ns = 0;
-  for (const RunRecord* trial : ordered) {
-    events += trial->events;
-    wall_ns += trial->wall_ns;
-  }
+  const TrialSums sums = sums_of(trials);
   page.section("Run");
   page.paragraph(digest_line(trials), 2);
-  page.paragraph(
-      fmt::format("{} in {:.1f} ms", counted(events, "event"), static_cast<double>(wall_ns) / 1e6),
-      2);
+  page.paragraph(fmt::format("{} in {:.1f} ms", counted(sums.events, "event"),
+                             static_cast<double>(sums.wall_ns) / 1e6),
+                 2);
   for (const RunRecord* trial : ordered) {
     if (trial->verdict == Verdict::pass || trial->file.empty()) continue;
     page.section("First trial that did not pass");

@@ -44,10 +44,10 @@ constexpr CodeRange kWide[] = {{0x1100, 0x115f}, {0x2e80, 0xa4cf},   {0xac00, 0x
 
 std::size_t columns_of(std::uint32_t code) {
   if (code >= 0x300 && code <= 0x36f) return 0;  // combining marks
-  const bool wide = std::any_of(std::begin(kWide), std::end(kWide), [code](const CodeRange& range) {
+  const auto has = [code](const CodeRange& range) {
     return code >= range.first && code <= range.last;
-  });
-  return wide ? 2 : 1;
+  };
+  return std::ranges::any_of(kWide, has) ? 2 : 1;
 }
 
 std::size_t longest_word(std::string_view text) {
@@ -91,8 +91,8 @@ std::vector<std::size_t> column_widths(const Table& table, std::size_t width) {
 
 std::string as_one_line(std::string_view text) {
   std::string out(text);
-  std::replace_if(
-      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\t'; }, ' ');
+  std::ranges::replace_if(
+      out, [](char c) { return c == '\n' || c == '\t'; }, ' ');
   return escape_line(out);
 }
 
@@ -124,8 +124,7 @@ std::vector<std::string> wrap(std::string_view text, std::size_t width) {
       lines.push_back(std::move(line));
       line.clear();
     }
-    if (!line.empty()) line += ' ';
-    line += word;
+    append_item(line, word, " ");
   }
   if (!line.empty() || lines.empty()) lines.push_back(std::move(line));
   return lines;
@@ -228,6 +227,12 @@ std::string escape_around_colours(std::string_view text) {
     text.remove_prefix(end + (colour.empty() ? 0 : kReset.size()));
   }
   return out + escape_controls(text);
+}
+
+std::string upper_case(std::string_view text) {
+  std::string out(text);
+  for (char& c : out) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return out;
 }
 
 std::string counted(std::uint64_t number, std::string_view noun) {

@@ -28,8 +28,8 @@ struct Table {
     std::string title;
     Align align = Align::left;
   };
-  std::vector<Column> columns;
-  std::vector<std::vector<Cell>> rows;  // each as long as `columns`
+  std::vector<Column> columns{};
+  std::vector<std::vector<Cell>> rows{};  // each as long as `columns`
 };
 
 class Page {
@@ -71,6 +71,8 @@ class Page {
 // stay: one of its colours, reset on the same line.
 [[nodiscard]] std::string escape_around_colours(std::string_view text);
 
+// Changes ASCII letters only.
+[[nodiscard]] std::string upper_case(std::string_view text);
 // `1 read`, `2 reads`.
 [[nodiscard]] std::string counted(std::uint64_t number, std::string_view noun);
 // `1 message lost`, `20 messages lost`, `2 crashes`: the first word is counted.

@@ -1,10 +1,9 @@
 #include "sim/play/engine.hpp"
 
-#include <nlohmann/json.hpp>
-
 #include "model/check.hpp"
 #include "model/release.hpp"
 #include "model/text/printable.hpp"
+#include "reports/json.hpp"
 #include "reports/run/run_page.hpp"
 #include "sim/explore/shrink/shrink.hpp"
 #include "sim/play/controls.hpp"
@@ -16,11 +15,9 @@ namespace rejoin::play {
 
 namespace {
 
-using Json = nlohmann::ordered_json;
-
-std::string dumped(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
+using reports::array_of;
+using reports::dumped;
+using reports::Json;
 
 Setup setup_of(const Json& json) {
   Setup out{.file = json.at("file"), .expectations = json.at("expect")};
@@ -54,25 +51,21 @@ Json problems_json(const Setup& setup, const sim::Diagnostics& diagnostics) {
   return out;
 }
 
+Json control_json(const Control& each) {
+  return {{"name", each.name},   {"help", each.help},       {"type", to_name(each.type)},
+          {"value", each.value}, {"choices", each.choices}, {"path", each.path},
+          {"form", each.form}};
+}
+
+Json group_json(const ControlGroup& group) {
+  return {{"section", group.section},
+          {"title", group.title},
+          {"says", group.says},
+          {"controls", array_of(group.controls, control_json)}};
+}
+
 Json outline_json(const Setup& setup, const Loaded& loaded) {
-  Json groups = Json::array();
-  for (const ControlGroup& group : controls_of(loaded)) {
-    Json controls = Json::array();
-    for (const Control& each : group.controls) {
-      controls.push_back({{"name", each.name},
-                          {"help", each.help},
-                          {"type", to_name(each.type)},
-                          {"value", each.value},
-                          {"choices", each.choices},
-                          {"path", each.path},
-                          {"form", each.form}});
-    }
-    groups.push_back({{"section", group.section},
-                      {"title", group.title},
-                      {"says", group.says},
-                      {"controls", std::move(controls)}});
-  }
-  return {{"groups", std::move(groups)},
+  return {{"groups", array_of(controls_of(loaded), group_json)},
           {"system", loaded.schedule.cluster.system.name},
           {"seed", std::to_string(loaded.schedule.seed)},
           {"notes", loaded.scenario.notes()},
@@ -92,7 +85,7 @@ class Progress final : public sim::TraceSink {
     if (event.event < next_) return;
     // Often at first: in a large cluster few events take long.
     next_ = event.event + std::min(event.event, kEventsBetweenMax);
-    tell_(dumped({{"events", event.event}, {"virtual_ns", event.at.time_since_epoch().count()}}));
+    tell_(dumped({{"events", event.event}, {"virtual_ns", reports::ns(event.at)}}));
   }
   void on_fact(MonotonicTime, std::uint64_t, const FactSource&, const Fact&) override {}
   void on_send(MonotonicTime, std::uint64_t, Address, Address, ByteView, const Tag&) override {}
