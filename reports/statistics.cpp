@@ -108,12 +108,6 @@ std::optional<Interval> median_interval(std::vector<Paired> values) {
   return Interval{lower[outside - 1], upper[kResamples - outside]};
 }
 
-std::optional<Interval> median_interval(const std::vector<std::int64_t>& values) {
-  std::vector<Paired> pairs;
-  for (std::size_t i = 0; i < values.size(); ++i) pairs.push_back({values[i], i});
-  return median_interval(std::move(pairs));
-}
-
 Signs signs_of(const std::vector<Paired>& values) {
   std::map<std::size_t, std::int64_t> balance;
   for (const Paired& each : values) {

@@ -57,8 +57,6 @@ struct Paired {
 // the lower end is of the lower value in the middle, the upper end of the upper one. None for fewer
 // than kPairsForInterval seeds.
 [[nodiscard]] std::optional<Interval> median_interval(std::vector<Paired> values);
-// Of one value a seed.
-[[nodiscard]] std::optional<Interval> median_interval(const std::vector<std::int64_t>& values);
 
 // How many seeds have less, and how many more; of several values a seed, what most of them have.
 struct Signs {

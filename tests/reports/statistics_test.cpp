@@ -12,6 +12,14 @@ namespace {
 
 using Values = std::vector<std::int64_t>;
 
+using reports::median_interval;
+// With one value for each seed.
+std::optional<Interval> median_interval(const Values& values) {
+  std::vector<Paired> pairs;
+  for (std::size_t i = 0; i < values.size(); ++i) pairs.push_back({values[i], i});
+  return median_interval(std::move(pairs));
+}
+
 // Uniform on -1000..1000: the true median is 0.
 Values sample_of(std::uint64_t sample, std::uint64_t size) {
   Values out;
