@@ -175,7 +175,8 @@ class ComparisonText {
       const bool by_all = names.size() > 1 && names.size() == record_.strategies.size();
       list.push_back(invariant + " (" + (by_all ? "all" : join(names)) + ")");
     }
-    if (!list.empty()) say("Violated, but not guaranteed: " + join(list) + ".", Paint::warn);
+    if (!list.empty() && !compares_systems(record_))
+      say("Violated, but not guaranteed: " + join(list) + ".", Paint::warn);
     say_some(skipped_thresholds(analysis_), Paint::warn);
     // The note on an older baseline is the last one, and the one that must not be cut.
     std::vector<std::string> gaps = baseline_gaps(analysis_);
