@@ -78,9 +78,8 @@ std::int64_t middle(const std::vector<std::int64_t>& sorted) {
 
 std::optional<Interval> median_interval(std::vector<Paired> values) {
   // By value, so that medians are found by counting; ties by seed change no median.
-  std::sort(values.begin(), values.end(), [](const Paired& a, const Paired& b) {
-    return a.value != b.value ? a.value < b.value : a.seed < b.seed;
-  });
+  std::ranges::sort(values, {},
+                    [](const Paired& each) { return std::pair(each.value, each.seed); });
   std::map<std::size_t, std::size_t> seeds;  // to their ranks among those that there are
   for (const Paired& each : values) seeds.emplace(each.seed, 0);
   if (seeds.size() < kPairsForInterval) return std::nullopt;
@@ -107,12 +106,6 @@ std::optional<Interval> median_interval(std::vector<Paired> values) {
   std::sort(upper.begin(), upper.end());
   const std::size_t outside = resamples_outside(count);
   return Interval{lower[outside - 1], upper[kResamples - outside]};
-}
-
-std::optional<Interval> median_interval(const std::vector<std::int64_t>& values) {
-  std::vector<Paired> pairs;
-  for (std::size_t i = 0; i < values.size(); ++i) pairs.push_back({values[i], i});
-  return median_interval(std::move(pairs));
 }
 
 Signs signs_of(const std::vector<Paired>& values) {

@@ -1,20 +1,20 @@
 // A search for a terminal: the full report, and the summary that fits on one screen.
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
-#include "reports/terminal/abridged.hpp"
+#include "reports/terminal/screen.hpp"
 #include "reports/values.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
 namespace {
 
-// A screen has 35 lines. The rest is left for two errors with their hints.
-constexpr std::size_t kSummaryLines = 31;
+// The rest of the screen is left for two errors with their hints.
+constexpr std::size_t kSummaryLines = kScreenRows - 4;
 constexpr std::size_t kSummaryBlocks = 2;
 
 void add_table(Page& page, const Table& table) {
@@ -30,7 +30,7 @@ void add_block(Page& page, const Problem& problem) {
 
 void add_failures(Page& page, const CampaignRecord& record) {
   using enum ReplayedFailure::Outcome;
-  Table saved{{{"result"}, {"file"}}, {}};
+  Table saved{{{"result"}, {"file"}}};
   for (const ReplayedFailure& each : record.replayed) {
     saved.rows.push_back(
         {{problem_of(record, each).title, each.outcome == mended ? Paint::good : Paint::bad},
@@ -45,7 +45,7 @@ void add_failures(Page& page, const CampaignRecord& record) {
   }
   if (record.groups.empty()) return;
   page.section("Failures");
-  Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}, {}};
+  Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}};
   for (const FailureGroup& each : record.groups) {
     found.rows.push_back({{grouped(each.count)}, {std::to_string(each.first_seed)}, {each.slug}});
   }
@@ -58,11 +58,11 @@ void add_coverage(Page& page, const CampaignRecord& record) {
     return Cell{grouped(count), count == 0 ? Paint::warn : Paint::plain};
   };
   page.section("Coverage");
-  Table checks{{{"invariant"}, {"checks", Align::right}}, {}};
+  Table checks{{{"invariant"}, {"checks", Align::right}}};
   for (const auto& [name, count] : record.judged) checks.rows.push_back({{name}, cell(count)});
   page.table(checks);
 
-  Table faults{{{"fault"}, {"injected", Align::right}}, {}};
+  Table faults{{{"fault"}, {"injected", Align::right}}};
   if (!record.missed.empty()) faults.columns.push_back({"no target", Align::right});
   auto injected = record.injected;
   auto missed = record.missed;
@@ -73,9 +73,9 @@ void add_coverage(Page& page, const CampaignRecord& record) {
   }
   add_table(page, faults);
 
-  Table phases{{{"phase of the target"}, {"faults", Align::right}, {"never injected"}}, {}};
+  Table phases{{{"phase of the target"}, {"faults", Align::right}, {"never injected"}}};
   for (const PhaseRow& row : phase_rows(record)) {
-    const std::string never = fmt::to_string(fmt::join(row.never, ", "));
+    const std::string never = join(row.never);
     phases.rows.push_back(
         {{row.phase}, {grouped(row.injected)}, {row.injected == 0 ? "all" : never, Paint::warn}});
   }
@@ -85,7 +85,7 @@ void add_coverage(Page& page, const CampaignRecord& record) {
     page.paragraph(guidance, 2);
   }
 
-  Table unreached{{{"no seed reached"}, {"how to reach it"}}, {}};
+  Table unreached{{{"no seed reached"}, {"how to reach it"}}};
   for (const Unreached& each : record.unreached) {
     unreached.rows.push_back({{each.what, Paint::warn}, {each.how}});
   }
@@ -99,14 +99,12 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   Page page(options.width, options.colour);
   const auto add = [&](const Texts& texts, std::size_t lines, Paint paint) {
     if (brief && !texts.empty()) {
-      const std::string all = fmt::to_string(fmt::join(texts, " "));
-      return page.paragraph(abridged(all, lines, options.width), 0, 0, paint);
+      return page.paragraph(abridged(join(texts, " "), lines, options.width), 0, 0, paint);
     }
     for (const std::string& text : texts) page.paragraph(text, 0, 0, paint);
   };
-  std::string verdict = verdict_of(record);
-  const Paint paint = verdict == "pass" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
-  for (char& letter : verdict) letter = static_cast<char>(letter - 'a' + 'A');
+  const std::string verdict = upper_case(verdict_of(record));
+  const Paint paint = verdict == "PASS" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
   const std::string subject = record.scenario + ", " + what_ran(record);
   add({fmt::format("{} {}, {}", verdict, brief ? abridged(subject, 1, options.width) : subject,
                    result_text(record))},
@@ -128,13 +126,10 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
     page.verbatim(not_replayed_text(record, true), 0, Paint::warn);
   }
   if (!brief) return page.take();
-  Texts missed;
-  for (const auto& [name, count] : record.missed) {
-    missed.push_back(fmt::format("{} ({})", name, counted(count, "time")));
-  }
-  if (!missed.empty()) {
-    add({fmt::format("Faults that had no target: {}.", fmt::join(missed, ", "))}, 1, Paint::warn);
-  }
+  const std::string missed = join(record.missed, ", ", [](const auto& fault) {
+    return fault.first + " (" + counted(fault.second, "time") + ")";
+  });
+  if (!missed.empty()) add({"Faults that had no target: " + missed + "."}, 1, Paint::warn);
   if (const std::size_t count = record.warnings.size(); count != 0) {
     add({(count == 1 ? "Warning: " : fmt::format("Warning (1 of {}): ", count)) +
          record.warnings.front()},
@@ -185,14 +180,14 @@ std::string entries_text(const std::vector<Entry>& entries, std::size_t blocks, 
 
 std::string next_text(const CampaignRecord& record, const CampaignTextOptions& options) {
   Page page(options.width, options.colour);
+  std::vector<NextCommand> next;
   if (!record.groups.empty() && !record.groups.front().saved.empty()) {
-    page.verbatim("Next: " + command_for("explain", record.groups.front().saved), 0);
+    next.push_back({command_for("explain", record.groups.front().saved)});
   }
   const std::size_t count = record.unreached.size();
-  page.verbatim(
-      "Add -v for the full report" +
-          (count == 0 ? "." : ", with " + counted(count, "situation") + " that no seed reached."),
-      0, Paint::dim);
+  const std::string more =
+      count == 0 ? "" : ", with " + counted(count, "situation") + " that no seed reached";
+  put_next_lines(page, next, "Add -v for the full report" + more + ".");
   return "\n" + page.take();
 }
 
@@ -220,21 +215,15 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   const auto entries = campaign_report::entries_of(record);
   const auto wanted = static_cast<std::size_t>(
       std::ranges::count(entries, true, &campaign_report::Entry::needs_block));
-  std::size_t blocks = std::min(wanted, campaign_report::kSummaryBlocks);
-  std::size_t shown = std::min(entries.size(), blocks + lines);
+  const std::size_t blocks = std::min(wanted, campaign_report::kSummaryBlocks);
+  const std::size_t shown = std::min(entries.size(), blocks + lines);
   // Give up the second block first, then the single lines, and then the next command.
-  for (;;) {
-    const std::string out =
-        verdict + campaign_report::entries_text(entries, blocks, shown, options);
-    if (height_of(out + next) <= lines) return out + next;
-    if (blocks > 1) {
-      --blocks;
-    } else if (shown > std::max<std::size_t>(blocks, 1)) {
-      --shown;
-    } else {
-      return out;
-    }
-  }
+  return most_detailed(shown + 1, lines, options.width, [&](std::size_t detail) {
+    const std::size_t whole = detail > shown ? blocks : std::min<std::size_t>(blocks, 1);
+    const std::size_t count = std::min(std::max<std::size_t>(detail, 1), shown);
+    return verdict + campaign_report::entries_text(entries, whole, count, options) +
+           (detail == 0 ? "" : next);
+  });
 }
 
 }  // namespace rejoin::reports

@@ -70,13 +70,11 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
 
 // Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
-  std::map<std::string, std::uint64_t> checks;
   std::map<std::string, std::uint64_t> effective;          // steps, by fault
   std::vector<std::pair<std::string, std::size_t>> kinds;  // a warning, and how many end like it
   std::map<std::string, std::size_t> by_ending;
   std::set<std::string> seen;
   for (const RunRecord& trial : trials) {
-    for (const auto& [name, count] : trial.judged) checks[name] += count;
     for (const FaultTotal& total : fault_totals(trial)) {
       effective[total.fault] += total.effective;
     }
@@ -99,13 +97,13 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   }
   if (kinds.size() > kWarningsInSummary) out.emplace_back("The full report lists more warnings.");
   const auto add_zeros = [&out](std::string_view title, const auto& counts) {
-    std::vector<std::string> names;
+    std::string names;
     for (const auto& [name, count] : counts) {
-      if (count == 0) names.push_back(name);
+      if (count == 0) append_item(names, name);
     }
-    if (!names.empty()) out.push_back(fmt::format("{}: {}", title, fmt::join(names, ", ")));
+    if (!names.empty()) out.push_back(fmt::format("{}: {}", title, names));
   };
-  add_zeros("Invariants that had nothing to check", checks);
+  add_zeros("Invariants that had nothing to check", sums_of(trials).judged);
   add_zeros("Faults that had no effect", effective);
   return out;
 }
@@ -130,28 +128,25 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   add_causes(head, trials, {.most = 4});
   for (const std::string& caveat : caveats_of(trials)) head.add(caveat, {.paint = Paint::warn});
 
-  Screen tail(options.width, options.colour);
-  tail.blank();
-  tail.add(digest_line(trials), {.indent = 2});
+  Page end(options.width, options.colour);
+  end.paragraph(digest_line(trials), 2);
   if (!record.file.empty()) {
-    tail.blank();
-    tail.add("Next", {.paint = Paint::strong});
     const bool one_trial = !is_single && record.verdict != Verdict::pass;
     const std::string again =
         one_trial ? trial_command(record, options) : command_of(record, options, options.sync_flag);
-    tail.command("full report", again + " -v");
-    if (is_single) {
-      const Suggestion next = suggestions(record, options).front();
-      tail.command(next.label, next.command);
-    }
+    std::vector<NextCommand> next = {{.command = again + " -v", .label = "full report"}};
+    if (is_single) next.push_back(suggestions(record, options).front());
+    end.blank();
+    put_next_lines(end, next);
   }
+  const std::string tail = "\n" + end.take();
   const auto without = [](std::size_t all, std::size_t part) { return all - std::min(all, part); };
-  rows = without(rows, tail.rows());
+  rows = without(rows, rows_on_screen(tail, options.width));
   const bool has_timeline = is_single && !record.transitions.empty();
   head.fit(without(rows, has_timeline ? kRowsForTimeline : 0));
   const std::string timeline =
       has_timeline ? timeline_excerpt(record, options, without(rows, head.rows() + 1)) : "";
-  return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail.text();
+  return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail;
 }
 
 FileSummaries::FileSummaries(std::size_t files, std::size_t rows)

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <range/v3/view/take.hpp>
 #include <set>
 
 #include "reports/metric.hpp"
@@ -72,11 +71,10 @@ void put_list(Page& page, std::string_view title, const std::vector<std::string>
 }
 
 void put_traffic(Page& page, const RunRecord& record) {
-  Table table;
-  table.columns = {{record.system.empty() ? "purpose" : ""},
-                   {"messages", Align::right},
-                   {"bytes", Align::right},
-                   {"", Align::right}};
+  Table table{{{record.system.empty() ? "purpose" : ""},
+               {"messages", Align::right},
+               {"bytes", Align::right},
+               {"", Align::right}}};
   const auto row = [&table](std::string_view name, std::uint64_t messages, std::uint64_t bytes) {
     table.rows.push_back({{std::string(name)},
                           {grouped(messages)},
@@ -190,8 +188,7 @@ void put_cost(Page& page, const RunRecord& record) {
 
 void put_invariants(Page& page, const RunRecord& record) {
   if (record.judged.empty()) return;
-  Table table;
-  table.columns = {{"invariant"}, {"checks", Align::right}, {"outcome"}};
+  Table table{{{"invariant"}, {"checks", Align::right}, {"outcome"}}};
   for (const auto& [name, checks] : record.judged) {
     table.rows.push_back({{name}, {grouped(checks)}, invariant_outcome(record, name, checks)});
   }
@@ -203,10 +200,9 @@ void put_faults(Page& page, const RunRecord& record) {
   if (record.faults.empty()) return;
   const std::vector<FaultTotal> totals = fault_totals(record);
   // Of what is done in a moment there is no more to say than what it touched.
-  const bool lasting = std::any_of(totals.begin(), totals.end(),
-                                   [](const FaultTotal& total) { return total.of != total.unit; });
-  Table table;
-  table.columns = {{"fault"}, {"steps", Align::right}, {"affected"}};
+  const bool lasting =
+      std::ranges::any_of(totals, [](const FaultTotal& total) { return total.of != total.unit; });
+  Table table{{{"fault"}, {"steps", Align::right}, {"affected"}}};
   if (lasting) table.columns.push_back({"effect"});
   bool idle = false;
   for (const FaultTotal& total : totals) {
@@ -228,18 +224,15 @@ void put_faults(Page& page, const RunRecord& record) {
   page.paragraph("\"1 of 3\" means that 1 of 3 steps had an effect.", 2, 2, Paint::dim);
 }
 
-void put_next(Page& page, const RunRecord& record, const TextOptions& options) {
-  if (record.file.empty()) return;
-  std::vector<Suggestion> all = suggestions(record, options);
+std::vector<NextCommand> next_commands(const RunRecord& record, const TextOptions& options) {
+  if (record.file.empty()) return {};
+  std::vector<NextCommand> all = suggestions(record, options);
   if (record.verdict != Verdict::pass) {
     const std::string again = command_of(record, options, options.sync_flag);
-    all.insert(all.begin(), {"reproduce", again, "Repeat this run exactly."});
+    all.insert(all.begin(), {again, "Repeat this run exactly."});
   }
-  page.section("Next");
-  for (const Suggestion& next : all | ranges::views::take(3)) {
-    page.verbatim(next.command, 2, Paint::strong);
-    page.paragraph(next.purpose, 6);
-  }
+  all.resize(std::min<std::size_t>(all.size(), 3));
+  return all;
 }
 
 // The end of what programs wrote: all of it is in a trace.
@@ -247,8 +240,7 @@ void put_log(Page& page, const RunRecord& record) {
   constexpr std::size_t kLines = 12;
   if (record.log.empty()) return;
   const std::size_t shown = std::min(kLines, record.log.size());
-  Table table;
-  table.columns = {{"time", Align::right}, {"node"}, {"line"}};
+  Table table{{{"time", Align::right}, {"node"}, {"line"}}};
   for (auto line = record.log.end() - static_cast<std::ptrdiff_t>(shown); line != record.log.end();
        ++line) {
     table.rows.push_back({{to_seconds_text(line->at)}, {to_name(line->node)}, {line->text}});
@@ -262,8 +254,7 @@ void put_log(Page& page, const RunRecord& record) {
 }  // namespace
 
 Cell verdict_cell(Verdict verdict) {
-  std::string name(to_name(verdict));
-  for (char& letter : name) letter = static_cast<char>(letter - 'a' + 'A');
+  const std::string name = upper_case(to_name(verdict));
   if (verdict == Verdict::pass) return {name, Paint::good};
   return {name, verdict == Verdict::fail ? Paint::bad : Paint::warn};
 }
@@ -286,26 +277,27 @@ std::string command_of(const RunRecord& record, const TextOptions& options,
   return program_words() + " run " + record.file + sync_flag + options.flags;
 }
 
-std::vector<Suggestion> suggestions(const RunRecord& record, const TextOptions& options) {
+std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions& options) {
   const auto with_sync = [&](const std::string& sync) {
     const std::string command = command_of(record, options, " --sync " + sync);
     return command.find(" --no-expect") == std::string::npos ? command + " --no-expect" : command;
   };
-  std::vector<Suggestion> out;
+  std::vector<NextCommand> out;
   if (!options.other_sync.empty()) {
-    out.push_back({"with repair", with_sync(options.other_sync),
+    out.push_back({with_sync(options.other_sync),
                    fmt::format("Run the same events with repair. For its guarantees, see `{} list "
                                "mechanism {}`.",
-                               program_words(), options.other_sync)});
+                               program_words(), options.other_sync),
+                   "with repair"});
   } else if (record.system.empty() && record.sync != "none" && options.none_runs) {
-    out.push_back({"no repair", with_sync("none"), "Run the same events without repair."});
+    out.push_back({with_sync("none"), "Run the same events without repair.", "no repair"});
   }
   const std::string again = command_of(record, options, options.sync_flag);
   const std::string filter = trace_filter(record);
   const std::string subject =
       filter.empty() ? "" : " that concerns " + filter.substr(filter.find('=') + 1);
-  out.push_back({"trace", again + " --trace" + filter, "Print every event" + subject + "."});
-  out.push_back({"in browser", again + " --open", "Open this report in a browser, with diagrams."});
+  out.push_back({again + " --trace" + filter, "Print every event" + subject + ".", "trace"});
+  out.push_back({again + " --open", "Open this report in a browser, with diagrams."});
   return out;
 }
 
@@ -329,7 +321,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
                              counted(record.events, "event"), to_seconds_text(record.virtual_end),
                              static_cast<double>(record.wall_ns) / 1e6),
                  2);
-  put_next(page, record, options);
+  put_next(page, next_commands(record, options));
   page.blank();
   page.paragraph(verdict.text, 0, 2, verdict.paint);
   return page.take();
