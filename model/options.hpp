@@ -175,7 +175,7 @@ struct ClientOptions {
   bool read_first = false;
   std::string conflict = "natural";  // as StoreOptions has it: what values are
   // By the system that it talks to, whatever a file says: a change may be refused, and then never
-  // takes effect. In no canonical schedule.
+  // takes effect.
   bool changes_are_refused = false;
 };
 

@@ -530,8 +530,8 @@ std::string nearest_name(std::string_view name, const std::vector<std::string>& 
   return best;
 }
 
-ParamSpec param(std::string_view name, ParamType type, std::string_view fallback,
-                std::string_view help, std::vector<std::string_view> choices) {
+ParamSpec param_spec(std::string_view name, ParamType type, std::string_view fallback,
+                     std::string_view help, std::vector<std::string_view> choices) {
   return {name, type, "", fallback, help, std::move(choices)};
 }
 

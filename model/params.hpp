@@ -47,8 +47,9 @@ struct ParamSpec {
 };
 
 // A parameter whose type implies its unit.
-[[nodiscard]] ParamSpec param(std::string_view name, ParamType type, std::string_view fallback,
-                              std::string_view help, std::vector<std::string_view> choices = {});
+[[nodiscard]] ParamSpec param_spec(std::string_view name, ParamType type, std::string_view fallback,
+                                   std::string_view help,
+                                   std::vector<std::string_view> choices = {});
 
 // Bytes, as a file size.
 struct Size {

@@ -100,13 +100,14 @@ void AntiEntropy::on_pass_ended(PartitionId /*partition*/) {
 
 std::vector<ParamSpec> anti_entropy_params(std::string_view period) {
   return {
-      param("on_return", ParamType::flag, "true",
-            "a node that returns or gains a partition compares it before it counts as repaired; "
-            "false leaves that to the next periodic pass"),
-      param("source", ParamType::choice, "quorum",
-            "the replicas to compare with on return: one, a majority, or all that answer",
-            {"one", "quorum", "all"}),
-      param(
+      param_spec(
+          "on_return", ParamType::flag, "true",
+          "a node that returns or gains a partition compares it before it counts as repaired; "
+          "false leaves that to the next periodic pass"),
+      param_spec("source", ParamType::choice, "quorum",
+                 "the replicas to compare with on return: one, a majority, or all that answer",
+                 {"one", "quorum", "all"}),
+      param_spec(
           "period", ParamType::duration, period,
           "time between passes over all partitions, or over `visits` of them; 0s disables passes"),
       {.name = "visits",
@@ -115,18 +116,20 @@ std::vector<ParamSpec> anti_entropy_params(std::string_view period) {
        .fallback = "0",
        .help = "number of partitions compared in each period, in turn; 0 means all",
        .choices = {}},
-      param("jitter", ParamType::duration, "0s",
-            "longest random delay added to each period, so that nodes do not all compare at once"),
+      param_spec(
+          "jitter", ParamType::duration, "0s",
+          "longest random delay added to each period, so that nodes do not all compare at once"),
       {.name = "concurrency",
        .type = ParamType::integer,
        .unit = "partitions",
        .fallback = "1",
        .help = "number of partitions compared at the same time; at most fetch.in-flight",
        .choices = {}},
-      param("direction", ParamType::choice, "both",
-            "`pull` fetches the records that this node lacks; `push` sends those that the peer "
-            "lacks",
-            {"pull", "push", "both"})};
+      param_spec(
+          "direction", ParamType::choice, "both",
+          "`pull` fetches the records that this node lacks; `push` sends those that the peer "
+          "lacks",
+          {"pull", "push", "both"})};
 }
 
 bool compares_on_return(const Params& params) {

@@ -41,30 +41,31 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 }
 
 std::vector<ParamSpec> params() {
-  return {param("window", ParamType::duration, "3h",
-                "once an owner has been away this long, no more hints are stored for it and older "
-                "ones are dropped; a longer window repairs longer outages and uses more disk"),
-          {.name = "cap",
-           .type = ParamType::integer,
-           .unit = "hints",
-           .fallback = "100000",
-           .help = "most hints that a node stores; further hints are dropped and counted",
-           .choices = {}},
-          param("throttle", ParamType::size, "1MiB",
-                "bytes of hints that a node replays per second; 0B is unlimited"),
-          param("throttle_shared", ParamType::flag, "false",
-                "divide the throttle by the number of other members, so that it limits what one "
-                "node receives from all of them"),
-          param("durable", ParamType::flag, "true",
-                "store hints in a file; false keeps them in memory, where a crash loses them"),
-          param("order", ParamType::choice, "arrival",
-                "the order in which an owner receives its hints", {"arrival", "newest-first"}),
-          param("keyed_by", ParamType::choice, "node",
-                "`node` delivers old hints to an owner that was readmitted or lost its disk; "
-                "`incarnation` drops them",
-                {"node", "incarnation"}),
-          param("retry", ParamType::duration, "10s",
-                "time between attempts to reach an unresponsive owner")};
+  return {
+      param_spec("window", ParamType::duration, "3h",
+                 "once an owner has been away this long, no more hints are stored for it and older "
+                 "ones are dropped; a longer window repairs longer outages and uses more disk"),
+      {.name = "cap",
+       .type = ParamType::integer,
+       .unit = "hints",
+       .fallback = "100000",
+       .help = "most hints that a node stores; further hints are dropped and counted",
+       .choices = {}},
+      param_spec("throttle", ParamType::size, "1MiB",
+                 "bytes of hints that a node replays per second; 0B is unlimited"),
+      param_spec("throttle_shared", ParamType::flag, "false",
+                 "divide the throttle by the number of other members, so that it limits what one "
+                 "node receives from all of them"),
+      param_spec("durable", ParamType::flag, "true",
+                 "store hints in a file; false keeps them in memory, where a crash loses them"),
+      param_spec("order", ParamType::choice, "arrival",
+                 "the order in which an owner receives its hints", {"arrival", "newest-first"}),
+      param_spec("keyed_by", ParamType::choice, "node",
+                 "`node` delivers old hints to an owner that was readmitted or lost its disk; "
+                 "`incarnation` drops them",
+                 {"node", "incarnation"}),
+      param_spec("retry", ParamType::duration, "10s",
+                 "time between attempts to reach an unresponsive owner")};
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add({

@@ -61,13 +61,13 @@ std::string refuses(const NodeOptions& options, const Params& /*params*/) {
         "copy replaces the node's data even if that is newer: a write that arrives during the copy "
         "can be lost, and with several sources the last one merged wins. It works only if "
         "partitions move to nodes that never held them, and no client writes in the meantime.",
-    .params = {param("sources", ParamType::choice, "all",
-                     "old owners to copy from: the first that answers, a majority, or all",
-                     {"first", "quorum", "all"}),
-               param("order", ParamType::choice, "arrival",
-                     "the order in which copies from several sources overwrite each other: "
-                     "order of arrival, or order in the old map with its primary first",
-                     {"arrival", "map"})},
+    .params = {param_spec("sources", ParamType::choice, "all",
+                          "old owners to copy from: the first that answers, a majority, or all",
+                          {"first", "quorum", "all"}),
+               param_spec("order", ParamType::choice, "arrival",
+                          "the order in which copies from several sources overwrite each other: "
+                          "order of arrival, or order in the old map with its primary first",
+                          {"arrival", "map"})},
     .promises = {},
     .repairs = [](const Params& /*params*/) { return true; },
     .refuses = &refuses,

@@ -47,16 +47,16 @@ std::vector<ParamSpec> params() {
   std::vector<ParamSpec> out = anti_entropy_params("10m");
   const auto number = [&out](std::string_view name, std::string_view fallback,
                              std::string_view help) {
-    out.push_back(param(name, ParamType::integer, fallback, help));
+    out.push_back(param_spec(name, ParamType::integer, fallback, help));
   };
   number("fanout", "16",
          "children of each tree node, a power of two; a larger fanout needs fewer rounds");
   number("depth", "5", "levels below the root; the tree has fanout^depth leaves, at most 2^24");
   number("leaf_budget", "4",
          "a subtree with at most this many records lists them instead of descending");
-  out.push_back(param("rebuild", ParamType::duration, "7d",
-                      "age at which a tree is rebuilt from the store, which repairs damage to "
-                      "it and takes as long as the first build"));
+  out.push_back(param_spec("rebuild", ParamType::duration, "7d",
+                           "age at which a tree is rebuilt from the store, which repairs damage to "
+                           "it and takes as long as the first build"));
   out.push_back(
       {.name = "build_rate",
        .type = ParamType::integer,

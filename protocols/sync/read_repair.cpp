@@ -91,18 +91,19 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
         "compared too, until coordinator.timeout. A deleted key comes back if its tombstone has "
         "been collected and one replica still has the value.",
     .params =
-        {param("mode", ParamType::choice, "blocking",
-               "`blocking` makes the client wait until the replicas are repaired; `async` does not",
-               {"blocking", "async"}),
-         param("probability", ParamType::share, "100%",
-               "share of reads that repair; a lower share saves traffic and repairs later"),
-         param("scope", ParamType::choice, "all",
-               "`all` repairs every queried replica that differs; `local` repairs only the "
-               "coordinator's own copy, if it owns the key",
-               {"all", "local"}),
-         param("background", ParamType::flag, "true",
-               "after answering, a read at level one checks the other replicas; with false it "
-               "repairs nothing")},
+        {param_spec(
+             "mode", ParamType::choice, "blocking",
+             "`blocking` makes the client wait until the replicas are repaired; `async` does not",
+             {"blocking", "async"}),
+         param_spec("probability", ParamType::share, "100%",
+                    "share of reads that repair; a lower share saves traffic and repairs later"),
+         param_spec("scope", ParamType::choice, "all",
+                    "`all` repairs every queried replica that differs; `local` repairs only the "
+                    "coordinator's own copy, if it owns the key",
+                    {"all", "local"}),
+         param_spec("background", ParamType::flag, "true",
+                    "after answering, a read at level one checks the other replicas; with false it "
+                    "repairs nothing")},
     .promises = {"monotonic-reads"},
     .conditions = conditions(),
     .refuses = &refuses,

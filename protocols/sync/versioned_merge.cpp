@@ -24,10 +24,10 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 
 std::vector<ParamSpec> params() {
   std::vector<ParamSpec> out = anti_entropy_params("0s");
-  out.push_back(param("equal", ParamType::choice, "same",
-                      "two records with the same version are either equal or in conflict, and "
-                      "each comparison resolves and stores a conflict again",
-                      {"same", "conflict"}));
+  out.push_back(param_spec("equal", ParamType::choice, "same",
+                           "two records with the same version are either equal or in conflict, and "
+                           "each comparison resolves and stores a conflict again",
+                           {"same", "conflict"}));
   return out;
 }
 

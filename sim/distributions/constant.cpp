@@ -25,7 +25,7 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered =
     Distributions::add({.name = "constant",
                         .help = "a fixed delay",
-                        .params = {param("value", ParamType::duration, "", "the delay")},
+                        .params = {param_spec("value", ParamType::duration, "", "the delay")},
                         .problem = problem,
                         .make = make});
 

@@ -28,7 +28,7 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "exponential",
      .help = "memoryless: many short delays and few long ones",
-     .params = {param("mean", ParamType::duration, "", "mean of the part above the floor")},
+     .params = {param_spec("mean", ParamType::duration, "", "mean of the part above the floor")},
      .problem = problem,
      .make = make});
 

@@ -56,8 +56,8 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "log-normal",
      .help = "normal on a logarithmic scale: skewed, with a long tail",
-     .params = {param("median", ParamType::duration, "", "the median delay"),
-                param("sigma", ParamType::text, "", "standard deviation of the logarithm")},
+     .params = {param_spec("median", ParamType::duration, "", "the median delay"),
+                param_spec("sigma", ParamType::text, "", "standard deviation of the logarithm")},
      .problem = problem,
      .make = make});
 

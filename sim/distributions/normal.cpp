@@ -72,10 +72,10 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "normal",
      .help = "normal around a mean; negative values are drawn again",
-     .params = {param("mean", ParamType::duration, "",
-                      "the mean before negative values are rejected, which raises it"),
-                param("deviation", ParamType::duration, "",
-                      "the standard deviation before negative values are rejected")},
+     .params = {param_spec("mean", ParamType::duration, "",
+                           "the mean before negative values are rejected, which raises it"),
+                param_spec("deviation", ParamType::duration, "",
+                           "the standard deviation before negative values are rejected")},
      .problem = problem,
      .make = make});
 

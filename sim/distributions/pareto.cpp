@@ -58,9 +58,10 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
 [[maybe_unused]] const bool registered = Distributions::add(
     {.name = "pareto",
      .help = "heavy-tailed: a few delays are very long",
-     .params = {param("minimum", ParamType::duration, "", "the shortest and most likely delay"),
-                param("shape", ParamType::text, "",
-                      "lower values give a heavier tail; the mean is infinite for 1 or less")},
+     .params = {param_spec("minimum", ParamType::duration, "",
+                           "the shortest and most likely delay"),
+                param_spec("shape", ParamType::text, "",
+                           "lower values give a heavier tail; the mean is infinite for 1 or less")},
      .problem = problem,
      .make = make});
 

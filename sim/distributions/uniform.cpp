@@ -28,12 +28,13 @@ std::unique_ptr<const Distribution> make(const LatencyOptions& options) {
   return std::make_unique<Uniform>(options.params.get<DurationRange>("range"));
 }
 
-[[maybe_unused]] const bool registered = Distributions::add(
-    {.name = "uniform",
-     .help = "every value in a range is equally likely",
-     .params = {param("range", ParamType::duration_range, "", "the range, including both ends")},
-     .problem = problem,
-     .make = make});
+[[maybe_unused]] const bool registered =
+    Distributions::add({.name = "uniform",
+                        .help = "every value in a range is equally likely",
+                        .params = {param_spec("range", ParamType::duration_range, "",
+                                              "the range, including both ends")},
+                        .problem = problem,
+                        .make = make});
 
 }  // namespace
 }  // namespace rejoin::sim::distributions::uniform

@@ -27,11 +27,11 @@ std::string says(const Params& params) {
     {.name = "bandwidth",
      .help = "limit the bandwidth of links, so that messages queue",
      .kind = FaultClass::network,
-     .params =
-         link_params({param("rate", ParamType::size, "64KiB", "bytes per second on each link"),
-                      param("queue", ParamType::size, "0B",
-                            "queue size of each link, beyond which messages are dropped; 0B keeps "
-                            "the current size")}),
+     .params = link_params(
+         {param_spec("rate", ParamType::size, "64KiB", "bytes per second on each link"),
+          param_spec("queue", ParamType::size, "0B",
+                     "queue size of each link, beyond which messages are dropped; 0B keeps "
+                     "the current size")}),
      .ends = true,
      .touches = "link",
      .does = "message slowed",

@@ -48,9 +48,10 @@ std::string says(const Params& params) {
     {.name = "bit-rot",
      .help = "flip bits in stored data, or in the data that reads return",
      .kind = FaultClass::disk,
-     .params = disk_params(
-         {param("bits", ParamType::integer, "8", "number of durable bits to flip on each disk"),
-          param("reads", ParamType::share, "0%", "share of reads that return one flipped bit")}),
+     .params = disk_params({param_spec("bits", ParamType::integer, "8",
+                                       "number of durable bits to flip on each disk"),
+                            param_spec("reads", ParamType::share, "0%",
+                                       "share of reads that return one flipped bit")}),
      .ends = true,
      .destroys = true,
      .needs_disk = true,

@@ -11,7 +11,8 @@ namespace rejoin::sim {
 // target and the clock's error.
 [[nodiscard]] inline std::vector<ParamSpec> clock_params(std::string_view error, ParamType type,
                                                          std::string_view help) {
-  return {param("target", ParamType::hosts, "", "the hosts"), param(error, type, "", help)};
+  return {param_spec("target", ParamType::hosts, "", "the hosts"),
+          param_spec(error, type, "", help)};
 }
 
 // The trouble on each target.

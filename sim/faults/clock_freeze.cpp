@@ -18,7 +18,7 @@ std::string says(const Params& params) {
     Faults::add({.name = "clock-freeze",
                  .help = "stop wall clocks",
                  .kind = FaultClass::clock,
-                 .params = {param("target", ParamType::hosts, "", "the hosts")},
+                 .params = {param_spec("target", ParamType::hosts, "", "the hosts")},
                  .ends = true,
                  .claims = {{.thing = "wall clock", .hold = Hold::sets}},
                  .does = "reading wrong",

@@ -29,7 +29,7 @@ std::string says(const Params& params) {
     {.name = "crash",
      .help = "kill a machine, which loses unsynced data, or only its process",
      .kind = FaultClass::host,
-     .params = {param("target", ParamType::hosts, "", "the hosts"), crash_scope_param()},
+     .params = {param_spec("target", ParamType::hosts, "", "the hosts"), crash_scope_param()},
      .ends = true,
      .stays = true,
      .of_nodes = true,

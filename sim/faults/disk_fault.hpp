@@ -18,14 +18,15 @@ namespace rejoin::sim {
 
 // target and file, with what is between them.
 [[nodiscard]] inline std::vector<ParamSpec> disk_params(std::vector<ParamSpec> own) {
-  own.insert(own.begin(), param("target", ParamType::hosts, "", "the nodes"));
-  own.push_back(param("file", ParamType::text, "any",
-                      "only files whose name contains this text (raft, store.log, ...), or `any`"));
+  own.insert(own.begin(), param_spec("target", ParamType::hosts, "", "the nodes"));
+  own.push_back(
+      param_spec("file", ParamType::text, "any",
+                 "only files whose name contains this text (raft, store.log, ...), or `any`"));
   return own;
 }
 
 [[nodiscard]] inline ParamSpec disk_share(std::string_view fallback, std::string_view help) {
-  return param("share", ParamType::share, fallback, help);
+  return param_spec("share", ParamType::share, fallback, help);
 }
 
 // The trouble on each target; its file is filled in.

@@ -19,7 +19,7 @@ std::string says(const Params& params) {
     {.name = "disk-full",
      .help = "fill disks, so that writes fail once the remaining space is used",
      .kind = FaultClass::disk,
-     .params = disk_params({param("free", ParamType::size, "0B", "the remaining space")}),
+     .params = disk_params({param_spec("free", ParamType::size, "0B", "the remaining space")}),
      .ends = true,
      .needs_disk = true,
      .claims = {{.thing = "room on disk", .hold = Hold::sets}},

@@ -17,7 +17,7 @@ std::string says(const Params& params) {
     {.name = "duplicate",
      .help = "deliver a share of datagrams twice",
      .kind = FaultClass::network,
-     .params = link_params({param("share", ParamType::share, "5%", "of datagrams")}),
+     .params = link_params({param_spec("share", ParamType::share, "5%", "of datagrams")}),
      .ends = true,
      .touches = "link",
      .does = "message duplicated",

@@ -121,9 +121,9 @@ std::string says_value(const Params& params, std::string_view name) {
 }
 
 ParamSpec crash_scope_param() {
-  return param("of", ParamType::choice, "machine",
-               "the scope of the crash; the page cache survives a process crash",
-               {"machine", "process"});
+  return param_spec("of", ParamType::choice, "machine",
+                    "the scope of the crash; the page cache survives a process crash",
+                    {"machine", "process"});
 }
 
 CrashScope crash_scope_of(const Params& params) {

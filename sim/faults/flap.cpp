@@ -30,9 +30,9 @@ std::string says(const Params& params) {
      .help = "take links down and up repeatedly",
      .kind = FaultClass::network,
      .params = link_params(
-         {param("period", ParamType::duration, "1s", "time from one failure to the next"),
-          param("share", ParamType::share, "50%",
-                "share of each period for which the links are down")}),
+         {param_spec("period", ParamType::duration, "1s", "time from one failure to the next"),
+          param_spec("share", ParamType::share, "50%",
+                     "share of each period for which the links are down")}),
      .ends = true,
      .touches = "link",
      .does = "message dropped",

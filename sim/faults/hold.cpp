@@ -29,24 +29,24 @@ std::string says(const Params& params) {
          (behind == 1 ? " later message" : " later messages");
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "hold",
-                 .help = "hold the n-th message to a host until later ones have overtaken it",
-                 .kind = FaultClass::network,
-                 .params = {param("target", ParamType::hosts, "", "the receiver"),
-                            param("message", ParamType::text, kAnyMessage,
-                                  "count only messages with this name"),
-                            param("nth", ParamType::integer, "1", "which message, counted from 1"),
-                            param("behind", ParamType::integer, "1",
-                                  "number of later messages, with any name, to deliver first"),
-                            param("at_most", ParamType::duration, "100ms",
-                                  "longest time to wait for those messages")},
-                 .ends = true,
-                 .does = "message held",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.exempt = kPlacedByEnumerate}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "hold",
+     .help = "hold the n-th message to a host until later ones have overtaken it",
+     .kind = FaultClass::network,
+     .params = {param_spec("target", ParamType::hosts, "", "the receiver"),
+                param_spec("message", ParamType::text, kAnyMessage,
+                           "count only messages with this name"),
+                param_spec("nth", ParamType::integer, "1", "which message, counted from 1"),
+                param_spec("behind", ParamType::integer, "1",
+                           "number of later messages, with any name, to deliver first"),
+                param_spec("at_most", ParamType::duration, "100ms",
+                           "longest time to wait for those messages")},
+     .ends = true,
+     .does = "message held",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = kPlacedByEnumerate}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::hold

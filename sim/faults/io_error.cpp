@@ -23,9 +23,9 @@ std::string says(const Params& params) {
      .help = "make disk operations fail; a failed sync may still have written its data",
      .kind = FaultClass::disk,
      .params = disk_params(
-         {param("of", ParamType::choice, "all",
-                "the operations that fail; replacing or removing a file counts as a sync",
-                {"all", "syncs", "reads"}),
+         {param_spec("of", ParamType::choice, "all",
+                     "the operations that fail; replacing or removing a file counts as a sync",
+                     {"all", "syncs", "reads"}),
           disk_share("100%", "of these")}),
      .ends = true,
      .needs_disk = true,

@@ -23,24 +23,24 @@ std::string says(const Params& params) {
   return who + verb(params, "target", " is", " are") + " cut off from everyone";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "isolate",
-                 .help = "cut hosts off from all other hosts",
-                 .kind = FaultClass::network,
-                 .params = {param("target", ParamType::hosts, "", "the node"),
-                            param("direction", ParamType::choice, "both",
-                                  "`in` drops incoming messages, `out` drops outgoing messages",
-                                  {"both", "in", "out"})},
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message dropped",
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "6s..20s",
-                             .lasts = "500ms..6s",
-                             .values = {{"target", "{ pick: [random, leader, minority] }"},
-                                        {"direction", "{ pick: [both, in, out] }"}},
-                             .out = "target"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "isolate",
+     .help = "cut hosts off from all other hosts",
+     .kind = FaultClass::network,
+     .params = {param_spec("target", ParamType::hosts, "", "the node"),
+                param_spec("direction", ParamType::choice, "both",
+                           "`in` drops incoming messages, `out` drops outgoing messages",
+                           {"both", "in", "out"})},
+     .ends = true,
+     .touches = "link",
+     .does = "message dropped",
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "6s..20s",
+                 .lasts = "500ms..6s",
+                 .values = {{"target", "{ pick: [random, leader, minority] }"},
+                            {"direction", "{ pick: [both, in, out] }"}},
+                 .out = "target"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::isolate

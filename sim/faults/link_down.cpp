@@ -22,22 +22,22 @@ std::string says(const Params& params) {
   return "link " + params.get<std::string>("link") + " is down";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "link-down",
-                 .help = "cut a link of the topology; traffic takes another route if there is one",
-                 .kind = FaultClass::network,
-                 .params = {param("link", ParamType::text, "",
-                                  "the link's name, which by default joins its sites: eu--us")},
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message dropped or rerouted",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "5s..20s",
-                             .lasts = "500ms..8s",
-                             .values = {{"link", "any-link"}},
-                             .alone = true}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "link-down",
+     .help = "cut a link of the topology; traffic takes another route if there is one",
+     .kind = FaultClass::network,
+     .params = {param_spec("link", ParamType::text, "",
+                           "the link's name, which by default joins its sites: eu--us")},
+     .ends = true,
+     .touches = "link",
+     .does = "message dropped or rerouted",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "5s..20s",
+                 .lasts = "500ms..8s",
+                 .values = {{"link", "any-link"}},
+                 .alone = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::link_down

@@ -13,14 +13,18 @@
 
 namespace rejoin::sim {
 
-using rejoin::param;
+// The released name of param_spec().
+[[nodiscard]] inline ParamSpec param(std::string_view name, ParamType type,
+                                     std::string_view fallback, std::string_view help) {
+  return param_spec(name, type, fallback, help);
+}
 
 // `own`, then `from`, `to` and `one_way`: every link, unless a file says otherwise.
 [[nodiscard]] inline std::vector<ParamSpec> link_params(std::vector<ParamSpec> own) {
-  own.push_back(param("from", ParamType::hosts, "all", "hosts at one end of the links"));
-  own.push_back(param("to", ParamType::hosts, "all", "hosts at the other end"));
+  own.push_back(param_spec("from", ParamType::hosts, "all", "hosts at one end of the links"));
+  own.push_back(param_spec("to", ParamType::hosts, "all", "hosts at the other end"));
   own.push_back(
-      param("one_way", ParamType::flag, "false", "affect only messages from `from` to `to`"));
+      param_spec("one_way", ParamType::flag, "false", "affect only messages from `from` to `to`"));
   return own;
 }
 

@@ -13,22 +13,22 @@ std::string says(const Params& params) {
   return says_value(params, "share") + " of datagrams are lost" + says_links(params);
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "loss",
-                 .help = "drop a share of datagrams; streams stall and retransmit",
-                 .kind = FaultClass::network,
-                 .params = link_params({param("share", ParamType::share, "",
-                                              "share of datagrams and stream segments to drop")}),
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message lost",
-                 .problem = needs_a_share,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "8s..25s",
-                             .lasts = "1s..8s",
-                             .values = {{"share", "1%..20%"}},
-                             .bearable = {{"share", "30%"}}}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "loss",
+     .help = "drop a share of datagrams; streams stall and retransmit",
+     .kind = FaultClass::network,
+     .params = link_params({param_spec("share", ParamType::share, "",
+                                       "share of datagrams and stream segments to drop")}),
+     .ends = true,
+     .touches = "link",
+     .does = "message lost",
+     .problem = needs_a_share,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "8s..25s",
+                 .lasts = "1s..8s",
+                 .values = {{"share", "1%..20%"}},
+                 .bearable = {{"share", "30%"}}}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::loss

@@ -22,7 +22,7 @@ std::string says(const Params& params) {
     {.name = "move",
      .help = "restart nodes at new addresses, keeping their disks",
      .kind = FaultClass::host,
-     .params = {param("target", ParamType::hosts, "", "the hosts")},
+     .params = {param_spec("target", ParamType::hosts, "", "the hosts")},
      .of_nodes = true,
      .of_builtin_node = true,
      .claims = {{.thing = "process", .hold = Hold::renews}},

@@ -28,24 +28,24 @@ std::string says(const Params& params) {
   return "the network splits into " + says_sets(params, "groups");
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "partition",
-                 .help = "split hosts into groups that cannot reach each other",
-                 .kind = FaultClass::network,
-                 .params = {param("groups", ParamType::host_sets, "",
-                                  "disjoint groups; a host that is in no group reaches everyone")},
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message dropped",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "8s..25s",
-                             .lasts = "1s..8s",
-                             .values = {{"groups",
-                                         "{ pick: [[[minority], [others]], "
-                                         "[[random], [others]], [[leader], [others]]] }"}},
-                             .out = "groups"}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "partition",
+     .help = "split hosts into groups that cannot reach each other",
+     .kind = FaultClass::network,
+     .params = {param_spec("groups", ParamType::host_sets, "",
+                           "disjoint groups; a host that is in no group reaches everyone")},
+     .ends = true,
+     .touches = "link",
+     .does = "message dropped",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "8s..25s",
+                 .lasts = "1s..8s",
+                 .values = {{"groups",
+                             "{ pick: [[[minority], [others]], "
+                             "[[random], [others]], [[leader], [others]]] }"}},
+                 .out = "groups"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::partition

@@ -19,7 +19,7 @@ std::string says(const Params& params) {
     Faults::add({.name = "pause",
                  .help = "freeze hosts; messages and timers wait until they resume",
                  .kind = FaultClass::host,
-                 .params = {param("target", ParamType::hosts, "", "the hosts")},
+                 .params = {param_spec("target", ParamType::hosts, "", "the hosts")},
                  .ends = true,
                  .claims = {{.thing = "process", .hold = Hold::stills}},
                  .does = "event held",

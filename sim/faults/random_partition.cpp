@@ -32,10 +32,11 @@ std::string says(const Params& params) {
      .help = "cut each link between hosts with a probability",
      .kind = FaultClass::network,
      .params =
-         {param("share", ParamType::share, "30%", "of links"),
-          param("symmetric", ParamType::flag, "true",
-                "cut both directions of a link together; false draws each direction separately"),
-          param("among", ParamType::hosts, "nodes", "between whom")},
+         {param_spec("share", ParamType::share, "30%", "of links"),
+          param_spec(
+              "symmetric", ParamType::flag, "true",
+              "cut both directions of a link together; false draws each direction separately"),
+          param_spec("among", ParamType::hosts, "nodes", "between whom")},
      .ends = true,
      .touches = "link",
      .does = "message dropped",

@@ -14,23 +14,23 @@ std::string says(const Params& params) {
          " late, out of order" + says_links(params);
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "reorder",
-                 .help = "hold a share of datagrams back, so that later ones overtake them",
-                 .kind = FaultClass::network,
-                 .params = link_params({param("share", ParamType::share, "10%", "of datagrams"),
-                                        param("by", ParamType::duration_range, "1ms..10ms",
-                                              "how long to hold them back")}),
-                 .ends = true,
-                 .touches = "link",
-                 .does = "message held back",
-                 .problem = needs_a_share,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "5s..15s",
-                             .lasts = "2s..8s",
-                             .values = {{"share", "1%..30%"}},
-                             .bearable = {{"by", "200ms"}}}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "reorder",
+     .help = "hold a share of datagrams back, so that later ones overtake them",
+     .kind = FaultClass::network,
+     .params = link_params(
+         {param_spec("share", ParamType::share, "10%", "of datagrams"),
+          param_spec("by", ParamType::duration_range, "1ms..10ms", "how long to hold them back")}),
+     .ends = true,
+     .touches = "link",
+     .does = "message held back",
+     .problem = needs_a_share,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "5s..15s",
+                 .lasts = "2s..8s",
+                 .values = {{"share", "1%..30%"}},
+                 .bearable = {{"by", "200ms"}}}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::reorder

@@ -29,18 +29,19 @@ std::string says(const Params& params) {
   return "of " + says_hosts(params, "among") + ", each sees its two neighbours alone";
 }
 
-[[maybe_unused]] const bool registered = Faults::add(
-    {.name = "ring",
-     .help = "let each node reach only its two neighbours",
-     .kind = FaultClass::network,
-     .params = {param("among", ParamType::hosts, "nodes", "the nodes of the ring, at least 4")},
-     .ends = true,
-     .touches = "link",
-     .does = "message dropped",
-     .problem = problem,
-     .inject = inject,
-     .says = says,
-     .nemesis = {.exempt = "while it lasts, no majority is fully connected"}});
+[[maybe_unused]] const bool registered =
+    Faults::add({.name = "ring",
+                 .help = "let each node reach only its two neighbours",
+                 .kind = FaultClass::network,
+                 .params = {param_spec("among", ParamType::hosts, "nodes",
+                                       "the nodes of the ring, at least 4")},
+                 .ends = true,
+                 .touches = "link",
+                 .does = "message dropped",
+                 .problem = problem,
+                 .inject = inject,
+                 .says = says,
+                 .nemesis = {.exempt = "while it lasts, no majority is fully connected"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::ring

@@ -31,27 +31,27 @@ std::string says(const Params& params) {
   return out + (factor != 1 ? ", and" : "") + " takes " + to_text(ParamValue(extra)) + " more";
 }
 
-[[maybe_unused]] const bool registered =
-    Faults::add({.name = "slow-disk",
-                 .help = "slow disks down by a factor, and by an extra latency",
-                 .kind = FaultClass::disk,
-                 .params = disk_params(
-                     {param("factor", ParamType::integer, "10",
-                            "multiplies every latency and transfer time; 1 to 10000"),
-                      param("extra", ParamType::duration_range, "0s", "added to every latency")}),
-                 .ends = true,
-                 .needs_disk = true,
-                 .claims = {{.thing = "speed of the disk", .hold = Hold::sets}},
-                 .does = "operation slowed",
-                 .problem = problem,
-                 .inject = inject,
-                 .says = says,
-                 .nemesis = {.every = "6s..20s",
-                             .lasts = "1s..8s",
-                             .values = {{"target", "{ pick: [random, leader, minority] }"},
-                                        {"factor", "2..100"},
-                                        {"extra", "{ pick: [0s, 1ms..20ms] }"}},
-                             .bearable = {{"factor", "100"}, {"extra", "200ms"}}}});
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "slow-disk",
+     .help = "slow disks down by a factor, and by an extra latency",
+     .kind = FaultClass::disk,
+     .params = disk_params(
+         {param_spec("factor", ParamType::integer, "10",
+                     "multiplies every latency and transfer time; 1 to 10000"),
+          param_spec("extra", ParamType::duration_range, "0s", "added to every latency")}),
+     .ends = true,
+     .needs_disk = true,
+     .claims = {{.thing = "speed of the disk", .hold = Hold::sets}},
+     .does = "operation slowed",
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "6s..20s",
+                 .lasts = "1s..8s",
+                 .values = {{"target", "{ pick: [random, leader, minority] }"},
+                            {"factor", "2..100"},
+                            {"extra", "{ pick: [0s, 1ms..20ms] }"}},
+                 .bearable = {{"factor", "100"}, {"extra", "200ms"}}}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::slow_disk

@@ -63,12 +63,12 @@ std::string says(const Params& params) {
     {.name = "upgrade",
      .help = "restart hosts one by one with another software version",
      .kind = FaultClass::host,
-     .params = {param("target", ParamType::hosts, "nodes",
-                      "the hosts, which are upgraded in order of address"),
-                param(
+     .params = {param_spec("target", ParamType::hosts, "nodes",
+                           "the hosts, which are upgraded in order of address"),
+                param_spec(
                     "version", ParamType::integer, "2",
                     "1 uses the first wire format; 2 uses the second with peers that can read it"),
-                param("every", ParamType::duration, "10s", "time from one host to the next")},
+                param_spec("every", ParamType::duration, "10s", "time from one host to the next")},
      .of_nodes = true,
      .of_builtin_node = true,
      .claims = {{.thing = "process", .hold = Hold::renews}},

@@ -6,13 +6,14 @@
 namespace rejoin::sim::hosting {
 
 [[nodiscard]] inline ParamSpec working_directory_param() {
-  return param("folder", ParamType::folder, ".",
-               "working directory, relative to the scenario file");
+  return param_spec("folder", ParamType::folder, ".",
+                    "working directory, relative to the scenario file");
 }
 
 [[nodiscard]] inline ParamSpec retries_param() {
-  return param("retries", ParamType::flag, "false",
-               "clients retry requests, because the system applies a repeated request only once");
+  return param_spec(
+      "retries", ParamType::flag, "false",
+      "clients retry requests, because the system applies a repeated request only once");
 }
 
 }  // namespace rejoin::sim::hosting

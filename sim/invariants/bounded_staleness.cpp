@@ -70,8 +70,8 @@ class BoundedStaleness final : public Invariant {
       .fallback = "1",
       .help = "maximum number of newer acknowledged versions that a read may miss",
       .choices = {}},
-     param("time", ParamType::duration, "5s",
-           "maximum time since the oldest missed version was acknowledged")});
+     param_spec("time", ParamType::duration, "5s",
+                "maximum time since the oldest missed version was acknowledged")});
 
 }  // namespace
 

@@ -53,8 +53,8 @@ class MergedReads : public Invariant {
   }
 
   [[nodiscard]] static ParamSpec reads_param() {
-    return param("reads", ParamType::text, "all",
-                 "label of the step whose reads must show all updates; other reads may lag");
+    return param_spec("reads", ParamType::text, "all",
+                      "label of the step whose reads must show all updates; other reads may lag");
   }
 
  protected:

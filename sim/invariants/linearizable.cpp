@@ -234,7 +234,8 @@ class Linearizable final : public Invariant {
     "values, or a value that no client wrote, is a violation. If the search runs out of memory for "
     "a key, that is also a violation, reported as undecided. The evidence is a minimal set of "
     "conflicting operations.",
-    false, {param("memory", ParamType::size, "128MiB", "memory limit of the search for each key")});
+    false,
+    {param_spec("memory", ParamType::size, "128MiB", "memory limit of the search for each key")});
 
 }  // namespace
 

@@ -187,8 +187,8 @@ class RepairIsBounded final : public Invariant {
       .fallback = "3",
       .help = "maximum repairs on a node that store the same version or change nothing",
       .choices = {}},
-     param("longest", ParamType::duration, "10s",
-           "maximum duration of a repair once the cluster is idle")});
+     param_spec("longest", ParamType::duration, "10s",
+                "maximum duration of a repair once the cluster is idle")});
 
 }  // namespace
 

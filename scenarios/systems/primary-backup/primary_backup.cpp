@@ -153,8 +153,8 @@ class PrimaryBackup final : public Replica {
 [[maybe_unused]] const bool registered = Systems::add(
     {.name = "primary-backup",
      .help = "the lowest live node accepts writes and copies them to the others",
-     .params = {param("acks", ParamType::integer, "1",
-                      "number of backups that must have a write before it is acknowledged")},
+     .params = {param_spec("acks", ParamType::integer, "1",
+                           "number of backups that must have a write before it is acknowledged")},
      .make = &make_replica<PrimaryBackup>});
 
 }  // namespace

@@ -179,9 +179,9 @@ class JudgedBy final : public Invariant {
     "and optionally `node`, `key` and `evidence`. It is not sandboxed, so run only scenarios that "
     "you trust.",
     false,
-    {param("command", ParamType::text, "", "shell command, such as python3 judge.py"),
+    {param_spec("command", ParamType::text, "", "shell command, such as python3 judge.py"),
      working_directory_param(),
-     param("patience", ParamType::duration, "60s", "timeout for its verdict, in real time")});
+     param_spec("patience", ParamType::duration, "60s", "timeout for its verdict, in real time")});
 
 }  // namespace
 

@@ -291,9 +291,10 @@ std::string problem(const SystemOptions& options) {
 [[maybe_unused]] const bool registered = Systems::add(
     {.name = "library",
      .help = "your shared library, which implements the C interface in rejoin_system.h",
-     .params = {param("file", ParamType::text, "", "path of the library, such as ./libmine.so"),
-                param("folder", ParamType::folder, ".",
-                      "its directory, relative to the scenario file"),
+     .params = {param_spec("file", ParamType::text, "",
+                           "path of the library, such as ./libmine.so"),
+                param_spec("folder", ParamType::folder, ".",
+                           "its directory, relative to the scenario file"),
                 retries_param()},
      .operations = {OperationKind::remove, OperationKind::increment, OperationKind::add,
                     OperationKind::discard},
