@@ -129,7 +129,8 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   const std::string missed = join(record.missed, ", ", [](const auto& fault) {
     return fault.first + " (" + counted(fault.second, "time") + ")";
   });
-  if (!missed.empty()) add({"Faults that had no target: " + missed + "."}, 1, Paint::warn);
+  if (!missed.empty())
+    add({"Faults skipped for lack of a target: " + missed + "."}, 1, Paint::warn);
   if (const std::size_t count = record.warnings.size(); count != 0) {
     add({(count == 1 ? "Warning: " : fmt::format("Warning (1 of {}): ", count)) +
          record.warnings.front()},

@@ -152,7 +152,7 @@ std::vector<std::string> convergence_warnings(const Analysis& analysis) {
         strategy.name, grouped(std::uint64_t{converged.never}), counted(converged.n, "run")));
     if (strategy.all.of("hints_stored").median > 0 &&
         strategy.all.of("members_removed").median > 0) {
-      out.back() += " No hints are kept for a removed node, so it needs another kind of repair.";
+      out.back() += " Hints repair neither a removed node nor a lost disk.";
     }
   }
   return out;

@@ -102,7 +102,7 @@ Texts of_reseeding(const Explanation& all) {
     out.push_back(std::string("No reseeded run passed, including those reseeded from the start.") +
                   (undecided ? ""
                    : all.weathers < 30
-                       ? " So few runs can miss a fair chance of passing."
+                       ? " With so few runs, a passing one may have been missed; raise --reseeds."
                        : " In these runs, the failure does not depend on the seed."));
   }
   if (all.step) {

@@ -288,7 +288,7 @@ std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions&
                    fmt::format("Run the same events with repair. For its guarantees, see `{} list "
                                "mechanism {}`.",
                                program_words(), options.other_sync),
-                   "with repair"});
+                   record.sync == "none" ? "with repair" : "other repair"});
   } else if (record.system.empty() && record.sync != "none" && options.none_runs) {
     out.push_back({with_sync("none"), "Run the same events without repair.", "no repair"});
   }

@@ -134,7 +134,7 @@ class PastRegister {
     out += ", " + client_text(history_, operation.client) + ": " + deed_of(operation);
     if (operation.outcome == PastOutcome::refused) return out + ", which is rejected";
     if (operation.outcome == PastOutcome::unknown) return out + ", with no response";
-    return ended ? out : out + ", with a later response";
+    return ended ? out : out + ", still in progress";
   }
 
   [[nodiscard]] std::string when(MonotonicTime time, std::uint64_t line) const {

@@ -332,7 +332,8 @@ TEST_CASE("compare: a baseline survives a new description, but not new settings"
   const std::string settings = "format: 1\nextends: builtin:compare/rejoin.yaml\n";
   const std::string file = scratch.write("own.yaml", "# Before.\n" + settings);
   REQUIRE(compare_in(scratch, file, "--save-baseline").status == 0);
-  scratch.write("own.yaml", "# After.\n" + settings);
+  scratch.write("own.yaml",
+                "# After.\n" + settings + "thresholds: [{ metric: lost-writes, at-most: 9 }]\n");
   const Finished reworded = compare_in(scratch, file, "--baseline");
   CHECK(reworded.status == 0);
   CHECK_FALSE(has(reworded.err, "warning"));

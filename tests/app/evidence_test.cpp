@@ -149,7 +149,7 @@ TEST_CASE("a search counts the faults that hit nobody, and a run names the missi
                       "{ every: 2s, for: 1s, target: leader } } }\n");
   const Json search = folder.fuzz();
   CHECK(search["missed"] == Json{{"crash", 3}});
-  CHECK(folder.command({"fuzz", "--runs", "3"}).out.find("had no target: crash (3 times)") !=
+  CHECK(folder.command({"fuzz", "--runs", "3"}).out.find("for lack of a target: crash (3 times)") !=
         std::string::npos);
   CHECK(warns(search, "seed 1: step nemesis-crash-1 targets `leader`"));
   CHECK(warns(folder.run(), "targets `leader`, but no node ever reported"));

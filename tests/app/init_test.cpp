@@ -61,7 +61,7 @@ TEST_CASE("init takes an empty folder and a new repository, and no other") {
   const std::string mine = scratch.path("mine");
   check_refused(test::rejoin({"init", mine}),
                 "error: the directory `" + mine +
-                    "` is not empty\n  hint: name a new one: rejoin init my-store\n",
+                    "` is not empty\n  hint: choose a directory that is new or empty\n",
                 mine, 1);
   CHECK(text_of(mine + "/README.md") == "mine");
 }

@@ -120,14 +120,14 @@ TEST_CASE("who never converges is said not to, and not only shown as slow") {
   std::string text = comparison_text(record, analyse(record), {.width = 400});
   CHECK(has(text, "none never converged in 8 of 8 runs: "));
   CHECK_FALSE(has(text, "copy never converged"));
-  CHECK_FALSE(has(text, "No hints are kept"));
+  CHECK_FALSE(has(text, "Hints repair neither"));
   for (ComparedRun& run : record.runs) {
     run.metrics["hints_stored"] = 30;
     run.metrics["members_removed"] = 1;
   }
   const Analysis analysis = analyse(record);
   CHECK(has(comparison_text(record, analysis, {.width = 400}),
-            "No hints are kept for a removed node"));
+            "Hints repair neither a removed node"));
   CHECK(has(comparison_markdown(record, analysis), "none never converged in 8 of 8 runs: "));
 }
 

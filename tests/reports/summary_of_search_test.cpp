@@ -104,7 +104,7 @@ TEST_CASE("the summary of a passing search keeps the warnings that qualify it") 
     const std::string text = campaign_summary(record, {.files = files});
     CHECK(text.starts_with("PASS store"));
     check_summary(text, {"900 proved nothing", "Stopped early", "Not replayed: 50 saved failures",
-                         "had no target: fault-0 (3 times)", "Warning (1 of 50)"});
+                         "for lack of a target: fault-0 (3 times)", "Warning (1 of 50)"});
   }
   record.interrupted = true;
   record.ran = 950;

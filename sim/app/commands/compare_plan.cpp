@@ -184,7 +184,7 @@ std::string fingerprint_of(std::string text, const CompareCommand& command) {
 
 ScenarioIdentity identity_of(const Job& job, const CompareCommand& command) {
   sim::Tree settings = sim::in_order(job.scenario.tree());
-  settings.erase("about");
+  for (const char* key : {"about", "thresholds"}) settings.erase(key);  // no run depends on them
   const std::string text = os::read_or_empty(job.file);
   return {
       .settings_fingerprint = fingerprint_of(sim::print_yaml(settings), command),
@@ -224,7 +224,7 @@ std::string about_of(const Job& job, const Schedule& schedule) {
   const bool is_built_in = schedule.cluster.system.name.empty();
   if (!is_built_in || schedule.about.empty() || !job.scenario.is_as_described())
     return schedule.about;
-  return "With the file's own strategy (" + sync_of(schedule) + "): " + schedule.about;
+  return "Scenario description (written for " + sync_of(schedule) + "): " + schedule.about;
 }
 
 // The plan without its scenarios.

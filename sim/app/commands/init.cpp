@@ -203,7 +203,7 @@ ExitStatus write_store(const Language& language, const std::string& directory) {
   std::error_code error;
   if (fs::is_directory(folder, error) && !is_vacant(folder)) {
     return fail_with(error_text("the directory `" + directory + "` is not empty",
-                                "name a new one: rejoin init my-store"));
+                                "choose a directory that is new or empty"));
   }
   const Files files = files_of(language);
   NewFiles writing;

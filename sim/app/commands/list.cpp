@@ -21,6 +21,7 @@
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/metrics/metrics.hpp"
+#include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/selectors.hpp"
 
 namespace rejoin::app {
@@ -106,7 +107,7 @@ std::string nemesis_text(const sim::FaultSpec& spec) {
     std::replace(name.begin(), name.end(), '_', '-');
     out += ", " + name + ": " + std::string(value.draw);
   }
-  if (!nemesis.out.empty()) out += "; its targets count as down meanwhile";
+  if (!nemesis.out.empty()) out += "; its targets count toward the limit of failed nodes";
   if (nemesis.alone) out += "; no other host is down meanwhile";
   using After = NemesisSpec::After;
   if (nemesis.after == After::restart) out += "; hosts that it stopped are started afterwards";
@@ -158,6 +159,8 @@ std::vector<ListEntry> selectors() {
 std::vector<ListEntry> invariants() {
   return entries_of(sim::Invariants::all(), [](const sim::InvariantSpec& spec, ListEntry& entry) {
     entry.notes.emplace_back("checked", spec.liveness ? "when the run has settled" : "always");
+    const std::string standard = sim::standard_name("check", spec.name);
+    if (standard != spec.name) entry.notes.emplace_back("standard name", standard);
   });
 }
 
@@ -256,11 +259,16 @@ void put_whole(reports::Page& page, const ListKind& kind) {
   }
 }
 
+bool is_called(const ListEntry& entry, std::string_view name) {
+  return normal_name(entry.name) == normal_name(name) ||
+         normal_name(sim::standard_name("check", entry.name)) == normal_name(name);
+}
+
 // One of a kind.
 ExitStatus list_one(reports::Page& page, const ListKind& kind, const std::string& name) {
   std::vector<std::string> names;
   for (const ListEntry& entry : kind.entries()) {
-    if (normal_name(entry.name) == normal_name(name)) {
+    if (is_called(entry, name)) {
       put_entry(page, entry);
       print(page.take());
       return ExitStatus::as_expected;
@@ -347,8 +355,8 @@ std::string meanings_of(std::string_view name) {
   for (const ListKind& kind : list_kinds()) {
     if (kind.entries == nullptr) continue;
     for (const ListEntry& entry : kind.entries()) {
-      if (normal_name(entry.name) != normal_name(name)) continue;
-      page.section("One of the " + kind.name);
+      if (!is_called(entry, name)) continue;
+      page.section("Listed under " + kind.name);
       page.paragraph(kind.about, 2, 2, Paint::dim);
       page.blank();
       put_entry(page, entry);

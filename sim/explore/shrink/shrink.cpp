@@ -452,7 +452,7 @@ std::string to_text(const Shrunk& shrunk) {
          std::to_string(shrunk.runs) + " runs" +
          (shrunk.unstable  ? ", unstable: smaller ones do not show it every time"
           : shrunk.minimal ? ""
-                           : ", not minimal yet");
+                           : "; shrinking stopped early");
 }
 
 bool is_runnable(const Schedule& schedule, const Vocabulary& vocabulary) {
