@@ -52,10 +52,16 @@ class ComparisonText {
     table();
     page_.blank();
     warnings();
-    std::vector<NextCommand> next;
-    if (analysis_.failed) next = reproductions();
-    next.resize(std::min<std::size_t>(next.size(), 1));
-    put_next_lines(page_, next, "Add -v for the full report, with confidence intervals.");
+    const std::vector<NextCommand> failures = reproductions();
+    const std::string again = compare_command(record_) + " -v";
+    const char* const hint = "Add -v for the full report, with confidence intervals.";
+    if (analysis_.failed && !failures.empty()) {
+      put_next_lines(page_, {failures.front()}, hint);
+    } else if (again.size() <= 3 * width_ && detail_ >= kRowsForLongSentences) {
+      put_next_lines(page_, {{.command = again, .label = "full report"}});
+    } else {
+      put_next_lines(page_, {}, hint);
+    }
     return page_.take();
   }
 
