@@ -220,6 +220,11 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   const std::size_t shown = std::min(entries.size(), blocks + lines);
   // Give up the second block first, then the single lines, and then the next command.
   return most_detailed(shown + 1, lines, options.width, [&](std::size_t detail) {
+    // Among several files, the command that reproduces the first failure stands in for its block.
+    if (detail == 0 && options.files > 1 && !record.groups.empty() &&
+        !record.groups.front().reproduce.empty()) {
+      return verdict + "  reproduce  " + record.groups.front().reproduce + "\n";
+    }
     const std::size_t whole = detail > shown ? blocks : std::min<std::size_t>(blocks, 1);
     const std::size_t count = std::min(std::max<std::size_t>(detail, 1), shown);
     return verdict + campaign_report::entries_text(entries, whole, count, options) +

@@ -24,15 +24,14 @@ struct TextOptions {
 [[nodiscard]] std::string text_summary(const std::vector<RunRecord>& trials,
                                        const TextOptions& options, std::size_t rows);
 
-// The default report of several files: a line for each, and the cause of the first failures.
-// Together they take at most `rows` lines, unless there are that many files.
+// The default report of several files: the verdict and digest of each, and the cause of the first
+// failures. Together they take at most `rows` lines, unless the verdicts and digests need more.
 class FileSummaries {
  public:
   FileSummaries(std::size_t files, std::size_t rows);
   [[nodiscard]] std::string add(const std::vector<RunRecord>& trials, const TextOptions& options);
 
  private:
-  bool with_digests_;
   std::size_t spare_;  // rows left for causes and warnings
 };
 
@@ -45,7 +44,7 @@ class FileSummaries {
 // The verdict alone, as reports begin and end with it: for who has asked for something else.
 [[nodiscard]] std::string text_verdict(const std::vector<RunRecord>& trials,
                                        const TextOptions& options);
-// One object for the trials of one file (usually one), as documented in README.
+// One object for the trials of one file (usually one), as documented in the manual.
 [[nodiscard]] std::string json_report(const std::vector<RunRecord>& trials);
 // An array of such objects, one a file.
 [[nodiscard]] std::string json_report_of_files(const std::vector<std::vector<RunRecord>>& files);

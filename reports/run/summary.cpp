@@ -150,9 +150,7 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
 }
 
 FileSummaries::FileSummaries(std::size_t files, std::size_t rows)
-    : with_digests_(2 * files + 2 * kRowsForFailure <= rows),
-      spare_(std::max(rows - std::min(rows, with_digests_ ? 2 * files : files),
-                      files < rows ? 0 : kRowsForFailure)) {}
+    : spare_(std::max(rows - std::min(rows, 2 * files), 2 * files < rows ? 0 : kRowsForFailure)) {}
 
 std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextOptions& options) {
   Cell verdict = verdict_line(trials);
@@ -170,7 +168,7 @@ std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextO
   const std::size_t reserved = passed ? std::min(spare_, 2 * kRowsForFailure) : 0;
   screen.fit(1 + std::min(spare_ - reserved, kRowsForFailure));
   spare_ -= screen.rows() - 1;
-  if (with_digests_) screen.add(digest_line(trials), {.indent = 2});
+  screen.add(digest_line(trials), {.indent = 2});
   return screen.text();
 }
 

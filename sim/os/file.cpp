@@ -57,7 +57,7 @@ std::optional<std::string> write_atomically(const std::string& path, std::string
     return write_error(path);
   }
   const std::string temporary = temporary_for(path);
-  Descriptor file = Descriptor::open(temporary, O_WRONLY | O_CREAT | O_TRUNC, 0644);
+  Descriptor file = Descriptor::open(temporary, O_WRONLY | O_CREAT | O_TRUNC, 0666);
   struct ::stat old {};
   if (file && ::stat(path.c_str(), &old) == 0) ::fchmod(file.get(), old.st_mode & 0777U);
   if (!file || !file.write_all(as_bytes(content)) || ::fsync(file.get()) != 0 || !file.close() ||
@@ -79,7 +79,7 @@ std::optional<std::string> check_writable(const std::string& path) {
     return ::access(path.c_str(), W_OK) == 0 ? std::nullopt : std::optional(write_error(path));
   }
   const std::string temporary = temporary_for(path);
-  if (!Descriptor::open(temporary, O_WRONLY | O_CREAT | O_TRUNC, 0644)) return write_error(path);
+  if (!Descriptor::open(temporary, O_WRONLY | O_CREAT | O_TRUNC, 0666)) return write_error(path);
   ::unlink(temporary.c_str());
   return std::nullopt;
 }

@@ -161,7 +161,7 @@ TEST_CASE("each key of jepsen.independent is judged by itself, and evidence name
       "{:process 1, :type :ok, :f :read, :value [a nil], :time 6000000, :index 6}\n");
   const test::Finished found = test::rejoin({"check", file, "-v"});
   CHECK(found.status == 1);
-  CHECK_MESSAGE(has(found.out, "FAIL " + file + ": linearizable broke\n"), found.out);
+  CHECK_MESSAGE(has(found.out, "FAIL " + file + ": linearizable was violated\n"), found.out);
   CHECK_MESSAGE(
       has(found.out, "Not linearizable: process 1 read nothing from a at 0.006s (line 7)"),
       found.out);

@@ -361,7 +361,7 @@ TEST_CASE("compare: an older baseline with another fingerprint opens only for a 
   for (const std::string& file : {shipped, std::string("builtin:compare/rejoin.yaml")}) {
     const Finished opened = compare_in(scratch, file, "--baseline");
     CHECK(opened.status == 0);
-    CHECK(has(opened.err, "cannot verify that its settings are the same; save it again"));
+    CHECK(has(opened.err, "cannot verify that the file and --set values are the same"));
   }
   const Finished rejected = compare_in(scratch, own, "--baseline");
   CHECK(rejected.status == 2);

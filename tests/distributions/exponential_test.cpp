@@ -19,9 +19,9 @@ TEST_CASE("exponential draws are the same on every machine") {
 }
 
 TEST_CASE("an exponential needs a mean above 0 and below a year") {
-  check_problem(exponential_latency(0ns), "`mean` is from 1ns to 365d, not 0s");
-  check_problem(exponential_latency(-1ms), "`mean` is from 1ns");
-  check_problem(exponential_latency(24h * 366), "`mean` is from 1ns");
+  check_problem(exponential_latency(0ns), "`mean` must be from 1ns to 365d, not 0s");
+  check_problem(exponential_latency(-1ms), "`mean` must be from 1ns");
+  check_problem(exponential_latency(24h * 366), "`mean` must be from 1ns");
 }
 
 }  // namespace

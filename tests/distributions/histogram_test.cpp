@@ -43,7 +43,7 @@ TEST_CASE("the ranges of a histogram ascend without overlap, and each weighs som
   check_problem(histogram({{{1ms, 2ms}, 0}}), "`weight` must be from 1 to 1000000000, not 0");
   check_problem(histogram({{{1ms, 3ms}, 1}, {{2ms, 4ms}, 1}}), "2ms comes after 3ms");
   check_problem(histogram({{{5ms, 6ms}, 1}, {{1ms, 2ms}, 1}}), "1ms comes after 6ms");
-  check_problem(histogram({{{2ms, 1ms}, 1}}), "`range` is from 2ms");
+  check_problem(histogram({{{2ms, 1ms}, 1}}), "`range` must be from 2ms");
   check_problem(histogram({{{-1ms, 1ms}, 1}}), "`range` must be from 0s");
   check_problem(histogram(std::vector<LatencyOptions::Bucket>(10'001)),
                 "a histogram is a list of at most 10000");

@@ -33,7 +33,7 @@ TEST_CASE("log-normal draws are the same on every machine") {
 }
 
 TEST_CASE("a log-normal needs a median above 0 and a sigma that is a number") {
-  check_problem(log_normal(0ns, "1"), "`median` is from 1ns");
+  check_problem(log_normal(0ns, "1"), "`median` must be from 1ns");
   for (const char* wrong : {"0", "-1", "10.5", "wide"}) {
     check_problem(log_normal(1ms, wrong), "`sigma` must be a number above 0 and at most 10");
   }

@@ -50,7 +50,7 @@ TEST_CASE("normal draws are the same on every machine") {
 
 TEST_CASE("a normal has no negative mean, and a deviation above 0") {
   check_problem(normal(-1ns, 1ms), "`mean` must be from 0s");
-  check_problem(normal(1ms, 0ns), "`deviation` is from 1ns");
+  check_problem(normal(1ms, 0ns), "`deviation` must be from 1ns");
 }
 
 }  // namespace

@@ -55,7 +55,7 @@ TEST_CASE("Pareto draws are the same on every machine") {
 }
 
 TEST_CASE("a Pareto tail needs a minimum above 0 and a shape that is a number") {
-  check_problem(pareto(0ns, "1.5"), "`minimum` is from 1ns");
+  check_problem(pareto(0ns, "1.5"), "`minimum` must be from 1ns");
   for (const char* wrong : {"0", "-1", "1e3", "heavy", "0.001", "1001", ""}) {
     check_problem(pareto(1ms, wrong), "`shape` must be a number from 0.01 to 1000");
   }

@@ -30,7 +30,7 @@ TEST_CASE("uniform draws are the same on every machine") {
 }
 
 TEST_CASE("a range ascends and is not negative") {
-  check_problem(uniform_latency({3ms, 1ms}), "`range` is from 3ms");
+  check_problem(uniform_latency({3ms, 1ms}), "`range` must be from 3ms");
   check_problem(uniform_latency({-1ns, 1ms}), "`range` must be from 0s");
 }
 

@@ -92,6 +92,9 @@ TEST_CASE("the summary of a search fits on a screen, however much it found") {
     record.stopped = long_text();
     record.replayed.resize(200, {"old", "old.yaml", {}, long_text(), "", "rejoin run old.yaml"});
     check_summary(campaign_summary(record, {}), block);
+    const std::string among_many = campaign_summary(record, {.files = 10});
+    CHECK(among_many.ends_with("  reproduce  " + record.groups.front().reproduce + "\n"));
+    CHECK(among_many.find("shrunk to") == std::string::npos);
   }
 }
 

@@ -136,16 +136,18 @@ TEST_CASE("summary: a long timeline is cut around the failure, and says so") {
   for (const char* part : {" of 200; -v shows all)", "\n  T1 ", "\n  T5 "}) CHECK(has(text, part));
 }
 
-TEST_CASE("summary: several files get a line each, and the first failure its cause") {
-  for (const std::size_t count : {2U, 10U, 11U, 25U, 80U}) {
+TEST_CASE(
+    "summary: several files get a verdict and a digest each, and the first failure its cause") {
+  for (const std::size_t count : {2U, 10U, 14U, 25U, 80U}) {
     FileSummaries files(count, kScreenRows - 2);
     std::string text = files.add({test::t0_t5()}, {});
     for (std::size_t i = 1; i < count; ++i) text += files.add({extreme(3)}, {});
     CAPTURE(text);
-    CHECK(lines_of(text).size() <= (count < kScreenRows ? kScreenRows - 2 : count + 6));
+    CHECK(lines_of(text).size() <= (count <= 14 ? kScreenRows - 2 : 2 * count + 6));
     CHECK(text.starts_with("PASS t0-t5, seed 1 (with warnings): reproduced the stale read"));
     CHECK(has(text, "\n  no-stale-read: node-3 answered"));
-    CHECK(has(text, "\n  digest ") == (count <= 10));
+    const auto is_digest = [](const std::string& line) { return line.starts_with("  digest "); };
+    CHECK(static_cast<std::size_t>(std::ranges::count_if(lines_of(text), is_digest)) == count);
   }
 }
 

@@ -26,8 +26,8 @@ std::vector<std::string> idle(const std::string& lines) {
 }
 
 constexpr const char* kGate =
-    "`gate` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
-    "partition, so the gate opens at once";
+    "`read-fence` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
+    "partition, so the fence opens at once";
 constexpr const char* kUncompared =
     "`tombstones` are kept forever: the rule after-repair waits for comparisons that push data "
     "to peers (direction both or push), and no mechanism in `sync` makes any";

@@ -209,7 +209,7 @@ t.yaml:2:44: error: unknown key `deviaton` in `normal`
   check_says(wrong("{ parto: 1ms }"), "did you mean `pareto`? expected one of: cap, constant");
   check_says(wrong("{ pareto: { minimum: 1ms, shape: steep } }"),
              "2:54: error: `shape` must be a number from 0.01 to 1000, such as 1.5, but is steep");
-  check_says(wrong("{ exponential: 0s }"), "2:36: error: `mean` is from 1ns to 365d, not 0s");
+  check_says(wrong("{ exponential: 0s }"), "2:36: error: `mean` must be from 1ns to 365d, not 0s");
   check_says(wrong("{ exponential: 1ms, floor: 2ms, cap: 1ms }"),
              "2:58: error: `cap` must be at least `floor`");
   check_says(wrong("400d"), "2:21: error: `value` must be from 0s to 365d, not 400d");
@@ -502,7 +502,8 @@ TEST_CASE("what is wrong with a latency is pointed at where it stands") {
     const std::string text = refused(latency);
     CHECK(text.starts_with(start));
   };
-  check_at("{ normal: { mean: 0s, deviation: 0s } }", "t.yaml:2:54: error: `deviation` is from");
+  check_at("{ normal: { mean: 0s, deviation: 0s } }",
+           "t.yaml:2:54: error: `deviation` must be from");
   check_at("{ mixture: [{ latency: 1ms }, { weight: 0, latency: 1ms }] }",
            "t.yaml:2:61: error: `weight` must be from 1");
   check_at("{ mixture: [] }", "t.yaml:2:32: error: a mixture is a list");
@@ -515,7 +516,7 @@ TEST_CASE("what is wrong with a latency is pointed at where it stands") {
   check_at("{ pareto: { minimum: 1ms, shape: 0.001 } }",
            "t.yaml:2:54: error: `shape` must be a number");
   check_at("{ mixture: [{ weight: 1, latency: { exponential: 0s } }] }",
-           "t.yaml:2:70: error: `mean` is from");
+           "t.yaml:2:70: error: `mean` must be from");
 }
 
 }  // namespace network_test

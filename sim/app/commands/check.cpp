@@ -47,13 +47,13 @@ struct CheckedFile {
   }
 };
 
-// Of what `judged` has, in its order: `linearizable holds, no-stale-read broke 2 times`.
+// Of what `judged` has, in its order: `linearizable holds, no-stale-read was violated 2 times`.
 std::string outcomes_of(const HistoryVerdict& found) {
   std::string out;
   for (const auto& [name, judged] : found.judged) {
     const auto broke = std::ranges::count(found.violations, name, &Violation::invariant);
-    append_item(out, name + (broke == 1    ? " broke"
-                             : broke > 1   ? " broke " + std::to_string(broke) + " times"
+    append_item(out, name + (broke == 1    ? " was violated"
+                             : broke > 1   ? " was violated " + std::to_string(broke) + " times"
                              : judged == 0 ? " had nothing to check"
                                            : " holds"));
   }

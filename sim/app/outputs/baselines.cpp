@@ -119,7 +119,7 @@ tl::expected<ComparisonBaseline, std::string> load_baseline(const ComparisonReco
   if (!is_same) {
     print_error("warning: the baseline `" + name +
                 "` was saved before the description of this scenario changed, so rejoin cannot "
-                "verify that its settings are the same; save it again with " +
+                "verify that the file and --set values are the same; save it again with " +
                 save + "\n");
   }
   saved->baseline.name = name;

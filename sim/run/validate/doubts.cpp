@@ -25,8 +25,8 @@ bool any_mechanism(const Schedule& schedule, Predicate predicate) {
 void add_gate(const Schedule& schedule, std::vector<std::string>& out) {
   if (schedule.node.sync.gate == GateMode::open || has_repair(schedule)) return;
   out.emplace_back(
-      "`gate` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
-      "partition, so the gate opens at once");
+      "`read-fence` has no effect: no mechanism in `sync` repairs a node that returns or gains a "
+      "partition, so the fence opens at once");
 }
 
 // The delays are each for one rule.

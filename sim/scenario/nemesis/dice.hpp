@@ -2,7 +2,7 @@
 //
 // Invariant: for Variation::of_seed they are the keyed draws of that seed and nothing else.
 //
-// Not here: what the numbers mean, and which strikes are allowed (nemesis_draw.cpp).
+// Not here: what the numbers mean, and which strikes are allowed (draw.cpp).
 #pragma once
 
 #include <cstdint>

@@ -76,7 +76,7 @@ std::string_view form_param(OperationKind kind) {
 
 std::vector<ParamSpec> http_params() {
   std::vector<ParamSpec> out = {
-      optional_text("headers", "of every HTTP request: Authorization: Bearer secret")};
+      optional_text("headers", "headers of every HTTP request: Authorization: Bearer secret")};
   for (const StatusParam& param : kStatusParams) {
     out.push_back(optional_text(param.name, param.help));
     out.back().fallback = param.fallback;

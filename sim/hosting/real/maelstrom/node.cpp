@@ -248,13 +248,13 @@ std::vector<ParamSpec> params() {
                                  .type = ParamType::text,
                                  .unit = "",
                                  .fallback = "",
-                                 .help = "what starts a node: ./node, or python3 node.py",
+                                 .help = "command that starts a node: ./node, or python3 node.py",
                                  .choices = {}},
                                 {.name = "workload",
                                  .type = ParamType::choice,
                                  .unit = "",
                                  .fallback = "lin-kv",
-                                 .help = "what its clients ask",
+                                 .help = "the Maelstrom workload",
                                  .choices = workload_names()}};
   for (ParamSpec& each : machine_params()) out.push_back(std::move(each));
   return out;
