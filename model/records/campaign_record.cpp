@@ -70,6 +70,7 @@ bool failed(const CampaignRecord& record) {
 
 std::string verdict_of(const CampaignRecord& record) {
   if (found_failure(record) || record.broke_off) return "fail";
+  if (record.interrupted && record.ran == 0) return "interrupted";
   if (!never_served(record.served).empty()) return "vacuous";
   if (failed(record)) return "fail";
   const bool is_short = record.ran <= record.last_seed - record.first_seed;

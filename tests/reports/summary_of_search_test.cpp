@@ -112,6 +112,8 @@ TEST_CASE("the summary of a passing search keeps the warnings that qualify it") 
   record.interrupted = true;
   record.ran = 950;
   CHECK(campaign_summary(record, {}).starts_with("INTERRUPTED store, none, seeds 1..950 of"));
+  record.ran = 0;
+  CHECK(campaign_summary(record, {}).starts_with("INTERRUPTED store, none, no seed of 1.."));
 }
 
 TEST_CASE("the summary of an explanation fits on a screen, however long its parts are") {
