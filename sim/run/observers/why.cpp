@@ -122,7 +122,7 @@ class Replica {
   }
 
   // Names a write that won against ours, and says why it did. None: the answer was NOT FOUND.
-  [[nodiscard]] Text preferred(std::optional<RequestId> won, bool in_read = false) const {
+  [[nodiscard]] Text preferred(const std::optional<RequestId>& won, bool in_read = false) const {
     const RequestId id = won.value_or(RequestId{});
     const Operation* const other = log_.world().find_write(id);
     const bool is_older = log_.world().older(id, write_.id);

@@ -158,8 +158,8 @@ std::optional<std::string> placement_warning(const Schedule& schedule) {
   const PartitioningOptions& options = schedule.node.partitioning;
   const auto map = make_map(Epoch{}, options, std::move(nodes));
   if (!map) return std::nullopt;
-  using Kind = TopologyOptions::Kind;
-  for (const Kind level : {Kind::region, Kind::zone, Kind::rack}) {
+  using Level = TopologyOptions::Kind;
+  for (const Level level : {Level::region, Level::zone, Level::rack}) {
     const std::string crowding = crowding_in(*map, failure_domains(schedule, level));
     if (crowding.empty()) continue;
     return "placement `" + options.placement + "` ignores zones: " + crowding +

@@ -1,6 +1,7 @@
 #include "sim/run/verify/canonical.hpp"
 
 #include <concepts>
+#include <cstdlib>
 #include <map>
 #include <string_view>
 #include <type_traits>
@@ -16,7 +17,9 @@ namespace {
 
 struct AnyMember {
   template <class T>
-  operator T() const;  // NOLINT(google-explicit-constructor): never called
+  operator T() const {
+    std::abort();  // only its type is used
+  }
 };
 
 // The largest number of initializers that T accepts.
