@@ -52,7 +52,7 @@ class Parallel(Case):
         self.env["PATH"] = str(self.top)  # no engine can be reached
         for flags, says in {
             "--on slrum": "did you mean `slurm`?",
-            "--on slurm": "needs `sbatch`",
+            "--on slurm": "`sbatch` was not found in PATH",
             "--on parallel --guide coverage --chunk-size 10": "blocks of 1,000 seeds",
             "--restart": "--restart needs --on",
             "--on parallel --chunk-size 0": "a whole number from 1",
