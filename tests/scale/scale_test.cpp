@@ -76,10 +76,10 @@ TEST_CASE("a cluster that does not fit is refused with the estimate") {
 TEST_CASE("a run at a limit says which one") {
   Schedule schedule = of_nodes(3);
   schedule.limits.virtual_time = 10s;
-  CHECK(sim::run(schedule).verdict_says.ends_with("bound of 10s (limits.virtual-time)"));
+  CHECK(sim::run(schedule).verdict_says.ends_with("limit of 10s (limits.virtual-time)"));
   schedule.limits.events = 100;
   const RunRecord record = sim::run(schedule);
-  CHECK(record.verdict_says.ends_with("bound of 100 events (limits.events)"));
+  CHECK(record.verdict_says.ends_with("limit of 100 events (limits.events)"));
   CHECK(record.events == 100);
 }
 

@@ -57,7 +57,7 @@ test('its head says pass or fail, why, and that it was stopped; thresholds and b
   const head = await text(page, '.outcome');
   for (const part of [judged.about, judged.reasons[0], judged.stopped])
     assert.ok(head.includes(part), part);
-  assert.ok(head.includes(`${judged.seeds} of the ${judged.seeds_asked} seeds`), head);
+  assert.ok(head.includes(`${judged.seeds} of the ${judged.seeds_asked} requested seeds`), head);
   const thresholds = await rows_of(page, 'thresholds');
   assert.deepEqual(thresholds[0].slice(0, 4), ['× missed', b, limit.says, '8 KiB']);
   assert.deepEqual(thresholds[1].slice(0, 4), ['✓ met', a, limit.says, '2 KiB']);
@@ -240,6 +240,7 @@ test('the map rings the strategies that the table has on the front, whatever its
     const axes = cell === 1 ? '&x=messages&y=stale_reads' : '';
     await page.evaluate((to) => (location.hash = to), `cell=${cell}${axes}`);
     await page.waitForSelector(`.where [data-value="${cell}"][aria-pressed=true]`);
+    await settle(page); // the map is drawn in the next frame
     const ringed = await page
       .locator('.strategy:has(.front)')
       .evaluateAll((all) => all.map((g) => g.dataset.strategy));

@@ -124,7 +124,7 @@ test('it has no files and starts no programs', { skip }, () => {
   };
   assert.match(
     refusal({ text: 'extends: ../base.yaml' }),
-    /alone.*did you mean .builtin:base.yaml/s,
+    /built-in scenarios.*did you mean .builtin:base.yaml/s,
   );
   assert.match(refusal({ file: 'mine.yaml' }), /only the built-in scenarios/);
   assert.match(refusal({ changes: [['cluster.system.handler', 'true']] }), /unknown system/);
