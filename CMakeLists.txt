@@ -148,7 +148,7 @@ function(rejoin_library name kind folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   # These belong to other targets.
   list(FILTER sources EXCLUDE REGEX
-    "/(model/mutant|app/allocator|app/guard|app/main|app/templates/.*|play/wasm/.*|libraft/libraft)\\.cpp$")
+    "/(model/mutant|app/allocator|app/guard|app/main|app/templates/.*|play/wasm/.*|libraft/libraft|vdso_image)\\.cpp$")
   if(NOT REJOIN_REAL)
     list(FILTER sources EXCLUDE REGEX "/hosting/real/")
   endif()
@@ -264,12 +264,18 @@ if(NOT REJOIN_CORE_ONLY)
     file(CONFIGURE OUTPUT hosting/rejoin_calls.inc CONTENT "${calls}" @ONLY)
     set_source_files_properties(sim/hosting/real/vdso_image.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
       COMPILE_OPTIONS "-Wa,-I,${PROJECT_BINARY_DIR}/hosting" OBJECT_DEPENDS ${vdso})
+    # A target of its own: ninja runs custom commands last, and all of rejoin_hosting would wait.
+    add_library(rejoin_vdso OBJECT sim/hosting/real/vdso_image.cpp)
+    target_link_libraries(rejoin_vdso PUBLIC rejoin_flags)
   endif()
   # Programs and libraries of others, beside the core: it takes processes and JSON.
   rejoin_library(rejoin_hosting OBJECT sim/hosting ${fmt} ${json} ${CMAKE_DL_LIBS})
   target_include_directories(rejoin_hosting PRIVATE ${PROJECT_BINARY_DIR}/hosting)
   rejoin_library(rejoin_os STATIC sim/os)
   set(REJOIN_HOSTING rejoin_hosting rejoin_os)
+  if(REJOIN_REAL)
+    list(APPEND REJOIN_HOSTING rejoin_vdso)
+  endif()
   set(REJOIN_COMMANDS rejoin_guard rejoin_app rejoin_explore rejoin_scenario rejoin_reports
     ${REJOIN_HOSTING})
 endif()
