@@ -14,7 +14,7 @@ std::string metric_words(const std::string& metric) {
   static const std::map<std::string, std::string> kNames = {
       {"stale_copies_max", "most stale copies"},
       {"stale_ns", "time stale"},
-      {"stale_key_ns", "stale copies x time"},
+      {"stale_key_ns", "total stale time"},
       {"staleness_max_ns", "longest staleness"},
       {"staleness_versions_max", "most versions behind"},
       {"unavailable_ns", "time unavailable"},

@@ -294,6 +294,10 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
 }  // namespace
 
 std::string verdict_sentence(const RunRecord& record) {
+  constexpr std::string_view kBroke = "broke ";  // the JSON keeps this released wording
+  if (record.verdict != Verdict::pass && record.verdict_says.starts_with(kBroke)) {
+    return "violated " + record.verdict_says.substr(kBroke.size());
+  }
   if (record.verdict != Verdict::pass || record.violations.empty()) return record.verdict_says;
   static const std::map<std::string, std::string> kFailures = {
       {"acknowledged-writes-survive", "lost write"}, {"linearizable", "non-linearizable history"},

@@ -50,7 +50,8 @@ std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
   const bool wrong = std::ranges::any_of(record.reads, [&step](const ReadRecord& read) {
     return read.stale && read.operation.label == step.label;
   });
-  return {{step.label, Paint::strong},
+  // The JSON keeps the released label.
+  return {{step.label == "last phase" ? "recovery phase" : step.label, Paint::strong},
           {to_seconds_text(step.at)},
           {step.what, wrong ? Paint::bad : Paint::plain}};
 }

@@ -125,7 +125,7 @@ TEST_CASE("init says what a server does, and writes a scenario that finds what i
   CAPTURE(run.out);
   CHECK(run.status == 1);
   CHECK(run.err.empty());
-  CHECK(has(run.out, "broke linearizable"));
+  CHECK(has(run.out, "violated linearizable"));
 
   // A second time it would overwrite it.
   const Tried again = tries.init("'python3 server.py http {data}/log'", "");
@@ -146,7 +146,7 @@ TEST_CASE("init finds how a server is asked, and starts it from where it lies" *
   for (const char* const file : {"json/scenario.yaml", "redis/scenario.yaml"}) {
     const test::Finished run = tries.run_until_it_fails(file);
     CAPTURE(run.out);
-    CHECK(has(run.out, "broke linearizable"));
+    CHECK(has(run.out, "violated linearizable"));
   }
 }
 

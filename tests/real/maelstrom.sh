@@ -32,7 +32,7 @@ found() {
     done
     same_digest "$work/first.txt" "$work/second.txt" ||
       fail "$folder: two runs of what was saved differ" "$work/first.txt"
-    grep -q "broke $invariant" "$work/first.txt" ||
+    grep -q "violated $invariant" "$work/first.txt" ||
       fail "$folder: another failure than planted" "$work/first.txt"
     sed -n 's|^FAIL|found in|p' found.txt | tail -n 1
   done
@@ -49,7 +49,7 @@ cat > /dev/null
 END
 for seed in "${seeds[@]}"; do
   run_seed "$seed" --maelstrom 'sh silent.sh' --workload echo > silent.txt 2>&1
-  [ $? -eq 1 ] && ! grep -q 'broke programs-behave' silent.txt || fail 'silence is an echo' silent.txt
+  [ $? -eq 1 ] && ! grep -q 'violated programs-behave' silent.txt || fail 'silence is an echo' silent.txt
 done
 if command -v python3 > /dev/null; then
   found broadcast-python broadcast sets-keep-elements 'python3 node.py'

@@ -32,7 +32,7 @@ found() {
   done
   same_digest "$work/first.txt" "$work/second.txt" ||
     fail "$name: two runs of $saved differ" "$work/first.txt"
-  grep -q 'broke linearizable' "$work/first.txt" ||
+  grep -q 'violated linearizable' "$work/first.txt" ||
     fail "$name: another failure than planted" "$work/first.txt"
   sed -n 's|^FAIL|found in|p' found.txt | tail -n 1
 }

@@ -22,7 +22,7 @@ const STANDING: Record<Standing, string> = {
   broken: 'violated a guarantee',
 };
 export const FRONT_WORDS =
-  'Pareto front: among the strategies that violated no guarantee, no other is significantly better in repair bytes, stale copies x time, time to converge or time unavailable without being worse in another of the four';
+  'Pareto front: among the strategies that violated no guarantee, no other is significantly better in repair bytes, total stale time, time to converge or time unavailable without being worse in another of the four';
 
 export const standing_words = (standing: Standing): string => STANDING[standing];
 

@@ -84,7 +84,7 @@ void Recorder::on_expired(const Step& step) {
   record_.transitions.push_back({.at = at,
                                  .completed = at,
                                  .label = end_label(began.label),
-                                 .what = "end of: " + began.what,
+                                 .what = "fault ends: " + began.what,
                                  .nodes = {}});
   complete_row(record_.transitions.size() - 1, false, true);
 }
