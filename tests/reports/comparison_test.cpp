@@ -461,7 +461,7 @@ TEST_CASE("the short comparison fits its height and keeps every kind of failure 
     CHECK(rows_on_screen(text, 100) <= height);
     for (const char* const part :
          {"FAIL hand", "did not end", "violated no-resurrection", "missed a threshold",
-          "[89 more with -v]", "worse than the baseline", "Stopped after", "never converged",
+          "60.000s) [89", "worse than the baseline", "Stopped after", "never converged",
           "not guaranteed", "Threshold not checked", "no runs of strategy-29", "more rows",
           "rejoin run scenarios/hand.yaml --sync strategy-1 "}) {
       CHECK_MESSAGE(has(text, part), std::string(part));
