@@ -456,12 +456,16 @@ TEST_CASE("the short comparison fits its height and keeps every kind of failure 
   }
   const Analysis analysis = analyse(record);
   for (const std::size_t height : {24U, 31U}) {
-    const std::string text = comparison_text(record, analysis, {.max_lines = height});
+    std::string text = comparison_text(record, analysis, {.max_lines = height});
     INFO(text);
     CHECK(rows_on_screen(text, 100) <= height);
+    // A phrase may be wrapped.
+    for (auto at = text.find("\n  "); at != std::string::npos; at = text.find("\n  ", at)) {
+      text.erase(at, 2);
+    }
     for (const char* const part :
          {"FAIL hand", "did not end", "violated no-resurrection", "missed a threshold",
-          "60.000s) [89", "worse than the baseline", "Stopped after", "never converged",
+          "[89 more with -v]", "worse than the baseline", "Stopped after", "never converged",
           "not guaranteed", "Threshold not checked", "no runs of strategy-29", "more rows",
           "rejoin run scenarios/hand.yaml --sync strategy-1 "}) {
       CHECK_MESSAGE(has(text, part), std::string(part));
