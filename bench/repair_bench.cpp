@@ -9,7 +9,8 @@
 // says what keeping one costs; an index of a million items is what `--benchmark_filter=trees`
 // makes).
 //
-// Every run checks that both replicas are equal afterwards.
+// Every run checks that both replicas are equal afterwards. The rows of replication strategies are
+// in repair_strategies.cpp.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -17,6 +18,7 @@
 #include <functional>
 #include <iterator>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -26,11 +28,13 @@
 #include "model/message.hpp"
 #include "model/random.hpp"
 #include "protocols/coordinator/messages.hpp"
+#include "protocols/reconcile/backlog.hpp"
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/leaf_index.hpp"
 #include "protocols/reconcile/merkle_exchange.hpp"
 #include "protocols/store/record_table.hpp"
 #include "protocols/store/store.hpp"
+#include "protocols/sync/chunk_room.hpp"
 #include "protocols/sync/compare_messages.hpp"
 #include "protocols/sync/hint_messages.hpp"
 #include "protocols/sync/hint_replay.hpp"
@@ -44,6 +48,7 @@ using namespace reconcile;
 using namespace sync_detail;
 
 constexpr std::uint64_t kKeys = 1'000'000;
+constexpr std::uint64_t kBacklogBytes = 1 << 20U;  // the default of delta-log
 constexpr NodeId kThere{2};
 
 // The n-th key as its `round`-th write left it: 15 to 22 bytes, values of 32.
@@ -143,16 +148,19 @@ struct Pair {
   void miss(std::uint64_t writes) {
     ++round;
     missed.clear();
+    backlog = Backlog(kBacklogBytes);
     for (std::uint64_t w = 0; w < writes; ++w) {
       missed.push_back(record_of(w * (kKeys / writes), round));
       if (w % 6 == 5) here.erase(missed.back().key);
       there.overwrite(missed.back());
+      backlog.add(kKeys + w + 1, missed.back());
     }
   }
   Replica here;
   Replica there;
   std::uint64_t round = 0;
   std::vector<Record> missed;
+  Backlog backlog{kBacklogBytes};  // of `there`, after the offset kKeys
 };
 
 Pair& pair() {
@@ -305,6 +313,64 @@ void compare_trees(Pair& pair, Wire& wire, const MerkleShape& shape, const Merkl
   pull(pair, wire, exchange.result());
 }
 
+void compare_ranges(Pair& pair, Wire& wire) {
+  const OrderedReplica here = pair.here.ordered();
+  const OrderedReplica there = pair.there.ordered();
+  RangeExchange exchange({});
+  // Requests beyond the window wait for an answer, so a round is one generation of requests.
+  for (auto requests = exchange.start(here); !requests.empty(); ++wire.rounds) {
+    for (RangeRequest& request : std::exchange(requests, {})) {
+      const RangeQuery query = wire.carry(
+          RangeQuery{.head = {.repair = 1, .source = kThere}, .request = std::move(request)});
+      const RangeReply reply = wire.carry(RangeReply{
+          .head = query.head, .state = {}, .answer = answer(there, query.request).value()});
+      const auto next = exchange.on_answer(here, reply.answer).value();
+      requests.insert(requests.end(), next.begin(), next.end());
+    }
+  }
+  pull(pair, wire, exchange.result());
+}
+
+void decode_symbols(Pair& pair, Wire& wire) {
+  const OrderedReplica here = pair.here.ordered();
+  SymbolEncoder encoder(pair.there.ordered());
+  SymbolExchange exchange(here, {});
+  for (auto state = SymbolExchange::State::open; state != SymbolExchange::State::done;) {
+    ++wire.rounds;
+    const SymbolQuery query = wire.carry(
+        SymbolQuery{.head = {.repair = 1, .source = kThere}, .request = exchange.request()});
+    const SymbolReply reply = wire.carry(
+        SymbolReply{.head = query.head, .state = {}, .answer = encoder.answer(query.request)});
+    state = exchange.on_answer(here, reply.answer).value();
+  }
+  pull(pair, wire, exchange.result());
+}
+
+// delta-log when a node returns. The default backlog holds 10,000 of these writes.
+void follow_log(Pair& pair, Wire& wire) {
+  CHECK_THAT(pair.backlog.floor() <= kKeys);
+  const std::uint64_t until = std::max(kKeys, pair.backlog.head());
+  DeltaRequest request{.head = {.repair = 1, .source = kThere},
+                       .since = {.id = UINT32_MAX, .offset = kKeys},
+                       .chunk_bytes = kChunkBytes};
+  do {
+    ++wire.rounds;
+    request = wire.carry(request);
+    DeltaReply reply{.head = request.head, .reached = request.since, .until = until};
+    ChunkRoom room(request.chunk_bytes);
+    std::set<Key> keys;
+    reply.reached.offset = pair.backlog.read(request.since.offset, until, [&](const Key& key) {
+      if (keys.insert(key).second) room.add(pair.there.get(key).value());
+      return !room.full();
+    });
+    for (const Key& key : keys) reply.records.push_back(pair.there.get(key).value());
+    reply = wire.carry(reply);
+    for (const Record& record : reply.records) pair.here.merge(record);
+    request.since = reply.reached;
+    request.until = reply.until;
+  } while (request.since.offset != until);
+}
+
 // hinted-handoff: one message a write that was missed, so many of them under way at once.
 void replay_hints(Pair& pair, Wire& wire) {
   std::uint64_t seq = 0;
@@ -407,6 +473,9 @@ const bool registered = [] {
   add("rejoin-sync", nullptr, [](Pair& pair, Wire& wire) { copy(pair, wire, false); });
   add("hook-copy", nullptr, [](Pair& pair, Wire& wire) { copy(pair, wire, true); });
   add("versioned-merge,digest-list", nullptr, compare_lists);
+  add("range", nullptr, compare_ranges);
+  add("rateless-iblt", nullptr, decode_symbols);
+  add("delta-log", nullptr, follow_log);
   add("hinted-handoff", nullptr, replay_hints);
   add("read-repair", nullptr, read_all);
   for (const Tree& tree : kTrees) {

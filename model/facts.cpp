@@ -28,7 +28,9 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "OperationReturned", "OperationAbandoned", "ConflictLost",
     "HintStored",        "HintsDurable",       "HintEnded",
     "Claimed",           "LeadingShown",       "Logged",
-    "ProgramFailed",     "ReplayMayDiffer"};
+    "ProgramFailed",     "ReplayMayDiffer",    "HealthChanged",
+    "ClusterFounded",    "DiskBackedUp",       "DiskRestored",
+    "BecamePrimary",     "RecordRemoved"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list
@@ -80,6 +82,12 @@ std::string_view to_name(ChangeReason reason) {
       return "rejoin";
   }
   return "?";
+}
+
+std::string_view to_name(Health health) {
+  constexpr std::array<std::string_view, 3> kNames = {"alive", "suspect", "down"};
+  const auto at = static_cast<std::size_t>(health);
+  return at < kNames.size() ? kNames[at] : "?";
 }
 
 std::string_view to_name(WriteCause cause) {

@@ -50,10 +50,25 @@ struct DiskWiped {
   std::string part;  // `all`, `consensus` (identity and Raft), `data`, `half`
   REJOIN_FIELDS(part)
 };
+// Published by the machine: its disk was copied, or replaced by the copy of that name.
+struct DiskBackedUp {
+  std::string name;
+  REJOIN_FIELDS(name)
+};
+struct DiskRestored {
+  std::string name;
+  REJOIN_FIELDS(name)
+};
 // Published by the machine.
 struct FaultInjected {
   std::string fault;
   std::string target;
+  // The rest is in no digest: it follows from the step.
+  std::string label{};
+  bool lasts = false;  // until FaultEnded
+  // The nodes that it may impair. With `peers`, only their links to those nodes.
+  std::vector<NodeId> nodes{};
+  std::optional<std::vector<NodeId>> peers{};
   REJOIN_FIELDS(fault, target)
 };
 struct FaultEnded {
@@ -222,12 +237,32 @@ struct CommandApplied {
   REJOIN_FIELDS(group, index, request)
 };
 
+// The publishing node is the only member of a new cluster. `is_forced`: by an operator, from what
+// it held of another.
+struct ClusterFounded {
+  ClusterId cluster;
+  bool is_forced = false;
+  REJOIN_FIELDS(cluster, is_forced)
+};
+
 // ---- Health --------------------------------------------------------------------------------
 struct HealthChecked {
   NodeId target;
   bool healthy = false;
   std::uint32_t failures = 0;
+  bool is_down = false;  // the detector's verdict; in no digest, for it follows from the checks
   REJOIN_FIELDS(target, healthy, failures)
+};
+enum class Health : std::uint8_t { alive, suspect, down };
+[[nodiscard]] std::string_view to_name(Health health);
+// By a failure detector that runs on every member. With the publishing node as its target, the
+// detector has started there and considers all members alive.
+struct HealthChanged {
+  NodeId target;
+  Incarnation incarnation;
+  Health health{};
+  std::uint64_t version = 0;  // of the newest sign of life; only the target raises it
+  REJOIN_FIELDS(target, incarnation, health, version)
 };
 struct JoinRequested {
   Address seed;
@@ -287,6 +322,13 @@ struct GateClosed {
   REJOIN_FIELDS(partition)
 };
 
+// The publishing node leads the partition. `epoch` is its primary's epoch, or its Raft term.
+struct BecamePrimary {
+  PartitionId partition;
+  std::uint64_t epoch = 0;
+  REJOIN_FIELDS(partition, epoch)
+};
+
 // ---- Store ---------------------------------------------------------------------------------
 enum class WriteCause : std::uint8_t {
   foreground,
@@ -333,6 +375,13 @@ struct HintEnded {
   RequestId origin;
   std::string how;  // `delivered`, or why not
   REJOIN_FIELDS(owner, key, origin, how)
+};
+// The store has forgotten the key as if it had never been written, to follow a leader's log.
+struct RecordRemoved {
+  PartitionId partition;
+  Key key;
+  std::uint64_t seq = 0;
+  REJOIN_FIELDS(partition, key, seq)
 };
 // Wiped before a copy.
 struct PartitionDropped {
@@ -421,7 +470,9 @@ using Fact = std::variant<
     fact::RecordWritten, fact::PartitionDropped, fact::StoreDurable, fact::StoreRecovered,
     fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned, fact::ConflictLost,
     fact::HintStored, fact::HintsDurable, fact::HintEnded, fact::Claimed, fact::LeadingShown,
-    fact::Logged, fact::ProgramFailed, fact::ReplayMayDiffer>;
+    fact::Logged, fact::ProgramFailed, fact::ReplayMayDiffer, fact::HealthChanged,
+    fact::ClusterFounded, fact::DiskBackedUp, fact::DiskRestored, fact::BecamePrimary,
+    fact::RecordRemoved>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>

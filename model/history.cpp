@@ -34,6 +34,7 @@ std::string_view to_name(Consistency level) {
 std::uint32_t replicas_needed(Consistency level, std::uint32_t copies) {
   switch (level) {
     case Consistency::one:
+    case Consistency::first:
       return 1;
     case Consistency::quorum:
       return copies / 2 + 1;

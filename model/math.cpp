@@ -135,6 +135,10 @@ std::uint64_t negative_log_q32(std::uint64_t random) {
   return static_cast<std::uint64_t>(static_cast<Wide>(log2_q32) * kLn2Q64 >> 64U);
 }
 
+std::uint64_t integer_sqrt(std::uint64_t n) {
+  return square_root(n);
+}
+
 Duration exponential(std::uint64_t random, Duration mean) {
   CHECK_THAT(mean.count() >= 0);
   const Wide scaled =

@@ -12,6 +12,14 @@ namespace rejoin {
 // 1, from 0 to 44.4. Relative error below 1e-5 except next to 0, where it is below 1e-7 absolute.
 [[nodiscard]] std::uint64_t negative_log_q32(std::uint64_t random);
 
+// ln(n) in units of 2^-32, for n from 1. Relative error below 1e-5.
+[[nodiscard]] inline std::uint64_t log_q32(std::uint64_t n) {
+  return n == 1 ? 0 : negative_log_q32(UINT64_MAX / n);
+}
+
+// Rounded down.
+[[nodiscard]] std::uint64_t integer_sqrt(std::uint64_t n);
+
 // An exponential variate of that mean (0 or more), to the nanosecond, rounded down. The mean must
 // be below 6 years, so that the longest draw fits.
 [[nodiscard]] Duration exponential(std::uint64_t random, Duration mean);

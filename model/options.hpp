@@ -48,6 +48,13 @@ struct RaftOptions {
   Duration append_backoff_max = 10'240ms;
 };
 
+// The Raft state of an initial member before its first start.
+struct InitialLog {
+  Term term{1};                 // at least that of its last entry
+  std::vector<Term> entries{};  // the terms of empty entries that follow the founding snapshot
+  friend bool operator==(const InitialLog&, const InitialLog&) = default;
+};
+
 struct MembershipOptions {
   std::string detector = "heartbeat";  // a registered failure detector
   // Every member checks the others and counts from its own start on, although only the leader
@@ -72,6 +79,20 @@ struct MembershipOptions {
   // ClusterKit: a node that has no map, or one that names a node that is no member, answers "not
   // ready" (HTTP 503), which its checker counts as a failure.
   bool ready_needs_map_members = false;
+  // How long a leader must consider a member down before it removes it. With kNoLimit it never
+  // does, and the member keeps its partitions, as in Cassandra.
+  Duration remove_after{};
+  Params detector_params{};  // absent ones have their defaults
+  // The first seed founds a cluster of its own if it starts with an empty disk and reaches no
+  // cluster for this long, as in Akka. With kNoLimit it never does.
+  Duration found_after = kNoLimit;
+};
+
+// How the partition map gets from one placement to the next.
+enum class Rebalance : std::uint8_t {
+  automatic,  // as PlacementSpec::is_staged says
+  immediate,  // ClusterKit: one new map, and the new owners copy their data afterwards
+  staged,     // one replica at a time, each copied before it serves reads
 };
 
 enum class MapShortage : std::uint8_t {
@@ -100,6 +121,9 @@ struct PartitioningOptions {
   // false: one event for each node that becomes an owner. true (ClusterKit): also for an owner
   // that changes between primary and replica.
   bool hooks_on_role_change = false;
+  Params placement_params{};  // absent ones have their defaults
+  Rebalance rebalance = Rebalance::automatic;
+  std::uint32_t transfers = 16;  // replicas that staged rebalancing copies at once
 };
 
 enum class GateMode : std::uint8_t {
@@ -130,6 +154,9 @@ struct StoreOptions {
   Duration tombstone_repair_delay = 1h;
   Duration tombstone_ack_delay = 24h;
   std::uint64_t snapshot_log_bytes = 4 * 1024 * 1024;  // log size that triggers a snapshot
+  // Zero: a write is synced before it is acknowledged. Otherwise it is acknowledged at once, and
+  // synced at most this much later.
+  Duration fsync{};
 };
 
 struct CoordinatorOptions {
@@ -187,6 +214,11 @@ struct SystemOptions {
   std::map<std::string, std::string> settings{};
 };
 
+struct ReplicationOptions {
+  std::string name = "quorum";  // a registered strategy
+  Params params{};              // absent ones have their defaults
+};
+
 struct NodeOptions {
   RaftOptions raft;
   MembershipOptions membership;
@@ -194,6 +226,7 @@ struct NodeOptions {
   StoreOptions store;
   CoordinatorOptions coordinator;
   SyncOptions sync;
+  ReplicationOptions replication{};
 };
 
 // ---- Machines ------------------------------------------------------------------------------

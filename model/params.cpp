@@ -362,11 +362,20 @@ tl::expected<ParamValue, std::string> parse_param(const ParamSpec& spec, const P
   return parse_scalar(spec, "");
 }
 
+Params with_defaults(Params given, const std::vector<ParamSpec>& specs) {
+  if (given.all().size() == specs.size()) return given;
+  Params out = default_params(specs);
+  for (const auto& [name, value] : given.all()) out.set(name, value);
+  return out;
+}
+
 std::string to_text(const ParamValue& value) {
   struct Visitor {
     std::string operator()(bool flag) const { return flag ? "true" : "false"; }
     std::string operator()(std::int64_t number) const { return std::to_string(number); }
-    std::string operator()(Duration duration) const { return rejoin::to_text(duration); }
+    std::string operator()(Duration duration) const {
+      return duration == kNoLimit ? "never" : rejoin::to_text(duration);
+    }
     std::string operator()(DurationRange range) const { return range_text(range); }
     std::string operator()(Size size) const { return size_text(size); }
     std::string operator()(Share share) const { return share_text(share); }

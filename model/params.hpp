@@ -51,6 +51,9 @@ struct ParamSpec {
                                    std::string_view help,
                                    std::vector<std::string_view> choices = {});
 
+// A duration that files write as `never`, where a field allows that.
+inline constexpr Duration kNoLimit = Duration::max();
+
 // Bytes, as a file size.
 struct Size {
   std::uint64_t bytes = 0;
@@ -113,6 +116,8 @@ struct ParamText {
 [[nodiscard]] std::string to_text(const ParamValue& value);
 // All defaults of a plugin; a required parameter is absent.
 [[nodiscard]] Params default_params(const std::vector<ParamSpec>& specs);
+// `given`, and the default of each parameter that it lacks.
+[[nodiscard]] Params with_defaults(Params given, const std::vector<ParamSpec>& specs);
 
 // Scalars, each with the sentence above as its error.
 [[nodiscard]] tl::expected<Duration, std::string> parse_duration(std::string_view text);

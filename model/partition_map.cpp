@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/hash.hpp"
+#include "model/random.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin {
@@ -20,8 +21,22 @@ PartitionId RecentKeys::partition_of(std::string_view key, std::size_t partition
   return PartitionId(static_cast<std::uint32_t>(known.head % partition_count));
 }
 
+const Move* PartitionMap::move_of(PartitionId partition) const {
+  const auto at = std::partition_point(moves.begin(), moves.end(), [partition](const Move& move) {
+    return move.partition < partition;
+  });
+  return at != moves.end() && at->partition == partition ? &*at : nullptr;
+}
+
+bool PartitionMap::takes_writes(NodeId node, PartitionId partition) const {
+  if (owns(node, partition)) return true;
+  const Move* const move = move_of(partition);
+  return move != nullptr && (move->from == node || move->to == node);
+}
+
 std::uint64_t fingerprint(const PartitionMap& map) {
-  return hash64(encode(map));
+  const std::uint64_t owners = hash64(encode(map));
+  return map.moves.empty() ? owners : mix(owners, hash64(encode(map.moves)));
 }
 
 }  // namespace rejoin

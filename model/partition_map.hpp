@@ -12,10 +12,25 @@
 
 namespace rejoin {
 
+// One replica of a partition on its way to another node (protocols/partitioning/rebalance.hpp).
+// Writes need a quorum both of the owners with `from` and of the owners with `to`.
+struct Move {
+  PartitionId partition{};
+  NodeId from{};  // none: the partition gains a replica
+  NodeId to{};
+  bool is_switched = false;  // `to` has the data, and has replaced `from` among the owners
+
+  friend bool operator==(const Move&, const Move&) = default;
+  REJOIN_FIELDS(partition, from, to, is_switched)
+};
+
 // Invariants: one map an epoch; owners of a partition are distinct, the first is the primary.
 struct PartitionMap {
   Epoch epoch;                              // 0: no map was ever made
   std::vector<std::vector<NodeId>> owners;  // by partition
+  // Of staged rebalancing, and otherwise empty. Clients do not receive them.
+  std::vector<Move> moves{};     // at most one for each partition, in ascending order
+  std::vector<Epoch> changed{};  // by partition: when its owners or its move last changed
 
   [[nodiscard]] std::size_t partition_count() const { return owners.size(); }
   [[nodiscard]] const std::vector<NodeId>& owners_of(PartitionId p) const {
@@ -28,6 +43,14 @@ struct PartitionMap {
     }
     return false;
   }
+
+  // Null if the partition is not moving.
+  [[nodiscard]] const Move* move_of(PartitionId partition) const;
+  [[nodiscard]] Epoch changed_at(PartitionId partition) const {
+    return changed.empty() ? Epoch{} : changed[partition.value];
+  }
+  // Owners do, and both ends of a move.
+  [[nodiscard]] bool takes_writes(NodeId node, PartitionId partition) const;
 
   friend bool operator==(const PartitionMap&, const PartitionMap&) = default;
   REJOIN_FIELDS(epoch, owners)

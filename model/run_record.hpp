@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,8 @@
 #include "model/time.hpp"
 
 namespace rejoin {
+
+struct MeasuredTable;  // model/measurement.hpp
 
 enum class Verdict : std::uint8_t {
   pass,
@@ -117,6 +120,7 @@ struct RunRecord {
   // two and `partitions` and `replication` are of.
   std::string system;
   bool shows_keys = true;  // its nodes say what they store; else a NodeSnapshot has no keys
+  std::string replicate;   // the strategy, if it has a leader
   std::string sync;        // as a user would write it: `none`, `rejoin-sync`
   std::string versions;
   std::uint32_t nodes = 0;
@@ -153,6 +157,10 @@ struct RunRecord {
   // expectation or fault of the timeline explains that.
   std::map<std::string, std::uint64_t> served{};
   std::map<std::string, std::uint64_t> missed{};  // by fault: steps of a nemesis that hit nobody
+  // The values of each measurement that the run was asked for, in their order.
+  std::vector<std::vector<std::int64_t>> samples{};
+  // On the first trial of a scenario with measurements: their statistics over all its trials.
+  std::shared_ptr<const MeasuredTable> measured{};
 };
 
 // `no write was acknowledged`, for each kind of RunRecord::served that is 0. Empty if none is.

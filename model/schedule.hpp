@@ -65,6 +65,8 @@ struct When {
     committed_index,
     committed_count,
     logged,
+    suspected,      // some member's failure detector has begun to doubt the node
+    declared_down,  // some member's failure detector considers the node down
   };
   What what{};
   NodeId node;  // none: any node, unless `who` says
@@ -236,6 +238,9 @@ struct ClusterOptions {
   std::uint32_t founders = 0;
   std::uint32_t clients = 1;
   SystemOptions system{};
+  // Each node's share of the data, relative to the others. Absent: 1. With 0 it stores none.
+  std::map<NodeId, std::uint32_t> capacities{};
+  std::map<NodeId, InitialLog> initial_logs{};
 };
 
 struct Schedule {

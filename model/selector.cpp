@@ -13,7 +13,8 @@ using Kind = Selector::Kind;
 
 constexpr std::string_view kWanted =
     "a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), "
-    "owner(KEY), owners(KEY), zone(SITE), twin(NODE), followers, members, nodes, clients, all or "
+    "owner(KEY), owners(KEY), primary(KEY), zone(SITE), twin(NODE), followers, members, nodes, "
+    "clients, all or "
     "others";
 
 // Those that are one word.
@@ -32,9 +33,10 @@ constexpr std::array<std::pair<std::string_view, Kind>, 12> kWords = {
      {"others", Kind::others}}};
 
 // Those that take an argument.
-constexpr std::array<std::pair<std::string_view, Kind>, 5> kCalls = {{{"random", Kind::random},
+constexpr std::array<std::pair<std::string_view, Kind>, 6> kCalls = {{{"random", Kind::random},
                                                                       {"owner", Kind::owner},
                                                                       {"owners", Kind::owners},
+                                                                      {"primary", Kind::primary},
                                                                       {"zone", Kind::zone},
                                                                       {"twin", Kind::twin}}};
 

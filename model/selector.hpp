@@ -52,11 +52,12 @@ struct Selector {
     all,
     others,
     twin,
+    primary,
   };
   Kind kind{};
   NodeId node{};            // of node and twin
   ClientId client{};        // of client
-  std::string argument{};   // key of owner and owners, site of zone
+  std::string argument{};   // key of owner, owners and primary, site of zone
   std::uint32_t count = 1;  // of random
   friend bool operator==(const Selector&, const Selector&) = default;
 };

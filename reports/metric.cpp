@@ -19,6 +19,11 @@ std::string metric_words(const std::string& metric) {
       {"staleness_versions_max", "most versions behind"},
       {"unavailable_ns", "time unavailable"},
       {"operations_per_s", "operations a second"},
+      {"detection_first_ns", "first detection"},
+      {"detection_last_ns", "last detection"},
+      {"load_deviation_ppm", "load deviation"},
+      {"load_excess_ppm", "load excess"},
+      {"transfers_max", "most transfers"},
       {"min_copies", "fewest copies"}};
   if (const auto named = kNames.find(metric); named != kNames.end()) return named->second;
   std::string out = metric;
@@ -46,6 +51,7 @@ std::string time_text(std::int64_t ns) {
 std::string metric_text(const std::string& metric, std::optional<std::int64_t> value) {
   if (!value) return "none";
   if (metric.ends_with("_ns")) return time_text(*value);
+  if (metric.ends_with("_ppm")) return fmt::format("{:.1f}%", static_cast<double>(*value) / 1e4);
   if (metric.ends_with("bytes") && *value >= 1024) {
     return readable_bytes(static_cast<std::uint64_t>(*value));
   }

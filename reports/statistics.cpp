@@ -256,4 +256,70 @@ tl::expected<Fit, std::string> fit_growth(const std::vector<std::vector<Sample>>
   return out;
 }
 
+Estimate mean_estimate(const std::vector<std::int64_t>& samples) {
+  const auto count = static_cast<double>(samples.size());
+  double sum = 0;
+  for (const std::int64_t each : samples) sum += static_cast<double>(each);
+  Estimate out{.value = sum / count};
+  if (samples.size() == 1) return out;
+  double squares = 0;
+  for (const std::int64_t each : samples) {
+    const double off = static_cast<double>(each) - out.value;
+    squares += off * off;
+  }
+  const double width = t_quantile(samples.size() - 1) * std::sqrt(squares / (count - 1) / count);
+  out.interval = {out.value - width, out.value + width};
+  return out;
+}
+
+namespace {
+constexpr double kNormalQuantile = 1.959964;  // 97.5% are below
+}  // namespace
+
+Estimate share_estimate(std::size_t hits, std::size_t trials, double scale) {
+  const auto n = static_cast<double>(trials);
+  const auto k = static_cast<double>(hits);
+  const double z2 = kNormalQuantile * kNormalQuantile;
+  const double centre = (k + z2 / 2) / (n + z2);
+  const double width = kNormalQuantile * std::sqrt(k * (n - k) / n + z2 / 4) / (n + z2);
+  return {.value = scale * k / n,
+          .interval = {{hits == 0 ? 0 : scale * (centre - width), scale * (centre + width)}}};
+}
+
+Estimate quantile_estimate(const std::vector<std::int64_t>& sorted, std::uint32_t quantile) {
+  const auto at = [&sorted](std::uint64_t rank) {
+    return static_cast<double>(
+        sorted[static_cast<std::size_t>(std::max<std::uint64_t>(rank, 1) - 1)]);
+  };
+  Estimate out{.value = at((std::uint64_t{sorted.size()} * quantile + 999'999) / 1'000'000)};
+  const auto n = static_cast<double>(sorted.size());
+  const double q = quantile / 1e6;
+  const double width = kNormalQuantile * std::sqrt(n * q * (1 - q));
+  const double low = std::floor(n * q - width + 0.5);
+  const double high = std::ceil(n * q + width + 0.5);
+  if (low >= 1 && high <= n)
+    out.interval = {at(static_cast<std::uint64_t>(low)), at(static_cast<std::uint64_t>(high))};
+  return out;
+}
+
+// Solves (I - Q) t = 1 by Gaussian elimination from the last state back. I - Q is diagonally
+// dominant, so it needs no pivoting.
+double steps_to_absorption(const std::vector<std::vector<double>>& chain) {
+  const auto states = static_cast<Eigen::Index>(chain.size());
+  Eigen::ArrayXXd system(states, states + 1);  // its last column is the right-hand side
+  for (Eigen::Index i = 0; i < states; ++i) {
+    for (Eigen::Index j = 0; j < states; ++j) {
+      system(i, j) =
+          (i == j ? 1 : 0) - chain[static_cast<std::size_t>(i)][static_cast<std::size_t>(j)];
+    }
+    system(i, states) = 1;
+  }
+  for (Eigen::Index pivot = states - 1; pivot > 0; --pivot) {
+    for (Eigen::Index row = 0; row < pivot; ++row) {
+      system.row(row) -= system.row(pivot) * (system(row, pivot) / system(pivot, pivot));
+    }
+  }
+  return system(0, states) / system(0, 0);
+}
+
 }  // namespace rejoin::reports

@@ -10,6 +10,7 @@
 // Not here: what is compared with what (comparison.hpp).
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -68,6 +69,24 @@ struct Signs {
 // How likely chance alone makes signs that are as far apart, or further (0..1): the sign test,
 // exact up to 1,000 seeds (Dixon and Mood 1946).
 [[nodiscard]] double chance_of(const Signs& signs);
+
+// A statistic of independent samples.
+struct Estimate {
+  double value = 0;
+  std::optional<std::array<double, 2>> interval{};  // 95%; none if there are too few samples
+};
+// With Student's t. `samples` is not empty.
+[[nodiscard]] Estimate mean_estimate(const std::vector<std::int64_t>& samples);
+// `scale` times hits / trials, with Wilson's interval. `trials` is above 0.
+[[nodiscard]] Estimate share_estimate(std::size_t hits, std::size_t trials, double scale);
+// By nearest rank, between the order statistics that the binomial distribution gives. The quantile
+// is in millionths. `sorted` is not empty.
+[[nodiscard]] Estimate quantile_estimate(const std::vector<std::int64_t>& sorted,
+                                         std::uint32_t quantile);
+
+// The mean number of steps until a Markov chain that starts in state 0 leaves the given states.
+// `chain[i][j]` is the probability of a step from i to j.
+[[nodiscard]] double steps_to_absorption(const std::vector<std::vector<double>>& chain);
 
 // For each row whether no other beats it. `beats(a, b)` need not be transitive; where it leaves
 // nobody, nobody is beaten.

@@ -78,6 +78,16 @@ rejoin_suite(raft_hunt FOLDERS raft SUFFIX hunt TIER extended LINK rejoin_protoc
 rejoin_suite(hunt FOLDERS hunt TIER extended
   LINK rejoin_scenario ${REJOIN_SIMULATOR} rejoin_protocols_hunt)
 
+# ---- Whole clusters, through the program ---------------------------------------------------------
+foreach(subject detectors measurements operator_steps primary raft_groups rebalancing reconciliation)
+  rejoin_test("cluster: ${subject}" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/cluster/${subject}.py ${rejoin})
+endforeach()
+rejoin_test("cluster: staleness over time follows the WARS model" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/cluster/staleness_curve.py ${rejoin})
+rejoin_test("cluster: the published results are reproduced" TIER extended TARGETS rejoin
+  COMMAND sh -c [["$0" run "$1"/*.yaml]] ${rejoin} ${PROJECT_SOURCE_DIR}/scenarios/published)
+
 # ---- Searches and campaigns ----------------------------------------------------------------------
 rejoin_test("guide: a lost log of one of two voters is not blamed on Raft" TIER default TARGETS rejoin
   PROPERTIES PASS_REGULAR_EXPRESSION "^PASS.*node-2 lost its log"
@@ -141,6 +151,8 @@ if(REJOIN_REAL)
     rejoin_test("real: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
       COMMAND ${here}/real/servers.sh ${rejoin} ${system})
   endforeach()
+  rejoin_test("real: etcd and Raft groups give the same kind of answer" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/cluster/etcd_agrees.py ${rejoin})
 endif()
 rejoin_test("systems: canonical/raft elects and copies, and its known mistakes are found again"
   TIER extended TARGETS rejoin rejoin_libraft PACKAGES libraft-dev pkg-config

@@ -90,7 +90,12 @@ void Coordinator::Impl::start(Request& request) {
 
 void Coordinator::Impl::find_owners(Request& request) {
   const PartitionMap& map = *cluster.state().map;
-  request.owners = map.owners_of(replica.partition_of_key(request.message.key));
+  const PartitionId partition = replica.partition_of_key(request.message.key);
+  request.owners = map.owners_of(partition);
+  const Move* const move = is_write(request) ? map.move_of(partition) : nullptr;
+  request.move = move == nullptr ? Move{} : *move;
+  const NodeId other = request.move.is_switched ? request.move.from : request.move.to;
+  if (!other.is_none()) request.owners.push_back(other);
   request.epoch = map.epoch;
   // Of the copies asked for, not of the owners in the map: those are fewer where members are, and a
   // coordinator that was removed and has not heard of it still counts all.
@@ -214,20 +219,26 @@ void Coordinator::Impl::send_answer(Address client, const ClientRequest& message
 Coordinator::Coordinator(Env& machine, NodeBus& /*bus*/, NodeId self, CoordinatorOptions options,
                          const ClusterStateMachine& cluster, raft::Consensus& consensus,
                          Store& store, const Gate& gate, const Coordination& coordination,
-                         const PartitioningOptions& partitioning)
+                         const PartitioningOptions& partitioning, const Layout& layout)
     : impl_(std::make_unique<Impl>(machine, self, options, cluster, consensus, store, gate,
-                                   coordination, partitioning)) {}
+                                   coordination, partitioning, layout)) {}
 Coordinator::~Coordinator() = default;
 
 void Coordinator::start() {}
 
 bool Coordinator::Impl::on_request(Address from, const ClientRequest& message) {
-  const bool well_formed = !message.id.is_none() &&
-                           message.operation < OperationKind::transaction &&
-                           message.context.well_formed() && message.level <= kLastConsistency &&
+  const bool is_level = coordination.requests != nullptr || message.level <= kLastConsistency;
+  const bool well_formed = !message.id.is_none() && message.operation <= kLastOperationKind &&
+                           message.context.well_formed() && is_level &&
                            (!message.direct || message.operation == OperationKind::read);
-  if (well_formed) handle(from, message);
-  return well_formed;
+  if (!well_formed) return false;
+  if (coordination.requests != nullptr && !message.direct &&
+      message.operation != OperationKind::configure) {
+    return coordination.requests->on_request(from, message);
+  }
+  if (message.operation == OperationKind::transaction) return false;
+  handle(from, message);
+  return true;
 }
 
 template <class M, void (ReplicaServer::*kServe)(Address, const M&)>

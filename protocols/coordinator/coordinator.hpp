@@ -20,6 +20,7 @@
 #include "model/options.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/partitioning/layout.hpp"
 #include "protocols/raft/consensus.hpp"
 #include "protocols/store/store.hpp"
 #include "protocols/sync/coordination.hpp"
@@ -32,7 +33,7 @@ class Coordinator final : public Component {
   Coordinator(Env& machine, NodeBus& bus, NodeId self, CoordinatorOptions options,
               const ClusterStateMachine& cluster, raft::Consensus& consensus, Store& store,
               const Gate& gate, const Coordination& coordination,
-              const PartitioningOptions& partitioning);
+              const PartitioningOptions& partitioning, const Layout& layout = {});
   ~Coordinator() override;
 
   [[nodiscard]] Channel channel() const override { return Channel::coordinator; }

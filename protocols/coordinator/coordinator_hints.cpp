@@ -43,6 +43,7 @@ void Coordinator::Impl::follow_members() {
 bool Coordinator::Impl::stand_in(Request& request, NodeId owner, const Record& record) {
   if (!options.sloppy || coordination.hints == nullptr) return false;
   const auto usable = [&](NodeId node) {
+    if (node == request.move.from || node == request.move.to) return false;
     const Member* const member = cluster.state().find(node);
     if (member == nullptr || (node != self && is_silent(member->address))) return false;
     return std::none_of(request.fallbacks.begin(), request.fallbacks.end(),

@@ -35,6 +35,7 @@ struct Request {
 
   std::vector<NodeId> owners;  // of the key, by the map as of the latest attempt
   Epoch epoch;                 // of that map
+  Move move;  // of a write to a partition that is moving: both ends are among `owners`
   std::size_t needed = 0;
 
   // Of a write.
@@ -74,7 +75,7 @@ struct Coordinator::Impl {
   Impl(Env& machine, NodeId self_id, CoordinatorOptions options_to_use,
        const ClusterStateMachine& cluster_state, raft::Consensus& raft, Store& store_of_node,
        const Gate& gate_of_node, const Coordination& wanted,
-       const PartitioningOptions& partitioning)
+       const PartitioningOptions& partitioning, const Layout& layout)
       : env(machine, Channel::coordinator, "coordinator"),
         self(self_id),
         options(options_to_use),
@@ -86,7 +87,7 @@ struct Coordinator::Impl {
         gate(gate_of_node),
         coordination(wanted),
         replica(env, self_id, cluster_state, store_of_node, gate_of_node, wanted),
-        fallbacks(partitioning, cluster_state) {}
+        fallbacks(partitioning, cluster_state, layout) {}
 
   // Handlers of messages; false as of Component::on_message.
   [[nodiscard]] bool on_message(Address from, MessageKind kind, ByteView body);

@@ -121,15 +121,25 @@ void Coordinator::Impl::follow_map() {
     const bool is_open = !request.sent_on && (!request.answered || request.outdated);
     if (newer && is_write(request) && is_open) {
       start_write(request);
+    } else if (newer && is_open && request.message.operation == OperationKind::read) {
+      // Replicas that have this map do not answer what was asked by the last one.
+      const PartitionId partition = replica.partition_of_key(request.message.key);
+      if (request.epoch < cluster.state().map->changed_at(partition)) start_read(request);
     }
   }
 }
 
 void Coordinator::Impl::answer_if_held(Request& request) {
   // Those that held it by an earlier attempt's map may be no owners any more.
-  const auto held = std::count_if(request.holders.begin(), request.holders.end(),
-                                  [&](NodeId node) { return contains(request.owners, node); });
-  if (request.answered || static_cast<std::size_t>(held) < request.needed) return;
+  const auto is_held_without = [&request](NodeId absent) {
+    const auto held = std::ranges::count_if(request.holders, [&](NodeId node) {
+      return node != absent && contains(request.owners, node);
+    });
+    return static_cast<std::size_t>(held) >= request.needed;
+  };
+  if (request.answered || !is_held_without(request.move.to)) return;
+  const bool is_joint = !request.move.from.is_none() && !MUTANT("rebalance-old-quorum");
+  if (is_joint && !is_held_without(request.move.from)) return;
   answer(request, ResultKind::ok);
 }
 

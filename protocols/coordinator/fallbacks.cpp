@@ -13,7 +13,8 @@ std::vector<NodeId> Fallbacks::of(PartitionId partition) {
     longer.partitions = static_cast<std::uint32_t>(map.partition_count());
     longer.replication += kMax;
     longer.shortage = MapShortage::as_many_as_nodes;
-    auto made = make_map(map.epoch, longer, cluster_.state().member_ids(), &cluster_.commons());
+    auto made = make_map(map.epoch, longer, cluster_.state().member_ids(), &cluster_.commons(),
+                         layout_, &map, /*has_limits=*/false);
     if (!made) return {};
     longer_ = std::make_shared<const PartitionMap>(*std::move(made));
   }

@@ -13,6 +13,7 @@
 
 #include "model/options.hpp"
 #include "protocols/membership/cluster_state.hpp"
+#include "protocols/partitioning/layout.hpp"
 
 namespace rejoin {
 
@@ -21,8 +22,8 @@ class Fallbacks {
   // Beyond so many nobody is asked: a write that so many could not take is refused by its level.
   static constexpr std::uint32_t kMax = 8;
 
-  Fallbacks(PartitioningOptions options, const ClusterStateMachine& cluster)
-      : options_(std::move(options)), cluster_(cluster) {}
+  Fallbacks(PartitioningOptions options, const ClusterStateMachine& cluster, Layout layout = {})
+      : options_(std::move(options)), cluster_(cluster), layout_(std::move(layout)) {}
 
   // Members that are no owners of the partition, the next one first; at most kMax.
   [[nodiscard]] std::vector<NodeId> of(PartitionId partition);
@@ -32,6 +33,7 @@ class Fallbacks {
  private:
   PartitioningOptions options_;
   const ClusterStateMachine& cluster_;
+  Layout layout_;
   std::shared_ptr<const PartitionMap> longer_;  // the map with kMax more copies
 };
 

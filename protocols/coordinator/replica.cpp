@@ -17,7 +17,8 @@ ReplicaServer::ReplicaServer(Env& env, NodeId self, const ClusterStateMachine& c
       coordination_(coordination) {}
 
 bool ReplicaServer::ready() const {
-  return store_.ready() && cluster_.state().map->partition_count() != 0;
+  const PartitionMap& map = *cluster_.state().map;
+  return store_.ready() && map.partition_count() != 0 && gate_.may_serve_by(map.epoch);
 }
 
 PartitionId ReplicaServer::partition_of_key(const Key& key) const {
@@ -42,7 +43,9 @@ void ReplicaServer::write(Address asker, const ReplicaWrite& message) {
                           return std::find(message.owners.begin(), message.owners.end(), owner) ==
                                  message.owners.end();
                         });
-  if (outdated || !may_serve(partition, message.epoch)) {
+  const PartitionMap& map = *cluster_.state().map;
+  const bool is_mine = map.epoch < message.epoch || map.takes_writes(self_, partition);
+  if (outdated || message.epoch < map.changed_at(partition) || !is_mine) {
     return answer(asker, 0, std::move(reply));
   }
   const StoreWrite written =
@@ -68,6 +71,10 @@ void ReplicaServer::answer_read(Address asker, const Question& message) {
                .record = std::nullopt};
   if (!ready()) return answer(asker, 0, std::move(reply));
   const PartitionId partition = partition_of_key(message.key);
+  // The owners that the coordinator asks may no longer meet every write quorum. It asks again when
+  // it has this map.
+  const bool is_outdated = message.epoch < cluster_.state().map->changed_at(partition);
+  if (is_outdated && !MUTANT("rebalance-no-fence")) return;
   if (!may_serve(partition, message.epoch) || !gate_.is_open(partition)) {
     return answer(asker, 0, std::move(reply));
   }

@@ -1,6 +1,7 @@
 #include "protocols/membership/cluster_state.hpp"
 
 #include <algorithm>
+#include <type_traits>
 #include <utility>
 
 #include "model/mutant.hpp"
@@ -21,8 +22,18 @@ struct Image {
   std::map<std::string, std::string> settings;
   std::map<ClientId, std::uint64_t> sessions;
   std::map<NodeId, Admission> admissions;
+  std::map<std::uint64_t, Register> registers;
 
-  REJOIN_FIELDS(format, cluster, members, incarnations, map, settings, sessions, admissions)
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(format, cluster, members, incarnations, map, settings, sessions,
+                         admissions);
+    // The rest is written only by clusters that use it.
+    if (std::is_const_v<Self> && self.map.changed.empty() && self.registers.empty()) return;
+    ar("moves", self.map.moves)("changed", self.map.changed);
+    if (std::is_const_v<Self> && self.registers.empty()) return;
+    ar("registers", self.registers);
+  }
 };
 
 bool well_formed(const Member& member) {
@@ -34,6 +45,17 @@ bool well_formed(const PartitionMap& map) {
     for (auto owner = owners.begin(); owner != owners.end(); ++owner) {
       if (owner->is_none() || std::find(owners.begin(), owner, *owner) != owner) return false;
     }
+  }
+  if (map.changed.empty()) return map.moves.empty();
+  if (map.changed.size() != map.partition_count()) return false;
+  const Move* last = nullptr;
+  for (const Move& move : map.moves) {
+    if (move.partition.value >= map.partition_count() || move.to.is_none()) return false;
+    if (last != nullptr && move.partition <= last->partition) return false;
+    if (map.owns(move.to, move.partition) != move.is_switched) return false;
+    if (!move.from.is_none() && map.owns(move.from, move.partition) == move.is_switched)
+      return false;
+    last = &move;
   }
   return true;
 }
@@ -98,7 +120,8 @@ Bytes encode_state(const ClusterState& state) {
               .map = *state.map,
               .settings = state.settings,
               .sessions = state.sessions,
-              .admissions = state.admissions};
+              .admissions = state.admissions,
+              .registers = state.registers};
   for (const auto& [node, member] : state.members) image.members.push_back(member);
   return encode(image);
 }
@@ -126,6 +149,7 @@ std::optional<ClusterState> decode_state(ByteView bytes) {
   state.settings = std::move(image->settings);
   state.sessions = std::move(image->sessions);
   state.admissions = std::move(image->admissions);
+  state.registers = std::move(image->registers);
   return state;
 }
 
@@ -223,6 +247,11 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMap& c
   took_effect(index, RequestId{}, std::move(changed));
 }
 
+void ClusterStateMachine::apply_command(LogIndex index, const command::SetStagedMap& command,
+                                        bool leading) {
+  apply_command(index, command::SetMap{command.map}, leading);
+}
+
 void ClusterStateMachine::apply_command(LogIndex index, const command::ChangeSetting& command,
                                         bool /*leading*/) {
   const RequestId request = command.request;
@@ -237,6 +266,18 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::ChangeSet
   bus_.publish(fact::SettingApplied{
       .request = request, .name = command.name, .value = command.value, .index = index});
   took_effect(index, request, {});
+}
+
+void ClusterStateMachine::apply_command(LogIndex /*index*/, const command::SetRegisters& command,
+                                        bool /*leading*/) {
+  local::RegistersChanged changed;
+  for (const auto& [key, write] : command.writes) {
+    const auto known = state_.registers.find(key);
+    if (write.version != (known == state_.registers.end() ? 0 : known->second.version)) continue;
+    state_.registers[key] = {.version = write.version + 1, .value = write.value};
+    changed.keys.push_back(key);
+  }
+  bus_.post(std::move(changed));
 }
 
 Bytes ClusterStateMachine::snapshot() const {

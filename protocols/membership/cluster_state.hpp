@@ -51,6 +51,13 @@ struct Admission {
   REJOIN_FIELDS(incarnation, nonce, returns)
 };
 
+// A value that another protocol keeps in the cluster's state, as in a ZooKeeper znode.
+struct Register {
+  std::uint64_t version = 0;  // counts its writes
+  Bytes value{};
+  REJOIN_FIELDS(version, value)
+};
+
 namespace command {
 // Upsert: adds the member, or moves it to another address or incarnation.
 struct SetMember {
@@ -68,6 +75,14 @@ struct SetMap {
   PartitionMap map;
   REJOIN_FIELDS(map)
 };
+// The same for staged rebalancing, with the members of the map that are not among its fields.
+struct SetStagedMap {
+  PartitionMap map;
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar("map", self.map)("moves", self.map.moves)("changed", self.map.changed);
+  }
+};
 struct ChangeSetting {
   RequestId request;
   std::string name;
@@ -80,11 +95,17 @@ struct Admit {
   std::uint64_t nonce = 0;
   REJOIN_FIELDS(node, nonce)
 };
+// Each register is written if it still has the version that is given.
+struct SetRegisters {
+  std::map<std::uint64_t, Register> writes;
+  REJOIN_FIELDS(writes)
+};
 }  // namespace command
 
 // Encoded with encode(ClusterCommand(...)).
-using ClusterCommand = std::variant<command::SetMember, command::RemoveMember, command::SetMap,
-                                    command::ChangeSetting, command::Admit>;
+using ClusterCommand =
+    std::variant<command::SetMember, command::RemoveMember, command::SetMap, command::ChangeSetting,
+                 command::Admit, command::SetStagedMap, command::SetRegisters>;
 
 // A value; copied into snapshots.
 struct ClusterState {
@@ -95,6 +116,7 @@ struct ClusterState {
   std::map<std::string, std::string> settings{};
   std::map<ClientId, std::uint64_t> sessions{};  // last request that took effect, by client
   std::map<NodeId, Admission> admissions{};      // of nodes that are no members; their highest
+  std::map<std::uint64_t, Register> registers{};
 
   // Null when the node is no member.
   [[nodiscard]] const Member* find(NodeId node) const { return members->find(node); }
@@ -128,8 +150,10 @@ class ClusterStateMachine final : public raft::StateMachine {
   void apply_command(LogIndex index, const command::SetMember& command, bool leading);
   void apply_command(LogIndex index, const command::RemoveMember& command, bool leading);
   void apply_command(LogIndex index, const command::SetMap& command, bool leading);
+  void apply_command(LogIndex index, const command::SetStagedMap& command, bool leading);
   void apply_command(LogIndex index, const command::ChangeSetting& command, bool leading);
   void apply_command(LogIndex index, const command::Admit& command, bool leading);
+  void apply_command(LogIndex index, const command::SetRegisters& command, bool leading);
   void took_effect(LogIndex index, RequestId request, local::ClusterChanged changed);
   void share_tables();
   void publish_members();

@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "model/check.hpp"
 #include "protocols/membership/internal.hpp"
 #include "protocols/membership/membership.hpp"
 #include "protocols/node/sending.hpp"
@@ -21,11 +20,9 @@ bool Membership::checks() const {
 
 // Counts start at zero: what the leader before counted is not known here.
 void Membership::start_checks() {
-  const DetectorSpec* const spec = Detectors::find(options_.detector);
-  CHECK_THAT(spec != nullptr);
-  if (spec->make == nullptr) return;
+  if (detector_.make == nullptr) return;
   watched_.clear();
-  suspects_.clear();
+  forget_down();
   cycle_ = 0;
   cycle_due_ = false;
   next_cycle_ = env_.now() + options_.interval;
@@ -37,7 +34,7 @@ void Membership::stop_checks() {
   env_.disarm(membership::kCheckTimer);
   checking_.reset();
   watched_.clear();
-  suspects_.clear();
+  if (detector_.make != nullptr) forget_down();
 }
 
 // A ticker: a cycle that outlasts the interval is followed by the next at once, and the beat stays.
@@ -88,29 +85,20 @@ void Membership::judge(bool healthy) {
     Watched& member = watched(node);
     failures = member.failures = healthy ? 0 : member.failures + 1;
     member.detector->on_check({.at = env_.now(), .healthy = healthy, .failures = failures});
-    suspects_.erase(node);
-    if (member.detector->suspects()) suspects_.insert(node);
+    set_down(node, member.detector->suspects());
   }
-  bus_.publish(fact::HealthChecked{.target = node, .healthy = healthy, .failures = failures});
+  bus_.publish(fact::HealthChecked{.target = node,
+                                   .healthy = healthy,
+                                   .failures = failures,
+                                   .is_down = down_since_.contains(node)});
   if (leading_) remove_suspects();
   check_next();
 }
 
 Membership::Watched& Membership::watched(NodeId node) {
   Watched& out = watched_[node];
-  if (!out.detector) {
-    out.detector = Detectors::find(options_.detector)->make(options_);
-  }
+  if (!out.detector) out.detector = detector_.make(options_);
   return out;
-}
-
-// Again at every check and every change, as a proposal may be refused or lost.
-void Membership::remove_suspects() {
-  for (const NodeId node : suspects_) {
-    // Out of the configuration: its removal is in the log already.
-    if (consensus_.configuration(kClusterGroup).find(node) == nullptr) continue;
-    propose_removal(node);
-  }
 }
 
 // Its process is dead, and its machine says so at once.

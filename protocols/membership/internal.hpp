@@ -9,5 +9,6 @@ inline constexpr TimerId kJoinTimer{1};    // an attempt timed out, or the next 
 inline constexpr TimerId kOrphanTimer{2};  // no leader was heard, perhaps
 inline constexpr TimerId kCycleTimer{3};   // the next cycle of health checks
 inline constexpr TimerId kCheckTimer{4};   // one check timed out
+inline constexpr TimerId kRemoveTimer{5};  // a member may have been down for long enough
 
 }  // namespace rejoin::membership

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/operator.hpp"
+#include "protocols/membership/departure.hpp"
 #include "protocols/membership/internal.hpp"
 #include "protocols/membership/membership.hpp"
 #include "protocols/node/sending.hpp"
@@ -138,14 +140,14 @@ void Membership::on_join_timer() {
   if (standing_ != Standing::asking) return;
   // An orphan whose leader has come back needs no answer.
   const auto heard = consensus_.leader_heard(kClusterGroup);
-  const bool is_fresh = heard && env_.now() - *heard < options_.orphan_timeout;
+  const bool is_fresh = heard && env_.now() - *heard < orphan_timeout();
   if (was_member_ && !wants_life_ && is_fresh && is_applied_member()) return settle();
   if (unanswered_) return wait_and_ask();
   ask();
 }
 
 bool Membership::on_join_reply(Address from, const JoinReply& reply) {
-  if (reply.node != self_ || reply.answer > JoinAnswer::no_leader) return false;
+  if (reply.node != self_ || reply.answer > JoinAnswer::expelled) return false;
   // An answer to an earlier question.
   if (standing_ != Standing::asking || reply.number != number_) return true;
   if (reply.asked != asked_incarnation()) return true;
@@ -185,6 +187,10 @@ void Membership::take_answer(Address from, const JoinReply& reply) {
       break;
     case JoinAnswer::superseded:
       return halt_superseded();
+    case JoinAnswer::left:
+      return env_.halt(kHasLeft);
+    case JoinAnswer::expelled:
+      return env_.halt(kWasRemoved);
     case JoinAnswer::redirect:
       if (!was_unanswered) return;
       if (reply.leader == env_.self() || reply.leader.is_none()) break;
@@ -253,7 +259,14 @@ void Membership::answer_as_leader(const JoinRequest& request, JoinReply& reply) 
   const ClusterState& state = cluster_.state();
   const Member* member = state.find(request.node);
   reply.answer = JoinAnswer::joining;
-  if (request.node == self_) {
+  // Invariant 6. An empty disk names no cluster.
+  const Incarnation of_disk =
+      request.incarnation.is_none() ? request.replaces : request.incarnation;
+  const bool is_outside = member == nullptr || member->incarnation != of_disk;
+  const auto departure = departure_of(state, request.node, of_disk);
+  if (departure && is_outside && !request.cluster.is_none()) {
+    reply.answer = departure->drains ? JoinAnswer::left : JoinAnswer::expelled;
+  } else if (request.node == self_) {
     // Whoever asks, it is not this node: this one leads.
     reply.answer = JoinAnswer::superseded;
   } else if (request.incarnation.is_none()) {

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/operator.hpp"
+#include "protocols/membership/departure.hpp"
 #include "protocols/membership/internal.hpp"
 #include "protocols/node/dispatch.hpp"
 
@@ -25,6 +27,12 @@ constexpr std::string_view kIdentityFile = "identity";
 constexpr IoToken kReadIdentity{1};
 constexpr IoToken kWriteIdentity{2};
 
+const DetectorSpec& detector_named(const std::string& name) {
+  const DetectorSpec* const spec = Detectors::find(name);
+  CHECK_THAT(spec != nullptr);
+  return *spec;
+}
+
 }  // namespace
 
 Membership::Membership(Env& machine, NodeBus& bus, NodeId self, MembershipOptions options,
@@ -33,11 +41,12 @@ Membership::Membership(Env& machine, NodeBus& bus, NodeId self, MembershipOption
     : env_(machine, Channel::membership, "membership"),
       bus_(bus),
       self_(self),
-      options_(options),
+      options_(std::move(options)),
       learners_(learners),
       seeds_(std::move(seeds)),
       cluster_(cluster),
-      consensus_(consensus) {}
+      consensus_(consensus),
+      detector_(detector_named(options_.detector)) {}
 
 void Membership::start() {
   env_.read(kIdentityFile, kReadIdentity);
@@ -47,6 +56,9 @@ void Membership::start() {
 bool Membership::on_message(Address from, MessageKind kind, ByteView body) {
   // Only nodes speak of membership.
   if (is_client(from)) return false;
+  if (detector_.run != nullptr && kind >= MessageKind(Channel::membership, kFirstDetectorId)) {
+    return protocol_ == nullptr || protocol_->on_message(from, kind, body);
+  }
   return dispatch<&Membership::on_health_check, &Membership::on_health_reply,
                   &Membership::on_join_request, &Membership::on_join_reply>(*this, from, kind,
                                                                             body);
@@ -59,6 +71,10 @@ void Membership::on_timer(TimerId timer) {
     on_orphan_timer();
   } else if (timer == membership::kCycleTimer) {
     on_cycle_timer();
+  } else if (timer == membership::kRemoveTimer) {
+    if (leading_) remove_suspects();
+  } else if (timer.value >= kFirstDetectorId) {
+    if (protocol_ != nullptr) protocol_->on_timer(timer);
   } else {
     CHECK_THAT(timer == membership::kCheckTimer);
     judge(false);
@@ -89,6 +105,8 @@ void Membership::on_local(const LocalEvent& event) {
     if (caught_up->group == kClusterGroup) review(true);
   } else if (const auto* changed = std::get_if<local::ClusterChanged>(&event)) {
     on_cluster_changed(*changed);
+  } else if (std::holds_alternative<local::RegistersChanged>(event)) {
+    if (orphan_timeout() < options_.orphan_timeout) on_orphan_timer();
   }
 }
 
@@ -115,6 +133,7 @@ void Membership::on_identity_read(const IoDone& done) {
   identity_ = identity;
   bus_.post(local::IdentityKnown{
       .node = self_, .incarnation = identity_->incarnation, .from_disk = true});
+  start_protocol();
   // Announces itself even when its disk says that it is a member: it may have been removed while
   // it was down, or be at another address now.
   begin_asking();
@@ -127,6 +146,7 @@ void Membership::write_identity() {
 void Membership::on_identity_written(const IoDone& done) {
   CHECK_THAT(standing_ == Standing::persisting);
   if (done.status != IoStatus::ok) return env_.halt("the identity file cannot be written");
+  stop_protocol();
   identity_ = persisting_;
   wants_life_ = false;
   was_member_ = false;
@@ -142,6 +162,7 @@ void Membership::on_leader_changed(const local::LeaderChanged& changed) {
   waiting_.clear();
   if (!options_.every_member_checks) leading_ ? start_checks() : stop_checks();
   if (!leading_) return;
+  elected_ = env_.now();
   review(true);
   remove_suspects();
 }
@@ -149,10 +170,12 @@ void Membership::on_leader_changed(const local::LeaderChanged& changed) {
 void Membership::on_cluster_changed(const local::ClusterChanged& changed) {
   for (const NodeId node : changed.removed) {
     watched_.erase(node);
-    suspects_.erase(node);
+    set_down(node, false);
+    if (protocol_ != nullptr) protocol_->forget(node);
   }
   // A snapshot may be the one that this disk held at start: it says nothing about now.
   review(!changed.from_snapshot);
+  start_protocol();
   if (!leading_) return;
   remove_suspects();
   answer_waiting();
@@ -184,14 +207,19 @@ void Membership::settle() {
   was_member_ = true;
   settled_at_ = env_.now();
   env_.disarm(membership::kJoinTimer);
-  env_.arm(membership::kOrphanTimer, settled_at_ + options_.orphan_timeout);
+  env_.arm(membership::kOrphanTimer, settled_at_ + orphan_timeout());
 }
 
 // This life is over. Whoever was evicted alive may be told to stay away (ClusterKit joins at start
 // only); a process that finds out at its start joins in any case.
 void Membership::on_removed() {
   CHECK_THAT(identity_ && !wants_life_);
+  if (const auto departure = departure_of(cluster_.state(), self_, identity_->incarnation)) {
+    standing_ = Standing::evicted;
+    return env_.halt(departure->drains ? kHasLeft : kWasRemoved);
+  }
   bus_.post(local::Evicted{});
+  stop_protocol();
   env_.disarm(membership::kOrphanTimer);
   if (was_member_ && !options_.rejoin_when_removed) {
     standing_ = Standing::evicted;
@@ -202,6 +230,13 @@ void Membership::on_removed() {
   begin_asking();
 }
 
+// Raft does not tell a server that its removal is committed, so one that expects it asks sooner.
+Duration Membership::orphan_timeout() const {
+  constexpr Duration kWhileDeparting = 300ms;
+  const bool departs = identity_ && departure_of(cluster_.state(), self_, identity_->incarnation);
+  return departs ? std::min(kWhileDeparting, options_.orphan_timeout) : options_.orphan_timeout;
+}
+
 // Dissertation 4.2.3 leaves removed servers to campaign in vain; this one asks why it hears nobody.
 void Membership::on_orphan_timer() {
   if (standing_ != Standing::member) return;
@@ -209,7 +244,7 @@ void Membership::on_orphan_timer() {
   const MonotonicTime heard = consensus_.leads(kClusterGroup)
                                   ? now
                                   : consensus_.leader_heard(kClusterGroup).value_or(settled_at_);
-  const MonotonicTime due = std::max(heard, settled_at_) + options_.orphan_timeout;
+  const MonotonicTime due = std::max(heard, settled_at_) + orphan_timeout();
   if (now < due) return env_.arm(membership::kOrphanTimer, due);
   begin_asking();
 }

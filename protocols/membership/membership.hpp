@@ -10,20 +10,20 @@
 // 4. A process that learns that a later life of its node is a member halts.
 // 5. Every message may be lost, duplicated, late or reordered. A late request of an earlier life
 //    cannot remove a later one: to replace a member, a request must name its incarnation.
+// 6. A disk whose incarnation has departed (departure.hpp) gets no other, and its process halts.
 //
 // Known limits: two live machines that are given one node id take it from each other, for the
 // leader cannot tell an empty disk from a misconfigured twin; a late request from an address that
 // a node has left moves the member back there until the node, orphaned, asks again.
 //
 // membership.cpp: the component, and whether this node is a member. join.cpp: asking, and being
-// asked. health.cpp: checking, and being checked.
+// asked. health.cpp: checking, and being checked. removal.cpp: verdicts of the detector.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -57,6 +57,8 @@ class Membership final : public Component {
   [[nodiscard]] const std::optional<Identity>& identity() const { return identity_; }
   // It knew itself a member at its last contact with the cluster.
   [[nodiscard]] bool is_member() const { return standing_ == Standing::member; }
+  // Leader only. The proposal may be refused or lost.
+  void propose_removal(NodeId node);
 
  private:
   enum class Standing : std::uint8_t {
@@ -82,6 +84,7 @@ class Membership final : public Component {
   [[nodiscard]] bool is_applied_member() const;
   void settle();
   void on_removed();
+  [[nodiscard]] Duration orphan_timeout() const;
   void on_orphan_timer();
   void halt_superseded();
 
@@ -108,7 +111,6 @@ class Membership final : public Component {
   void give_life(const membership::JoinRequest& request, membership::JoinReply& reply);
   void add(const membership::JoinRequest& request);
   void propose_set(const Member& member, bool voter);
-  void propose_removal(NodeId node);
   void send_reply(Address to, const membership::JoinReply& reply);
   void answer_waiting();
 
@@ -121,11 +123,18 @@ class Membership final : public Component {
   void check_next();
   void judge(bool healthy);
   [[nodiscard]] Watched& watched(NodeId node);
-  void remove_suspects();
   [[nodiscard]] bool on_health_check(Address from, const membership::HealthCheck& check);
   void on_check_refused(Address by);
   [[nodiscard]] bool on_health_reply(Address from, const membership::HealthReply& reply);
   [[nodiscard]] std::string why_not_ready() const;
+
+  // ---- removal.cpp -------------------------------------------------------------------------
+  void start_protocol();
+  void stop_protocol();
+  void on_health(NodeId node, fact::Health health, std::uint64_t version);
+  void set_down(NodeId node, bool is_down);
+  void forget_down();
+  void remove_suspects();
 
   SubEnv env_;
   NodeBus& bus_;
@@ -155,12 +164,12 @@ class Membership final : public Component {
 
   // ---- Of the leader ----
   bool leading_ = false;
+  MonotonicTime elected_{};
   // Requests that were answered `joining`, by node: answered again as soon as something changes.
   std::map<NodeId, membership::JoinRequest> waiting_;
 
   // ---- Of whoever checks ----
   std::map<NodeId, Watched> watched_;  // since their first check
-  std::set<NodeId> suspects_;          // of them, as of their last
   std::uint64_t cycle_ = 0;            // since it checks
   std::uint64_t check_number_ = 0;     // of the cycle's checks
   MonotonicTime next_cycle_{};
@@ -168,6 +177,11 @@ class Membership final : public Component {
   Shared<NodeMap<Member>> to_check_;
   std::size_t position_ = 0;        // in to_check_
   std::optional<NodeId> checking_;  // and unanswered
+
+  // ---- Of either kind of detector ----
+  const DetectorSpec& detector_;
+  std::unique_ptr<DetectorProtocol> protocol_;  // while this process is a member
+  std::map<NodeId, MonotonicTime> down_since_;
 
   std::optional<bool> published_ready_;
 };

@@ -37,6 +37,8 @@ enum class JoinAnswer : std::uint8_t {
   wrong_cluster = 6,  // another cluster's
   redirect = 7,       // ask `leader`
   no_leader = 8,      // I know none
+  left = 9,           // your disk has left for good: exit
+  expelled = 10,      // an operator has removed your disk for good: exit
 };
 [[nodiscard]] constexpr std::string_view to_name(JoinAnswer answer) {
   switch (answer) {
@@ -58,6 +60,10 @@ enum class JoinAnswer : std::uint8_t {
       return "redirect";
     case JoinAnswer::no_leader:
       return "no-leader";
+    case JoinAnswer::left:
+      return "left";
+    case JoinAnswer::expelled:
+      return "expelled";
   }
   return "?";
 }

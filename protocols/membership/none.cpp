@@ -10,7 +10,8 @@ namespace {
     {.name = "none",
      .help = "no health checks: the leader never considers a member dead (ClusterKit's default)",
      .params = {},
-     .make = nullptr});
+     .make = nullptr,
+     .unused = {"remove-after"}});
 
 }  // namespace
 

@@ -13,6 +13,7 @@
 //    component asked for.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -81,12 +82,27 @@ struct PartitionChanged {
   NodeId copy_to;
   fact::ChangeReason reason{};
 };
+// This node's failure detector has begun, or ceased, to consider a member down.
+struct MemberDown {
+  NodeId node;
+  bool is_down = true;
+};
+// This node's part in staged rebalancing.
+struct MoveProgress {
+  Epoch durable;                        // it will never again serve by an older map
+  std::map<PartitionId, Epoch> copied;  // incoming partitions, with the epoch of their move
+};
+// These keys of ClusterState::registers have changed. A snapshot posts only ClusterChanged.
+struct RegistersChanged {
+  std::vector<std::uint64_t> keys;
+};
 
 }  // namespace local
 
 using LocalEvent = std::variant<local::IdentityKnown, local::LeaderChanged, local::CaughtUp,
                                 local::ClusterChanged, local::Evicted, local::StoreRecovered,
-                                local::StoreDurable, local::HintsDurable, local::PartitionChanged>;
+                                local::StoreDurable, local::HintsDurable, local::PartitionChanged,
+                                local::MemberDown, local::MoveProgress, local::RegistersChanged>;
 
 // Where a component publishes: facts for observers, local events for its siblings.
 class NodeBus {

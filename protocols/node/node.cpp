@@ -1,22 +1,24 @@
 #include "protocols/node/node.hpp"
 
+#include <algorithm>
 #include <array>
 #include <initializer_list>
 #include <string>
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/operator.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/membership.hpp"
+#include "protocols/node/bootstrap.hpp"
+#include "protocols/node/cluster_fence.hpp"
 #include "protocols/node/wire_env.hpp"
+#include "protocols/partitioning/decommission.hpp"
 #include "protocols/partitioning/partitioning.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/raft/raft.hpp"
-#include "protocols/store/store.hpp"
-#include "protocols/sync/coordination.hpp"
-#include "protocols/sync/gate.hpp"
-#include "protocols/sync/sync_manager.hpp"
+#include "protocols/replication/replication.hpp"
 
 namespace rejoin {
 
@@ -35,6 +37,7 @@ class Bus final : public NodeBus {
   void post(LocalEvent event) override {
     if (const auto* identity = std::get_if<local::IdentityKnown>(&event)) {
       source_.incarnation = identity->incarnation;
+      if (fence != nullptr) publish(fact::Logged{cluster_line(fence->cluster())});
     }
     events_.push_back(std::move(event));
   }
@@ -44,6 +47,8 @@ class Bus final : public NodeBus {
   void drain(const std::vector<Component*>& components) {
     if (!events_.empty()) deliver_all(components);
   }
+
+  std::unique_ptr<ClusterFence> fence;  // null if there is only ever one cluster
 
  private:
   [[gnu::noinline]] void deliver_all(const std::vector<Component*>& components) {
@@ -68,21 +73,33 @@ struct Node::Impl {
   Impl(Env& machine, Observer& observer, const NodeConfig& config)
       : bus(observer, config),
         wire(machine, config.reads),
-        env(config.reads == kFirstFormat ? machine : wire),
+        env(config.reads == kFirstFormat && config.first_cluster.is_none() ? machine : wire),
         cluster(bus, config.options.partitioning.partitions),
         gate(config.options.partitioning.partitions,
              config.options.sync.gate == GateMode::redirect),
         raft(env, bus, config.node, config.options.raft),
         membership(env, bus, config.node, config.options.membership, config.options.raft.learners,
                    config.seeds, cluster, raft),
-        partitioning(env, bus, config.node, config.options.partitioning, cluster, raft),
+        partitioning(env, bus, config.node, partitioning_of(config.options), cluster, raft,
+                     config.layout),
         store(env, bus, config.options.store, config.options.partitioning.partitions),
         coordinator(env, bus, config.node, config.options.coordinator, cluster, raft, store, gate,
-                    coordination, config.options.partitioning),
-        sync(env, bus, config.node, config.options.sync, config.options.partitioning.replication,
-             cluster, store, gate, coordination) {
-    for (Component* each : std::initializer_list<Component*>{&raft, &membership, &partitioning,
-                                                             &store, &coordinator, &sync}) {
+                    coordination, config.options.partitioning, config.layout),
+        replication(replication_of(config.options)
+                        .make({config.node, env, bus, config.options, cluster, raft, store, gate,
+                               coordination},
+                              replication_params(config.options))),
+        decommission({config.node, env, bus, cluster, raft, membership, partitioning,
+                      coordination.is_copying}) {
+    if (!config.first_cluster.is_none()) {
+      bus.fence =
+          std::make_unique<ClusterFence>(config.first_cluster, env, bus, membership, cluster);
+      wire.set_fence(*bus.fence);
+    }
+    if (Bootstrap::is_needed(config)) bootstrap = std::make_unique<Bootstrap>(env, bus, config);
+    for (Component* each :
+         std::initializer_list<Component*>{&raft, &membership, &partitioning, &store, &coordinator,
+                                           replication.get(), &decommission}) {
       add(*each);
     }
     raft.add_group(kClusterGroup, cluster);
@@ -102,6 +119,13 @@ struct Node::Impl {
       by_channel[number] = &component;
       components.push_back(&component);
     }
+  }
+
+  void start_unless_bootstrapping() {
+    if (bootstrap != nullptr && !bootstrap->is_done()) return;
+    bootstrap.reset();
+    for (Component* component : components) component->start();
+    bus.drain(components);
   }
 
   // Null if no component has the channel.
@@ -135,7 +159,9 @@ struct Node::Impl {
   Partitioning partitioning;
   Store store;
   Coordinator coordinator;
-  SyncManager sync;
+  std::unique_ptr<Component> replication;
+  Decommission decommission;
+  std::unique_ptr<Bootstrap> bootstrap;  // while it exists, it gets all events
   std::vector<std::unique_ptr<Component>> added;
   std::vector<Component*> components;  // in the order in which they start and get local events
   std::array<Component*, kChannelMax + 1> by_channel{};
@@ -148,12 +174,20 @@ Node::~Node() = default;
 
 void Node::start() {
   if (!impl_->error.empty()) return impl_->env.halt(impl_->error);
-  for (Component* component : impl_->components) component->start();
-  impl_->bus.drain(impl_->components);
+  if (impl_->bootstrap != nullptr) impl_->bootstrap->start();
+  impl_->start_unless_bootstrapping();
 }
 
 void Node::on_message(Address from, ByteView bytes) {
-  const std::optional<Frame> frame = impl_->wire.decode(from, bytes);
+  std::optional<Frame> frame = impl_->wire.decode(from, bytes);
+  if (frame && impl_->bootstrap != nullptr) {
+    impl_->bootstrap->on_message(*frame);
+    return impl_->start_unless_bootstrapping();
+  }
+  if (frame && impl_->bus.fence != nullptr) {
+    frame = impl_->bus.fence->admit(from, *frame);
+    if (!frame) return;
+  }
   Component* const component = frame ? impl_->find(frame->kind.channel()) : nullptr;
   if (component == nullptr || !component->on_message(from, frame->kind, frame->body)) {
     impl_->reject(from, frame);
@@ -162,11 +196,16 @@ void Node::on_message(Address from, ByteView bytes) {
 }
 
 void Node::on_timer(TimerId timer) {
+  if (impl_->bootstrap != nullptr) return impl_->bootstrap->on_timer();
   impl_->owner_of(timer.value).on_timer(TimerId(timer.value & kIdMask));
   impl_->bus.drain(impl_->components);
 }
 
 void Node::on_io(const IoDone& done) {
+  if (impl_->bootstrap != nullptr) {
+    impl_->bootstrap->on_io(done);
+    return impl_->start_unless_bootstrapping();
+  }
   IoDone own = done;
   own.token = IoToken(done.token.value & kIdMask);
   impl_->owner_of(done.token.value).on_io(own);
@@ -174,6 +213,7 @@ void Node::on_io(const IoDone& done) {
 }
 
 void Node::on_refused(Address by, MessageKind kind) {
+  if (impl_->bootstrap != nullptr) return;
   Component* const component = impl_->find(kind.channel());
   CHECK_THAT(component != nullptr);
   component->on_refused(by, kind);
@@ -187,8 +227,8 @@ constexpr Incarnation kFirstIncarnation{1};
 }  // namespace
 
 Founding::Founding(ClusterId cluster, const std::vector<Founder>& founders,
-                   const NodeOptions& options, Commons* commons)
-    : cluster_(cluster) {
+                   const NodeOptions& options, Commons* commons, const Layout& layout)
+    : cluster_(cluster), options_(options) {
   ClusterState state{.cluster = cluster};
   raft::Configuration configuration;
   std::uint32_t voters = 0;
@@ -203,16 +243,26 @@ Founding::Founding(ClusterId cluster, const std::vector<Founder>& founders,
   }
   state.map = std::make_shared<const PartitionMap>();
   if (options.partitioning.founded_with_map) {
-    auto map = make_map(Epoch(1), options.partitioning, state.member_ids(), commons);
+    auto map = make_map(Epoch(1), options.partitioning, state.member_ids(), commons, layout);
     CHECK_THAT(map.has_value());  // whoever describes a cluster checks that it can be founded
     state.map = std::make_shared<const PartitionMap>(std::move(*map));
   }
   shared_ = raft::bootstrap_files(kClusterGroup, configuration, encode_state(state));
-  for (DiskFile& file : sync_founding_files()) shared_.push_back(std::move(file));
+  first_ = std::make_shared<const ClusterState>(std::move(state));
 }
 
-std::vector<DiskFile> Founding::files_of(NodeId self) const {
+std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log) const {
   std::vector<DiskFile> files = shared_;
+  if (const auto of_replication = replication_of(options_).founding_files) {
+    for (DiskFile& file : of_replication(self, *first_, options_)) {
+      std::erase_if(files, [&file](const DiskFile& each) { return each.name == file.name; });
+      files.push_back(std::move(file));
+    }
+  }
+  if (log != nullptr) {
+    DiskFile& file = *std::ranges::find(files, "raft.log", &DiskFile::name);
+    file = raft::initial_log_file(kClusterGroup, *log, file.content);
+  }
   for (DiskFile& file : identity_files(self, kFirstIncarnation, cluster_)) {
     files.push_back(std::move(file));
   }

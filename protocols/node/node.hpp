@@ -3,8 +3,8 @@
 // Invariants:
 // 1. Outside events (start, message, timer, completion) go to one component; then the local events
 //    that it posted are drained, in order, each to every component in the order of the list,
-//    until none is left. The list is raft, membership, partitioning, store, coordinator, sync, and
-//    then NodeConfig::components.
+//    until none is left. The list is raft, membership, partitioning, store, coordinator,
+//    replication, decommission, and then NodeConfig::components.
 // 2. A frame that is corrupt, of an unknown kind, or refused by its component changes no state and
 //    is published as MessageRejected.
 // 3. Each component has a channel of its own, from 1 to kChannelMax, and not Channel::client.
@@ -20,9 +20,11 @@
 #include "model/facts.hpp"
 #include "model/options.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/partitioning/layout.hpp"
 
 namespace rejoin {
 
+struct ClusterState;
 class ClusterStateMachine;
 class Store;
 namespace raft {
@@ -51,6 +53,12 @@ struct NodeConfig {
   std::shared_ptr<Commons> commons{};  // with the other nodes of a simulation; may be null
   // Made anew at each start. A channel needs no enumerator: write `Channel{9}`.
   std::vector<ComponentFactory> components{};
+  Layout layout{};
+  // The id of the cluster that existed first. Set it if another may be founded (cluster_fence.hpp).
+  ClusterId first_cluster{};
+  // See bootstrap.hpp.
+  bool is_first_seed = false;
+  bool forces_new_cluster = false;
 };
 
 class Node final : public Process {
@@ -81,11 +89,14 @@ struct Founder {
 class Founding {
  public:
   Founding(ClusterId cluster, const std::vector<Founder>& founders, const NodeOptions& options,
-           Commons* commons = nullptr);
-  [[nodiscard]] std::vector<DiskFile> files_of(NodeId self) const;
+           Commons* commons = nullptr, const Layout& layout = {});
+  // `log`: null for an empty one.
+  [[nodiscard]] std::vector<DiskFile> files_of(NodeId self, const InitialLog* log = nullptr) const;
 
  private:
   ClusterId cluster_;
+  NodeOptions options_;
+  std::shared_ptr<const ClusterState> first_;
   std::vector<DiskFile> shared_;  // by all of them
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/node/cluster_fence.hpp"
 
 namespace rejoin {
 
@@ -16,6 +17,10 @@ void WireEnv::learn(Address peer, WireFormat reads) {
 }
 
 void WireEnv::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
+  if (fence_ != nullptr) {
+    frame = fence_->wrap(to, tag.kind, frame);
+    transport = transport_for(frame.size(), transport);
+  }
   if (reads_ == kFirstFormat) return machine_.send(to, transport, frame, tag);
   const auto peer = peers_.find(to);
   WireFormat format = peer == peers_.end() ? kFirstFormat : std::min(peer->second, reads_);

@@ -17,6 +17,8 @@
 
 namespace rejoin {
 
+class ClusterFence;
+
 class WireEnv final : public Env {
  public:
   // `reads`: the newest format of this software.
@@ -29,6 +31,9 @@ class WireEnv final : public Env {
     if (reads_ != kFirstFormat && frame) learn(from, frame->sender_reads);
     return frame;
   }
+
+  // Every frame that is sent from now on passes it.
+  void set_fence(ClusterFence& fence) { fence_ = &fence; }
 
   void send(Address to, Transport transport, ByteView frame, const Tag& tag) override;
 
@@ -55,6 +60,7 @@ class WireEnv final : public Env {
 
   Env& machine_;
   WireFormat reads_;
+  ClusterFence* fence_ = nullptr;
   std::map<Address, WireFormat> peers_;  // those that have shown to read more than the first
 };
 

@@ -1,18 +1,30 @@
 #include "protocols/partitioning/partitioning.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
 #include "model/check.hpp"
 #include "model/mutant.hpp"
+#include "protocols/membership/departure.hpp"
+#include "protocols/node/dispatch.hpp"
 #include "protocols/partitioning/hooks.hpp"
 #include "protocols/partitioning/placement.hpp"
+#include "protocols/partitioning/rebalance.hpp"
 
 namespace rejoin {
+
+using partitioning::MoveReport;
+
+REGISTER_MESSAGE(MoveReport, Purpose::membership);
 
 namespace {
 
 constexpr TimerId kRebalanceTimer{1};
+constexpr TimerId kReportTimer{2};
+constexpr Duration kReportAgain = 500ms;
+// Reports that arrive within this time share one new map.
+constexpr Duration kGatherReports = 10ms;
 // Between two looks at a proposal that was refused or is under way. Short against an election and
 // long against a commit.
 constexpr Duration kRetry = 100ms;
@@ -27,17 +39,19 @@ bool names(const PartitionMap& map, NodeId node) {
 }  // namespace
 
 Partitioning::Partitioning(Env& machine, NodeBus& bus, NodeId self, PartitioningOptions options,
-                           const ClusterStateMachine& cluster, raft::Consensus& consensus)
+                           const ClusterStateMachine& cluster, raft::Consensus& consensus,
+                           Layout layout)
     : env_(machine, Channel::partitioning, "partitioning"),
       bus_(bus),
       self_(self),
       options_(std::move(options)),
+      layout_(std::move(layout)),
+      is_staged_(is_staged(options_)),
       cluster_(cluster),
       consensus_(consensus) {}
 
-// It has no messages: all that it says goes through the log.
-bool Partitioning::on_message(Address /*from*/, MessageKind /*kind*/, ByteView /*body*/) {
-  return false;
+bool Partitioning::on_message(Address from, MessageKind kind, ByteView body) {
+  return !is_client(from) && dispatch<&Partitioning::on_report>(*this, from, kind, body);
 }
 
 void Partitioning::on_io(const IoDone& /*done*/) {
@@ -49,10 +63,22 @@ void Partitioning::on_local(const LocalEvent& event) {
     if (leader->group == kClusterGroup) on_leader_changed(*leader);
   } else if (const auto* changed = std::get_if<local::ClusterChanged>(&event)) {
     on_cluster_changed(*changed);
+  } else if (const auto* health = std::get_if<local::MemberDown>(&event)) {
+    down_.erase(health->node);
+    if (health->is_down) down_.insert(health->node);
+    if (leading_ && is_staged_) schedule(std::max(options_.rebalance_delay, kGatherReports));
+  } else if (const auto* progress = std::get_if<local::MoveProgress>(&event)) {
+    own_progress_ = *progress;
+    report_progress();
+  } else if (const auto* written = std::get_if<local::RegistersChanged>(&event)) {
+    if (written->keys.empty() || written->keys.back() < kFirstOperatorRegister) return;
+    target_.reset();
+    if (leading_) schedule(options_.rebalance_delay);
   }
 }
 
 void Partitioning::on_timer(TimerId timer) {
+  if (timer == kReportTimer) return report_progress();
   CHECK_THAT(timer == kRebalanceTimer);
   scheduled_ = false;
   rebalance();
@@ -69,12 +95,15 @@ void Partitioning::on_leader_changed(const local::LeaderChanged& changed) {
   // It does make the first map.
   const bool is_first = cluster_.state().map->epoch.is_none();
   const bool looks = options_.rebalance_on_leadership && !MUTANT("cluster-rebalance-lost");
-  if (leading_ && (looks || is_first)) schedule(options_.rebalance_delay);
+  const bool is_moving =
+      !cluster_.state().map->moves.empty() || !departing_members(cluster_.state()).empty();
+  if (leading_ && (looks || is_first || is_moving)) schedule(options_.rebalance_delay);
 }
 
 void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {
   for (const NodeId node : changed.removed) {
     removed_.insert(node);
+    progress_.erase(node);
     if (node == self_) came_.reset();
   }
   for (const NodeId node : changed.joined) {
@@ -91,6 +120,7 @@ void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {
     forget_explained(*changed.new_map);
   }
   const bool members_changed = !changed.joined.empty() || !changed.removed.empty();
+  if (members_changed) target_.reset();
   if (leading_ && (members_changed || changed.old_map != nullptr)) {
     schedule(members_changed ? options_.rebalance_delay : Duration{});
   }
@@ -109,6 +139,8 @@ void Partitioning::stop() {
   scheduled_ = false;
   proposed_.reset();
   refused_for_.reset();
+  target_.reset();
+  progress_.clear();
 }
 
 // The configuration is in force once appended, members once applied: they differ while a change
@@ -136,18 +168,108 @@ void Partitioning::rebalance() {
   if (!membership_settled()) return schedule(kRetry);
   const ClusterState& state = cluster_.state();
   const std::vector<NodeId> members = state.member_ids();
-  const auto wanted = make_map(state.map->epoch.next(), options_, members, &bus_.commons());
+  if (is_staged_ && !state.map->epoch.is_none()) return take_step(members);
+  const auto wanted = make_map(state.map->epoch.next(), options_, placed_members(), &bus_.commons(),
+                               layout_, state.map.get());
   if (!wanted) return refuse(wanted.error(), members);
   refused_for_.reset();
   // Who is configured for another number of partitions has no state, and cannot lead.
   CHECK_THAT(state.map->epoch.is_none() ||
              wanted->partition_count() == state.map->partition_count());
   if (wanted->owners == state.map->owners) return;
-  const ClusterCommand command = command::SetMap{*wanted};
+  propose(command::SetMap{*wanted});
+}
+
+// Departing members keep their partitions for as long as too few others are left.
+std::vector<NodeId> Partitioning::placed_members() const {
+  const ClusterState& state = cluster_.state();
+  std::vector<NodeId> staying = staying_members(state);
+  if (staying.size() == state.members.size() || why_too_few(staying, false).empty()) return staying;
+  return state.member_ids();
+}
+
+std::string Partitioning::why_too_few(const std::vector<NodeId>& members,
+                                      bool keeps_replicas) const {
+  const auto map =
+      make_map(Epoch{}, options_, members, &bus_.commons(), layout_, cluster_.state().map.get());
+  if (!map) return "the placement has no solution without it: " + map.error();
+  const std::size_t owners = map->owners.front().size();
+  if (owners >= (keeps_replicas ? options_.replication : options_.replication / 2 + 1)) return {};
+  return "only " + std::to_string(owners) + " of a partition's " +
+         std::to_string(options_.replication) + " replicas would be left";
+}
+
+bool Partitioning::has_moved_off(NodeId node) const {
+  const PartitionMap& map = *cluster_.state().map;
+  if (!is_staged_) return !names(map, node);
+  if (!target_ || names(*target_, node)) return false;
+  for (std::uint32_t i = 0; i < map.partition_count(); ++i) {
+    const PartitionId p(i);
+    if (!map.takes_writes(node, p)) continue;
+    // In a cluster with fewer members than replicas, nobody takes its place.
+    const auto is_owner = [&](NodeId each) { return map.owns(each, p); };
+    if (map.move_of(p) != nullptr || !std::ranges::all_of(target_->owners_of(p), is_owner)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+void Partitioning::take_step(const std::vector<NodeId>& members) {
+  const PartitionMap& map = *cluster_.state().map;
+  if (!target_) {
+    // Moves that are under way cost nothing more, so a placement should count them as done.
+    const PartitionMap heading = with_moves_done(map);
+    auto wanted =
+        make_map(map.epoch, options_, placed_members(), &bus_.commons(), layout_, &heading);
+    if (!wanted) refuse(wanted.error(), members);
+    target_ = std::move(wanted).value_or(heading);
+  }
+  const RebalanceStep step = next_step({.map = map,
+                                        .target = *target_,
+                                        .members = members,
+                                        .down = down_,
+                                        .progress = progress_,
+                                        .layout = layout_,
+                                        .options = options_});
+  if (step.stranded) {
+    refuse(to_name(*step.stranded) + " cannot move until more of its owners have rejoined",
+           members);
+  }
+  if (step.map) propose(command::SetStagedMap{*step.map});
+}
+
+void Partitioning::propose(const ClusterCommand& command) {
   proposed_ = consensus_.propose(kClusterGroup, encode(command)).index;
-  proposed_in_ = term;
+  proposed_in_ = consensus_.term(kClusterGroup);
   // Looks again even when the proposal was taken: it may still be refused when it is applied.
   schedule(kRetry);
+}
+
+bool Partitioning::on_report(Address /*from*/, const MoveReport& report) {
+  const Member* const member = cluster_.state().find(report.node);
+  if (!leading_ || member == nullptr || member->incarnation != report.incarnation) return true;
+  progress_[report.node] = {.durable = report.durable, .copied = report.copied};
+  schedule(kGatherReports);
+  return true;
+}
+
+void Partitioning::report_progress() {
+  const PartitionMap& map = *cluster_.state().map;
+  const Member* const self = cluster_.state().find(self_);
+  const bool is_involved = std::ranges::any_of(
+      map.moves, [&](const Move& move) { return map.takes_writes(self_, move.partition); });
+  if (self == nullptr || !is_involved) return;
+  env_.arm(kReportTimer, env_.now() + kReportAgain);
+  const MoveReport report{.node = self_,
+                          .incarnation = self->incarnation,
+                          .durable = own_progress_.durable,
+                          .copied = own_progress_.copied};
+  if (leading_) {
+    static_cast<void>(on_report(env_.self(), report));
+  } else if (const auto leader = consensus_.leader(kClusterGroup)) {
+    env_.send_message(leader->address, report, Purpose::membership, map.epoch.value, ++reports_);
+  }
 }
 
 // Once for each set of members, however often it is looked at.

@@ -9,6 +9,8 @@
 // 3. What is proposed may be refused or lost; as long as this node leads and the map is not what
 //    the placement says, it tries again.
 // 4. The first map that a process sees is its baseline and runs no hook.
+// 5. In staged rebalancing (rebalance.hpp) the map holds all that a new leader needs. Nodes repeat
+//    their progress for as long as a move waits for them.
 //
 // Not here: copying data (protocols/sync).
 #pragma once
@@ -24,14 +26,27 @@
 #include "model/options.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/partitioning/layout.hpp"
 #include "protocols/raft/consensus.hpp"
 
 namespace rejoin {
 
+namespace partitioning {
+// local::MoveProgress, for the leader.
+struct MoveReport {
+  static constexpr MessageKind kind{Channel::partitioning, 1};
+  NodeId node;
+  Incarnation incarnation;
+  Epoch durable;
+  std::map<PartitionId, Epoch> copied;
+  REJOIN_FIELDS(node, incarnation, durable, copied)
+};
+}  // namespace partitioning
+
 class Partitioning final : public Component {
  public:
   Partitioning(Env& machine, NodeBus& bus, NodeId self, PartitioningOptions options,
-               const ClusterStateMachine& cluster, raft::Consensus& consensus);
+               const ClusterStateMachine& cluster, raft::Consensus& consensus, Layout layout = {});
 
   [[nodiscard]] Channel channel() const override { return Channel::partitioning; }
   void start() override {}
@@ -40,12 +55,25 @@ class Partitioning final : public Component {
   void on_io(const IoDone& done) override;
   void on_local(const LocalEvent& event) override;
 
+  [[nodiscard]] bool moves_in_stages() const { return is_staged_; }
+  // Why a member may not leave the partitions to these others, as a clause; empty if it may. They
+  // must be a majority of the replicas, or as many as the replicas if `keeps_replicas`.
+  [[nodiscard]] std::string why_too_few(const std::vector<NodeId>& members,
+                                        bool keeps_replicas) const;
+  // Leader only: no partition has to move away from this departing member any more.
+  [[nodiscard]] bool has_moved_off(NodeId node) const;
+
  private:
   void on_leader_changed(const local::LeaderChanged& changed);
   void on_cluster_changed(const local::ClusterChanged& changed);
   void schedule(Duration delay);
   void stop();
   void rebalance();
+  [[nodiscard]] std::vector<NodeId> placed_members() const;
+  void take_step(const std::vector<NodeId>& members);
+  void propose(const ClusterCommand& command);
+  [[nodiscard]] bool on_report(Address from, const partitioning::MoveReport& report);
+  void report_progress();
   [[nodiscard]] bool membership_settled() const;
   void refuse(const std::string& reason, const std::vector<NodeId>& members);
   void run_hooks(const PartitionMap& before, const PartitionMap& after);
@@ -55,6 +83,8 @@ class Partitioning final : public Component {
   NodeBus& bus_;
   NodeId self_;
   PartitioningOptions options_;
+  Layout layout_;
+  bool is_staged_;
   const ClusterStateMachine& cluster_;
   raft::Consensus& consensus_;
 
@@ -65,9 +95,14 @@ class Partitioning final : public Component {
   Term proposed_in_;
   // The members for which a shortage was published.
   std::optional<std::vector<NodeId>> refused_for_;
+  std::optional<PartitionMap> target_;  // of staged rebalancing, for the current members
+  std::map<NodeId, local::MoveProgress> progress_;
 
   // ---- Of every node ----
   bool has_baseline_ = false;
+  std::set<NodeId> down_;  // by this node's failure detector
+  local::MoveProgress own_progress_;
+  std::uint32_t reports_ = 0;
   // Since a map took account of it: how this node came, if it did, and the members that went.
   std::optional<fact::ChangeReason> came_;
   std::set<NodeId> removed_;

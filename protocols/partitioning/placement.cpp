@@ -11,26 +11,36 @@ namespace {
 
 struct Placed {
   const PlacementSpec* by = nullptr;
+  Params params;
   PlacementInput input;
   std::vector<std::vector<NodeId>> owners;
 };
 
-const Placed& placed(const PlacementSpec& by, PlacementInput input, std::vector<Placed>& known) {
+const Placed& placed(Placed wanted, std::vector<Placed>& known) {
   constexpr std::size_t kKnownMax = 8;
   for (const Placed& each : known) {
-    if (each.by == &by && each.input == input) return each;
+    if (each.by == wanted.by && each.params == wanted.params && each.input == wanted.input) {
+      return each;
+    }
   }
   if (known.size() == kKnownMax) known.erase(known.begin());
-  auto owners = by.place(input, default_params(by.params));
-  CHECK_THAT(owners.size() == input.partitions);
-  known.push_back({&by, std::move(input), std::move(owners)});
-  return known.back();
+  wanted.owners = wanted.by->place(wanted.input, wanted.params);
+  CHECK_THAT(wanted.owners.size() == wanted.input.partitions);
+  return known.emplace_back(std::move(wanted));
 }
 
 }  // namespace
 
+bool is_staged(const PartitioningOptions& options) {
+  if (options.rebalance != Rebalance::automatic) return options.rebalance == Rebalance::staged;
+  const PlacementSpec* const placement = Placements::find(options.placement);
+  return placement != nullptr && placement->is_staged;
+}
+
 tl::expected<PartitionMap, std::string> make_map(Epoch epoch, const PartitioningOptions& options,
-                                                 std::vector<NodeId> members, Commons* commons) {
+                                                 std::vector<NodeId> members, Commons* commons,
+                                                 const Layout& layout, const PartitionMap* previous,
+                                                 bool has_limits) {
   const PlacementSpec* placement = Placements::find(options.placement);
   if (placement == nullptr) {
     return tl::unexpected("no placement is called \"" + options.placement + "\"");
@@ -41,6 +51,7 @@ tl::expected<PartitionMap, std::string> make_map(Epoch epoch, const Partitioning
   // Equal ids are the same member: no ties that could be seen.
   std::sort(members.begin(), members.end());
   members.erase(std::unique(members.begin(), members.end()), members.end());
+  std::erase_if(members, [&layout](NodeId node) { return layout.of(node).capacity == 0; });
   const bool is_short = members.size() < options.replication;
   if (members.empty() || (is_short && options.shortage == MapShortage::refuse)) {
     return tl::unexpected("not enough nodes: " + std::to_string(members.size()) + " of " +
@@ -48,10 +59,19 @@ tl::expected<PartitionMap, std::string> make_map(Epoch epoch, const Partitioning
   }
   std::vector<Placed> none;
   std::vector<Placed>& known = commons == nullptr ? none : commons->of<std::vector<Placed>>();
-  PlacementInput input{.partitions = options.partitions,
-                       .replication = options.replication,
-                       .members = std::move(members)};
-  return PartitionMap{.epoch = epoch, .owners = placed(*placement, std::move(input), known).owners};
+  Placed wanted{.by = placement,
+                .params = with_defaults(options.placement_params, placement->params),
+                .input = {.partitions = options.partitions,
+                          .replication = options.replication,
+                          .members = std::move(members),
+                          .layout = layout},
+                .owners = {}};
+  if (placement->uses_previous && previous != nullptr) wanted.input.previous = previous->owners;
+  if (has_limits && placement->refuses != nullptr) {
+    std::string why = placement->refuses(wanted.input, wanted.params);
+    if (!why.empty()) return tl::unexpected(std::move(why));
+  }
+  return PartitionMap{.epoch = epoch, .owners = placed(std::move(wanted), known).owners};
 }
 
 }  // namespace rejoin

@@ -24,7 +24,7 @@ void put_server(Configuration& configuration, const Server& server) {
 }  // namespace
 
 std::optional<Refusal> Core::refuse_change() const {
-  if (role_ != Role::leader) return Refusal::not_leader;
+  if (role_ != Role::leader || is_transferring()) return Refusal::not_leader;
   // Ongaro 2015: until an entry of its own term is committed, a leader cannot know that no other
   // leader's change, disjoint from its own, is still alive in some log.
   if (commit_ < term_start_ && !MUTANT("raft-config-before-commit")) {
@@ -102,6 +102,7 @@ void Core::follow_configuration() {
     peer.next = log_.last_index();
     peer.heard = now_;
   }
+  if (liveness_ != nullptr) count_stamps();
 }
 
 // Dissertation 4.2.1: a server votes once it has caught up, so that adding it costs no

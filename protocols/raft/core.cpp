@@ -73,6 +73,13 @@ void Core::set_identity(MonotonicTime now, ServerId self) {
   missed_.reset();
 }
 
+void Core::make_dynamic(const Liveness& liveness, bool leases) {
+  liveness_ = &liveness;
+  leases_ = leases;
+  // The previous process may have promised not to vote. Term 1 never has a leader.
+  if (leases && term_ > Term(1)) promised_until_ = now_ + options_.election.min;
+}
+
 void Core::evict(MonotonicTime now) {
   now_ = now;
   evicted_ = true;
@@ -132,6 +139,7 @@ bool Core::on_message(MonotonicTime now, Address from, const Message& message) {
 }
 
 MonotonicTime Core::deadline() const {
+  if (quiescent_) return kForever;
   if (role_ == Role::leader) return next_beat_;
   // Without a vote there is nothing to campaign for: an empty disk waits to be added.
   if (evicted_ || !is_voter()) return kForever;
@@ -186,6 +194,8 @@ void Output::clear() {
   rewrite_log = false;
   caught_up = false;
   missed = 0;
+  fell_behind = false;
+  confirmed = false;
 }
 
 const Server* Core::self_in_configuration() const {
@@ -211,6 +221,7 @@ void Core::set_term(Term term, ServerId vote) {
   if (term != term_) {
     draw_attempt_ = 0;
     agreed_ = {};
+    commit_heard_ = {};
   }
   term_ = term;
   vote_ = vote;

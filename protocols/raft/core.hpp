@@ -12,7 +12,9 @@
 // 5. The configuration in force is the latest in the log (dissertation 4.1).
 // 6. Wrong messages are refused and change nothing. They never reach a CHECK.
 //
-// Not here: leadership transfer, read-index reads, joint consensus.
+// Reads, leadership transfer and quiescence are for dynamic groups only (make_dynamic).
+//
+// Not here: joint consensus.
 #pragma once
 
 #include <cstdint>
@@ -46,6 +48,7 @@ struct Outgoing {
   PersistSeq after;
   // Goes by stream whatever its size: it is large, or must not overtake what is.
   bool in_order = false;
+  Purpose purpose = Purpose::consensus;
 };
 
 // Entries to apply. `leading`: this server led the group when they committed.
@@ -70,10 +73,12 @@ struct Output {
   bool rewrite_log = false;  // the log was compacted: the file holds records that nobody needs
   bool caught_up = false;    // see local::CaughtUp
   std::uint64_t missed = 0;  // likewise
+  bool fell_behind = false;  // it may lack committed entries until the next `caught_up`
+  bool confirmed = false;    // Core::confirmed() has reached a read that waits
 
   [[nodiscard]] bool has_only_messages() const {
     return facts.empty() && !restore && committed.empty() && records.empty() && saves.empty() &&
-           !rewrite_log && !caught_up;
+           !rewrite_log && !caught_up && !fell_behind && !confirmed;
   }
   // Keeps the memory: most events ask for one message.
   void clear();
@@ -115,6 +120,15 @@ struct Progress {
   LogIndex snapshot_index;
   Term snapshot_term;
   std::uint64_t offset = 0;
+  Stamp answered;         // the newest heartbeat that it has accepted
+  Stamp quiescent_since;  // the newest one that left it quiescent
+};
+
+// Which other nodes the host has heard from lately, in any group.
+class Liveness {
+ public:
+  virtual ~Liveness() = default;
+  [[nodiscard]] virtual bool is_live(NodeId node) const = 0;
 };
 
 // So many heartbeats ago a server must have answered to count as one that follows.
@@ -151,6 +165,18 @@ class Core {
   // `state` is the state machine's after the last committed entry. Only when compaction_due().
   void compact(MonotonicTime now, Bytes state);
 
+  // ---- Inputs of dynamic groups --------------------------------------------------------------
+  // Before set_identity. `liveness` outlives the core. All servers must agree on `leases`.
+  void make_dynamic(const Liveness& liveness, bool leases);
+  // Leader only. The state machine may answer the read once confirmed() has reached the result.
+  [[nodiscard]] Stamp begin_read(MonotonicTime now);
+  // Leader only. Proposals are rejected until another server leads, or an election timeout passes.
+  // False if none of the candidates is another voter on a live node.
+  bool transfer_leadership(MonotonicTime now, const std::vector<NodeId>& candidates);
+  // The node has gone silent, is heard again, or has restarted.
+  void on_liveness(MonotonicTime now, NodeId node);
+  void wake(MonotonicTime now);
+
   // What the inputs since the last clear() ask for. Whoever carries it out clears it.
   [[nodiscard]] Output& output() { return output_; }
 
@@ -172,6 +198,14 @@ class Core {
   [[nodiscard]] std::optional<ElectionDraw> election_draw() const { return draw_wanted_; }
   [[nodiscard]] bool compaction_due() const;
   [[nodiscard]] PersistSeq last_seq() const { return last_seq_; }
+  [[nodiscard]] bool is_voter() const;
+  [[nodiscard]] bool is_caught_up() const { return caught_up_; }
+  [[nodiscard]] bool is_quiescent() const { return quiescent_; }
+  [[nodiscard]] bool is_transferring() const { return !transfer_to_.is_none(); }
+  // Why a change of the configuration would be rejected now.
+  [[nodiscard]] std::optional<Refusal> refuse_change() const;
+  // A majority has followed this leader since then, and it has applied all earlier terms.
+  [[nodiscard]] Stamp confirmed() const;
 
  private:
   struct LoggedConfiguration {
@@ -219,7 +253,6 @@ class Core {
   void put_in_force(LogIndex index, Configuration configuration);
   [[nodiscard]] const std::vector<Server>& voters() const { return configurations_.back().voters; }
   [[nodiscard]] const Server* self_in_configuration() const;
-  [[nodiscard]] bool is_voter() const;
   PersistSeq persist(Record record);
   void set_term(Term term, ServerId vote);
   template <class M>
@@ -237,8 +270,8 @@ class Core {
   // ---- election.cpp ----
   [[gnu::noinline]] void campaign();
   void start_pre_vote();
-  void start_election();
-  void request_votes(bool pre);
+  void start_election(bool is_transfer = false);
+  void request_votes(bool pre, bool is_transfer = false);
   void count_votes();
   void become_leader();
   [[gnu::noinline]] void become_follower(Term term, const std::optional<Server>& leader);
@@ -270,6 +303,9 @@ class Core {
   void review_pause(Progress& peer) const;
   void broadcast();
   void beat();
+  [[nodiscard]] MonotonicTime next_multiple_of_heartbeat() const;
+  [[nodiscard]] Heartbeat heartbeat_for(const Progress& peer) const;
+  [[nodiscard]] Purpose purpose_of(const AppendEntries& m) const;
   [[nodiscard]] bool quorum_is_heard(const std::vector<Server>& servers, Duration within) const;
   void advance_commit();
   [[gnu::noinline]] void commit_to(LogIndex index);
@@ -283,8 +319,24 @@ class Core {
   void hear_of(LogIndex commit, LogIndex settled);
   [[gnu::noinline]] void look_whether_caught_up();
 
+  void fall_behind();
+  void next_stamp();
+  [[gnu::noinline]] void count_stamps();
+  [[nodiscard]] Duration since_confirmed() const;
+  [[nodiscard]] bool has_lease() const;
+
+  // ---- transfer.cpp ----
+  void continue_transfer();
+
+  // ---- quiescence.cpp ----
+  void stay_awake();
+  [[nodiscard]] bool quorum_is_live() const;
+  [[nodiscard]] bool is_idle() const;
+  [[nodiscard]] bool followers_are_quiescent() const;
+  // Wakes this server, unless the candidate is to be ignored.
+  [[nodiscard]] bool wakes_for(const RequestVote& m);
+
   // ---- configuration.cpp ----
-  [[nodiscard]] std::optional<Refusal> refuse_change() const;
   void append_configuration(Configuration next, Bytes command);
   void follow_configuration();
   [[gnu::noinline]] void promote_learner();
@@ -347,6 +399,21 @@ class Core {
   std::uint64_t first_round_ = 0;  // of this leadership
   bool followed_ = false;          // at the last beat a majority had answered lately
   MonotonicTime next_beat_;
+
+  // Dynamic groups.
+  const Liveness* liveness_ = nullptr;  // null in any other group
+  bool leases_ = false;
+  MonotonicTime promised_until_{};  // a leader may hold a lease by this server's answer
+  bool quiescent_ = false;
+  LogIndex commit_heard_;  // in the last heartbeat
+  std::uint32_t idle_beats_ = 0;
+  Stamp stamp_;         // the last one given out
+  Stamp active_stamp_;  // `stamp_` when the group was last busy
+  Stamp quorum_stamp_;  // a majority has accepted it, or a later one
+  Stamp read_stamp_;    // of the newest read that has waited
+  NodeId transfer_to_;
+  MonotonicTime transfer_until_{};
+  Term transferred_in_;  // the last term in which this server sent `timeout_now`
 
   // Snapshots.
   std::deque<Saving> saving_;

@@ -11,6 +11,8 @@ namespace rejoin::raft {
 
 void Core::campaign() {
   CHECK_THAT(is_voter() && role_ != Role::leader);
+  // A whole campaign has brought no leader, so this server may be cut off from one.
+  if (draw_attempt_ != 0 && !leader_) fall_behind();
   election_since_ = now_;
   // Raft 5.2: each timeout is drawn anew, so that a split vote is unlikely to repeat.
   ++draw_attempt_;
@@ -34,16 +36,16 @@ void Core::start_pre_vote() {
   count_votes();
 }
 
-void Core::start_election() {
+void Core::start_election(bool is_transfer) {
   role_ = Role::candidate;
   leader_.reset();
   ++campaign_attempt_;
   votes_.clear();
   set_term(term_.next(), *self_);
-  request_votes(false);
+  request_votes(false, is_transfer);
 }
 
-void Core::request_votes(bool pre) {
+void Core::request_votes(bool pre, bool is_transfer) {
   for (const Server& server : voters()) {
     if (server.node == self_->node) continue;
     Header header = header_to(server, campaign_attempt_);
@@ -52,7 +54,8 @@ void Core::request_votes(bool pre) {
          RequestVote{.header = header,
                      .last_index = log_.last_index(),
                      .last_term = log_.last_term(),
-                     .pre = pre},
+                     .pre = pre,
+                     .is_transfer = is_transfer},
          hard_state_seq_);
   }
 }
@@ -113,6 +116,8 @@ void Core::become_follower(Term term, const std::optional<Server>& leader) {
     election_since_ = now_;
   }
   role_ = Role::follower;
+  if (std::exchange(quiescent_, false)) election_since_ = now_;
+  transfer_to_ = {};
   votes_.clear();
   leader_ = leader;
   if (term > term_) set_term(term, {});
@@ -122,7 +127,7 @@ void Core::become_follower(Term term, const std::optional<Server>& leader) {
 // told that it can be replaced. A leader hears itself; check-quorum ends that when it is cut off.
 bool Core::heard_leader_recently() const {
   if (MUTANT("raft-restless")) return false;
-  if (role_ == Role::leader) return true;
+  if (role_ == Role::leader || now_ < promised_until_) return true;
   return leader_ && leader_heard_ && now_ - *leader_heard_ < options_.election.min;
 }
 
@@ -135,7 +140,8 @@ bool Core::log_is_behind_mine(const RequestVote& m) const {
 // (dissertation 4.2.2). Its votes count only in a configuration that it has itself.
 bool Core::request_vote(Address from, const RequestVote& m) {
   const Term asked = m.header.term;
-  if ((m.pre || options_.check_quorum) && heard_leader_recently()) return true;
+  if (liveness_ != nullptr && !wakes_for(m)) return true;
+  if (!m.is_transfer && (m.pre || options_.check_quorum) && heard_leader_recently()) return true;
   if (!m.pre && asked > term_) become_follower(asked, std::nullopt);
 
   const ServerId candidate = m.header.from;

@@ -47,6 +47,19 @@ bool replay(std::map<GroupId, GroupLog>& groups, const record::SnapshotMark& r) 
   return true;
 }
 
+bool replay(std::map<GroupId, GroupLog>& groups, const record::Replica& r) {
+  GroupLog& group = groups[r.group];
+  if (r.incarnation.is_none() || r.incarnation < group.replica.incarnation) return false;
+  group = GroupLog();
+  group.replica = r;
+  return true;
+}
+
+bool replay(std::map<GroupId, GroupLog>& groups, const record::SnapshotImage& r) {
+  groups[r.group].image = r.encoded;
+  return true;
+}
+
 }  // namespace
 
 void append_record(Writer& out, const Record& record, std::uint64_t at) {

@@ -1,7 +1,8 @@
 // What Raft keeps on disk.
 //
 // `log`: one log (protocols/log/) a host, shared by all its groups: a Head, then Records and Marks.
-// `snapshot-<group>`: one encoded snapshot in one frame, replaced as a whole.
+// `snapshot-<group>`: one encoded snapshot in one frame, replaced as a whole. A dynamic group keeps
+// its snapshot in the log instead, so that it is created and removed by one record.
 //
 // Invariants:
 // 1. Replaying the records in order gives the hard state and the log of every group: a truncation
@@ -60,12 +61,6 @@ struct SnapshotMark {
   Term term;
   REJOIN_FIELDS(group, index, term)
 };
-}  // namespace record
-
-using Record =
-    std::variant<record::HardState, record::Append, record::Truncate, record::SnapshotMark>;
-
-namespace record {
 // First in a file: so many records came with it.
 struct Head {
   std::uint64_t records = 0;
@@ -76,12 +71,27 @@ struct Mark {
   std::uint64_t records = 0;
   REJOIN_FIELDS(records)
 };
+// This node's server of a dynamic group is created, or removed. Earlier records of it are void.
+struct Replica {
+  GroupId group;
+  Incarnation incarnation;
+  bool is_removed = false;
+  REJOIN_FIELDS(group, incarnation, is_removed)
+};
+// Takes the place of the snapshot file of a dynamic group.
+struct SnapshotImage {
+  GroupId group;
+  Bytes encoded;
+  REJOIN_FIELDS(group, encoded)
+};
 }  // namespace record
 
+using Record =
+    std::variant<record::HardState, record::Append, record::Truncate, record::SnapshotMark,
+                 record::Head, record::Mark, record::Replica, record::SnapshotImage>;
+
 struct LogFormat {
-  // The four of Record come first, so that a Record is encoded as one of these.
-  using Entry = std::variant<record::HardState, record::Append, record::Truncate,
-                             record::SnapshotMark, record::Head, record::Mark>;
+  using Entry = Record;
   static constexpr wal::FileKind kKind = wal::FileKind::log;
   static Entry mark(std::uint64_t n) { return record::Mark{n}; }
   static bool is_mark(const Entry& entry) { return std::holds_alternative<record::Mark>(entry); }
@@ -114,6 +124,8 @@ struct GroupLog {
   ServerId vote;
   bool start_known = false;  // a SnapshotMark told the term of the start
   EntryLog log;
+  record::Replica replica{};  // of a dynamic group
+  Bytes image{};              // likewise
 };
 
 struct RecoveredLog {

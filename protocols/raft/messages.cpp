@@ -13,6 +13,7 @@ REGISTER_MESSAGE(Heartbeats, Purpose::consensus);
 REGISTER_MESSAGE(HeartbeatResponses, Purpose::consensus);
 REGISTER_MESSAGE(InstallSnapshot, Purpose::consensus);
 REGISTER_MESSAGE(InstallSnapshotResponse, Purpose::consensus);
+REGISTER_MESSAGE(NodeHeartbeat, Purpose::consensus);
 
 namespace {
 

@@ -6,6 +6,7 @@
 // 2. `attempt` counts resends of one meaning; an answer repeats it, so that the answer to a resend
 //    is told from the answer to the original.
 // 3. Heartbeats of all groups between two nodes, and their answers, travel in one frame.
+// 4. Fields that only dynamic groups use (raft.hpp) are on the wire only when they are set.
 #pragma once
 
 #include <cstdint>
@@ -79,8 +80,15 @@ struct RequestVote {
   Header header;  // term: that of the election, for a pre-vote the one that would follow
   LogIndex last_index;
   Term last_term;
-  bool pre = false;  // dissertation 9.6: would you?
-  REJOIN_FIELDS(header, last_index, last_term, pre)
+  bool pre = false;          // dissertation 9.6: would you?
+  bool is_transfer = false;  // dissertation 4.2.3: the leader has asked for this election
+
+  template <class Archive, class Self>
+  REJOIN_INLINE static void fields(Archive& ar, Self& self) {
+    ar("header", self.header)("last_index", self.last_index)("last_term", self.last_term);
+    ar("pre", self.pre);
+    if (!std::is_const_v<Self> || self.is_transfer) ar("is_transfer", self.is_transfer);
+  }
 };
 
 struct RequestVoteResponse {
@@ -114,6 +122,9 @@ struct AppendEntriesResponse {
   REJOIN_FIELDS(header, success, index, hint_index, hint_term)
 };
 
+// When a leader sent a heartbeat, in nanoseconds of its own clock. It increases strictly.
+using Stamp = StrongId<struct StampTag, std::uint64_t>;
+
 // `match`: the follower's log is known to agree up to here, so that it may commit up to
 // min(commit, match) although nothing is compared.
 struct Heartbeat {
@@ -122,7 +133,17 @@ struct Heartbeat {
   LogIndex match;
   LogIndex settled;
   std::uint64_t round = 0;
-  REJOIN_FIELDS(header, commit, match, settled, round)
+  Stamp stamp{};
+  bool quiesce = false;      // the log ends at `commit`, and the heartbeats are about to stop
+  bool timeout_now = false;  // dissertation 3.10: start an election at once
+
+  template <class Archive, class Self>
+  REJOIN_INLINE static void fields(Archive& ar, Self& self) {
+    ar("header", self.header)("commit", self.commit)("match", self.match);
+    ar("settled", self.settled)("round", self.round);
+    if (std::is_const_v<Self> && self.stamp.is_none()) return;
+    ar("stamp", self.stamp)("quiesce", self.quiesce)("timeout_now", self.timeout_now);
+  }
 };
 struct HeartbeatResponse {
   Header header;
@@ -130,14 +151,18 @@ struct HeartbeatResponse {
   // What the leader has sent up to here is there and waits for the disk: its answer is to come. On
   // the wire only when something waits.
   LogIndex syncing{};
+  Stamp stamp{};  // of the heartbeat, if its sender was accepted as the leader
+  bool is_quiescent = false;
 
   template <class Archive, class Self>
   REJOIN_INLINE static void fields(Archive& ar, Self& self) {
     ar("header", self.header)("round", self.round);
     if constexpr (std::is_const_v<Self>) {
-      if (self.syncing.is_none()) return;
+      if (self.syncing.is_none() && self.stamp.is_none()) return;
     }
     ar("syncing", self.syncing);
+    if (std::is_const_v<Self> && self.stamp.is_none()) return;
+    ar("stamp", self.stamp)("is_quiescent", self.is_quiescent);
   }
 };
 struct Heartbeats {
@@ -170,6 +195,14 @@ struct InstallSnapshotResponse {
   std::uint64_t next_offset = 0;
   bool installed = false;
   REJOIN_FIELDS(header, index, next_offset, installed)
+};
+
+// Stands in for the heartbeats of all quiescent groups that two nodes share.
+struct NodeHeartbeat {
+  static constexpr MessageKind kind{Channel::raft, 9};
+  NodeId node;
+  std::uint32_t process = 0;  // drawn at each start
+  REJOIN_FIELDS(node, process)
 };
 
 using Message =

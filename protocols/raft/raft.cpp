@@ -7,20 +7,19 @@
 #include "model/check.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/node/sending.hpp"
+#include "protocols/raft/file_names.hpp"
 
 namespace rejoin::raft {
 
 namespace {
 
-constexpr std::string_view kComponentName = "raft";
-constexpr std::string_view kLogFile = "log";
 constexpr GroupId kNoGroup{0};
 // In one frame. A heartbeat is at most 96 bytes long, so that these always fit a datagram.
 constexpr std::size_t kBeatsMax = 10;
 static_assert(kBeatsMax * 96 + 16 <= kDatagramBytesMax);
 
 // Ids of timers and file operations within the component: (group << 8 | what).
-enum class Id : std::uint8_t { wake = 1, read_log, write_log, read_snapshot, save_snapshot };
+enum class Id : std::uint8_t { wake = 1, read_log, write_log, read_snapshot, save_snapshot, links };
 
 std::uint64_t id_of(GroupId group, Id what) {
   return std::uint64_t{group.value} << 8U | static_cast<std::uint64_t>(what);
@@ -29,8 +28,12 @@ GroupId group_of(std::uint64_t id) {
   return GroupId(static_cast<std::uint32_t>(id >> 8U));
 }
 
-std::string snapshot_file(GroupId group) {
-  return "snapshot-" + std::to_string(group.value);
+template <class M>
+const Header& head_of(const M& message) {
+  return message.header;
+}
+const Header& head_of(const Message& message) {
+  return header_of(message);
 }
 
 }  // namespace
@@ -40,12 +43,18 @@ Raft::Raft(Env& machine, NodeBus& bus, NodeId self, const RaftOptions& options)
       bus_(bus),
       self_(self),
       options_(options),
-      log_(env_, kLogFile) {}
+      log_(env_, kLogFile),
+      links_(options) {}
 
 void Raft::add_group(GroupId id, StateMachine& machine) {
   CHECK_THAT(!id.is_none() && reads_left_ == 0);
+  insert(id).machine = &machine;
+}
+
+Raft::Group& Raft::insert(GroupId id) {
+  if (Group* const known = find(id)) return *known;
   const auto place = std::ranges::upper_bound(groups_, id, {}, &std::pair<GroupId, Group>::first);
-  groups_.emplace(place, id, Group{})->second.machine = &machine;
+  return groups_.emplace(place, id, Group{})->second;
 }
 
 void Raft::halt(std::string_view reason) {
@@ -96,6 +105,11 @@ void Raft::recover() {
   for (auto& [id, group] : groups_) {
     if (!recover_group(id, group, std::move(recovered.groups[id]))) return;
   }
+  for (auto& [id, log] : recovered.groups) {
+    if (find(id) != nullptr || log.replica.incarnation.is_none()) continue;
+    if (!recover_dynamic(id, std::move(log)))
+      return corrupt(kLogFile, 0, "a snapshot in it is damaged");
+  }
   rewrite_wanted_ = true;
   write_log();
 }
@@ -132,10 +146,12 @@ void Raft::enter() {
     return corrupt(kLogFile, 0, "it is missing, but this server is not new");
   }
   for (auto& [id, group] : groups_) {
+    if (group.is_dynamic()) continue;
     group.core->set_identity(env_.now(), *identity_);
     if (evicted_) group.core->evict(env_.now());
     drain(id, group);
   }
+  if (owner_ != nullptr) owner_->on_raft_ready();
   finish();
 }
 
@@ -164,7 +180,15 @@ bool Raft::receive_beats(Address from, ByteView body, Frame& frame) {
 template <class M>
 bool Raft::deliver(Address from, GroupId id, const M& message) {
   Group* const to = find(id);
-  if (to == nullptr) return false;
+  if (to == nullptr) return owner_ != nullptr;
+  if (to->is_dynamic()) {
+    const Header& header = head_of(message);
+    if (header.from.is_none() || header.from.node == self_ || header.to.node != self_) return false;
+    hear(header.from.node, from, 0);
+    // Messages for a server that was removed are to be expected.
+    if (to->machine == nullptr || header.to.incarnation != to->incarnation) return true;
+    from = Address(header.from.node.value);
+  }
   const bool taken = to->core->on_message(env_.now(), from, message);
   drain(id, *to);
   return taken;
@@ -179,19 +203,55 @@ bool Raft::on_message(Address from, MessageKind kind, ByteView body) {
 bool Raft::receive_other(Address from, MessageKind kind, ByteView body) {
   return dispatch<&Raft::receive<AppendEntries>, &Raft::receive<AppendEntriesResponse>,
                   &Raft::receive<RequestVote>, &Raft::receive<RequestVoteResponse>,
-                  &Raft::receive<InstallSnapshot>, &Raft::receive<InstallSnapshotResponse>>(
-      *this, from, kind, body);
+                  &Raft::receive<InstallSnapshot>, &Raft::receive<InstallSnapshotResponse>,
+                  &Raft::on_node_heartbeat>(*this, from, kind, body);
 }
 
 [[gnu::flatten]] void Raft::on_timer(TimerId timer) {
+  if (timer.value == id_of(kNoGroup, Id::links)) {
+    if (halted_) return;
+    send_node_heartbeats();
+    arm_node_heartbeats();
+    return finish();
+  }
   CHECK_THAT(timer.value == id_of(kNoGroup, Id::wake));
   armed_.reset();
   if (!ready_ || halted_) return;
-  for (auto& [id, group] : groups_) {
-    if (group.core->deadline() > env_.now()) continue;
-    group.core->on_timer(env_.now());
-    drain(id, group);
+  std::size_t kept = 0;
+  for (const GroupId id : awake_) {
+    Group& each = group(id);
+    if (each.core && each.core->deadline() <= env_.now()) {
+      each.core->on_timer(env_.now());
+      drain(id, each);
+    }
+    const MonotonicTime deadline = each.core ? each.core->deadline() : kForever;
+    due_ = std::min(due_, deadline);
+    each.is_awake = deadline != kForever;
+    if (each.is_awake) awake_[kept++] = id;
   }
+  awake_.resize(kept);
+  finish();
+}
+
+void Raft::arm_node_heartbeats() {
+  env_.arm(TimerId(id_of(kNoGroup, Id::links)), env_.now() + links_.interval());
+}
+
+void Raft::on_log_durable() {
+  for (const GroupId id : writing_groups_) {
+    Group& each = group(id);
+    if (const PersistSeq seq = each.written; seq != each.durable) {
+      each.durable = seq;
+      each.waiting.release(seq.value, [this](const Outgoing& out) { transmit(out); });
+      each.core->on_persisted(env_.now(), seq);
+      drain(id, each);
+    }
+    for (; each.images_written != 0; --each.images_written) {
+      each.core->on_snapshot_saved(env_.now());
+      drain(id, each);
+    }
+  }
+  writing_groups_.clear();
   finish();
 }
 
@@ -205,16 +265,7 @@ void Raft::on_io(const IoDone& done) {
       // Env invariant 3: what is on the disk now is unknown; only a restart may look.
       if (done.status != IoStatus::ok) return halt("raft: the log cannot be synced");
       log_.complete(done.token);
-      if (!ready_) return enter();
-      for (auto& [id, group] : groups_) {
-        const PersistSeq seq = group.written;
-        if (seq == group.durable) continue;
-        group.durable = seq;
-        group.waiting.release(seq.value, [this](const Outgoing& out) { transmit(out); });
-        group.core->on_persisted(env_.now(), seq);
-        drain(id, group);
-      }
-      return finish();
+      return ready_ ? on_log_durable() : enter();
     }
     case Id::save_snapshot: {
       if (done.status != IoStatus::ok) return halt("raft: a snapshot cannot be written");
@@ -225,6 +276,7 @@ void Raft::on_io(const IoDone& done) {
       return finish();
     }
     case Id::wake:
+    case Id::links:
       break;
   }
   CHECK_THAT(false);
@@ -242,6 +294,7 @@ void Raft::on_local(const LocalEvent& event) {
     evicted_ = true;
     if (!ready_) return;
     for (auto& [id, group] : groups_) {
+      if (group.is_dynamic()) continue;
       group.core->evict(env_.now());
       drain(id, group);
     }
@@ -266,13 +319,22 @@ void Raft::drain(GroupId id, Group& group) {
   if (!is_plain || core.election_draw() || core.compaction_due() ||
       LeaderView::of(core) != group.told)
     take_rest(id, group);
+  const MonotonicTime deadline = core.deadline();
+  due_ = std::min(due_, deadline);
+  if (deadline != kForever && !std::exchange(group.is_awake, true)) awake_.push_back(id);
+}
+
+void Raft::mark_unwritten(GroupId id, Group& group) {
+  if (!std::exchange(group.is_unwritten, true)) unwritten_groups_.push_back(id);
 }
 
 bool Raft::take_state(GroupId id, Group& group) {
   Core& core = *group.core;
   Output& out = core.output();
   for (const Fact& fact : out.facts) bus_.publish(fact);
+  if (out.fell_behind) owner_->on_behind(id);
   if (out.restore) {
+    links_are_stale_ = true;
     if (const auto taken = group.machine->restore(*out.restore); !taken) {
       const std::string what = "raft: the snapshot of group " + std::to_string(id.value) + ": ";
       halt(taken.error().damaged ? what + taken.error().why : taken.error().why);
@@ -281,9 +343,18 @@ bool Raft::take_state(GroupId id, Group& group) {
     group.applied = core.snapshot_index();
   }
   for (const CommittedRange& range : out.committed) apply(id, group, range);
-  for (Record& record : out.records) unwritten_.push_back(std::move(record));
+  if (out.confirmed) owner_->on_confirmed(id);
+  for (Record& record : out.records) {
+    const auto* const append = std::get_if<record::Append>(&record);
+    links_are_stale_ |= append != nullptr ? append->entry.configuration.has_value()
+                                          : std::holds_alternative<record::Truncate>(record);
+    unwritten_.push_back(std::move(record));
+  }
+  if (!out.records.empty()) mark_unwritten(id, group);
   group.handed = core.last_seq();
-  rewrite_wanted_ = rewrite_wanted_ || out.rewrite_log;
+  // A rewrite copies every group, so one of many waits until the file has doubled.
+  const bool is_worthwhile = !group.is_dynamic() || log_.size_bytes() >= 2 * rewritten_bytes_;
+  rewrite_wanted_ = rewrite_wanted_ || (out.rewrite_log && is_worthwhile);
   return true;
 }
 
@@ -296,7 +367,14 @@ void Raft::take_rest(GroupId id, Group& group) {
   // Asks for nothing but one more snapshot to save.
   if (core.compaction_due()) core.compact(env_.now(), group.machine->snapshot());
   for (const SnapshotToSave& save : out.saves) {
-    env_.replace(snapshot_file(id), *save.encoded, IoToken(id_of(id, Id::save_snapshot)));
+    if (!group.is_dynamic()) {
+      env_.replace(snapshot_file(id), *save.encoded, IoToken(id_of(id, Id::save_snapshot)));
+      continue;
+    }
+    group.image = save.encoded;
+    ++group.images_handed;
+    unwritten_.emplace_back(record::SnapshotImage{id, *save.encoded});
+    mark_unwritten(id, group);
   }
   const std::optional<Server> leader = core.leader();
   const LeaderView view = LeaderView::of(core);
@@ -323,25 +401,29 @@ void Raft::apply(GroupId id, Group& group, const CommittedRange& range) {
 }
 
 void Raft::transmit(const Outgoing& out) {
+  const bool is_dynamic = owner_ != nullptr && group(header_of(out.message).group).is_dynamic();
+  const Address to = is_dynamic ? links_.address_of(NodeId(out.to.value)) : out.to;
   if (const auto* beat = std::get_if<Heartbeat>(&out.message)) {
-    beats_.due.emplace_back(out.to, *beat);
+    beats_.due.emplace_back(to, *beat);
   } else if (const auto* answer = std::get_if<HeartbeatResponse>(&out.message)) {
-    beat_answers_.due.emplace_back(out.to, *answer);
+    beat_answers_.due.emplace_back(to, *answer);
   } else {
-    send_now(out);
+    const bool is_snapshot = std::holds_alternative<InstallSnapshot>(out.message) ||
+                             std::holds_alternative<InstallSnapshotResponse>(out.message);
+    send_now(to, out, is_dynamic && is_snapshot ? Purpose::repair : out.purpose);
   }
 }
 
-void Raft::send_now(const Outgoing& out) {
+void Raft::send_now(Address to, const Outgoing& out, Purpose purpose) {
   const std::uint64_t identity = identity_of(out.message);
   const std::uint32_t attempt = header_of(out.message).attempt;
   std::visit(
       [&](const auto& m) {
         if constexpr (requires { m.kind; }) {
           if (out.in_order) {
-            env_.send_message(out.to, Transport::stream, m, Purpose::consensus, identity, attempt);
+            env_.send_message(to, Transport::stream, m, purpose, identity, attempt);
           } else {
-            env_.send_message(out.to, m, Purpose::consensus, identity, attempt);
+            env_.send_message(to, m, purpose, identity, attempt);
           }
         }
       },
@@ -360,7 +442,7 @@ template <class Frame>
   std::uint64_t identity = 0;
   frame.beats.clear();
   for (const auto& [to, beat] : due) {
-    identity = mix(identity, identity_of(beat.header, beat.round));
+    identity = mix(identity, identity_of(beat.header, beat.round + beat.stamp.value));
     frame.beats.push_back(beat);
   }
   env_.send_message(due.front().first, frame, Purpose::consensus, identity);
@@ -399,24 +481,33 @@ void Raft::write_log() {
     rewrite_wanted_ = false;
     std::vector<Record> records;
     for (const auto& [id, group] : groups_) {
-      const Core& core = *group.core;
-      append_group(records, id, core.term(), core.vote(), core.log());
+      const Core* const core = group.core.get();
+      if (group.is_dynamic())
+        records.emplace_back(record::Replica{id, group.incarnation, core == nullptr});
+      if (group.image) records.emplace_back(record::SnapshotImage{id, *group.image});
+      if (core != nullptr) append_group(records, id, core->term(), core->vote(), core->log());
     }
     // They say all that the unwritten ones do, so this makes those durable, too.
     log_.replace(encode_log(records), records.size(), token);
+    rewritten_bytes_ = log_.size_bytes();
   } else {
     for (const Record& record : unwritten_) log_.stage(record);
     log_.sync(log_.synced() + unwritten_.size(), token);
   }
   unwritten_.clear();
-  for (auto& [id, group] : groups_) group.written = group.handed;
+  writing_groups_.swap(unwritten_groups_);
+  for (const GroupId id : writing_groups_) {
+    Group& each = group(id);
+    each.is_unwritten = false;
+    each.written = each.handed;
+    each.images_written = std::exchange(each.images_handed, 0);
+  }
 }
 
 // Moving a timer with every heartbeat would cost an event each. It is left to fire, finds that its
 // time has not come, and is armed again.
 void Raft::arm_timer() {
-  MonotonicTime next = kForever;
-  for (const auto& [id, group] : groups_) next = std::min(next, group.core->deadline());
+  const MonotonicTime next = std::exchange(due_, kForever);
   if (next == kForever || (armed_ && *armed_ <= next)) return;
   armed_ = next;
   env_.arm(TimerId(id_of(kNoGroup, Id::wake)), next);
@@ -481,17 +572,6 @@ Proposed Raft::propose_member(GroupId id, const MemberChange& change, Bytes comm
   drain(id, g);
   finish();
   return proposed;
-}
-
-std::vector<DiskFile> bootstrap_files(GroupId group, const Configuration& configuration,
-                                      ByteView state) {
-  const Snapshot snapshot{.index = LogIndex(1),
-                          .term = Term(1),
-                          .configuration = configuration,
-                          .state = Bytes(state.begin(), state.end())};
-  const std::string prefix = std::string(kComponentName) + ".";
-  return {{prefix + snapshot_file(group), encode_snapshot(snapshot)},
-          {prefix + std::string(kLogFile), encode_log({})}};
 }
 
 }  // namespace rejoin::raft

@@ -12,6 +12,14 @@
 //    the machine with an empty disk, which makes it another one.
 // 5. The log is rewritten at each start: what was read may have been in a cache only, even after a
 //    sync that failed (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
+// 6. The work of an event is proportional to the groups that it concerns or that are awake.
+//
+// Fixed groups are added before the start, and their servers are the cluster's members. Dynamic
+// groups are opened and removed at any time, and differ as follows:
+// 7. A server's incarnation is in the log, not that of the member. So it outlasts an eviction, and
+//    is a new one after the log was lost or the group was removed.
+// 8. Configurations hold Address(node), which the driver translates to where the node is now.
+// 9. An idle group is quiescent (quiescence.cpp), and the nodes watch each other (node_links.hpp).
 #pragma once
 
 #include <cstdint>
@@ -27,8 +35,21 @@
 #include "protocols/raft/consensus.hpp"
 #include "protocols/raft/core.hpp"
 #include "protocols/raft/log.hpp"
+#include "protocols/raft/node_links.hpp"
 
 namespace rejoin::raft {
+
+// The component that runs the dynamic groups. None of these may call an input of Raft.
+class GroupOwner {
+ public:
+  virtual ~GroupOwner() = default;
+  // Groups may be opened from now on.
+  virtual void on_raft_ready() = 0;
+  // Output::fell_behind. It comes before the entries that end it.
+  virtual void on_behind(GroupId group) = 0;
+  // Output::confirmed, with all committed entries applied.
+  virtual void on_confirmed(GroupId group) = 0;
+};
 
 class Raft final : public Component, public Consensus {
  public:
@@ -36,6 +57,25 @@ class Raft final : public Component, public Consensus {
 
   // Before start(). The state machine must outlive this; it is restored before it applies.
   void add_group(GroupId group, StateMachine& machine);
+
+  // ---- Dynamic groups: dynamic_groups.cpp ----
+  // Before start(). The owner outlives all inputs.
+  void set_owner(GroupOwner& owner, bool leases);
+  // Null unless this node has a server of the group, open or only recovered.
+  [[nodiscard]] const Core* core_of(GroupId group) const;
+  // Of the last server of the group on this log.
+  [[nodiscard]] Incarnation incarnation_in(GroupId group) const {
+    return this->group(group).incarnation;
+  }
+  // Starts the recovered server, or else an empty one with an incarnation above `after`.
+  void open_group(GroupId group, StateMachine& machine, Incarnation after = {});
+  // The server must not lead.
+  void remove_group(GroupId group);
+  // As in Core.
+  [[nodiscard]] Stamp begin_read(GroupId group);
+  bool transfer_leadership(GroupId group, const std::vector<NodeId>& candidates);
+  void wake(GroupId group);
+  [[nodiscard]] NodeLinks& links() { return links_; }
 
   // ---- Component ----
   [[nodiscard]] Channel channel() const override { return Channel::raft; }
@@ -75,6 +115,15 @@ class Raft final : public Component, public Consensus {
     PersistSeq durable;
     LeaderView told;                      // what LeaderChanged said last
     wal::DurableQueue<Outgoing> waiting;  // for their records
+    bool is_awake = false;                // in awake_
+    bool is_unwritten = false;            // in unwritten_groups_
+    // Of a dynamic group.
+    Incarnation incarnation;
+    std::shared_ptr<const Bytes> image;  // the newest snapshot that the core has handed over
+    std::uint32_t images_handed = 0;     // since the last sync began
+    std::uint32_t images_written = 0;    // by the sync under way
+
+    [[nodiscard]] bool is_dynamic() const { return !incarnation.is_none(); }
   };
 
   // Heartbeats or their answers. All of it keeps its memory from event to event.
@@ -91,12 +140,22 @@ class Raft final : public Component, public Consensus {
   [[nodiscard]] bool recover_group(GroupId id, Group& group, GroupLog log);
   void corrupt(std::string_view file, std::uint64_t offset, const std::string& what);
   void enter();
+  void on_log_durable();
+  void mark_unwritten(GroupId id, Group& group);
+  [[nodiscard]] Group& insert(GroupId id);
+  [[nodiscard]] bool recover_dynamic(GroupId id, GroupLog log);
+  [[nodiscard]] bool make_dynamic_core(GroupId id, Group& group, GroupLog log);
+  [[nodiscard]] bool on_node_heartbeat(Address from, const NodeHeartbeat& message);
+  void hear(NodeId node, Address from, std::uint32_t process);
+  void on_liveness(NodeId node);
+  void send_node_heartbeats();
+  void arm_node_heartbeats();
   void drain(GroupId id, Group& group);
   void apply(GroupId id, Group& group, const CommittedRange& range);
   // False when it has halted.
   [[nodiscard, gnu::noinline]] bool take_state(GroupId id, Group& group);
   [[gnu::noinline]] void take_rest(GroupId id, Group& group);
-  [[gnu::noinline]] void send_now(const Outgoing& out);
+  [[gnu::noinline]] void send_now(Address to, const Outgoing& out, Purpose purpose);
   void transmit(const Outgoing& out);
   void finish();
   [[gnu::noinline]] void write_log();
@@ -135,6 +194,16 @@ class Raft final : public Component, public Consensus {
   std::optional<ServerId> identity_;
   bool evicted_ = false;
   std::optional<MonotonicTime> armed_;
+  MonotonicTime due_ = kForever;  // the earliest deadline of the groups that this event drained
+  std::vector<GroupId> awake_;    // at least all that have a deadline
+  std::vector<GroupId> unwritten_groups_;
+  std::vector<GroupId> writing_groups_;  // of the sync or rewrite under way
+  std::uint64_t rewritten_bytes_ = 0;
+  GroupOwner* owner_ = nullptr;
+  bool leases_ = false;
+  NodeLinks links_;
+  bool links_are_stale_ = false;  // a configuration may have changed
+  std::uint32_t process_ = 0;     // see NodeHeartbeat; 0 until the first group is opened
   Beats<Heartbeats> beats_;
   Beats<HeartbeatResponses> beat_answers_;
 };
@@ -144,5 +213,15 @@ class Raft final : public Component, public Consensus {
 [[nodiscard]] std::vector<DiskFile> bootstrap_files(GroupId group,
                                                     const Configuration& configuration,
                                                     ByteView state);
+// Takes the place of the log among those files, and keeps the dynamic groups that `founded` has.
+[[nodiscard]] DiskFile initial_log_file(GroupId group, const InitialLog& log,
+                                        ByteView founded = {});
+
+struct FoundedGroup {
+  GroupId group;
+  std::vector<NodeId> voters;  // ascending
+};
+// Takes the place of the empty log on a founder that is a voter of these dynamic groups.
+[[nodiscard]] DiskFile founding_log_file(const std::vector<FoundedGroup>& groups, ByteView state);
 
 }  // namespace rejoin::raft

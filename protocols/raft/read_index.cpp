@@ -7,8 +7,14 @@
 //
 // Known limit: what another leader has committed since then is missing, as it is for every member
 // that has not heard of it yet.
+//
+// Clients' reads have no such limit. Each waits until a majority has accepted a heartbeat that was
+// sent after it arrived (dissertation 6.4), or is covered by a lease (6.4.1).
 #include <algorithm>
+#include <utility>
 
+#include "model/check.hpp"
+#include "model/mutant.hpp"
 #include "protocols/raft/core.hpp"
 
 namespace rejoin::raft {
@@ -16,10 +22,75 @@ namespace rejoin::raft {
 // ---- Leader ----------------------------------------------------------------------------------
 
 LogIndex Core::settled() const {
-  // Whose beat is overdue may have slept through an election.
-  if (!followed_ || now_ > next_beat_) return {};
+  // A leader with an overdue heartbeat may have been paused and deposed.
+  const bool is_followed = liveness_ == nullptr ? followed_ && now_ <= next_beat_
+                                                : since_confirmed() <= options_.election.max;
+  if (!is_followed) return {};
   // Raft 8: what was committed before this term may reach up to its first entry.
   return std::max(commit_, term_start_);
+}
+
+// ---- Reads -----------------------------------------------------------------------------------
+
+void Core::next_stamp() {
+  const auto clock = static_cast<std::uint64_t>(now_.time_since_epoch().count());
+  stamp_ = std::max(stamp_.next(), Stamp(clock));
+  if (voters().size() == 1) count_stamps();
+}
+
+void Core::count_stamps() {
+  const auto answered_by = [this](const Server& server) {
+    const Progress* const peer = peers_.find(server.node);
+    return peer == nullptr ? stamp_ : peer->answered;
+  };
+  const Stamp before = std::exchange(quorum_stamp_, Stamp{});
+  for (const Server& server : voters()) {
+    const Stamp stamp = answered_by(server);
+    std::size_t count = 0;
+    for (const Server& other : voters()) count += answered_by(other) >= stamp ? 1U : 0U;
+    if (count > voters().size() / 2) quorum_stamp_ = std::max(quorum_stamp_, stamp);
+  }
+  if (before < read_stamp_ && before < quorum_stamp_) output_.confirmed = true;
+}
+
+Duration Core::since_confirmed() const {
+  if (quorum_stamp_.is_none()) return Duration::max();
+  return now_.time_since_epoch() - Duration(static_cast<Duration::rep>(quorum_stamp_.value));
+}
+
+Stamp Core::confirmed() const {
+  // Dissertation 6.4, step 1: only an entry of its own term shows a leader what is committed.
+  const bool knows_commit = commit_ >= term_start_ || MUTANT("raft-read-before-commit");
+  return role_ == Role::leader && knows_commit ? quorum_stamp_ : Stamp{};
+}
+
+// Each server that accepted the heartbeat votes for nobody during the next election.min.
+bool Core::has_lease() const {
+  // The rates of two clocks may differ by this fraction.
+  constexpr int kDriftDivisor = 10;
+  // The election that a leader has asked for is exempt from that promise, however late it starts.
+  if (transferred_in_ == term_ && !MUTANT("raft-lease-after-transfer")) return false;
+  return leases_ &&
+         since_confirmed() < options_.election.min - options_.election.min / kDriftDivisor;
+}
+
+Stamp Core::begin_read(MonotonicTime now) {
+  now_ = now;
+  CHECK_THAT(role_ == Role::leader && liveness_ != nullptr);
+  stay_awake();
+  if (has_lease() || (MUTANT("raft-read-unconfirmed") && !quorum_stamp_.is_none())) {
+    return quorum_stamp_;
+  }
+  next_stamp();
+  read_stamp_ = stamp_;
+  const bool quiesce = is_idle();
+  for (const auto& [node, peer] : peers_) {
+    if (!peer.server.voter) continue;
+    Heartbeat heartbeat = heartbeat_for(peer);
+    heartbeat.quiesce = quiesce;
+    send(peer.server.address, heartbeat, hard_state_seq_);
+  }
+  return read_stamp_;
 }
 
 // ---- Who returns -----------------------------------------------------------------------------
@@ -28,6 +99,12 @@ LogIndex Core::settled() const {
 void Core::hear_of(LogIndex commit, LogIndex settled) {
   if (!missed_) missed_ = commit.value - std::min(commit, commit_).value;
   note_settled(settled);
+}
+
+void Core::fall_behind() {
+  if (liveness_ == nullptr) return;
+  output_.fell_behind = true;
+  if (std::exchange(caught_up_, false)) settled_target_.reset();
 }
 
 // See local::CaughtUp. An index of 0 tells nothing.

@@ -51,6 +51,8 @@ bool Core::accept_leader(Address from, const Header& header) {
   leader_ = leader;
   leader_heard_ = now_;
   election_since_ = now_;
+  quiescent_ = false;
+  if (leases_) promised_until_ = now_ + options_.election.min;
   return true;
 }
 
@@ -82,6 +84,12 @@ bool Core::append_entries(Address from, const AppendEntries& m) {
     return true;
   }
   answer.header.term = term_;
+  const Purpose purpose = purpose_of(m);
+  if (purpose == Purpose::repair &&
+      !log_.contains(m.entries.front().index, m.entries.front().term) &&
+      m.entries.front().index > commit_) {
+    fall_behind();
+  }
   hear_of(m.commit, m.settled);
 
   // What is committed agrees with every later leader (Raft 5.4.3); it need not be compared, and
@@ -92,6 +100,7 @@ bool Core::append_entries(Address from, const AppendEntries& m) {
     answer.hint_index = log_.last_index_of_term_at_most(last, m.prev_term);
     answer.hint_term = log_.term_at(answer.hint_index).value_or(Term{});
     send(from, answer, hard_state_seq_);
+    output_.messages.back().purpose = purpose;
     return true;
   }
   for (const Entry& entry : m.entries) {
@@ -101,12 +110,28 @@ bool Core::append_entries(Address from, const AppendEntries& m) {
   }
   const LogIndex agreed(m.prev_index.value + m.entries.size());
   agreed_ = std::max(agreed_, agreed);
+  // The leader does not wait for an answer to the mere news of a commit.
+  if (liveness_ != nullptr && m.entries.empty()) {
+    commit_to(std::min(m.commit, agreed));
+    return true;
+  }
   answer.success = true;
   answer.index = agreed;
   const PersistSeq after = MUTANT("raft-entry-not-synced") ? PersistSeq{} : seq_covering(agreed);
   send(from, answer, std::max(hard_state_seq_, after));
+  output_.messages.back().purpose = purpose;
   commit_to(std::min(m.commit, agreed));
   return true;
+}
+
+// A current follower receives an entry before it is committed. Any other one is being repaired.
+Purpose Core::purpose_of(const AppendEntries& m) const {
+  if (liveness_ == nullptr) return Purpose::consensus;
+  if (!m.entries.empty() && m.entries.front().index <= m.commit) return Purpose::repair;
+  const bool has_previous = m.prev_index > log_.start_index() && m.prev_index <= log_.last_index();
+  if (m.entries.empty() && !has_previous) return Purpose::consensus;
+  const Entry& last = m.entries.empty() ? log_.at(m.prev_index) : m.entries.back();
+  return last.type == EntryType::command ? Purpose::foreground : Purpose::consensus;
 }
 
 bool Core::heartbeat(Address from, const Heartbeat& m) {
@@ -114,9 +139,20 @@ bool Core::heartbeat(Address from, const Heartbeat& m) {
   HeartbeatResponse answer{.header = answer_to(m.header), .round = m.round};
   if (accept_leader(from, m.header)) {
     answer.header.term = term_;
+    // One heartbeat may overtake an append, so only the previous one shows that entries are
+    // missing.
+    const LogIndex earlier = std::exchange(commit_heard_, m.commit);
+    if (earlier > std::max(commit_, agreed_) && earlier > m.match) fall_behind();
     hear_of(m.commit, m.settled);
     if (m.commit > commit_) commit_to(std::min({m.commit, m.match, log_.last_index()}));
     answer.syncing = syncing();
+    answer.stamp = m.stamp;
+    quiescent_ = m.quiesce && caught_up_ && commit_ == m.commit && commit_ == log_.last_index();
+    answer.is_quiescent = quiescent_;
+    if (m.timeout_now && is_voter()) {
+      start_election(true);
+      return true;
+    }
   }
   send(from, answer, hard_state_seq_);
   return true;
@@ -167,6 +203,8 @@ void Core::commit_to(LogIndex index) {
   if (role_ == Role::leader) committed.holders = holders(commit_);
   output_.facts.emplace_back(std::move(committed));
   output_.committed.push_back({first, commit_, role_ == Role::leader});
+  if (role_ == Role::leader && first <= term_start_ && liveness_ != nullptr)
+    output_.confirmed = true;
   look_whether_caught_up();
 }
 
@@ -184,6 +222,7 @@ std::vector<fact::RaftServer> Core::holders(LogIndex index) const {
 
 void Core::append_entry(EntryType type, Bytes command, std::optional<Configuration> configuration) {
   CHECK_THAT(role_ == Role::leader);
+  stay_awake();
   append_to_log({.index = log_.last_index().next(),
                  .term = term_,
                  .type = type,
@@ -193,7 +232,8 @@ void Core::append_entry(EntryType type, Bytes command, std::optional<Configurati
 
 Proposed Core::propose(MonotonicTime now, Bytes command) {
   now_ = now;
-  if (role_ != Role::leader) return {.index = {}, .refusal = Refusal::not_leader};
+  if (role_ != Role::leader || is_transferring())
+    return {.index = {}, .refusal = Refusal::not_leader};
   append_entry(EntryType::command, std::move(command), std::nullopt);
   broadcast();
   return {.index = log_.last_index(), .refusal = {}};
@@ -211,6 +251,8 @@ void Core::replicate(Progress& peer) {
         peer.mode == Progress::Mode::replicate ? options_.appends_in_flight : 1;
     if (peer.in_flight.size() >= window) return;
     if (peer.next <= log_.start_index()) {
+      // See compaction_due.
+      if (liveness_ != nullptr && commit_ > snapshot_.index) return;
       begin_snapshot(peer);
     } else {
       send_entries(peer);
@@ -249,8 +291,10 @@ void Core::send_entries(Progress& peer) {
     if (peer.mode == Progress::Mode::replicate) peer.next = last.next();
   }
   peer.commit_told = std::min(commit_, last);
-  if (in_order) return send_in_order(peer.server.address, std::move(m), hard_state_seq_);
+  const Purpose purpose = purpose_of(m);
   send(peer.server.address, std::move(m), hard_state_seq_);
+  output_.messages.back().in_order = in_order;
+  output_.messages.back().purpose = purpose;
 }
 
 // Whether something was sent so long before the heartbeat that is answered now that it would be
@@ -319,6 +363,7 @@ bool Core::append_entries_response(Address /*from*/, const AppendEntriesResponse
     if (Progress* still = answering_peer(m.header)) {
       replicate(*still);
       tell_commit(*still);
+      if (still->server.node == transfer_to_) continue_transfer();
     }
     return true;
   }
@@ -344,7 +389,12 @@ bool Core::heartbeat_response(Address /*from*/, const HeartbeatResponse& m) {
   if (peer == nullptr) return true;
   // An answer to an earlier leadership of this server says nothing about this one.
   if (m.round < first_round_ || m.round > round_) return true;
-  if (m.syncing > log_.last_index()) return false;
+  if (m.syncing > log_.last_index() || m.stamp > stamp_) return false;
+  if (m.is_quiescent) peer->quiescent_since = std::max(peer->quiescent_since, m.stamp);
+  if (m.stamp > peer->answered) {
+    peer->answered = m.stamp;
+    count_stamps();
+  }
   if (peer->pause != Duration::zero()) return true;
   if (peer->in_flight.empty() && peer->next > log_.last_index()) return true;  // it has all
   // The answer to what is being synced may come after that to the next heartbeat.
@@ -393,24 +443,41 @@ void Core::beat() {
   }
   leader_heard_ = now_;
   followed_ = is_followed;
-  // On the multiples of the interval, so that the heartbeats of all groups share their frames.
-  const std::int64_t interval = options_.heartbeat.count();
-  next_beat_ = MonotonicTime(Duration((now_.time_since_epoch().count() / interval + 1) * interval));
+  next_beat_ = next_multiple_of_heartbeat();
+  bool quiesce = false;
+  if (liveness_ != nullptr) {
+    ++idle_beats_;
+    quiesce = is_idle();
+    quiescent_ = quiesce && followers_are_quiescent();
+    if (quiescent_) return;
+    next_stamp();
+    if (!quiesce) active_stamp_ = stamp_;
+  }
   ++round_;
-  const LogIndex known = settled();
   for (auto& [node, peer] : peers_) {
     review_pause(peer);
-    // Without the match it commits nothing by a heartbeat.
-    const LogIndex match = peer.pause == Duration::zero() ? peer.match : LogIndex{};
-    send(peer.server.address,
-         Heartbeat{.header = header_to(peer.server, 0),
-                   .commit = commit_,
-                   .match = match,
-                   .settled = known,
-                   .round = round_},
-         hard_state_seq_);
+    Heartbeat heartbeat = heartbeat_for(peer);
+    heartbeat.quiesce = quiesce;
+    send(peer.server.address, heartbeat, hard_state_seq_);
   }
+  if (is_transferring()) continue_transfer();
   if (voters().size() != configuration().servers.size()) promote_learner();
+}
+
+// The heartbeats of all groups are sent at the same moments, so that they share their frames.
+MonotonicTime Core::next_multiple_of_heartbeat() const {
+  const std::int64_t interval = options_.heartbeat.count();
+  return MonotonicTime(Duration((now_.time_since_epoch().count() / interval + 1) * interval));
+}
+
+Heartbeat Core::heartbeat_for(const Progress& peer) const {
+  // Without the match it commits nothing by a heartbeat.
+  return {.header = header_to(peer.server, 0),
+          .commit = commit_,
+          .match = peer.pause == Duration::zero() ? peer.match : LogIndex{},
+          .settled = settled(),
+          .round = round_,
+          .stamp = stamp_};
 }
 
 // Of the voters among these, who may be of a configuration that is not in force yet.

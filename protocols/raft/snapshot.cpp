@@ -13,12 +13,24 @@ namespace {
 // A leader's snapshot larger than this is refused: nothing is allocated for it.
 constexpr std::uint64_t kSnapshotBytesMax = 1ULL << 32U;
 
+bool awaits_snapshot(const Progress& peer, const EntryLog& log) {
+  return peer.mode != Progress::Mode::snapshot && peer.next <= log.start_index();
+}
+
 }  // namespace
 
 // ---- Compaction ------------------------------------------------------------------------------
 
 bool Core::compaction_due() const {
-  return saving_.empty() && commit_.value - snapshot_.index.value >= options_.snapshot_entries &&
+  if (!saving_.empty()) return false;
+  // A dynamic group makes a fresh snapshot for a server that needs one. An old one would have it
+  // replay history, and store values again that its node has seen overwritten or deleted.
+  if (liveness_ != nullptr && commit_ > snapshot_.index) {
+    for (const auto& [node, peer] : peers_) {
+      if (awaits_snapshot(peer, log_)) return true;
+    }
+  }
+  return commit_.value - snapshot_.index.value >= options_.snapshot_entries &&
          options_.snapshot_entries != 0;
 }
 
@@ -54,6 +66,10 @@ void Core::on_snapshot_saved(MonotonicTime now) {
     finish_install(std::move(saved));
   } else {
     finish_compaction(std::move(saved));
+  }
+  if (liveness_ == nullptr) return;
+  for (auto& [node, peer] : peers_) {
+    if (awaits_snapshot(peer, log_)) begin_snapshot(peer);
   }
 }
 
@@ -152,6 +168,7 @@ bool Core::install_snapshot(Address from, const InstallSnapshot& m) {
     return true;
   }
   answer.header.term = term_;
+  if (m.index > commit_) fall_behind();
   hear_of(m.index, m.settled);
   if (m.index <= commit_ && !MUTANT("raft-snapshot-behind")) {
     // Committed entries agree with every leader's (Raft 5.4.3).

@@ -20,12 +20,14 @@ constexpr IoToken kSettleLog{3};
 constexpr IoToken kSyncLog{4};
 constexpr IoToken kReplaceLog{5};
 constexpr IoToken kReplaceSnapshot{6};
+constexpr TimerId kSyncTimer{1};
 
 }  // namespace
 
-Journal::Journal(Env& machine, NodeBus& bus, Replay replay)
+Journal::Journal(Env& machine, NodeBus& bus, Duration fsync, Replay replay)
     : env_(machine, Channel::store, "store"),
       bus_(bus),
+      fsync_(fsync),
       replay_(std::move(replay)),
       log_(env_, kLog) {}
 
@@ -73,7 +75,7 @@ void Journal::append(LogEntry& entry) {
   entry.synced = log_.synced();
   log_.append(entry);
   if (snapshot_ != Snapshot::none) tail_.push_back(entry);
-  continue_log();
+  if (!std::exchange(is_deferred_, false)) continue_log();
 }
 
 void Journal::write_snapshot(Bytes image) {
@@ -91,9 +93,18 @@ void Journal::continue_log() {
   if (snapshot_ == Snapshot::written) {
     log_.replace(encode_log(snapshot_covers_, std::exchange(tail_, {}), life_), last_, kReplaceLog);
     snapshot_ = Snapshot::none;
-  } else if (last_ != durable_) {
+    replaced_ = last_;
+  } else if (last_ != durable_ && (fsync_ == Duration::zero() || std::exchange(is_due_, false))) {
     log_.sync(last_, kSyncLog);
+  } else if (last_ != durable_ && !std::exchange(is_armed_, true)) {
+    env_.arm(kSyncTimer, env_.now() + fsync_ - env_.now().time_since_epoch() % fsync_);
   }
+}
+
+void Journal::on_timer() {
+  is_armed_ = false;
+  is_due_ = last_ != durable_;
+  continue_log();
 }
 
 Journal::Progress Journal::durable_up_to(std::uint64_t seq) {
@@ -125,7 +136,8 @@ bool Journal::load_snapshot(ByteView file) {
     const std::string where = " at byte " + std::to_string(reader.good_bytes());
     std::optional<LogEntry> entry = reader.next();
     if (!entry) return damaged("damaged record" + where);
-    if (entry->kind != EntryKind::put || entry->seq > header->seq) {
+    if ((entry->kind != EntryKind::put && entry->kind != EntryKind::note) ||
+        entry->seq > header->seq) {
       return damaged("record out of place" + where);
     }
     if (!replay_(*entry)) {

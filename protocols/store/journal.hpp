@@ -1,7 +1,8 @@
 // The store's files: a log with group commit, and a snapshot that lets the log be short.
 //
 // Invariants:
-// 1. Those of every log (protocols/log/log.hpp). A sync starts as soon as the log is free.
+// 1. Those of every log (protocols/log/log.hpp). A sync starts as soon as the log is free or,
+//    with a period, at its next multiple.
 // 2. Every crash leaves snapshot and log such that the entries of the snapshot, followed by those
 //    of the log that are newer, are a prefix of what was appended that contains all that was
 //    durable. The snapshot is replaced first; entries that are then in both are told apart by
@@ -45,20 +46,28 @@ class Journal {
   using Replay = std::function<bool(const LogEntry& entry)>;
   enum class Progress : std::uint8_t { none, recovered, durable };
 
-  Journal(Env& machine, NodeBus& bus, Replay replay);
+  // `fsync`: as in StoreOptions.
+  Journal(Env& machine, NodeBus& bus, Duration fsync, Replay replay);
 
   // Reads the files; on_io says `recovered` when that is done.
   void start();
   // `durable`: durable_sequence() has grown.
   [[nodiscard]] Progress on_io(const IoDone& done);
+  void on_timer();
 
   // The entry's sequence is last_sequence() + 1. Fills in its `synced`.
   void append(LogEntry& entry);
+  // The next append starts no sync.
+  void defer_sync() { is_deferred_ = true; }
   // Starts a snapshot: `image` is a header and the records, as of last_sequence().
   void write_snapshot(Bytes image);
 
   [[nodiscard]] std::uint64_t last_sequence() const { return last_; }
   [[nodiscard]] std::uint64_t durable_sequence() const { return durable_; }
+  // Up to here, entries survive a crash of the process. While the log is replaced, new ones wait.
+  [[nodiscard]] std::uint64_t written_sequence() const {
+    return log_.replacing() ? replaced_ : last_;
+  }
   // Since when there has been a log: another number after data was lost with its file. Recovered.
   [[nodiscard]] std::uint64_t life() const { return life_; }
   [[nodiscard]] std::uint64_t log_bytes() const { return log_.size_bytes(); }
@@ -80,12 +89,17 @@ class Journal {
 
   SubEnv env_;
   NodeBus& bus_;
+  Duration fsync_;
+  bool is_armed_ = false;
+  bool is_deferred_ = false;
+  bool is_due_ = false;  // the period has passed
   Replay replay_;
   wal::Log<LogFormat> log_;
 
   std::uint64_t life_ = 0;
   std::uint64_t last_ = 0;
-  std::uint64_t durable_ = 0;  // in any file
+  std::uint64_t durable_ = 0;   // in any file
+  std::uint64_t replaced_ = 0;  // the last entry of the newest replacement of the log
   bool snapshot_found_ = false;
   Snapshot snapshot_ = Snapshot::none;
   std::uint64_t snapshot_covers_ = 0;

@@ -30,8 +30,9 @@ enum class EntryKind : std::uint8_t {
   snapshot,  // header: everything up to `seq` is here, in `count` records
   head,      // of a log: what follows comes after `seq`, and up to `synced` came with it
   mark,      // of a log: everything up to `synced` is durable
+  note,      // note number `count` is the value of `record`, or is gone if that is empty
 };
-inline constexpr EntryKind kLastEntryKind = EntryKind::mark;
+inline constexpr EntryKind kLastEntryKind = EntryKind::note;
 
 struct LogEntry {
   std::uint64_t seq = 0;

@@ -24,11 +24,19 @@ struct Partition {
   RecordTable records;
   std::map<Key, std::uint64_t> erased;  // absent keys whose erasure is not durable yet
   std::uint64_t dropped = 0;            // sequence of the last drop
+  std::map<std::uint64_t, std::string> notes;
 };
 
 std::uint32_t actors_of(const Record& record) {
   if (record.causality == nullptr) return 0;
   return static_cast<std::uint32_t>(record.causality->clock.size());
+}
+
+LogEntry note_entry(std::uint64_t seq, PartitionId partition, std::uint64_t number,
+                    std::string note) {
+  LogEntry entry{.seq = seq, .kind = EntryKind::note, .partition = partition, .count = number};
+  entry.record.value = std::move(note);
+  return entry;
 }
 
 struct Erasure {
@@ -45,7 +53,8 @@ struct Store::Impl {
         rules(options),
         bus(bus_to_use),
         partitions(count),
-        journal(machine, bus, [this](const LogEntry& entry) { return replay(entry); }) {}
+        journal(machine, bus, options.fsync,
+                [this](const LogEntry& entry) { return replay(entry); }) {}
 
   [[nodiscard]] Partition& at(PartitionId id) {
     CHECK_THAT(ready && id.value < partitions.size());
@@ -66,6 +75,13 @@ struct Store::Impl {
         return true;
       case EntryKind::drop:
         partition.records.clear();
+        return true;
+      case EntryKind::note:
+        if (entry.record.value.empty()) {
+          partition.notes.erase(entry.count);
+        } else {
+          partition.notes[entry.count] = entry.record.value;
+        }
         return true;
       case EntryKind::snapshot:
       case EntryKind::head:
@@ -162,6 +178,9 @@ struct Store::Impl {
 
   void log(LogEntry& entry) {
     journal.append(entry);
+    if (options.fsync != Duration::zero() && !std::exchange(is_announced, true)) {
+      bus.post(local::StoreDurable{.up_to = journal.written_sequence()});
+    }
     if (journal.log_bytes() >= options.snapshot_log_bytes && !journal.snapshot_under_way()) {
       snapshot_due = true;
     }
@@ -175,7 +194,9 @@ struct Store::Impl {
     const auto add = [&image](const LogEntry& entry) {
       wal::write_frame(image, wal::FileKind::snapshot, image.size(), entry);
     };
-    add({.seq = journal.last_sequence(), .kind = EntryKind::snapshot, .count = record_count()});
+    std::uint64_t count = record_count();
+    for (const Partition& partition : partitions) count += partition.notes.size();
+    add({.seq = journal.last_sequence(), .kind = EntryKind::snapshot, .count = count});
     for (std::uint32_t p = 0; p < partitions.size(); ++p) {
       partitions[p].records.visit("", [&add, p](const Held& held) {
         add({.seq = held.seq,
@@ -184,6 +205,9 @@ struct Store::Impl {
              .record = held.record});
         return true;
       });
+      for (const auto& [number, note] : partitions[p].notes) {
+        add(note_entry(0, PartitionId(p), number, note));
+      }
     }
     journal.write_snapshot(image.take());
   }
@@ -212,6 +236,7 @@ struct Store::Impl {
   wal::DurableQueue<Erasure> erasures;
   bool ready = false;
   bool snapshot_due = false;
+  bool is_announced = false;  // with periodic syncs: a local::StoreDurable is on its way
   Journal journal;
 };
 
@@ -266,6 +291,38 @@ std::uint64_t Store::drop(PartitionId id) {
   return seq;
 }
 
+void Store::remove(PartitionId id, const Key& key) {
+  const std::optional<Record> before = get(id, key);
+  if (!before) return;
+  const std::uint64_t seq = last_sequence() + 1;
+  LogEntry entry{.seq = seq, .kind = EntryKind::erase, .partition = id};
+  entry.record.key = key;
+  impl_->log(entry);
+  impl_->at(id).records.erase(key);
+  impl_->at(id).erased[key] = seq;
+  impl_->erasures.push(seq, {.seq = seq, .partition = id, .key = key});
+  impl_->bus.publish(fact::RecordRemoved{.partition = id, .key = key, .seq = seq});
+  impl_->tell(id, key, &*before, nullptr);
+  impl_->snapshot_if_due();
+}
+
+std::uint64_t Store::put_note(PartitionId id, std::uint64_t number, std::string note) {
+  CHECK_THAT(impl_->ready && id.value < impl_->partitions.size());
+  LogEntry entry = note_entry(last_sequence() + 1, id, number, std::move(note));
+  impl_->log(entry);
+  impl_->replay(entry);
+  impl_->snapshot_if_due();
+  return entry.seq;
+}
+
+const std::map<std::uint64_t, std::string>& Store::notes(PartitionId id) const {
+  return impl_->at(id).notes;
+}
+
+void Store::defer_sync() {
+  impl_->journal.defer_sync();
+}
+
 const StoreOptions& Store::options() const {
   return impl_->options;
 }
@@ -307,6 +364,7 @@ std::uint64_t Store::last_sequence() const {
 }
 
 std::uint64_t Store::durable_sequence() const {
+  if (impl_->options.fsync != Duration::zero()) return impl_->journal.written_sequence();
   return impl_->journal.durable_sequence();
 }
 
@@ -331,11 +389,16 @@ bool Store::on_message(Address /*from*/, MessageKind /*kind*/, ByteView /*body*/
   return false;
 }
 
-void Store::on_timer(TimerId /*timer*/) {}
+void Store::on_timer(TimerId /*timer*/) {
+  impl_->journal.on_timer();
+}
 
 void Store::on_io(const IoDone& done) {
   switch (impl_->journal.on_io(done)) {
     case Journal::Progress::none:
+      if (impl_->ready && impl_->options.fsync != Duration::zero()) {
+        impl_->bus.post(local::StoreDurable{.up_to = durable_sequence()});
+      }
       return;
     case Journal::Progress::recovered: {
       impl_->ready = true;
@@ -347,12 +410,14 @@ void Store::on_io(const IoDone& done) {
     }
     case Journal::Progress::durable:
       impl_->forget_durable_erasures();
-      impl_->bus.publish(fact::StoreDurable{.up_to = durable_sequence()});
+      impl_->bus.publish(fact::StoreDurable{.up_to = impl_->journal.durable_sequence()});
       impl_->bus.post(local::StoreDurable{.up_to = durable_sequence()});
       return;
   }
 }
 
-void Store::on_local(const LocalEvent& /*event*/) {}
+void Store::on_local(const LocalEvent& event) {
+  if (std::holds_alternative<local::StoreDurable>(event)) impl_->is_announced = false;
+}
 
 }  // namespace rejoin

@@ -4,6 +4,8 @@
 // 1. A write is visible to get() at once and durable when local::StoreDurable reaches its
 //    sequence. Whoever answers a client waits for the sequence of what he answers with
 //    (sequence_of), so that nothing is shown that a crash could take back.
+//    With a periodic StoreOptions::fsync, a write counts as durable once it is in the file; only
+//    fact::StoreDurable says what really is.
 // 2. A failed sync halts the node; it is not retried.
 // 3. After a crash the store holds every durable write and of the others a prefix; a torn tail of
 //    the log is cut off and reported (fact MessageRejected names it). Damage that no crash explains
@@ -16,6 +18,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -71,6 +74,16 @@ class Store final : public Component {
   void collect(PartitionId partition, const Key& key);
   // Forgets every record of the partition; publishes fact::PartitionDropped. Returns the sequence.
   std::uint64_t drop(PartitionId partition);
+  // Forgets the key as if it had never been written; publishes fact::RecordRemoved.
+  void remove(PartitionId partition, const Key& key);
+
+  // Notes are a protocol's own state about a partition. They share the records' log, so a crash
+  // keeps a prefix of the changes to both. An empty note is none, and drop() keeps them all.
+  std::uint64_t put_note(PartitionId partition, std::uint64_t number, std::string note);
+  [[nodiscard]] const std::map<std::uint64_t, std::string>& notes(PartitionId partition) const;
+
+  // The next change shares its sync with the one after it, which must follow in the same event.
+  void defer_sync();
 
   [[nodiscard]] const StoreOptions& options() const;
   [[nodiscard]] const VersionRules& rules() const;

@@ -79,14 +79,20 @@ void AntiEntropy::visit_next() {
     left_.pop_front();
     const std::vector<NodeId> replicas = manager_.replicas_of(partition);
     if (replicas.empty()) continue;
-    const NodeId peer = replicas[(pass_ + partition.value) % replicas.size()];
+    const std::uint64_t choice =
+        options_.random_peers
+            ? below(manager_.random(options_.name, mix(pass_, partition.value), 1), replicas.size())
+            : (pass_ + partition.value) % replicas.size();
+    const NodeId peer = replicas[static_cast<std::size_t>(choice)];
+    Transfer transfer = options_.transfer;
+    transfer.is_upkeep = true;
     ++under_way_;
     manager_.repair({.partition = partition,
                      .sources = {peer},
                      .rule = SourceRule::first,
                      .merge = options_.merge,
                      .wipe = false,
-                     .transfer = options_.transfer,
+                     .transfer = transfer,
                      .claims = false,
                      .mechanism = options_.name});
   }
@@ -125,6 +131,9 @@ std::vector<ParamSpec> anti_entropy_params(std::string_view period) {
        .fallback = "1",
        .help = "number of partitions compared at the same time; at most fetch.in-flight",
        .choices = {}},
+      param_spec("peer", ParamType::choice, "in-turn",
+                 "the replica that a pass compares a partition with: each in turn, or a random one",
+                 {"in-turn", "random"}),
       param_spec(
           "direction", ParamType::choice, "both",
           "`pull` fetches the records that this node lacks; `push` sends those that the peer "
@@ -151,6 +160,7 @@ std::string pace_refusal(const NodeOptions& options, const Params& params) {
       return "jitter needs a period";
     }
     if (visits > 0) return "visits needs a period";
+    if (params.get<std::string>("peer") == "random") return "peer: random needs a period";
     if (!params.get<bool>("on_return")) {
       return "with on-return false and no period, nothing is ever compared";
     }
@@ -174,6 +184,8 @@ AntiEntropy::Options anti_entropy_options(std::string_view name, const Params& p
       std::clamp<std::int64_t>(params.get<std::int64_t>("visits"), 0, kVisitsMax));
   out.concurrency = static_cast<std::uint32_t>(
       std::clamp<std::int64_t>(params.get<std::int64_t>("concurrency"), 1, 1'000'000));
+  out.random_peers = params.get<std::string>("peer") == "random";
+  if (!params.has("direction")) return out;
   const std::string& direction = params.get<std::string>("direction");
   out.transfer.pull = direction != "push";
   out.transfer.push = direction != "pull";
@@ -188,19 +200,23 @@ std::vector<std::string_view> comparison_promises() {
 namespace {
 
 // In a pass each replica is compared with one other; in as many as there are others, with all.
+// Random peers meet only with some probability, unless there is just one to choose.
 Condition passes() {
-  return {.name = "passes",
-          .says =
-              "periodic passes over all partitions are frequent enough to compare all replicas "
-              "before the run ends: (copies - 1) * (period + jitter) is within limits.settle-quiet",
-          .met =
-              [](const Terms& terms, const Params& params) {
-                const Duration period = params.get<Duration>("period");
-                const std::int64_t others = terms.node.partitioning.replication - 1;
-                return period > Duration::zero() && params.get<std::int64_t>("visits") == 0 &&
-                       (period + params.get<Duration>("jitter")) * others <= terms.settle_quiet;
-              },
-          .promises = {"replicas-converge"}};
+  return {
+      .name = "passes",
+      .says =
+          "periodic passes over all partitions are frequent enough to compare all replicas "
+          "before the run ends: (copies - 1) * (period + jitter) is within limits.settle-quiet, "
+          "and peer is in-turn if there are more than two copies",
+      .met =
+          [](const Terms& terms, const Params& params) {
+            const Duration period = params.get<Duration>("period");
+            const std::int64_t others = terms.node.partitioning.replication - 1;
+            if (others > 1 && params.get<std::string>("peer") == "random") return false;
+            return period > Duration::zero() && params.get<std::int64_t>("visits") == 0 &&
+                   (period + params.get<Duration>("jitter")) * others <= terms.settle_quiet;
+          },
+      .promises = {"replicas-converge"}};
 }
 
 }  // namespace
@@ -213,6 +229,7 @@ std::vector<Condition> comparison_conditions(bool refuses_none) {
   out.push_back(condition::quorum_writes());
   out.push_back(condition::covering_sources());
   out.push_back(condition::majority());
+  out.push_back(condition::synced_writes());
   out.push_back(
       {.name = "pull",
        .says = "direction is pull or both",

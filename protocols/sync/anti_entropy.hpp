@@ -3,8 +3,8 @@
 //
 // Invariants:
 // 1. A pass visits every partition that this node owns once, with one replica each, the next one in
-//    the next pass; at most `concurrency` at once, and at most `visits` in a period. What is not
-//    done when its period is over goes on; nothing is started beside it.
+//    the next pass unless peers are random; at most `concurrency` at once, and at most `visits` in
+//    a period. What is not done when its period is over goes on; nothing is started beside it.
 // 2. Passes claim nothing: who was met may have missed what others have. A repair on a return does,
 //    when it has met a majority (source: quorum), everyone who answers (all), or one (one).
 #pragma once
@@ -30,6 +30,7 @@ class AntiEntropy final : public Mechanism {
     Duration jitter{};         // added to each period
     std::uint32_t visits = 0;  // of a period; 0: a pass in each
     std::uint32_t concurrency = 1;
+    bool random_peers = false;
   };
   AntiEntropy(SyncManager& manager, Options options);
 

@@ -1,17 +1,21 @@
 // What SyncManagers say to each other when they compare a partition instead of copying it: what
-// differs (by Merkle trees or by lists), the records that the asker wants, and those that it gives.
+// differs (by Merkle trees, lists, ranges, coded symbols or a log), the records that the asker
+// wants, and those that it gives.
 //
 // Invariants: as in messages.hpp. A request repeats who is asked about what (CompareHead), and its
 // answer repeats that.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "model/message.hpp"
 #include "model/record.hpp"
 #include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/merkle_exchange.hpp"
+#include "protocols/reconcile/range_exchange.hpp"
+#include "protocols/reconcile/symbol_exchange.hpp"
 #include "protocols/sync/messages.hpp"
 
 namespace rejoin::sync_detail {
@@ -54,6 +58,66 @@ struct ListTold {
   SourceState state{};
   reconcile::DigestListAnswer answer;  // when ready
   REJOIN_FIELDS(head, state, answer)
+};
+
+struct RangeQuery {
+  static constexpr MessageKind kind{Channel::sync, 32};
+  CompareHead head;
+  reconcile::RangeRequest request;
+  REJOIN_FIELDS(head, request)
+};
+struct RangeReply {
+  static constexpr MessageKind kind{Channel::sync, 33};
+  CompareHead head;
+  SourceState state{};
+  reconcile::RangeAnswer answer;  // when ready
+  REJOIN_FIELDS(head, state, answer)
+};
+
+struct SymbolQuery {
+  static constexpr MessageKind kind{Channel::sync, 34};
+  CompareHead head;
+  reconcile::SymbolRequest request;
+  REJOIN_FIELDS(head, request)
+};
+struct SymbolReply {
+  static constexpr MessageKind kind{Channel::sync, 35};
+  CompareHead head;
+  SourceState state{};
+  reconcile::SymbolAnswer answer;  // when ready
+  REJOIN_FIELDS(head, state, answer)
+};
+
+// A place in a source's log. The default is the start of every log.
+struct Position {
+  std::uint64_t id = 0;  // the replication id
+  std::uint64_t offset = 0;
+  friend bool operator==(const Position&, const Position&) = default;
+  REJOIN_FIELDS(id, offset)
+};
+
+// PSYNC in Redis.
+struct DeltaRequest {
+  static constexpr MessageKind kind{Channel::sync, 36};
+  CompareHead head;
+  Position since{};
+  // From the previous reply. A catch-up has a fixed end, or it could chase new writes forever.
+  std::optional<std::uint64_t> until{};
+  bool wants_items = false;  // instead of records
+  std::uint64_t chunk_bytes = 0;
+  REJOIN_FIELDS(head, since, until, wants_items, chunk_bytes)
+};
+struct DeltaReply {
+  static constexpr MessageKind kind{Channel::sync, 37};
+  CompareHead head;
+  SourceState state{};
+  bool needs_copy = false;  // FULLRESYNC in Redis; `reached` applies once the copy is merged
+  Position reached{};
+  std::uint64_t until = 0;  // the offset at which the catch-up ends
+  // The current state of the keys that changed up to `reached`, in one of two forms. Keys ascend.
+  std::vector<Record> records{};
+  reconcile::ItemList items{};
+  REJOIN_FIELDS(head, state, needs_copy, reached, until, records, items)
 };
 
 // Records by key. The answer covers the first `covered` of the keys; those that the source holds

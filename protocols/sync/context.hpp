@@ -12,11 +12,13 @@
 namespace rejoin::sync_detail {
 
 // Timers, by what they are for. Below 2^56, as SubEnv wants them.
-inline constexpr TimerId kQueueTimer{1};                       // starts repairs that are due
-inline constexpr TimerId kSettleTimer{2};                      // gained partitions without a hook
-inline constexpr TimerId kTombstoneTimer{3};                   // sweeps tombstones
-inline constexpr TimerId kTreeTimer{5};                        // a tree that was asked for is there
-inline constexpr TimerId kHintTimer{4};                        // hints that are due
+inline constexpr TimerId kQueueTimer{1};      // starts repairs that are due
+inline constexpr TimerId kSettleTimer{2};     // gained partitions without a hook
+inline constexpr TimerId kTombstoneTimer{3};  // sweeps tombstones
+inline constexpr TimerId kTreeTimer{5};       // a tree that was asked for is there
+inline constexpr TimerId kHintTimer{4};       // hints that are due
+inline constexpr TimerId kTransferTimer{6};   // starts transfers of incoming partitions
+inline constexpr TimerId kSnapshotTimer{7};   // drops idle snapshots of coded symbols
 inline constexpr std::uint64_t kPauseTimers = 1ULL << 40U;     // + partition: between two rounds
 inline constexpr std::uint64_t kQuestionTimers = 1ULL << 48U;  // + number of the question
 inline constexpr std::uint64_t kCompareTimers = 1ULL << 50U;   // + number of the comparison
@@ -40,6 +42,11 @@ struct SyncContext {
   }
   [[nodiscard]] bool is_owner(PartitionId partition) const {
     return partition.value < map().partition_count() && map().owns(self, partition);
+  }
+  // Staged rebalancing is moving the partition here, and waits for the data.
+  [[nodiscard]] bool is_incoming(PartitionId partition) const {
+    const Move* const move = map().move_of(partition);
+    return move != nullptr && move->to == self && !move->is_switched;
   }
   // Whether all are of the partition, and their keys ascend strictly.
   [[nodiscard]] bool ascend_within(PartitionId partition,

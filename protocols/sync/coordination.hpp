@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "model/ids.hpp"
@@ -42,9 +43,26 @@ class HintKeeper {
   virtual void heard(Address from) = 0;
 };
 
+struct ClientRequest;  // protocols/client/messages.hpp
+
+// Serves reads, writes and transactions in place of the coordinator, which keeps direct reads.
+class RequestHandler {
+ public:
+  RequestHandler() = default;
+  RequestHandler(const RequestHandler&) = delete;
+  RequestHandler& operator=(const RequestHandler&) = delete;
+  virtual ~RequestHandler() = default;
+
+  // It gets every try, also before the store is ready. False if the request is malformed.
+  [[nodiscard]] virtual bool on_request(Address client, const ClientRequest& request) = 0;
+};
+
 struct Coordination {
+  RequestHandler* requests = nullptr;     // null: the coordinator asks a quorum
   std::optional<ReadRepair> read_repair;  // none: differences are left as they are
   HintKeeper* hints = nullptr;            // null: nothing is kept for anyone
+  // Whether this node may still copy a partition that it owns. Empty: it never does.
+  std::function<bool()> is_copying;
 };
 
 }  // namespace rejoin

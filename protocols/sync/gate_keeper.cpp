@@ -65,8 +65,12 @@ void GateKeeper::on_event(const local::ClusterChanged& event) {
         gained |= !holdings_[p].handled;
         continue;
       }
+      const bool was_owner =
+          event.old_map != nullptr && event.old_map->owns(context_.self, partition);
       holdings_[p].handled = false;
-      queue_.abandon(partition, "no longer an owner of the partition");
+      if (was_owner || !context_.is_incoming(partition)) {
+        queue_.abandon(partition, "no longer an owner of the partition");
+      }
       if (fenced()) close(partition);
     }
     // The hooks of this change, if any run, come in the same drain, before any timer.

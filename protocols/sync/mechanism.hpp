@@ -68,6 +68,11 @@ struct Terms {
   Duration under_way = 15s;   // what was sent arrives so much later, or never
   // For how long nothing may have been repaired when the end of a run is judged.
   Duration settle_quiet = 2s;
+  // How many different nodes may crash or restart, lose power, or lose synced data.
+  std::uint32_t crashes = 0;
+  std::uint32_t power_losses = 0;
+  std::uint32_t disk_losses = 0;
+  bool disks_lie = false;  // some of those losses are not wipes, so a node may not notice them
 };
 
 // Something that a promise takes. For each there is a scenario that shows what breaks without it.

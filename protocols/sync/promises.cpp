@@ -37,7 +37,7 @@ std::uint32_t replicas_written(const Terms& terms) {
 }
 
 // Whose condition it is, the shorter way: `A and B`, `all but C`. Empty: that of all.
-std::string whose_text(const MechanismSpec& spec, const Condition& condition) {
+std::string whose_text(const Guarantees& spec, const Condition& condition) {
   if (condition.promises.empty()) return {};
   std::string named;
   std::string others;
@@ -54,7 +54,7 @@ std::string whose_text(const MechanismSpec& spec, const Condition& condition) {
 
 }  // namespace
 
-std::vector<const Condition*> conditions_of(const MechanismSpec& spec, std::string_view promise) {
+std::vector<const Condition*> conditions_of(const Guarantees& spec, std::string_view promise) {
   CHECK_THAT(contains(spec.promises, promise));
   std::vector<const Condition*> out;
   for (const Condition& each : spec.conditions) {
@@ -63,7 +63,7 @@ std::vector<const Condition*> conditions_of(const MechanismSpec& spec, std::stri
   return out;
 }
 
-std::vector<const Condition*> unmet_conditions(const MechanismSpec& spec, std::string_view promise,
+std::vector<const Condition*> unmet_conditions(const Guarantees& spec, std::string_view promise,
                                                const Terms& terms, const Params& params) {
   std::vector<const Condition*> out = conditions_of(spec, promise);
   std::erase_if(
@@ -71,12 +71,12 @@ std::vector<const Condition*> unmet_conditions(const MechanismSpec& spec, std::s
   return out;
 }
 
-bool promises(const MechanismSpec& spec, std::string_view promise, const Terms& terms,
+bool promises(const Guarantees& spec, std::string_view promise, const Terms& terms,
               const Params& params) {
   return contains(spec.promises, promise) && unmet_conditions(spec, promise, terms, params).empty();
 }
 
-std::vector<std::pair<std::string, std::string>> conditions_text(const MechanismSpec& spec) {
+std::vector<std::pair<std::string, std::string>> conditions_text(const Guarantees& spec) {
   std::vector<std::pair<std::string, std::string>> out;
   for (const Condition& each : spec.conditions) {
     const std::string whose = whose_text(spec, each);
@@ -155,6 +155,18 @@ Condition majority() {
           "a majority of the replicas is always reachable, and has kept its data or been repaired",
       .met = nullptr,
       .promises = about_places()};
+}
+
+// A replica that has lost unsynced writes still counts itself among those that hold them.
+Condition synced_writes() {
+  return {.name = "synced-writes",
+          .says = "store.fsync is always, or no node loses power; a process crash is harmless",
+          .met =
+              [](const Terms& terms, const Params&) {
+                return terms.node.store.fsync == Duration::zero() || terms.power_losses == 0;
+              },
+          .promises = {"acknowledged-writes-survive", "no-stale-read-after-repair",
+                       "replicas-converge"}};
 }
 
 // Who missed the delete and returns with the value finds nothing that is newer. What outlives every

@@ -11,20 +11,29 @@
 
 namespace rejoin {
 
+// Of a mechanism or a replication strategy, which must outlive this.
+struct Guarantees {
+  template <class Spec>
+  Guarantees(const Spec& spec) : promises(spec.promises), conditions(spec.conditions) {}  // NOLINT
+
+  const std::vector<std::string_view>& promises;
+  const std::vector<Condition>& conditions;
+};
+
 // In the order in which the mechanism names them.
-[[nodiscard]] std::vector<const Condition*> conditions_of(const MechanismSpec& spec,
+[[nodiscard]] std::vector<const Condition*> conditions_of(const Guarantees& spec,
                                                           std::string_view promise);
 // Those of them that are not met. Only of what the mechanism promises.
-[[nodiscard]] std::vector<const Condition*> unmet_conditions(const MechanismSpec& spec,
+[[nodiscard]] std::vector<const Condition*> unmet_conditions(const Guarantees& spec,
                                                              std::string_view promise,
                                                              const Terms& terms,
                                                              const Params& params);
 // True when it promises this at all, and these terms meet the conditions.
-[[nodiscard]] bool promises(const MechanismSpec& spec, std::string_view promise, const Terms& terms,
+[[nodiscard]] bool promises(const Guarantees& spec, std::string_view promise, const Terms& terms,
                             const Params& params);
 // All of them, for people: of which promises (empty: of all), and what they take.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> conditions_text(
-    const MechanismSpec& spec);
+    const Guarantees& spec);
 
 namespace condition {
 
@@ -36,6 +45,7 @@ namespace condition {
 [[nodiscard]] Condition quorum_writes();
 [[nodiscard]] Condition covering_sources();
 [[nodiscard]] Condition majority();
+[[nodiscard]] Condition synced_writes();
 [[nodiscard]] Condition on_return();
 [[nodiscard]] Condition tombstones();
 [[nodiscard]] Condition latest_shown();

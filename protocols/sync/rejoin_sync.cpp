@@ -77,6 +77,7 @@ std::vector<Condition> conditions() {
           condition::quorum_writes(),
           condition::covering_sources(),
           condition::majority(),
+          condition::synced_writes(),
           // A wipe forgets, and if the node dies before what replaces it is durable, it is gone.
           {.name = "merging",
            .says = "mode: merge",

@@ -33,8 +33,13 @@ bool must_meet_write_quorums(const RepairRequest& request) {
 
 }  // namespace
 
+bool RepairQueue::is_mine(const RepairRequest& request) const {
+  return request.rule == SourceRule::each ? context_.is_incoming(request.partition)
+                                          : context_.is_owner(request.partition);
+}
+
 void RepairQueue::add(RepairRequest request) {
-  if (!context_.is_owner(request.partition)) {
+  if (!is_mine(request)) {
     context_.bus.publish(fact::RepairFailed{request.partition, "not an owner of the partition"});
     return tell_ended(request);
   }
@@ -71,7 +76,8 @@ void RepairQueue::abandon(PartitionId partition, std::string_view reason) {
   for (const RepairRequest& request : ended) tell_ended(request);
 }
 
-void RepairQueue::tell_ended(const RepairRequest& request) const {
+void RepairQueue::tell_ended(const RepairRequest& request, PassEnd end) const {
+  if (request.on_end) request.on_end(end);
   if (!request.claims) ended_(request.partition, request.mechanism);
 }
 
@@ -161,14 +167,18 @@ void RepairQueue::on_queue_timer() {
     Wanted wanted = std::move(at->second);
     at = waiting_.erase(at);
     orders_.erase({wanted.request.partition, wanted.request.mechanism});
-    start(std::move(wanted));
+    if (wanted.request.rule == SourceRule::each && !is_mine(wanted.request)) {
+      tell_ended(wanted.request);  // the move was finished while the log was replayed
+    } else {
+      start(std::move(wanted));
+    }
   }
   if (next != kForever) schedule(next);
 }
 
 void RepairQueue::start(Wanted wanted) {
   const PartitionId partition = wanted.request.partition;
-  CHECK_THAT(context_.is_owner(partition) && !active_.contains(partition));
+  CHECK_THAT(is_mine(wanted.request) && !active_.contains(partition));
   const std::uint64_t number = ++started_[partition];
   const auto monotonic = static_cast<std::uint64_t>(context_.env.now().time_since_epoch().count());
   const auto wall = static_cast<std::uint64_t>(context_.env.wall_now().time_since_epoch().count());
@@ -205,8 +215,12 @@ void RepairQueue::start(Wanted wanted) {
       repair.target = repair.next.size();
       repair.least = majority(own_counts);
       break;
+    case SourceRule::each:
+      repair.target = repair.least = wanted.request.sources.size();
+      break;
   }
-  repair.needed = needed_without_owners(wanted.request);
+  repair.needed = wanted.request.rule == SourceRule::each ? repair.least
+                                                          : needed_without_owners(wanted.request);
   repair.least = std::max(repair.least, std::min(repair.needed, repair.next.size()));
   repair.target = std::max(repair.target, repair.least);
   if (wanted.accept_unrepaired && must_meet_write_quorums(wanted.request)) {
@@ -253,7 +267,7 @@ std::vector<NodeId> RepairQueue::candidates(const Wanted& wanted) const {
   std::copy_if(asked.begin(), asked.end(), std::back_inserter(out), [this](NodeId node) {
     return node != context_.self && context_.member(node) != nullptr;
   });
-  if (!out.empty() && wanted.failures == 0) return out;
+  if ((!out.empty() && wanted.failures == 0) || wanted.request.rule == SourceRule::each) return out;
   for (const NodeId owner : context_.map().owners_of(wanted.request.partition)) {
     if (owner == context_.self || context_.member(owner) == nullptr) continue;
     add_missing(out, {owner});
@@ -386,7 +400,17 @@ void RepairQueue::merge(Repair& repair, const std::vector<Record>& records) {
   const RepairRequest& request = repair.wanted.request;
   for (const Record& record : records) {
     const std::optional<Record> before = context_.store.get(request.partition, record.key);
+    // Without versions, a moving replica must not overwrite what clients have written meanwhile.
+    if (before && request.rule == SourceRule::each &&
+        context_.store.options().versions == VersionScheme::none &&
+        context_.store.sequence_of(request.partition, record.key) > repair.wanted.asked_at) {
+      continue;
+    }
     const bool same = before == record;
+    // The record that this overwrites may be newer, and no log would send it again.
+    if (before && !same && request.merge == MergeRule::overwrite) {
+      deltas_.forget_positions(request.partition);
+    }
     const StoreWrite write =
         context_.store.put(request.partition, record, request.merge, fact::WriteCause::repair);
     if (write.stored && !same) ++repair.changed;
@@ -425,6 +449,7 @@ void RepairQueue::wipe(Repair& repair) {
     }
     return true;
   });
+  deltas_.forget_positions(partition);
   repair.seq = std::max(repair.seq, context_.store.drop(partition));
   for (const Record& record : kept) {
     const StoreWrite write =
@@ -488,6 +513,7 @@ void RepairQueue::complete(PartitionId partition) {
   const MonotonicTime started = at->second.started;
   const RepairRequest request = std::move(at->second.wanted.request);
   const bool claims = request.claims && !at->second.is_short;
+  const PassEnd end = at->second.is_short ? PassEnd::incomplete : PassEnd::complete;
   const fact::RepairCompleted fact{partition, at->second.records, at->second.changed, started,
                                    claims,    at->second.rounds};
   if (request.claims && at->second.is_short) {
@@ -506,7 +532,7 @@ void RepairQueue::complete(PartitionId partition) {
   context_.bus.publish(fact);
   if (request.claims) completed_(partition, started, claims);
   schedule(context_.env.now());
-  tell_ended(request);
+  tell_ended(request, end);
 }
 
 void RepairQueue::fail(PartitionId partition, std::string_view reason) {

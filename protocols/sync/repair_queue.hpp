@@ -55,10 +55,11 @@ class RepairQueue final : public SourceListener {
   // Whether this node still has all that it ever acknowledged of the partition.
   using Vouches = std::function<bool(PartitionId)>;
 
-  RepairQueue(SyncContext& context, TreeKeeper& trees, Completed completed, Ended ended, Met met,
-              Vouches vouches)
+  RepairQueue(SyncContext& context, TreeKeeper& trees, DeltaKeeper& deltas, Completed completed,
+              Ended ended, Met met, Vouches vouches)
       : context_(context),
-        client_(context, trees, *this),
+        deltas_(deltas),
+        client_(context, trees, deltas, *this),
         completed_(std::move(completed)),
         ended_(std::move(ended)),
         met_(std::move(met)),
@@ -130,7 +131,8 @@ class RepairQueue final : public SourceListener {
   };
   using Waiting = std::pair<PartitionId, std::string>;  // and the mechanism
 
-  void tell_ended(const RepairRequest& request) const;
+  void tell_ended(const RepairRequest& request, PassEnd end = PassEnd::failed) const;
+  [[nodiscard]] bool is_mine(const RepairRequest& request) const;
   void enqueue(Wanted wanted);
   void remember_store(Wanted& wanted) const;
   void schedule(MonotonicTime when);
@@ -152,6 +154,7 @@ class RepairQueue final : public SourceListener {
   [[nodiscard]] Repair* find(std::uint64_t repair);
 
   SyncContext& context_;
+  DeltaKeeper& deltas_;
   SourceClient client_;
   std::uint64_t joins_ = 0;
   std::map<PartitionId, Wanted> short_;  // ended without anybody whole, to be asked for again

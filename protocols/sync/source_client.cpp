@@ -130,6 +130,10 @@ bool SourceClient::goes_on(Session& session, SourceState state) {
 void SourceClient::close(Session& session, Outcome outcome) {
   const SessionKey key{session.question.repair, session.source};
   const bool probed = session.phase == Phase::probing;
+  // The listener has merged the records, so the position follows them in the store's log.
+  if (session.reached && (outcome == Outcome::answered || outcome == Outcome::incomplete)) {
+    deltas_.advance(session.question.partition, session.source, *session.reached);
+  }
   forget(session);
   if (probed) return listener_.on_probed(key.repair, {key.source, {}, 0}, outcome);
   listener_.on_copied(key.repair, key.source, outcome);

@@ -18,6 +18,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <variant>
@@ -25,6 +26,7 @@
 
 #include "protocols/sync/compare_messages.hpp"
 #include "protocols/sync/context.hpp"
+#include "protocols/sync/delta_keeper.hpp"
 #include "protocols/sync/sync_manager.hpp"
 
 namespace rejoin::sync_detail {
@@ -62,8 +64,9 @@ class SourceListener {
 
 class SourceClient {
  public:
-  SourceClient(SyncContext& context, TreeKeeper& trees, SourceListener& listener)
-      : context_(context), trees_(trees), listener_(listener) {}
+  SourceClient(SyncContext& context, TreeKeeper& trees, DeltaKeeper& deltas,
+               SourceListener& listener)
+      : context_(context), trees_(trees), deltas_(deltas), listener_(listener) {}
 
   void set_fetch_function(SyncManager::FetchFunction fetch) { fetch_ = std::move(fetch); }
 
@@ -78,6 +81,9 @@ class SourceClient {
   [[nodiscard]] bool on_chunk(Address from, FetchReply reply);
   [[nodiscard]] bool on_merkle(Address from, const MerkleTold& told);
   [[nodiscard]] bool on_list(Address from, const ListTold& told);
+  [[nodiscard]] bool on_ranges(Address from, const RangeReply& reply);
+  [[nodiscard]] bool on_symbols(Address from, const SymbolReply& reply);
+  [[nodiscard]] bool on_delta(Address from, DeltaReply reply);
   [[nodiscard]] bool on_pulled(Address from, const PullReply& reply);
   [[nodiscard]] bool on_pushed(Address from, const PushReply& reply);
   void on_timer(TimerId timer);
@@ -89,6 +95,12 @@ class SourceClient {
     friend auto operator<=>(const SessionKey&, const SessionKey&) = default;
   };
   enum class Phase : std::uint8_t { probing, copying, comparing, pulling, pushing };
+  // A catch-up from the source's backlog.
+  struct Following {
+    Position since;
+    std::optional<std::uint64_t> until{};
+    std::set<Key> differing{};  // listed by the source, and not the same here
+  };
   struct Session {
     Question question;
     NodeId source;
@@ -106,11 +118,14 @@ class SourceClient {
 
     // Of a comparison.
     Transfer how;
-    std::variant<std::monostate, reconcile::MerkleExchange, reconcile::DigestListExchange> exchange;
-    std::vector<Key> wanted;   // of the source, ascending
-    std::size_t pulled = 0;    // of these
-    std::set<Key> offered;     // to the source
-    std::vector<Record> sent;  // of these, by the open request
+    std::variant<std::monostate, reconcile::MerkleExchange, reconcile::DigestListExchange,
+                 reconcile::RangeExchange, reconcile::SymbolExchange, Following>
+        exchange;
+    std::optional<Position> reached;  // in the source's log, once the session has succeeded
+    std::vector<Key> wanted;          // of the source, ascending
+    std::size_t pulled = 0;           // of these
+    std::set<Key> offered;            // to the source
+    std::vector<Record> sent;         // of these, by the open request
   };
 
   Session& open(const Question& question, NodeId source, Phase phase);
@@ -135,6 +150,7 @@ class SourceClient {
 
   // ---- Comparisons (source_compare.cpp) ----
   [[nodiscard]] Session* awaiting(Address from, const CompareHead& head, Phase phase);
+  [[nodiscard]] Session* awaiting_this_round(Address from, const CompareHead& head);
   [[nodiscard]] reconcile::OrderedReplica lists_of(const Session& session) const;
   template <class Ask>
   void send(Session& session, const Ask& message);
@@ -148,8 +164,14 @@ class SourceClient {
   [[nodiscard]] static std::span<const Key> keys_asked(const Session& session);
   [[nodiscard]] bool well_formed_pull(const Session& session, const PullReply& reply) const;
 
+  // ---- Changes since a position (source_delta.cpp) ----
+  [[nodiscard]] DeltaRequest delta_request(const Session& session,
+                                           const Following& following) const;
+  [[nodiscard]] bool well_formed_delta(const DeltaRequest& request, const DeltaReply& reply) const;
+
   SyncContext& context_;
   TreeKeeper& trees_;
+  DeltaKeeper& deltas_;
   SourceListener& listener_;
   SyncManager::FetchFunction fetch_;
   std::map<SessionKey, Session> sessions_;

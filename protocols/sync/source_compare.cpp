@@ -17,6 +17,13 @@ SourceClient::Session* SourceClient::awaiting(Address from, const CompareHead& h
   return in_turn && head.partition == session->question.partition ? session : nullptr;
 }
 
+// A source that refused is asked again in a new session, whose requests have the same numbers.
+SourceClient::Session* SourceClient::awaiting_this_round(Address from, const CompareHead& head) {
+  Session* const session = awaiting(from, head, Phase::comparing);
+  const std::uint32_t round = head.attempt / context_.options.fetch_attempts;
+  return session != nullptr && session->question.round == round ? session : nullptr;
+}
+
 // Each step has its own place in tags: digests, lists, pulls and pushes count apart by their kind.
 template <class Ask>
 void SourceClient::send(Session& session, const Ask& message) {
@@ -39,6 +46,15 @@ void SourceClient::send_open(Session& session) {
     send_round<MerkleAsk>(session, trees->resend());
   } else if (auto* lists = std::get_if<reconcile::DigestListExchange>(&session.exchange)) {
     send_round<ListAsk>(session, lists->resend());
+  } else if (auto* ranges = std::get_if<reconcile::RangeExchange>(&session.exchange)) {
+    send_round<RangeQuery>(session, ranges->resend());
+  } else if (auto* symbols = std::get_if<reconcile::SymbolExchange>(&session.exchange)) {
+    const reconcile::SymbolRequest request = symbols->request();
+    listener_.on_round(session.question.repair);
+    send(session, SymbolQuery{.head = head_of(session, request.number), .request = request});
+  } else if (auto* following = std::get_if<Following>(&session.exchange)) {
+    listener_.on_round(session.question.repair);
+    send(session, delta_request(session, *following));
   } else if (session.phase == Phase::pulling) {
     const std::span<const Key> keys = keys_asked(session);
     send(session, PullRequest{.head = head_of(session, session.step),
@@ -63,6 +79,16 @@ void SourceClient::begin_comparison(Session& session) {
     auto& exchange = session.exchange.emplace<reconcile::MerkleExchange>(
         session.question.repair, options.shape, options.exchange);
     send_round<MerkleAsk>(session, exchange.start(trees_.replica(partition)));
+  } else if (session.how.means == Means::ranges) {
+    auto& exchange = session.exchange.emplace<reconcile::RangeExchange>(session.how.ranges);
+    send_round<RangeQuery>(session, exchange.start(lists_of(session)));
+  } else if (session.how.means == Means::symbols) {
+    session.exchange.emplace<reconcile::SymbolExchange>(lists_of(session), session.how.symbols);
+    send_open(session);
+  } else if (session.how.means == Means::changes) {
+    CHECK_THAT(deltas_.keeps() && session.how.pull && !session.how.push);
+    session.exchange.emplace<Following>(Following{deltas_.position(partition, session.source)});
+    send_open(session);
   } else {
     auto& exchange = session.exchange.emplace<reconcile::DigestListExchange>(
         session.question.repair, reconcile::DigestListOptions{});
@@ -117,6 +143,44 @@ bool SourceClient::on_list(Address from, const ListTold& told) {
   send_round<ListAsk>(*session, *next);
   progress(*session);
   if (exchange->done()) compared(*session, exchange->result());
+  return true;
+}
+
+bool SourceClient::on_ranges(Address from, const RangeReply& reply) {
+  if (!context_.knows(reply.head.partition) || !known(reply.state)) return false;
+  Session* const session = awaiting_this_round(from, reply.head);
+  if (session == nullptr) return true;  // late
+  auto* const exchange = std::get_if<reconcile::RangeExchange>(&session->exchange);
+  if (exchange == nullptr || !goes_on(*session, reply.state)) return true;
+  const auto next = exchange->on_answer(lists_of(*session), reply.answer);
+  if (!next) return next.error() == reconcile::Refusal::not_asked;
+  progress(*session);
+  send_round<RangeQuery>(*session, *next);
+  if (exchange->done()) compared(*session, exchange->result());
+  return true;
+}
+
+bool SourceClient::on_symbols(Address from, const SymbolReply& reply) {
+  if (!context_.knows(reply.head.partition) || !known(reply.state)) return false;
+  Session* const session = awaiting_this_round(from, reply.head);
+  if (session == nullptr) return true;  // late
+  auto* const exchange = std::get_if<reconcile::SymbolExchange>(&session->exchange);
+  if (exchange == nullptr || !goes_on(*session, reply.state)) return true;
+  const auto state = exchange->on_answer(lists_of(*session), reply.answer);
+  if (!state) return state.error() == reconcile::Refusal::not_asked;
+  progress(*session);
+  switch (*state) {
+    case reconcile::SymbolExchange::State::open:
+      send_open(*session);
+      break;
+    case reconcile::SymbolExchange::State::done:
+      compared(*session, exchange->result());
+      break;
+    case reconcile::SymbolExchange::State::failed:
+      session->how.means = Means::lists;
+      begin_comparison(*session);
+      break;
+  }
   return true;
 }
 

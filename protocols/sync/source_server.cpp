@@ -5,26 +5,9 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/sync/chunk_room.hpp"
 
 namespace rejoin::sync_detail {
-
-namespace {
-
-// Counts records into one answer. The last may be too large: else such a one could never travel.
-class ChunkRoom {
- public:
-  explicit ChunkRoom(std::uint64_t bytes) : room_(std::clamp<std::uint64_t>(bytes, 1, kBytesMax)) {}
-  [[nodiscard]] bool full() const { return used_ >= room_; }
-  void add(const Record& record) { used_ += record.key.size() + record.value.size() + kOtherBytes; }
-
- private:
-  static constexpr std::uint64_t kBytesMax = 16 * 1024 * 1024;
-  static constexpr std::uint64_t kOtherBytes = 24;  // of a record, besides key and value
-  std::uint64_t room_;
-  std::uint64_t used_ = 0;
-};
-
-}  // namespace
 
 reconcile::OrderedReplica ordered_replica(const Store& store, PartitionId partition) {
   return {.first = [&store, partition](const reconcile::KeyRange& range, std::size_t count) {
@@ -48,6 +31,12 @@ template <class Head>
 SourceState SourceServer::state(const Head& head, const Outbox& outbox) const {
   if (!context_.store.ready() || context_.map().epoch < head.epoch) return SourceState::unable;
   if (outbox.full()) return SourceState::unable;
+  // After a copy for a move, not even a restart may let it accept a write that bypasses the move.
+  const Move* const move = context_.map().move_of(head.partition);
+  if (move != nullptr && !move->is_switched &&
+      context_.gate.durable_epoch() < context_.map().changed_at(head.partition)) {
+    return SourceState::unable;
+  }
   return state_of_(head.partition, head.accept_unrepaired);
 }
 
@@ -163,6 +152,40 @@ bool SourceServer::on_list(Address from, const ListAsk& ask) {
     told.answer = *std::move(said);
   }
   answer(from, told, 0);
+  return true;
+}
+
+bool SourceServer::on_ranges(Address from, const RangeQuery& query) {
+  if (!is_for_me(from, query.head)) return false;
+  RangeReply reply{.head = query.head, .state = state(query.head, comparisons_), .answer = {}};
+  if (shows_data(reply.state)) {
+    auto ranges =
+        reconcile::answer(ordered_replica(context_.store, query.head.partition), query.request);
+    if (!ranges) return false;
+    reply.answer = *std::move(ranges);
+  }
+  answer(from, reply, 0);
+  return true;
+}
+
+bool SourceServer::on_symbols(Address from, const SymbolQuery& query) {
+  if (!is_for_me(from, query.head) || !reconcile::well_formed(query.request)) return false;
+  SymbolReply reply{.head = query.head, .state = state(query.head, comparisons_), .answer = {}};
+  if (shows_data(reply.state)) {
+    reply.answer =
+        snapshots_.answer(from, query, ordered_replica(context_.store, query.head.partition));
+  }
+  answer(from, reply, 0);
+  return true;
+}
+
+bool SourceServer::on_delta(Address from, const DeltaRequest& request) {
+  if (!is_for_me(from, request.head)) return false;
+  if (request.until && *request.until < request.since.offset) return false;
+  DeltaReply reply{.head = request.head, .state = state(request.head, comparisons_)};
+  if (!deltas_.keeps() && shows_data(reply.state)) reply.state = SourceState::unable;
+  const std::uint64_t seq = shows_data(reply.state) ? deltas_.answer(request, reply) : 0;
+  answer(from, reply, seq);
   return true;
 }
 

@@ -17,25 +17,31 @@
 #include <vector>
 
 #include "protocols/sync/compare_messages.hpp"
+#include "protocols/sync/delta_keeper.hpp"
 #include "protocols/sync/outbox.hpp"
+#include "protocols/sync/symbol_snapshots.hpp"
 #include "protocols/sync/tree_keeper.hpp"
 
 namespace rejoin::sync_detail {
 
 class SourceServer {
  public:
-  SourceServer(SyncContext& context, TreeKeeper& trees, SourceStateOf state_of)
-      : context_(context), trees_(trees), state_of_(std::move(state_of)) {}
+  SourceServer(SyncContext& context, TreeKeeper& trees, DeltaKeeper& deltas, SourceStateOf state_of)
+      : context_(context), trees_(trees), deltas_(deltas), state_of_(std::move(state_of)) {}
 
   [[nodiscard]] bool on_freshness(Address from, const FreshnessRequest& request);
   [[nodiscard]] bool on_fetch(Address from, const FetchRequest& request);
   [[nodiscard]] bool on_merkle(Address from, const MerkleAsk& ask);
   [[nodiscard]] bool on_list(Address from, const ListAsk& ask);
+  [[nodiscard]] bool on_ranges(Address from, const RangeQuery& query);
+  [[nodiscard]] bool on_symbols(Address from, const SymbolQuery& query);
+  [[nodiscard]] bool on_delta(Address from, const DeltaRequest& request);
   [[nodiscard]] bool on_pull(Address from, const PullRequest& request);
   [[nodiscard]] bool on_push(Address from, const PushRequest& request);
   void on_durable();
   // Trees that were asked for may be there.
   void on_tree_timer();
+  void on_snapshot_timer() { snapshots_.on_timer(); }
 
  private:
   struct Early {
@@ -53,7 +59,9 @@ class SourceServer {
 
   SyncContext& context_;
   TreeKeeper& trees_;
+  DeltaKeeper& deltas_;
   SourceStateOf state_of_;
+  SymbolSnapshots snapshots_{context_};
   Outbox copies_{context_};                // and probes: they wait for every write that was visible
   Outbox comparisons_{context_};           // they wait for their own records alone
   std::vector<Early> early_;               // they asked before the tree was there

@@ -5,6 +5,7 @@
 #include "model/check.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/sync/gate_keeper.hpp"
+#include "protocols/sync/handover.hpp"
 #include "protocols/sync/repair_queue.hpp"
 #include "protocols/sync/source_server.hpp"
 #include "protocols/sync/tombstones.hpp"
@@ -21,6 +22,12 @@ REGISTER_MESSAGE(MerkleAsk, Purpose::repair);
 REGISTER_MESSAGE(MerkleTold, Purpose::repair);
 REGISTER_MESSAGE(ListAsk, Purpose::repair);
 REGISTER_MESSAGE(ListTold, Purpose::repair);
+REGISTER_MESSAGE(RangeQuery, Purpose::repair);
+REGISTER_MESSAGE(RangeReply, Purpose::repair);
+REGISTER_MESSAGE(SymbolQuery, Purpose::repair);
+REGISTER_MESSAGE(SymbolReply, Purpose::repair);
+REGISTER_MESSAGE(DeltaRequest, Purpose::repair);
+REGISTER_MESSAGE(DeltaReply, Purpose::repair);
 REGISTER_MESSAGE(PullRequest, Purpose::repair);
 REGISTER_MESSAGE(PullReply, Purpose::repair);
 REGISTER_MESSAGE(PushRequest, Purpose::repair);
@@ -48,8 +55,9 @@ struct SyncManager::Impl {
                 .gate = gate},
         coordination(wanted),
         trees(context),
+        deltas(context),
         queue(
-            context, trees,
+            context, trees, deltas,
             [this](PartitionId partition, MonotonicTime started, bool claims) {
               keeper.on_completed(partition, started, claims);
             },
@@ -62,7 +70,7 @@ struct SyncManager::Impl {
             [this](PartitionId partition) { return keeper.vouches_for(partition); }),
         tombstones(context),
         keeper(context, queue, mechanisms),
-        server(context, trees,
+        server(context, trees, deltas,
                [this](PartitionId partition, bool accept_unrepaired) {
                  return keeper.state_as_source(partition, accept_unrepaired);
                }),
@@ -78,12 +86,14 @@ struct SyncManager::Impl {
   Coordination& coordination;
   std::vector<std::unique_ptr<Mechanism>> mechanisms;
   TreeKeeper trees;
+  DeltaKeeper deltas;
   RepairQueue queue;
   TombstoneKeeper tombstones;
   GateKeeper keeper;
   SourceServer server;
   std::optional<HintReplay> hints;  // unless nobody wants any kept
   HintTaker hint_taker;
+  std::optional<Handover> handover;  // with staged rebalancing
 };
 
 SyncManager::SyncManager(Env& machine, NodeBus& bus, NodeId self, SyncOptions options,
@@ -98,10 +108,17 @@ SyncManager::SyncManager(Env& machine, NodeBus& bus, NodeId self, SyncOptions op
     CHECK_THAT(spec != nullptr);
     impl_->mechanisms.push_back(spec->make(*this, chosen.params));
   }
-  if (!impl_->trees.keeps() && !impl_->tombstones.collects()) return;
+  coordination.is_copying = [this] {
+    for (const PartitionId partition : owned()) {
+      if (impl_->queue.pending(partition)) return true;
+    }
+    return !impl_->keeper.has_returned();
+  };
+  if (!impl_->trees.keeps() && !impl_->deltas.keeps() && !impl_->tombstones.collects()) return;
   store.set_change_listener(
       [this](PartitionId partition, const Key& key, const Record* /*before*/, const Record* after) {
         impl_->trees.on_change(partition, key, after);
+        impl_->deltas.on_change(partition, after);
         impl_->tombstones.on_change(partition, key, after);
       });
 }
@@ -131,12 +148,21 @@ void SyncManager::keep_trees(const TreeOptions& options) {
   impl_->trees.keep(options);
 }
 
+void SyncManager::keep_backlogs(std::uint64_t size_bytes) {
+  CHECK_THAT(size_bytes > 0);
+  impl_->deltas.keep(size_bytes);
+}
+
 void SyncManager::repair_reads(const ReadRepair& how) {
   impl_->coordination.read_repair = how;
 }
 
 void SyncManager::keep_hints(const HintOptions& options) {
   impl_->coordination.hints = &impl_->hints.emplace(impl_->context, options);
+}
+
+void SyncManager::take_part_in_moves() {
+  impl_->handover.emplace(impl_->context, impl_->queue);
 }
 
 void SyncManager::arm(const Mechanism& mechanism, std::uint64_t number, MonotonicTime deadline) {
@@ -169,6 +195,7 @@ std::vector<PartitionId> SyncManager::owned() const {
 void SyncManager::start() {
   impl_->keeper.start();
   if (impl_->hints) impl_->hints->start();
+  if (impl_->handover) impl_->handover->start();
   for (const auto& mechanism : impl_->mechanisms) mechanism->start();
 }
 
@@ -176,10 +203,12 @@ bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
   Impl& own = *impl_;
   if (own.hints) own.hints->heard(from);
   return dispatch<&SourceServer::on_freshness, &SourceServer::on_fetch, &SourceServer::on_merkle,
-                  &SourceServer::on_list, &SourceServer::on_pull, &SourceServer::on_push>(
+                  &SourceServer::on_list, &SourceServer::on_ranges, &SourceServer::on_symbols,
+                  &SourceServer::on_delta, &SourceServer::on_pull, &SourceServer::on_push>(
              own.server, from, kind, body) ||
          dispatch<&SourceClient::on_freshness, &SourceClient::on_chunk, &SourceClient::on_merkle,
-                  &SourceClient::on_list, &SourceClient::on_pulled, &SourceClient::on_pushed>(
+                  &SourceClient::on_list, &SourceClient::on_ranges, &SourceClient::on_symbols,
+                  &SourceClient::on_delta, &SourceClient::on_pulled, &SourceClient::on_pushed>(
              own.queue.client(), from, kind, body) ||
          dispatch<&TombstoneKeeper::on_offer, &TombstoneKeeper::on_held, &TombstoneKeeper::on_drop>(
              own.tombstones, from, kind, body) ||
@@ -190,10 +219,12 @@ bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
 
 void SyncManager::on_timer(TimerId timer) {
   if (timer == kHintTimer) return impl_->hints->on_timer();
+  if (timer == kTransferTimer) return impl_->handover->on_timer();
   if (timer == kQueueTimer) return impl_->queue.on_queue_timer();
   if (timer == kSettleTimer) return impl_->keeper.on_settle_timer();
   if (timer == kTombstoneTimer) return impl_->tombstones.on_sweep_timer();
   if (timer == kTreeTimer) return impl_->server.on_tree_timer();
+  if (timer == kSnapshotTimer) return impl_->server.on_snapshot_timer();
   if (timer.value >= kMechanismTimers) {
     const std::uint64_t own = timer.value - kMechanismTimers;
     const std::uint64_t place = own >> kMechanismShift;
@@ -208,6 +239,7 @@ void SyncManager::on_timer(TimerId timer) {
 
 void SyncManager::on_io(const IoDone& done) {
   if (HintLog::owns(done.token)) return impl_->hints->on_io(done);
+  if (Handover::owns(done.token)) return impl_->handover->on_io(done);
   impl_->keeper.on_io(done);
 }
 
@@ -230,12 +262,14 @@ void SyncManager::on_local(const LocalEvent& event) {
           if (impl_->hints) impl_->hints->on_store_durable();
         } else if constexpr (Keeps<GateKeeper, Event>) {
           if constexpr (std::is_same_v<Event, local::StoreRecovered>) {
+            impl_->deltas.on_store_ready();
             impl_->tombstones.on_store_ready();
           }
           impl_->keeper.on_event(what);
         }
         if constexpr (std::is_same_v<Event, local::ClusterChanged>) {
           if (impl_->hints) impl_->hints->on_cluster_changed(what);
+          if (impl_->handover) impl_->handover->on_cluster_changed();
         }
       },
       event);

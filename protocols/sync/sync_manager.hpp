@@ -31,6 +31,8 @@
 #include "model/options.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/reconcile/range_exchange.hpp"
+#include "protocols/reconcile/symbol_exchange.hpp"
 #include "protocols/store/store.hpp"
 #include "protocols/sync/coordination.hpp"
 #include "protocols/sync/gate.hpp"
@@ -48,14 +50,24 @@ enum class SourceRule : std::uint8_t {
   // it was whole, and no other can have owned in its place: where there never were more nodes than
   // copies.
   quorum,
-  all,  // every source that answers, at least what quorum asks for
+  all,   // every source that answers, at least what quorum asks for
+  each,  // every source that is given, without exception
+};
+
+enum class PassEnd : std::uint8_t {
+  complete,
+  incomplete,  // all sources answered, but too few of them still have all their data
+  failed,      // or abandoned
 };
 
 // How a source's records come here.
 enum class Means : std::uint8_t {
-  copy,   // all of them
-  lists,  // the keys and fingerprints of all are compared first, then those that differ come
-  trees,  // Merkle trees are compared first; somebody has asked for them (keep_trees)
+  copy,     // all of them
+  lists,    // the keys and fingerprints of all are compared first, then those that differ come
+  trees,    // Merkle trees are compared first; somebody has asked for them (keep_trees)
+  ranges,   // fingerprints of key ranges are compared first
+  symbols,  // the differences are decoded from a rateless IBLT first
+  changes,  // those that changed since the last transfer; needs keep_backlogs, and never pushes
 };
 struct Transfer {
   Means means = Means::copy;
@@ -63,6 +75,10 @@ struct Transfer {
   bool push = false;  // and go there, where they are missing or older; not of a copy
   // Records of one version count as different, too; of lists.
   bool distrusts_equal = false;
+  // This node probably has the records already, so changes are listed before they are fetched.
+  bool is_upkeep = false;
+  reconcile::RangeOptions ranges{};
+  reconcile::SymbolOptions symbols{};
 };
 
 struct RepairRequest {
@@ -84,7 +100,8 @@ struct RepairRequest {
   bool claims = true;
   // One source after the other, in the order given: of what overwrites, the last one stays.
   bool in_turn = false;
-  std::string mechanism;  // for facts and reports
+  std::string mechanism;                  // for facts and reports
+  std::function<void(PassEnd)> on_end{};  // only without `claims`; may be empty
 };
 
 // How fresh a replica is: compared by newest version, then by count of records.
@@ -106,10 +123,15 @@ class SyncManager final : public Component {
   void repair(RepairRequest request);
   // From now on this node keeps Merkle trees of what it owns. Before start().
   void keep_trees(const sync_detail::TreeOptions& options);
+  // From now on this node keeps a backlog of this size (above 0) for each partition. Before
+  // start().
+  void keep_backlogs(std::uint64_t size_bytes);
   // From now on the coordinator of this node mends what its reads find to differ. Before start().
   void repair_reads(const ReadRepair& how);
   // From now on this node keeps hints, and takes those of the coordinator. Before start().
   void keep_hints(const sync_detail::HintOptions& options);
+  // From now on this node does its part in staged rebalancing. Before start().
+  void take_part_in_moves();
   // For mechanisms: a timer of their own, `number` below 2^40; it ends in Mechanism::on_timer.
   void arm(const Mechanism& mechanism, std::uint64_t number, MonotonicTime deadline);
   [[nodiscard]] MonotonicTime now() const;

@@ -27,6 +27,13 @@ constexpr std::string_view kMoreIsBetter[] = {"min_copies", "operations_per_s",
 constexpr std::string_view kLessIsBetter[] = {"abandoned_operations",
                                               "bytes",
                                               "consensus_bytes",
+                                              "detection_first_ns",
+                                              "detection_last_ns",
+                                              "false_positives",
+                                              "false_suspicions",
+                                              "load_deviation_ppm",
+                                              "load_excess_ppm",
+                                              "partitions_moved",
                                               "membership_bytes",
                                               "messages",
                                               "missing_keys",
@@ -200,6 +207,19 @@ std::set<std::string> metric_names(const ComparisonRecord& record) {
 
 std::vector<std::string> main_metrics(const ComparisonRecord& record) {
   if (compares_systems(record)) return {std::begin(kServiceMetrics), std::end(kServiceMetrics)};
+  const auto varies = [&record](std::initializer_list<std::string_view> prefixes) {
+    return std::ranges::any_of(record.vary, [&](const VariedPath& each) {
+      return std::ranges::any_of(
+          prefixes, [&](auto prefix) { return normal_name(each.path).starts_with(prefix); });
+    });
+  };
+  // With one strategy, the question is about what is varied.
+  if (record.strategies.size() == 1 && varies({"membership.detector"})) {
+    return {"detection_first_ns", "detection_last_ns", "false_positives", "membership_bytes"};
+  }
+  if (record.strategies.size() == 1 && varies({"cluster.placement"})) {
+    return {"load_deviation_ppm", "load_excess_ppm", "partitions_moved", "repair_bytes"};
+  }
   return {std::begin(kFrontMetrics), std::end(kFrontMetrics)};
 }
 

@@ -168,7 +168,8 @@ inline constexpr const char* kServiceMetrics[] = {"lost_writes", "stale_reads", 
 [[nodiscard]] inline bool compares_systems(const ComparisonRecord& record) {
   return record.subject == "system";
 }
-// kServiceMetrics for systems, otherwise kFrontMetrics.
+// kServiceMetrics for systems, those of the detector or the placement if one strategy is run with
+// several of them, otherwise kFrontMetrics.
 [[nodiscard]] std::vector<std::string> main_metrics(const ComparisonRecord& record);
 [[nodiscard]] std::set<std::string> metric_names(const ComparisonRecord& record);
 

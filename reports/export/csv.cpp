@@ -1,7 +1,10 @@
+#include <fmt/format.h>
+
 #include <range/v3/view/join.hpp>
 #include <set>
 
 #include "reports/csv_row.hpp"
+#include "reports/measured/measured.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/tables.hpp"
 #include "reports/values.hpp"
@@ -80,6 +83,25 @@ std::string reads_csv(const std::vector<RunRecord>& trials) {
                   op.via.is_none() ? "" : to_name(op.via), yes(op.direct), result_name(op),
                   yes(read.stale), op.value, read.expected_value, read.why);
     }
+  }
+  return csv.take();
+}
+
+std::string measurements_csv(const std::vector<RunRecord>& trials) {
+  const MeasuredTable* const table = measured_of(trials);
+  if (table == nullptr) return {};
+  CsvRows csv = csv_with_header({"scenario", "name", "statistic", "samples", "value", "low", "high",
+                                 "at_least", "at_most", "predicted", "miss"});
+  for (const MeasuredRow& row : table->rows) {
+    const bool is_scaled =
+        row.unit == Measurement::Unit::share || row.unit == Measurement::Unit::number;
+    const auto text = [is_scaled](std::optional<double> value) {
+      return value ? fmt::format("{}", *value / (is_scaled ? kSampleOne : 1)) : "";
+    };
+    csv.end_row(table->scenario, row.name, row.target.statistic, row.samples, text(row.value),
+                row.interval ? text(row.interval->front()) : "",
+                row.interval ? text(row.interval->back()) : "", text(row.target.at_least),
+                text(row.target.at_most), text(row.predicted), row.miss);
   }
   return csv.take();
 }

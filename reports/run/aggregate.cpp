@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/check.hpp"
+#include "reports/measured/measured.hpp"
 #include "reports/statistics.hpp"
 #include "reports/values.hpp"
 
@@ -26,6 +27,7 @@ std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials
 }
 
 Verdict worst_verdict(const std::vector<RunRecord>& trials) {
+  if (trials.size() > 1 && !measured_misses(trials).empty()) return Verdict::fail;
   for (const Verdict verdict : {Verdict::fail, Verdict::unbounded, Verdict::vacuous}) {
     if (std::ranges::count(trials, verdict, &RunRecord::verdict) != 0) return verdict;
   }

@@ -4,6 +4,7 @@
 #include "reports/json.hpp"
 #include "model/check.hpp"
 #include "reports/diagram.hpp"
+#include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/run_page.hpp"
@@ -76,6 +77,26 @@ Json metrics_json(const std::vector<RunRecord>& trials) {
   });
 }
 
+Json measured_json(const MeasuredRow& row) {
+  using Unit = Measurement::Unit;
+  constexpr std::string_view kUnits[] = {"ns", "bytes", "share", "number"};
+  const double scale = row.unit == Unit::share || row.unit == Unit::number ? kSampleOne : 1;
+  const auto number = [scale](std::optional<double> value) {
+    return value ? Json(*value / scale) : Json();
+  };
+  return {{"name", row.name},
+          {"statistic", row.target.statistic},
+          {"unit", kUnits[static_cast<std::size_t>(row.unit)]},
+          {"samples", row.samples},
+          {"value", number(row.value)},
+          {"interval", row.interval ? array_of(*row.interval, number) : Json()},
+          {"expected", number(row.target.value)},
+          {"at_least", number(row.target.at_least)},
+          {"at_most", number(row.target.at_most)},
+          {"predicted", number(row.predicted)},
+          {"met", row.miss.empty()}};
+}
+
 Json purposes_json(const std::array<std::uint64_t, kPurposeCount>& sums) {
   Json out = Json::object();
   for (std::size_t p = 0; p < kPurposeCount; ++p) {
@@ -111,6 +132,9 @@ Json file_json(const std::vector<RunRecord>& trials) {
               {"bytes", sums.bytes}};
   out["violations"] = all(&RunRecord::violations, violation_json);
   out["unmet"] = all(&RunRecord::unmet, as_it_is);
+  for (const std::string& miss : measured_misses(trials)) {
+    if (trials.size() > 1) out["unmet"].push_back(miss);
+  }
   out["judged"] = sums.judged;
   out["unjudged"] = sums.unjudged;
   out["injected"] = sums.injected;
@@ -119,6 +143,13 @@ Json file_json(const std::vector<RunRecord>& trials) {
   out["reads"] = all(&RunRecord::reads, read_json);
   out["metrics"] = metrics_json(trials);
   out["warnings"] = all(&RunRecord::warnings, as_it_is);
+  if (const MeasuredTable* const table = measured_of(trials)) {
+    out["measurements"] = array_of(table->rows, measured_json);
+    out["published"] = table->source.empty()
+                           ? Json()
+                           : Json{{"source", table->source}, {"fitted", or_null(table->fitted)}};
+    for (const std::string& warning : table->warnings) out["warnings"].push_back(warning);
+  }
   // Of a single run: what its programs wrote last.
   if (trials.size() == 1 && !first.log.empty()) {
     out["log"] = array_of(first.log, [](const LogLine& line) {
@@ -143,6 +174,7 @@ Json file_json(const std::vector<RunRecord>& trials) {
                     {"profile", first.profile},
                     {"sync", first.sync},
                     {"versions", first.versions}};
+  if (!first.replicate.empty()) out["cluster"]["replicate"] = first.replicate;
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <range/v3/view/take.hpp>
 
 #include "reports/markup.hpp"
+#include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/tables.hpp"
@@ -114,10 +115,33 @@ std::string one_run(const RunRecord& record) {
   return out + markdown_header(titles) + markdown_row(cells) + "\n";
 }
 
+std::string measurements_of(const std::vector<std::vector<RunRecord>>& files) {
+  std::vector<const MeasuredTable*> tables;
+  std::size_t misses = 0;
+  for (const std::vector<RunRecord>& trials : files) {
+    if (measured_of(trials) != nullptr) tables.push_back(measured_of(trials));
+    misses += measured_misses(trials).size();
+  }
+  if (tables.empty()) return {};
+  const Table table = measured_table(tables);
+  std::vector<std::string> texts;
+  for (const Table::Column& column : table.columns) texts.push_back(column.title);
+  std::string out =
+      fmt::format("### Measurements: {} missed\n\n{}", misses, markdown_header(texts));
+  for (const std::vector<Cell>& row : table.rows) {
+    std::ranges::transform(row, texts.begin(), &Cell::text);
+    out += markdown_row(texts);
+  }
+  for (const std::string& note : measured_notes(tables)) out += "\n" + markdown_cell(note) + "\n";
+  return out + "\n";
+}
+
 }  // namespace
 
 std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
-  if (files.size() == 1 && files.front().size() == 1) return one_run(files.front().front());
+  const std::string measurements = measurements_of(files);
+  if (files.size() == 1 && files.front().size() == 1)
+    return one_run(files.front().front()) + measurements;
   auto records = files | ranges::views::join;
   const bool any_own = ranges::any_of(records, [](const auto& run) { return !run.system.empty(); });
   std::string rows =
@@ -128,12 +152,15 @@ std::string markdown_report(const std::vector<std::vector<RunRecord>>& files) {
   for (const RunRecord& record : records) {
     ++runs;
     passed += record.verdict == Verdict::pass ? 1 : 0;
+    // The measurements stand for the trials that passed, of which there may be thousands.
+    if (record.verdict == Verdict::pass && !record.samples.empty()) continue;
     rows += markdown_row({record.scenario, std::to_string(record.seed), what_ran(record),
                           std::string(to_name(record.verdict)), verdict_sentence(record),
                           metric_of(record, "repair_bytes"), metric_of(record, "missing_reads"),
                           metric_of(record, "stale_reads"), to_hex(record.digest)});
   }
-  return fmt::format("### {}: {} as expected, {} not\n\n", counted(runs, "run"), passed,
+  return measurements +
+         fmt::format("### {}: {} as expected, {} not\n\n", counted(runs, "run"), passed,
                      runs - passed) +
          rows + "\n";
 }

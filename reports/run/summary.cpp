@@ -6,6 +6,7 @@
 #include <range/v3/view/take.hpp>
 #include <set>
 
+#include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/run_page.hpp"
@@ -167,6 +168,10 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   };
 
   Page end(options.width, options.colour);
+  if (const MeasuredTable* const table = measured_of(trials)) {
+    put_measured(end, {table});
+    end.blank();
+  }
   end.paragraph(digest_line(trials), 2);
   if (!record.file.empty()) {
     const bool one_trial = !is_single && record.verdict != Verdict::pass;
@@ -212,7 +217,8 @@ std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextO
   const std::size_t reserved = passed ? std::min(spare_, 2 * kRowsForFailure) : 0;
   screen.fit(1 + std::min(spare_ - reserved, kRowsForFailure));
   spare_ -= screen.rows() - 1;
-  screen.add(digest_line(trials), {.indent = 2});
+  // The table of measurements follows the files, and needs the room.
+  if (measured_of(trials) == nullptr) screen.add(digest_line(trials), {.indent = 2});
   return screen.text();
 }
 

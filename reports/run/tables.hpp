@@ -15,6 +15,8 @@ namespace rejoin::reports {
 [[nodiscard]] std::string steps_csv(const std::vector<RunRecord>& trials);
 // A row a read of a read step.
 [[nodiscard]] std::string reads_csv(const std::vector<RunRecord>& trials);
+// Empty if the scenario measures nothing.
+[[nodiscard]] std::string measurements_csv(const std::vector<RunRecord>& trials);
 
 // As GitHub shows it: of one run its steps, its wrong reads and what broke; of several a row each.
 [[nodiscard]] std::string markdown_report(const std::vector<std::vector<RunRecord>>& files);

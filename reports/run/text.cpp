@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
@@ -28,9 +29,11 @@ void put_head(Page& page, const RunRecord& record) {
   if (!record.about.empty()) page.paragraph(record.about);
   std::string cluster = " of " + record.system;
   if (record.system.empty()) {
-    cluster = fmt::format(
-        ", {}, {}; sync {}, versions {}, profile {}", counted(record.partitions, "partition"),
-        counted(record.replication, "replica"), record.sync, record.versions, record.profile);
+    cluster =
+        fmt::format(", {}, {}; {}sync {}, versions {}, profile {}",
+                    counted(record.partitions, "partition"), counted(record.replication, "replica"),
+                    record.replicate.empty() ? "" : "replicate " + record.replicate + ", ",
+                    record.sync, record.versions, record.profile);
   }
   const std::string& file = record.file.empty() ? record.scenario : record.file;
   page.paragraph(file + ": " + counted(record.nodes, "node") + cluster, 0, 2, Paint::dim);
@@ -321,6 +324,10 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   const Cell verdict = verdict_line(record);
   page.paragraph(verdict.text, 0, 2, verdict.paint);
   put_head(page, record);
+  if (record.measured != nullptr) {
+    page.section("Measurements");
+    put_measured(page, {record.measured.get()});
+  }
   put_timeline(page, record);
   put_reads(page, record);
   put_violations(page, record);

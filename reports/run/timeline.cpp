@@ -146,7 +146,9 @@ std::string legend(const RunRecord& record) {
   }
   std::string out = record.shows_keys ? "Numbers count the keys on a node after the step."
                                       : "The table shows each node after the step.";
-  if (leader && record.nodes <= kNodeColumnsMax) out += " *: leader.";
+  if (leader && record.nodes <= kNodeColumnsMax)
+    out +=
+        record.replicate.empty() ? " *: leader." : " *: leader of the cluster, not of a partition.";
   if (missing) out += " missing: acknowledged keys that the node lacks.";
   if (stale) out += " stale: keys with an outdated value.";
   if (syncing) out += " syncing: a repair is in progress.";

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "model/check.hpp"
+#include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
@@ -80,7 +81,8 @@ void put_lines(Page& page, std::string_view title, const std::vector<const RunRe
 }
 
 std::string rounded(const std::string& name, double mean) {
-  if (!name.ends_with("_ns") && !name.ends_with("bytes")) return fmt::format("{:.2f}", mean);
+  if (!name.ends_with("_ns") && !name.ends_with("bytes") && !name.ends_with("_ppm"))
+    return fmt::format("{:.2f}", mean);
   return metric_text(name, static_cast<std::int64_t>(mean));
 }
 
@@ -119,6 +121,14 @@ Cell verdict_line(const std::vector<RunRecord>& trials) {
   const std::vector<const RunRecord*> ordered = in_seed_order(trials);
   const std::int64_t passed = std::ranges::count(trials, Verdict::pass, &RunRecord::verdict);
   Cell out = verdict_cell(worst_verdict(trials));
+  if (const auto misses = measured_misses(trials);
+      !misses.empty() && passed == std::ssize(trials)) {
+    out.text +=
+        fmt::format(" {}, seeds {}..{}: {}{}", trials.front().scenario, ordered.front()->seed,
+                    ordered.back()->seed, misses.front(),
+                    misses.size() == 1 ? "" : fmt::format(" (and {} more)", misses.size() - 1));
+    return out;
+  }
   out.text += fmt::format(" {}, seeds {}..{}: {} of {} as expected", trials.front().scenario,
                           ordered.front()->seed, ordered.back()->seed, grouped(passed),
                           counted(trials.size(), "trial"));
@@ -149,6 +159,10 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
   Page page(options.width, options.colour);
   page.paragraph(verdict.text, 0, 2, verdict.paint);
   if (!trials.front().about.empty()) page.paragraph(trials.front().about);
+  if (const MeasuredTable* const table = measured_of(trials)) {
+    page.section("Measurements");
+    put_measured(page, {table});
+  }
   put_verdicts(page, ordered);
   put_violations(page, ordered);
   put_lines(page, "Missed expectations", ordered, &RunRecord::unmet, Paint::bad);

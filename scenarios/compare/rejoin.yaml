@@ -4,6 +4,7 @@
 # rejoin compare scenarios/compare/rejoin.yaml --sync none,hook-copy,rejoin-sync,merkle,hinted-handoff+merkle --vary gate=open,fence
 format: 1
 extends: base.yaml
+membership: { remove-after: 0s } # also under presets that would keep the node
 timeline:
   # It misses half of them during an undetected restart: hints are stored, and no hook runs.
   - { label: blip, at: 30s, crash: node-3, for: 2s }

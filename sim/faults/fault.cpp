@@ -20,6 +20,8 @@ std::string_view to_name(FaultClass fault_class) {
       return "disk";
     case FaultClass::clock:
       return "clock";
+    case FaultClass::member:
+      return "member";
   }
   CHECK_THAT(false);
 }
@@ -54,6 +56,8 @@ std::string says_host(const Selector& selector) {
              found;
     case Kind::owner:
       return "the owner of " + selector.argument;
+    case Kind::primary:
+      return "the primary of " + selector.argument;
     case Kind::owners:
       return "the owners of " + selector.argument;
     case Kind::zone:

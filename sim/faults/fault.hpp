@@ -26,7 +26,7 @@
 namespace rejoin::sim {
 
 // What swarms switch on and off as one.
-enum class FaultClass : std::uint8_t { host, network, disk, clock };
+enum class FaultClass : std::uint8_t { host, network, disk, clock, member };
 [[nodiscard]] std::string_view to_name(FaultClass fault_class);
 
 // For what a fault does later (a crash loop): in control events of its own. What a fault that does
@@ -35,6 +35,10 @@ class Agenda {
  public:
   virtual ~Agenda() = default;
   virtual void after(Duration delay, std::function<void()> act) = 0;
+  // Shows the watcher what processes report to an operator from now on: fact::Logged,
+  // fact::ProcessHalted and fact::ClusterFounded. The watcher must not act on the kernel.
+  using Watcher = std::function<void(const FactSource& source, const Fact& fact)>;
+  virtual void watch_reports(const Watcher& /*watcher*/) {}
 };
 
 // Where and with what a fault strikes. Kernel and agenda outlive the injection; the site does not.
@@ -49,6 +53,7 @@ struct FaultSite {
   // one kind of host), without doubles.
   std::map<std::string, std::vector<Address>, std::less<>> hosts{};
   std::map<std::string, std::vector<std::vector<Address>>, std::less<>> sets{};
+  std::string_view label{};  // of the step
 };
 
 struct Injection {

@@ -62,6 +62,10 @@ struct Aftermath {
   std::function<bool(NodeId, NodeId)> reach{};
   // So long a leader may wait before it makes a map for other members.
   Duration rebalance_delay{};
+  bool is_recovering = false;
+  MonotonicTime recovery_began{};
+  bool is_healed = true;               // the recovery phase has ended the faults
+  std::vector<NodeId> without_data{};  // nodes with a capacity of 0
 };
 
 class Invariant {
@@ -77,6 +81,9 @@ class Invariant {
   // `world` has not yet absorbed this fact in before(), and has in after().
   virtual void before(const FactEvent& /*fact*/, const World& /*world*/) {}
   virtual void after(const FactEvent& /*fact*/, const World& /*world*/) {}
+  // During the recovery phase: at_end would fail now, but the system has until this time. The run
+  // goes on until then, even beyond limits.settle. Asked again after each fact.
+  [[nodiscard]] virtual MonotonicTime waits_until(const World& /*world*/) const { return {}; }
   // Once, when the run has settled.
   virtual void at_end(const World& /*world*/, MonotonicTime /*at*/, std::uint64_t /*event*/) {}
 
@@ -88,7 +95,7 @@ class Invariant {
   // Whether only a leader can bring about what at_end checks. It is then not called if the voters
   // have lost their majority for good.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
-  // Before at_end.
+  // When the recovery phase begins, and before at_end.
   void know(const Aftermath& aftermath) { aftermath_ = aftermath; }
   // `invariant` is left empty: the name is the registry's.
   [[nodiscard]] const std::vector<Violation>& violations() const { return violations_; }
@@ -105,7 +112,7 @@ class Invariant {
 
  protected:
   void count_judgement(std::uint64_t count = 1) { judged_ += count; }
-  // Only in at_end.
+  // From the recovery phase on.
   [[nodiscard]] const Aftermath& aftermath() const { return aftermath_; }
   [[nodiscard]] bool can_talk(NodeId a, NodeId b) const {
     return a == b || !aftermath_.reach || aftermath_.reach(a, b);

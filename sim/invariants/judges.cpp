@@ -22,21 +22,41 @@ Judges::Judges(const ClusterShape& shape, const std::vector<std::string>& invari
   }
   for (const auto& [name, spec] : chosen) {
     const auto given = params.find(std::string(name));
-    judges_.push_back(
-        {std::string(name),
-         spec->make(given == params.end() ? default_params(spec->params) : given->second)});
+    const Params complete = given == params.end() ? default_params(spec->params) : given->second;
+    judges_.push_back({std::string(name), spec->make(complete), spec, complete});
   }
   for (const WorkloadUse& use : workloads) {
     auto checker = std::make_unique<WorkloadChecker>(use);
     workloads_.push_back(checker.get());
     judges_.push_back({std::string(use.workload->invariant), std::move(checker)});
   }
+  index_interests();
+}
+
+void Judges::index_interests() {
+  interested_ = {};
   for (const Judge& judge : judges_) {
+    if (judge.is_retired) continue;
     Invariant& invariant = *judge.invariant;
     for (std::size_t kind = 0; kind < interested_.size(); ++kind) {
       if (invariant.interests().contains(kind)) interested_[kind].push_back(&invariant);
     }
   }
+}
+
+// The logs and repairs of the old cluster will never be seen to end.
+void Judges::begin_anew() {
+  constexpr FactSet kOfCluster = fact_set<fact::BecameLeader, fact::Committed, fact::EntryApplied,
+                                          fact::CommandApplied, fact::RepairStarted>();
+  for (std::size_t i = 0; i < judges_.size(); ++i) {
+    Judge& old = judges_[i];
+    if (old.spec == nullptr || old.is_retired || (old.invariant->interests() & kOfCluster) == 0)
+      continue;
+    old.is_retired = true;
+    Judge fresh{old.name, old.spec->make(old.params), old.spec, old.params};
+    judges_.insert(judges_.begin() + static_cast<std::ptrdiff_t>(++i), std::move(fresh));
+  }
+  index_interests();
 }
 
 std::optional<Fact> Judges::corrected(const Fact& told) const {
@@ -59,8 +79,11 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
   const Fact& fact = is_return && instead_ ? *instead_ : told;
   const std::vector<Invariant*>& interested = interested_[fact.index()];
   const FactEvent shown{at, event, source, fact, told};
-  const auto sees = [&source](const Invariant* invariant) {
-    return !source.twin || invariant->sees_twins();
+  const bool is_hidden =
+      world_.clusters().is_foreign(source.node) && !Clusters::kOfMachine.contains(fact.index());
+  const std::uint32_t successions = world_.clusters().successions();
+  const auto sees = [&source, is_hidden](const Invariant* invariant) {
+    return !is_hidden && (!source.twin || invariant->sees_twins());
   };
   for (Invariant* invariant : interested) {
     if (!sees(invariant)) continue;
@@ -73,7 +96,22 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
     invariant->after(shown, world_);
     invariant->note_roles(world_);
   }
+  if (world_.clusters().successions() != successions) begin_anew();
   return fact;
+}
+
+void Judges::begin_recovery(const Aftermath& aftermath) {
+  for (const Judge& judge : judges_) judge.invariant->know(aftermath);
+}
+
+MonotonicTime Judges::waits_until() {
+  if (std::exchange(asked_at_, world_.order()) == world_.order()) return waits_until_;
+  waits_until_ = {};
+  for (const Judge& judge : judges_) {
+    if (judge.is_retired) continue;
+    waits_until_ = std::max(waits_until_, judge.invariant->waits_until(world_));
+  }
+  return waits_until_;
 }
 
 void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath) {
@@ -81,7 +119,7 @@ void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& afte
   ended_ = true;
   const bool can_elect = world_.voters().lost_majority().empty();
   for (const Judge& judge : judges_) {
-    if (!can_elect && judge.invariant->needs_leader()) continue;
+    if (judge.is_retired || (!can_elect && judge.invariant->needs_leader())) continue;
     judge.invariant->know(aftermath);
     judge.invariant->at_end(world_, at, event);
     judge.invariant->note_roles(world_);

@@ -6,7 +6,9 @@
 // 2. What a read shows is what its values say, not its server (answers.hpp), and an operation began
 //    when it was invoked, whatever its client's clock makes of it later: facts that say otherwise
 //    are corrected before anyone judges by them.
-// 3. Violations are ordered by (event, invariant), and by time of report within these.
+// 3. Invariants check the cluster that the world follows. Of the nodes of another they see only
+//    Clusters::kOfMachine. When another cluster takes its place, those of Raft's log begin anew.
+// 4. Violations are ordered by (event, invariant), and by time of report within these.
 #pragma once
 
 #include <array>
@@ -37,12 +39,16 @@ class Judges {
   // Returns the fact as it was judged: `told`, or one that lasts until the next operation returns.
   const Fact& on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                       const Fact& told) {
-    if (ended_ || !interested_[told.index()].empty() || is_any<fact::OperationReturned>(told))
+    if (ended_ || !interested_[told.index()].empty() ||
+        is_any<fact::OperationReturned, fact::ClusterFounded>(told))
       return judge(at, event, source, told);
     world_.absorb(at, event, source, told);
     return told;
   }
   // Once, when the run has settled; no fact may follow.
+  // The latest Invariant::waits_until.
+  [[nodiscard]] MonotonicTime waits_until();
+  void begin_recovery(const Aftermath& aftermath);
   void at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath = {});
 
   [[nodiscard]] const World& world() const { return world_; }
@@ -58,10 +64,15 @@ class Judges {
   struct Judge {
     std::string name;
     std::unique_ptr<Invariant> invariant;
+    const InvariantSpec* spec = nullptr;  // null for a workload's
+    Params params{};
+    bool is_retired = false;  // it checked an earlier cluster
   };
 
   const Fact& judge(MonotonicTime at, std::uint64_t event, const FactSource& source,
                     const Fact& told);
+  void index_interests();
+  void begin_anew();
   [[nodiscard]] std::optional<Fact> corrected(const Fact& told) const;
 
   World world_;
@@ -70,6 +81,8 @@ class Judges {
   std::array<std::vector<Invariant*>, std::variant_size_v<Fact>> interested_;
   std::optional<Fact> instead_;
   bool ended_ = false;
+  std::uint64_t asked_at_ = 0;  // World::order, when waits_until_ was computed
+  MonotonicTime waits_until_{};
 };
 
 }  // namespace rejoin::sim

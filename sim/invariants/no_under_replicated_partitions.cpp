@@ -8,6 +8,8 @@ namespace {
 
 // From the moment at which a leader may make a map until all have heard of it.
 constexpr Duration kMapTime = 500ms;
+// Staged rebalancing that makes no new map for this long is stuck.
+constexpr Duration kMoveTime = 10min;
 
 class NoUnderReplicatedPartitions final : public Invariant {
  public:
@@ -18,8 +20,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
   void after(const FactEvent& event, const World& world) override {
     if (std::holds_alternative<fact::RebalanceRefused>(event.fact)) {
       refused_ = true;
-    } else if (std::holds_alternative<fact::BecameLeader>(event.fact)) {
-      changed_ = event.at;
+    } else if (const auto* leader = std::get_if<fact::BecameLeader>(&event.fact)) {
+      if (leader->group == kClusterGroup) changed_ = event.at;
     } else if (const auto* committed = std::get_if<fact::Committed>(&event.fact)) {
       if (committed->group != kClusterGroup || committed->term <= settled_) return;
       if (event.source.node != world.leader()) return;
@@ -37,10 +39,14 @@ class NoUnderReplicatedPartitions final : public Invariant {
     }
   }
 
+  [[nodiscard]] MonotonicTime waits_until(const World& world) const override {
+    return world.map().moves.empty() ? MonotonicTime{} : changed_ + kMoveTime;
+  }
+
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     lacked_ = obstacle(world, at);
     if (!lacked_.empty()) return;
-    const std::size_t members = world.members().size();
+    const std::size_t members = members_with_data(world);
     const std::size_t wanted = std::min<std::size_t>(world.copies_wanted(), members);
     std::size_t lacking = 0;
     PartitionId worst;
@@ -66,6 +72,12 @@ class NoUnderReplicatedPartitions final : public Invariant {
     std::size_t wanted = 0;
   };
 
+  [[nodiscard]] std::size_t members_with_data(const World& world) const {
+    std::size_t members = world.members().size();
+    for (const NodeId node : aftermath().without_data) members -= world.node(node).member ? 1U : 0U;
+    return members;
+  }
+
   static std::vector<NodeId> member_owners(const World& world, PartitionId partition) {
     std::vector<NodeId> out;
     for (const NodeId owner : world.map().owners_of(partition)) {
@@ -88,7 +100,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
       return "the leader had committed nothing in its term, and could not change the map";
     }
     // Its word excuses nothing where there are members enough.
-    if (refused_ && members.size() < world.copies_wanted()) {
+    if (refused_ && members_with_data(world) < world.copies_wanted()) {
       return "the leader refused to spread the partitions over so few members";
     }
     if (at - changed_ < aftermath().rebalance_delay + kMapTime) {
@@ -142,7 +154,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
     "are up or down. The check is skipped if the leader could not change the map: it could not "
     "reach a majority, had committed nothing in its term, or had too few members under `shortage: "
     "refuse`. It is also skipped if the members, the leader or the map changed within "
-    "`rebalance-delay` plus half a second of the end.",
+    "`rebalance-delay` plus half a second of the end. The recovery phase continues while "
+    "staged rebalancing makes progress.",
     true);
 
 }  // namespace

@@ -14,10 +14,18 @@ class OneMapAnEpoch final : public Invariant {
       : Invariant(fact_set<fact::MapApplied, fact::RecordWritten, fact::ProcessStarted,
                            fact::ProcessCrashed, fact::ProcessHalted>()) {}
 
-  void after(const FactEvent& event, const World& /*world*/) override {
+  void after(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
+    // Each cluster counts its own epochs.
+    if (successions_ != world.clusters().successions()) {
+      successions_ = world.clusters().successions();
+      maps_.clear();
+      current_.clear();
+    }
     if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact)) {
-      return judge_write(event, *written);
+      // With a leader, a replica that is being moved away may still apply what was committed.
+      if (world.primary_of(written->key).is_none()) judge_write(event, *written);
+      return;
     }
     const auto* applied = std::get_if<fact::MapApplied>(&event.fact);
     if (applied == nullptr) {
@@ -66,7 +74,7 @@ class OneMapAnEpoch final : public Invariant {
     if (written.partition.value >= map.partition_count()) return;
     count_judgement();
     const auto gives = [&](const auto& each) {
-      return each.second.map->owns(node, written.partition);
+      return each.second.map->takes_writes(node, written.partition);
     };
     if (std::any_of(maps_.lower_bound(map.epoch), maps_.end(), gives)) return;
     if (!is_new(node, written.key)) return;
@@ -132,6 +140,7 @@ class OneMapAnEpoch final : public Invariant {
                    .fields = Details().add("epoch", to).add("previous_epoch", from).take()});
   }
 
+  std::uint32_t successions_ = 0;
   std::map<Epoch, Seen> maps_;
   std::map<NodeId, Current> current_;
 };
@@ -143,7 +152,8 @@ class OneMapAnEpoch final : public Invariant {
     "every other map applied for the same epoch. The node must not have applied a later epoch "
     "since it started; after a restart it may replay older maps. Also checked whenever a node "
     "stores a client write: the node must own the partition in the last map that it applied, or in "
-    "a later map, which a coordinator may have applied first.");
+    "a later map, which a coordinator may have applied first. Writes that a partition's leader has "
+    "ordered are not checked.");
 
 }  // namespace
 

@@ -12,8 +12,9 @@ namespace {
 class OwnerChangeSynced final : public Invariant {
  public:
   OwnerChangeSynced()
-      : Invariant(fact_set<fact::MapApplied, fact::MembersApplied, fact::ProcessStarted,
-                           fact::DiskWiped, fact::RepairStarted, fact::RepairCompleted>()) {}
+      : Invariant(
+            fact_set<fact::MapApplied, fact::MembersApplied, fact::ProcessStarted, fact::DiskWiped,
+                     fact::DiskRestored, fact::RepairStarted, fact::RepairCompleted>()) {}
 
   void before(const FactEvent& event, const World& /*world*/) override {
     const NodeId node = event.source.node;
@@ -25,6 +26,8 @@ class OwnerChangeSynced final : public Invariant {
       come_back(event, node);
     } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&event.fact)) {
       if (wiped->part != "data") nodes_[node].map = nullptr;
+    } else if (is_any<fact::DiskRestored>(event.fact)) {
+      nodes_[node].map = nullptr;
     } else if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact)) {
       if (!started->claims) return;
       Holding& holding = holdings_[{node, started->partition}];

@@ -7,14 +7,15 @@
 #include <utility>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 
 namespace rejoin::sim::invariants::raft_acknowledged_entries_survive {
 
 namespace {
 
 // Faults after which a disk may not hold, or not show, what it said was synced.
-constexpr std::array<std::string_view, 5> kUntrue = {"bit-rot", "corrupt-tail", "lost-sync",
-                                                     "misdirected-read", "misdirected-write"};
+constexpr std::array<std::string_view, 6> kUntrue = {
+    "bit-rot", "corrupt-tail", "lost-sync", "misdirected-read", "misdirected-write", "restore"};
 
 // The nodes that a fault names; none when it names nobody by name.
 std::vector<NodeId> named_in(std::string_view text) {
@@ -34,10 +35,11 @@ std::vector<NodeId> named_in(std::string_view text) {
 class RaftAcknowledgedEntriesSurvive final : public Invariant {
  public:
   RaftAcknowledgedEntriesSurvive()
-      : Invariant(fact_set<fact::DiskWiped, fact::SyncRequested, fact::SyncCompleted,
-                           fact::EntryAppended, fact::LogTruncated, fact::Committed,
-                           fact::SnapshotInstalled, fact::LogRecovered, fact::FaultInjected>(),
-                  true) {}
+      : Invariant(
+            fact_set<fact::DiskWiped, fact::SyncRequested, fact::SyncCompleted, fact::EntryAppended,
+                     fact::LogTruncated, fact::Committed, fact::SnapshotInstalled,
+                     fact::LogRecovered, fact::FaultInjected, fact::PartitionDropped>(),
+            true) {}
 
   void before(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
@@ -55,7 +57,12 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
       syncs_.erase(node);
       if (wiped->part == "data") return;
       untrue_.erase(node);
-      std::erase_if(servers_, [node](const auto& each) { return each.first.first == node; });
+      for (auto& [id, server] : servers_) {
+        if (id.first == node) forget(server);
+      }
+    } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&event.fact)) {
+      const auto found = servers_.find({node, group_of_partition(dropped->partition)});
+      if (found != servers_.end()) forget(found->second);
     } else if (const auto* appended = std::get_if<fact::EntryAppended>(&event.fact)) {
       append(event, server_of(event, appended->group), appended->index);
     } else if (const auto* truncated = std::get_if<fact::LogTruncated>(&event.fact)) {
@@ -93,12 +100,22 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     NodeId leader;          // which one, and when
     MonotonicTime counted{};
     Cause shortened{};  // what made the log end where it does
+    GroupId group;
+    LogIndex forgotten;  // an earlier server of this node may have acknowledged up to here
   };
+
+  static void forget(Server& server) {
+    Server fresh;
+    fresh.forgotten = std::max(server.forgotten, server.last);
+    server = std::move(fresh);
+  }
 
   Server& server_of(const FactEvent& event, GroupId group) {
     Server& server = servers_[{event.source.node, group}];
+    server.group = group;
     const Incarnation now = event.source.incarnation;
-    if (now.is_none() || now == server.incarnation) return server;
+    // The server of a partition's group lasts as long as its log, whatever the node's incarnation.
+    if (group != kClusterGroup || now.is_none() || now == server.incarnation) return server;
     // Another life of its node is another server, which has promised nothing.
     if (!server.incarnation.is_none()) server.acknowledged = LogIndex();
     server.incarnation = now;
@@ -114,14 +131,13 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   }
 
   void sync(NodeId node, std::uint64_t completed) {
-    for (auto at = servers_.lower_bound({node, {}});
-         at != servers_.end() && at->first.first == node; ++at) {
-      Server& server = at->second;
-      while (!server.unsynced.empty() && server.unsynced.front().after < completed) {
-        server.durable = std::max(server.durable, server.unsynced.front().last);
-        server.unsynced.pop_front();
+    std::erase_if(syncing_[node], [completed](Server* server) {
+      while (!server->unsynced.empty() && server->unsynced.front().after < completed) {
+        server->durable = std::max(server->durable, server->unsynced.front().last);
+        server->unsynced.pop_front();
       }
-    }
+      return server->unsynced.empty();
+    });
   }
 
   void append(const FactEvent& event, Server& server, LogIndex index) {
@@ -131,6 +147,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     judge_length(event, server);
     server.last = index;
     const std::uint64_t after = syncs_[event.source.node];
+    if (server.unsynced.empty()) syncing_[event.source.node].push_back(&server);
     if (server.unsynced.empty() || server.unsynced.back().after != after) {
       server.unsynced.push_back({.after = after, .last = index});
     }
@@ -182,7 +199,10 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     const auto found = servers_.find({holder.node, committed.group});
     if (found == servers_.end() || doubled_.contains(holder.node)) return;
     Server& server = found->second;
-    if (server.incarnation != holder.incarnation) return;
+    if (committed.group == kClusterGroup ? server.incarnation != holder.incarnation
+                                         : committed.index <= server.forgotten) {
+      return;
+    }
     count_judgement();
     if (committed.index <= server.acknowledged) return;
     server.acknowledged = committed.index;
@@ -217,7 +237,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     }
     if (!cause.what.empty()) evidence.add(cause.at, to_name(node), cause.what);
     report(event, {.node = node,
-                   .says = to_name(node) + says,
+                   .says = to_name(node) + says + group_suffix(server.group),
                    .evidence = evidence.lines(),
                    .code = code,
                    .fields = Details()
@@ -232,7 +252,8 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   static std::string entry(const Server& server) { return "entry " + number(server.acknowledged); }
 
   std::map<std::pair<NodeId, GroupId>, Server> servers_;
-  std::map<NodeId, std::uint64_t> syncs_;  // requested so far, of the machine
+  std::map<NodeId, std::uint64_t> syncs_;           // requested so far, of the machine
+  std::map<NodeId, std::vector<Server*>> syncing_;  // at least all with unsynced entries
   std::set<NodeId> doubled_;
   std::set<NodeId> untrue_;  // whose disk may have lied since it was empty
 };

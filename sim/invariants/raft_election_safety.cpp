@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 
 namespace rejoin::sim::invariants::raft_election_safety {
 
@@ -16,7 +17,9 @@ std::string server_text(NodeId node, Incarnation incarnation) {
 class RaftElectionSafety final : public Invariant {
  public:
   RaftElectionSafety()
-      : Invariant(fact_set<fact::BecameLeader, fact::VoteGranted, fact::LogRecovered>(), true) {}
+      : Invariant(fact_set<fact::BecameLeader, fact::VoteGranted, fact::LogRecovered,
+                           fact::PartitionDropped>(),
+                  true) {}
 
   void after(const FactEvent& event, const World& /*world*/) override {
     if (const auto* leader = std::get_if<fact::BecameLeader>(&event.fact)) {
@@ -27,6 +30,8 @@ class RaftElectionSafety final : public Invariant {
       judge(event, *vote);
     } else if (const auto* recovered = std::get_if<fact::LogRecovered>(&event.fact)) {
       recovered_.insert({recovered->group, recovered->term, event.source.node});
+    } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&event.fact)) {
+      ++removals_[{group_of_partition(dropped->partition), event.source.node}];
     }
   }
 
@@ -37,7 +42,8 @@ class RaftElectionSafety final : public Invariant {
     NodeId node;
     Incarnation incarnation;
     MonotonicTime at{};
-    bool twin = false;  // another process with its name
+    bool twin = false;           // another process with its name
+    std::uint32_t removals = 0;  // of a vote: the voter's earlier replicas of the group
   };
 
   void judge(const FactEvent& event, const fact::BecameLeader& fact) {
@@ -59,7 +65,7 @@ class RaftElectionSafety final : public Invariant {
             .says = "term " + term +
                     " has two leaders: " + server_text(first.node, first.incarnation) + " since " +
                     to_seconds_text(first.at) + " and " + server_text(now.node, now.incarnation) +
-                    " since " + to_seconds_text(now.at),
+                    " since " + to_seconds_text(now.at) + group_suffix(fact.group),
             .evidence = evidence.lines(),
             .code = "two-leaders",
             .fields = Details().add("term", term).add("other_node", first.node).take()});
@@ -68,10 +74,12 @@ class RaftElectionSafety final : public Invariant {
   void judge(const FactEvent& event, const fact::VoteGranted& fact) {
     count_judgement();
     const NodeId voter = event.source.node;
-    const Leader candidate{fact.candidate, fact.incarnation, event.at, false};
+    const Leader candidate{fact.candidate, fact.incarnation, event.at, false,
+                           removals_[{fact.group, voter}]};
     const auto [at, is_first] =
         votes_.try_emplace({fact.group, fact.term, voter, event.source.incarnation}, candidate);
-    const Leader& first = at->second;
+    Leader& first = at->second;
+    if (first.removals != candidate.removals) first = candidate;
     if (is_first || (first.node == candidate.node && first.incarnation == candidate.incarnation)) {
       return;
     }
@@ -85,7 +93,7 @@ class RaftElectionSafety final : public Invariant {
     report(event, {.node = voter,
                    .says = to_name(voter) + " voted twice in term " + term + ": for " + first_name +
                            " at " + to_seconds_text(first.at) + " and for " + second_name + " at " +
-                           to_seconds_text(event.at),
+                           to_seconds_text(event.at) + group_suffix(fact.group),
                    .evidence = evidence.lines(),
                    .code = "voted-twice",
                    .fields = Details()
@@ -116,7 +124,7 @@ class RaftElectionSafety final : public Invariant {
            {.node = voter,
             .says = to_name(voter) + " sent its vote for " + to_name(candidate) + " in " + term +
                     " before the vote was durable, and " + to_name(candidate) + " won with it at " +
-                    to_seconds_text(event.at),
+                    to_seconds_text(event.at) + group_suffix(won.group),
             .evidence = evidence.lines(),
             .code = "vote-before-sync",
             .fields = Details().add("term", won.term.value).add("candidate", candidate).take()});
@@ -125,6 +133,7 @@ class RaftElectionSafety final : public Invariant {
   std::map<std::pair<GroupId, Term>, Leader> leaders_;
   std::map<std::tuple<GroupId, Term, NodeId, Incarnation>, Leader> votes_;
   std::set<std::tuple<GroupId, Term, NodeId>> recovered_;  // who has started in that term
+  std::map<std::pair<GroupId, NodeId>, std::uint32_t> removals_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftElectionSafety>(

@@ -50,9 +50,12 @@ class RaftLeaderCompleteness final : public Invariant {
     if (fact.index <= settled) return;  // one more server hears of it
     settled = fact.index;
     // A leader of a later term that is there already must have them, too.
-    for (const auto& [id, other] : shadow_.servers()) {
-      if (id.second == fact.group && other.leads && other.leads_term > fact.term) {
-        judge(event, fact.group, id.first, first);
+    const auto& servers = shadow_.servers();
+    for (auto at = servers.begin(); at != servers.end();
+         at = servers.lower_bound({at->first.first.next(), {}})) {
+      const ShadowServer* const other = shadow_.find(fact.group, at->first.first);
+      if (other != nullptr && other->leads && other->leads_term > fact.term) {
+        judge(event, fact.group, at->first.first, first);
       }
     }
   }
@@ -69,14 +72,14 @@ class RaftLeaderCompleteness final : public Invariant {
       if (entry.committed_in >= server->leads_term) continue;
       const std::optional<ShadowEntry> held = log.at(index);
       if (index > log.last() || (held && *held != entry.entry)) {
-        tell(event, node, *server, index, entry);
+        tell(event, group, node, *server, index, entry);
         return;
       }
     }
   }
 
-  void tell(const FactEvent& event, NodeId node, const ShadowServer& server, LogIndex index,
-            const Entry& entry) {
+  void tell(const FactEvent& event, GroupId group, NodeId node, const ShadowServer& server,
+            LogIndex index, const Entry& entry) {
     if (!is_new(node, {})) return;
     const std::string name = "entry " + std::to_string(index.value) + " of term " +
                              std::to_string(entry.entry.term.value);
@@ -90,20 +93,21 @@ class RaftLeaderCompleteness final : public Invariant {
              "commits " + name + " in term " + std::to_string(entry.committed_in.value))
         .add(server.leads_since, to_name(node),
              "becomes leader of term " + std::to_string(server.leads_term.value) + "; " + instead);
-    report(event, {.node = node,
-                   .says = to_name(node) + " leads term " +
-                           std::to_string(server.leads_term.value) + " without " + name +
-                           ", which " + to_name(entry.by) + " had committed in term " +
-                           std::to_string(entry.committed_in.value) + ": " + instead,
-                   .evidence = evidence.lines(),
-                   .code = held ? "entry-replaced" : "entry-missing",
-                   .fields = Details()
-                                 .add("term", server.leads_term.value)
-                                 .add("index", index.value)
-                                 .add("entry_term", entry.entry.term.value)
-                                 .add("committed_by", entry.by)
-                                 .add("committed_in_term", entry.committed_in.value)
-                                 .take()});
+    report(
+        event,
+        {.node = node,
+         .says = to_name(node) + " leads term " + std::to_string(server.leads_term.value) +
+                 " without " + name + ", which " + to_name(entry.by) + " had committed in term " +
+                 std::to_string(entry.committed_in.value) + ": " + instead + group_suffix(group),
+         .evidence = evidence.lines(),
+         .code = held ? "entry-replaced" : "entry-missing",
+         .fields = Details()
+                       .add("term", server.leads_term.value)
+                       .add("index", index.value)
+                       .add("entry_term", entry.entry.term.value)
+                       .add("committed_by", entry.by)
+                       .add("committed_in_term", entry.committed_in.value)
+                       .take()});
   }
 
   RaftShadow shadow_;

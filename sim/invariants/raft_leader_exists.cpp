@@ -14,7 +14,18 @@ class RaftLeaderExists final : public Invariant {
  public:
   RaftLeaderExists() : Invariant(RaftShadow::kInterests) {}
 
-  void before(const FactEvent& event, const World& /*world*/) override { shadow_.absorb(event); }
+  // Only the cluster's group is checked, so the entries of the others need no shadow.
+  void before(const FactEvent& event, const World& /*world*/) override {
+    const auto is_of_partition = [](const auto* fact) {
+      return fact != nullptr && fact->group != kClusterGroup;
+    };
+    if (is_of_partition(std::get_if<fact::EntryAppended>(&event.fact)) ||
+        is_of_partition(std::get_if<fact::EntryApplied>(&event.fact)) ||
+        is_of_partition(std::get_if<fact::Committed>(&event.fact))) {
+      return;
+    }
+    shadow_.absorb(event);
+  }
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     std::vector<Peer> up;

@@ -74,7 +74,8 @@ class RaftLogMatching final : public Invariant {
         .add(event.at, to_name(node), "appends " + entry + " " + how);
     report(event, {.node = node,
                    .says = "the logs of " + to_name(other) + " and " + to_name(node) +
-                           " do not match: " + to_name(node) + " appended " + entry + " " + how,
+                           " do not match: " + to_name(node) + " appended " + entry + " " + how +
+                           group_suffix(fact.group),
                    .evidence = evidence.lines(),
                    .code = code,
                    .fields = Details()

@@ -4,6 +4,11 @@
 
 namespace rejoin::sim {
 
+std::string group_suffix(GroupId group) {
+  if (group <= kClusterGroup) return {};
+  return " (in the group of " + to_name(PartitionId(group.value - 2)) + ")";
+}
+
 std::optional<ShadowEntry> ShadowLog::at(LogIndex index) const {
   if (index <= base_ || index > last()) return std::nullopt;
   return entries_[index.value - base_.value - 1];
@@ -77,7 +82,8 @@ void RaftShadow::absorb_process(const FactEvent& event) {
        ++at) {
     ShadowServer& server = at->second;
     // Of half of its files nobody knows what is left, until the log is read.
-    if (wiped != nullptr && wiped->part != "data") server.log = ShadowLog();
+    if ((wiped != nullptr && wiped->part != "data") || is_any<fact::DiskRestored>(event.fact))
+      server.log = ShadowLog();
     // The term of its new life may be lower: what was not durable never happened.
     server.term = Term();
     server.leads = false;
@@ -88,8 +94,8 @@ void RaftShadow::absorb_process(const FactEvent& event) {
 void RaftShadow::absorb(const FactEvent& event) {
   if (!kInterests.contains(event.fact.index()) || event.source.node.is_none()) return;
   if (event.source.twin) return;
-  if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped>(
-          event.fact)) {
+  if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
+             fact::DiskRestored>(event.fact)) {
     absorb_process(event);
     return;
   }
@@ -122,6 +128,8 @@ void RaftShadow::absorb(const FactEvent& event) {
     ShadowServer& server = server_of_group(recovered->group);
     server.log.recover(recovered->snapshot, recovered->last);
     show_term(server, recovered->term);
+  } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&event.fact)) {
+    servers_.erase({event.source.node, group_of_partition(dropped->partition)});
   } else if (const auto* vote = std::get_if<fact::VoteGranted>(&event.fact)) {
     show_term(server_of_group(vote->group), vote->term);
   } else if (const auto* leads = std::get_if<fact::BecameLeader>(&event.fact)) {

@@ -4,13 +4,15 @@
 // 1. What a crash may have undone is unknown, never guessed: a truncation may not have reached the
 //    disk, so that the old entries come back. An unknown entry is judged by nobody until it is
 //    applied or appended again.
-// 2. A server is a node's, whatever its incarnation, until its disk is wiped. A twin is no server.
+// 2. A server is a node's, whatever its incarnation, until its disk is wiped or its partition is
+//    dropped. A twin is no server.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "model/facts.hpp"
@@ -19,6 +21,13 @@
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim {
+
+// Under `replicate: raft`, each partition has a group.
+[[nodiscard]] constexpr GroupId group_of_partition(PartitionId partition) {
+  return GroupId(partition.value + 2);
+}
+// ` (in the group of partition-3)`, to end a sentence. Empty for the cluster's group.
+[[nodiscard]] std::string group_suffix(GroupId group);
 
 struct ShadowEntry {
   Term term;
@@ -68,9 +77,10 @@ class RaftShadow {
  public:
   static constexpr FactSet kInterests =
       fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-               fact::BecameLeader, fact::LostLeadership, fact::VoteGranted, fact::EntryAppended,
-               fact::LogTruncated, fact::Committed, fact::EntryApplied, fact::SnapshotInstalled,
-               fact::LogCompacted, fact::LogRecovered>();
+               fact::DiskRestored, fact::BecameLeader, fact::LostLeadership, fact::VoteGranted,
+               fact::EntryAppended, fact::LogTruncated, fact::Committed, fact::EntryApplied,
+               fact::SnapshotInstalled, fact::LogCompacted, fact::LogRecovered,
+               fact::PartitionDropped>();
   using Id = std::pair<NodeId, GroupId>;
 
   void absorb(const FactEvent& event);

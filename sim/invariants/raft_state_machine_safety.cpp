@@ -1,6 +1,7 @@
 #include <map>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 
 namespace rejoin::sim::invariants::raft_state_machine_safety {
 
@@ -56,7 +57,8 @@ class RaftStateMachineSafety final : public Invariant {
               .says = to_name(first.node) + " and " + to_name(node) +
                       " applied different entries at index " + index + ": " +
                       (first.term == fact.term ? "both of term " + term + ", with different content"
-                                               : "of term " + first_term + " and of term " + term),
+                                               : "of term " + first_term + " and of term " + term) +
+                      group_suffix(fact.group),
               .evidence = evidence.lines(),
               .code = "different-entries",
               .fields = Details()
@@ -75,7 +77,8 @@ class RaftStateMachineSafety final : public Invariant {
           event,
           {.node = node,
            .says = to_name(node) + " applied entry " + index +
-                   " although its state already included entry " + std::to_string(last.index.value),
+                   " although its state already included entry " +
+                   std::to_string(last.index.value) + group_suffix(fact.group),
            .evidence = evidence.lines(),
            .code = "out-of-order",
            .fields = Details().add("index", index).add("applied_index", last.index.value).take()});

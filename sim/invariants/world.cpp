@@ -50,8 +50,8 @@ bool changes_cluster(const Fact& fact, const ShadowNode* node) {
   if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact))
     return node != nullptr && node->leader;
   return is_any<fact::BecameLeader, fact::LostLeadership, fact::LeadingShown, fact::MembersApplied,
-                fact::MapApplied, fact::PartitionDropped, fact::OperationInvoked,
-                fact::OperationReturned, fact::OperationAbandoned>(fact);
+                fact::MapApplied, fact::PartitionDropped, fact::RecordRemoved, fact::BecamePrimary,
+                fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned>(fact);
 }
 
 void count_copy(NodeSnapshot& snapshot, Copy copy) {
@@ -150,7 +150,17 @@ void World::absorb(MonotonicTime at, std::uint64_t /*event*/, const FactSource& 
     if (node->incarnation != source.incarnation) node->renewed |= !node->incarnation.is_none();
     node->incarnation = source.incarnation;
   }
-  if (Voters::kInterests.contains(fact.index())) voters_.absorb(source, fact);
+  if (Clusters::kInterests.contains(fact.index())) absorb_cluster(at, *node, fact);
+  if (clusters_.is_foreign(node->node)) {
+    if (!Clusters::kOfMachine.contains(fact.index()) && !Clusters::kOfStore.contains(fact.index()))
+      return;
+  } else if (Voters::kInterests.contains(fact.index())) {
+    voters_.absorb(source, fact);
+  }
+  if (const auto* primary = std::get_if<fact::BecamePrimary>(&fact)) {
+    auto& known = primaries_[primary->partition];
+    known = std::max(known, {primary->epoch, source.node});
+  }
   if (!is_any<fact::SyncRequested, fact::SyncCompleted, fact::GateOpened>(fact))
     absorb_node(at, *node, fact);
 }
@@ -175,10 +185,21 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
     crash(node);
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
     wipe(node, *wiped);
+  } else if (const auto* copied = std::get_if<fact::DiskBackedUp>(&fact)) {
+    back_up(node, copied->name);
+  } else if (const auto* restored = std::get_if<fact::DiskRestored>(&fact)) {
+    restore(node, restored->name);
   } else if (const auto* recovered = std::get_if<fact::StoreRecovered>(&fact)) {
     recover(node, recovered->up_to);
   } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
     drop(node, *dropped);
+  } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
+    const ShadowKey& key = shadow(removed->key);
+    const auto holder = std::ranges::find(key.holders, &node, &ShadowKey::Holder::node);
+    if (holder == key.holders.end()) return;
+    ShadowNode::Place place{.of = &shadow(removed->key)};
+    place.holder = static_cast<decltype(place.holder)>(holder - key.holders.begin());
+    change(node, removed->seq, place, std::nullopt);
   } else if (const auto* log = std::get_if<fact::LogRecovered>(&fact)) {
     if (log->group == kClusterGroup) node.applied = std::max(node.applied, log->snapshot);
   } else if (const auto* snapshot = std::get_if<fact::SnapshotInstalled>(&fact)) {
@@ -203,6 +224,11 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     node.repairing.erase(failed->partition);
   }
+}
+
+NodeId World::primary_of(const Key& key) const {
+  const auto known = primaries_.find(rejoin::partition_of(key, partitions_));
+  return known == primaries_.end() ? NodeId{} : known->second.second;
 }
 
 void World::absorb_client(MonotonicTime at, const Fact& fact) {
@@ -278,6 +304,40 @@ void World::wipe(ShadowNode& node, const fact::DiskWiped& wiped) {
   node.durable_seq = 0;
 }
 
+void World::back_up(ShadowNode& node, const std::string& name) {
+  Backup backup{.name = name,
+                .node = node.node,
+                .cluster = clusters_.of(node.node),
+                .durable_seq = node.durable_seq,
+                .changes = {node.changes.begin(), first_volatile(node)},
+                .torn = node.torn};
+  node.records.for_each([&backup](std::uint64_t, const std::vector<ShadowNode::Place>& places) {
+    for (const ShadowNode::Place place : places) {
+      backup.records.push_back({.place = place, .before = {}, .after = place.record()});
+    }
+  });
+  // As in a crash.
+  if (node.volatile_changes != 0) backup.torn.assign(first_volatile(node), node.changes.end());
+  for (std::size_t i = node.volatile_changes; i-- > 0;) {
+    backup.records.push_back(
+        {.place = backup.torn[i].place, .before = {}, .after = backup.torn[i].before});
+  }
+  backups_.push_back(std::move(backup));
+}
+
+// How far the copy goes exactly, the node says when it has read it (StoreRecovered).
+void World::restore(ShadowNode& node, const std::string& name) {
+  wipe(node, {.part = "all"});
+  for (const Backup& backup : backups_) {
+    if (backup.node != node.node || backup.name != name) continue;
+    for (const ShadowNode::Change& each : backup.records) put(node, each.place, each.after);
+    node.changes.assign(backup.changes.begin(), backup.changes.end());
+    node.torn = backup.torn;
+    node.durable_seq = backup.durable_seq;
+    clusters_.assign(node.node, backup.cluster);
+  }
+}
+
 void World::recover(ShadowNode& node, std::uint64_t up_to) {
   const std::vector<ShadowNode::Change> since_start = take_volatile(node);
   for (; !node.changes.empty() && node.changes.back().seq > up_to; node.changes.pop_back()) {
@@ -311,6 +371,28 @@ const ShadowRecord* World::stored(NodeId node, const Key& key) const {
 
 // ---- Membership ------------------------------------------------------------------------------
 
+void World::absorb_cluster(MonotonicTime at, ShadowNode& node, const Fact& fact) {
+  const std::uint32_t successions = clusters_.successions();
+  clusters_.absorb(at, node.node, fact);
+  if (clusters_.is_foreign(node.node) && std::exchange(node.member, false)) ++view_;
+  if (clusters_.successions() == successions) return;
+  // The new cluster's log and epochs cannot be compared with those of the old one.
+  for (auto& [id, each] : nodes_) {
+    lead(each, false);
+    each.member = false;
+    each.applied = LogIndex();
+    each.repairing.clear();
+  }
+  members_.clear();
+  members_index_ = LogIndex();
+  voters_ = Voters();
+  primaries_.clear();
+  auto map = std::make_shared<PartitionMap>();
+  map->owners.resize(partitions_);
+  map_ = std::move(map);
+  ++view_;
+}
+
 void World::absorb_map(const fact::MapApplied& applied) {
   if (applied.map == nullptr || applied.map->epoch <= map_->epoch) return;
   if (applied.map->partition_count() != partitions_) return;
@@ -335,7 +417,9 @@ void World::absorb_members(MonotonicTime at, const ShadowNode& node,
   }
   members_ = applied.members;
   for (auto& [id, each] : nodes_) each.member = false;
-  for (const fact::MemberInfo& member : members_) shadow(member.node).member = true;
+  for (const fact::MemberInfo& member : members_) {
+    shadow(member.node).member = !clusters_.is_foreign(member.node);
+  }
 }
 
 std::vector<NodeId> World::live_owners(PartitionId partition) const {

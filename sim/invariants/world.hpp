@@ -15,6 +15,8 @@
 // 4. A twin (FactSource) is nobody's state: what it stores, leads or applies is not its node's.
 //    Only the maps that it applies count, for they are the cluster's.
 // 5. Membership is that of the member list applied at the highest log index, on whichever node.
+// 6. Members, maps and leaders are those of one cluster (clusters.hpp). A node of another is no
+//    member, and only its process and its store are followed.
 //
 // Not here: Raft's logs (raft_shadow.hpp), and any verdict.
 #pragma once
@@ -37,6 +39,7 @@
 #include "model/history.hpp"
 #include "model/partition_map.hpp"
 #include "model/run_record.hpp"
+#include "sim/invariants/clusters.hpp"
 #include "sim/invariants/voters.hpp"
 
 namespace rejoin::sim {
@@ -200,6 +203,8 @@ class World {
   [[nodiscard]] const PartitionMap& map() const { return *map_; }
   [[nodiscard]] const std::vector<fact::MemberInfo>& members() const { return members_; }
   [[nodiscard]] std::uint32_t partition_count() const { return partitions_; }
+  // Of the newest epoch, even if it is down. None if the key has never had one.
+  [[nodiscard]] NodeId primary_of(const Key& key) const;
   [[nodiscard]] std::uint32_t copies_wanted() const { return copies_; }
   // False while a system has yet to say that any of its nodes stores anything: it need not.
   [[nodiscard]] bool shows_stores() const { return shows_stores_; }
@@ -215,6 +220,7 @@ class World {
   // The node that leads the cluster group in the highest term; none when no node does.
   [[nodiscard]] NodeId leader() const;
   [[nodiscard]] const Voters& voters() const { return voters_; }
+  [[nodiscard]] const Clusters& clusters() const { return clusters_; }
 
   // ---- History ----
   [[nodiscard]] const std::map<Key, KeyHistory>& keys() const { return keys_; }
@@ -306,6 +312,17 @@ class World {
     bool open = false;
   };
 
+  // A node's store when its disk was copied. Changes that were not durable are `torn`.
+  struct Backup {
+    std::string name;
+    NodeId node;
+    ClusterId cluster;
+    std::uint64_t durable_seq = 0;
+    std::vector<ShadowNode::Change> records{};  // as `after`
+    std::vector<ShadowNode::Change> changes{};
+    std::vector<ShadowNode::Change> torn{};
+  };
+
   [[nodiscard]] ShadowNode* find_node(NodeId node) const {
     return node.value < by_id_.size() ? by_id_[node.value] : nullptr;
   }
@@ -329,6 +346,9 @@ class World {
   void drop(ShadowNode& node, const fact::PartitionDropped& dropped);
   void crash(ShadowNode& node);
   void wipe(ShadowNode& node, const fact::DiskWiped& wiped);
+  void back_up(ShadowNode& node, const std::string& name);
+  void restore(ShadowNode& node, const std::string& name);
+  void absorb_cluster(MonotonicTime at, ShadowNode& node, const Fact& fact);
   void recover(ShadowNode& node, std::uint64_t up_to);
   void invoke(MonotonicTime at, const Operation& operation);
   [[nodiscard]] std::uint64_t order_of_call(MonotonicTime at, const Operation& operation) const;
@@ -353,6 +373,7 @@ class World {
 
   std::uint32_t partitions_;
   std::uint32_t copies_;
+  std::map<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
   bool is_fixed_;
   bool shows_stores_;
   std::map<NodeId, ShadowNode> nodes_;
@@ -362,6 +383,8 @@ class World {
   std::vector<fact::MemberInfo> members_;
   LogIndex members_index_;
   Voters voters_;
+  Clusters clusters_;
+  std::vector<Backup> backups_;
   std::map<Key, KeyHistory> keys_;
   std::vector<const KeyHistory*> histories_;
   FlatMap<std::unique_ptr<ShadowKey>, std::string_view> stored_;

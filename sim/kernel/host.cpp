@@ -6,6 +6,7 @@
 
 #include "model/check.hpp"
 #include "model/math.hpp"
+#include "model/operator.hpp"
 #include "model/random.hpp"
 #include "sim/kernel/wipe.hpp"
 
@@ -154,11 +155,18 @@ void Host::provision(std::string_view file, const Shared<Bytes>& data) {
   disk_.provision(file, data);
 }
 
+void Host::back_up(const std::string& name) {
+  backups_.push_back({.name = name, .files = disk_.durable_files()});
+  engine_.publish(source(), fact::DiskBackedUp{name});
+}
+
 bool Host::schedule_start(RestartOptions options, Duration delay) {
   if (is_up() || start_pending_ != 0) return false;
   start_pending_ = ++starts_;
   wipe_at_start_ = options.wipe;
   wipe_key_ = options.key;
+  backup_at_start_ = std::move(options.backup);
+  installed_.forces_new_cluster = options.forces_new_cluster;
   installed_.version = options.version.value_or(installed_.version);
   if (options.partitions) installed_.partitions = options.partitions;
   const MonotonicTime at = engine_.now + std::min(delay, kForever - engine_.now);
@@ -198,6 +206,8 @@ void Host::end_life(const Fact& fact, CrashScope scope) {
   }
   if (!stays) power_off(false);
   is_running_ = false;
+  const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
+  is_spare_ = halted != nullptr && is_departure(halted->reason);
   is_on_ = scope == CrashScope::process;
   doomed_ = false;
   engine_.network.host_stopped(spec_.address);
@@ -238,6 +248,15 @@ void Host::wipe() {
                     .attempt = wipe_key_});
   });
   engine_.publish(source(), fact::DiskWiped{.part = std::string(to_name(wipe))});
+}
+
+void Host::restore() {
+  if (backup_at_start_.empty()) return;
+  const auto backup = std::ranges::find(backups_, backup_at_start_, &Backup::name);
+  CHECK_THAT(backup != backups_.end());
+  disk_.wipe();
+  for (const auto& [name, content] : backup->files) disk_.provision(name, content);
+  engine_.publish(source(), fact::DiskRestored{std::exchange(backup_at_start_, {})});
 }
 
 std::uint64_t Host::fold(const std::vector<DurableWrite>& writes) {
@@ -448,8 +467,10 @@ void Host::handle(const EventRecord& record) {
 void Host::handle_start(const EventRecord& record) {
   CHECK_THAT(!is_running_);
   start_pending_ = 0;
-  // A disk can be wiped only while no operating system uses it.
-  if (resident_ != nullptr && (wipe_at_start_ != Wipe::none || spec_.diskless)) {
+  is_spare_ = false;
+  // A disk can be wiped or restored only while no operating system uses it.
+  const bool changes_disk = wipe_at_start_ != Wipe::none || !backup_at_start_.empty();
+  if (resident_ != nullptr && (changes_disk || spec_.diskless)) {
     power_off(true);
     engine_.drop_timers(timers_);
     std::erase_if(waiting_, [](const EventRecord& each) { return each.kind == EventKind::io; });
@@ -461,6 +482,7 @@ void Host::handle_start(const EventRecord& record) {
   engine_.begin_event(
       {.at = engine_.now, .kind = EventKind::start, .host = spec_.address, .id = record.id});
   wipe();
+  restore();
   if (resident_ == nullptr) process_ = spec_.make(*this, *this, installed_);
   CHECK_THAT(process_ != nullptr);
   is_running_ = true;

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,6 +37,11 @@ struct Stop {
 
 class Host final : public Env, public Observer, public Hardware {
  public:
+  struct Backup {
+    std::string name;
+    std::map<std::string, Bytes> files;
+  };
+
   // A twin is a second machine with the id of another one's node.
   Host(Engine& engine, HostSpec spec, std::vector<Stop>& stops, bool is_twin = false);
   ~Host() override;
@@ -81,6 +87,8 @@ class Host final : public Env, public Observer, public Hardware {
   }
   [[nodiscard]] bool is_twin() const { return twin_; }
   [[nodiscard]] bool is_up() const { return is_running_ && !doomed_; }
+  [[nodiscard]] bool is_spare() const { return is_spare_ && start_pending_ == 0; }
+  [[nodiscard]] const std::vector<Backup>& backups() const { return backups_; }
   // Only a program's messages, which ask for a refusal, reach a resident without programs.
   [[nodiscard]] bool receives(const EventRecord& record) const {
     return is_up() || (resident_ != nullptr && !doomed_ && record.refusal == Refusal::wanted);
@@ -94,6 +102,7 @@ class Host final : public Env, public Observer, public Hardware {
   [[nodiscard]] bool expects(const EventRecord& record) const;
 
   void provision(std::string_view file, const Shared<Bytes>& data);
+  void back_up(const std::string& name);
   bool schedule_start(RestartOptions options, Duration delay = {});
   bool crash(CrashScope scope);
   void end_life(const Fact& fact, CrashScope scope);
@@ -121,6 +130,7 @@ class Host final : public Env, public Observer, public Hardware {
   void request_stop(const Fact& fact, CrashScope scope);
   void power_off(bool is_clean);
   void wipe();
+  void restore();
   void requeue_timers();
   void report_wall_step(WallTime before);
   void complete_io(EventRecord&& record);
@@ -217,6 +227,9 @@ class Host final : public Env, public Observer, public Hardware {
   std::uint64_t start_pending_ = 0;  // which of them; 0: none
   Wipe wipe_at_start_ = Wipe::none;
   std::uint64_t wipe_key_ = 0;
+  std::vector<Backup> backups_;
+  std::string backup_at_start_;
+  bool is_spare_ = true;
   Installed installed_;
   bool doomed_ = false;  // a stop waits
 };

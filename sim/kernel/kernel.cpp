@@ -254,12 +254,38 @@ void Kernel::provision(Address host, std::string_view file, ByteView data) {
 
 bool Kernel::start(Address host, RestartOptions options) {
   Host* const found = impl_->find(host);
-  return found != nullptr && found->schedule_start(options);
+  return found != nullptr && found->schedule_start(std::move(options));
 }
 
 bool Kernel::crash(Address host, CrashScope scope) {
   Host* const found = impl_->find(host);
   return found != nullptr && found->crash(scope);
+}
+
+bool Kernel::is_spare(Address host) const {
+  const Host* const found = impl_->find(host);
+  return found != nullptr && found->is_spare();
+}
+
+bool Kernel::signal(Address host, TimerId timer) {
+  if (!is_up(host)) return false;
+  Host& found = *impl_->find(host);
+  found.arm(timer, found.now());
+  return true;
+}
+
+bool Kernel::back_up(Address host, const std::string& name) {
+  if (is_diskless(host)) return false;
+  impl_->find(host)->back_up(name);
+  return true;
+}
+
+std::vector<std::string> Kernel::backups_of(Address host) const {
+  std::vector<std::string> names;
+  const Host* const found = impl_->find(host);
+  if (found == nullptr) return names;
+  for (const Host::Backup& backup : found->backups()) names.push_back(backup.name);
+  return names;
 }
 
 bool Kernel::is_diskless(Address host) const {

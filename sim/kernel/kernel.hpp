@@ -58,6 +58,7 @@ struct FreshWeather {
 struct Installed {
   std::uint32_t version = 1;                     // of the software
   std::optional<std::uint32_t> partitions = {};  // its own configuration's; none: the cluster's
+  bool forces_new_cluster = false;               // a flag of this start only
 };
 
 // Makes the program of a host, anew at each start.
@@ -84,6 +85,8 @@ struct RestartOptions {
   std::optional<std::uint32_t> version = {};     // of the software, from now on
   std::optional<std::uint32_t> partitions = {};  // of its configuration, from now on
   std::uint64_t key = 0;                         // whose draws a wipe makes, without the seed
+  bool forces_new_cluster = false;
+  std::string backup{};  // the backup of the host that replaces its disk; empty: none
 };
 
 // A process dies alone: the machine goes on, and what was appended stays in its page cache. A
@@ -201,6 +204,14 @@ class Kernel {
   // Kills the process; false when it is down already.
   bool crash(Address host, CrashScope scope = CrashScope::machine);
   [[nodiscard]] bool is_up(Address host) const;
+  // It has never run, or its last process exited because it is out of the cluster for good.
+  [[nodiscard]] bool is_spare(Address host) const;
+  // Sends a signal to the running process, which sees it as this timer. False if the host is down.
+  bool signal(Address host, TimerId timer);
+  // Copies what is durable on its disk. False if it has no disk.
+  bool back_up(Address host, const std::string& name);
+  // The names of its backups, oldest first.
+  [[nodiscard]] std::vector<std::string> backups_of(Address host) const;
   [[nodiscard]] bool is_diskless(Address host) const;
   // Of the host that runs the node (never of its twin), and of the client's.
   [[nodiscard]] Address address_of(NodeId node) const;

@@ -80,7 +80,7 @@ void add_steps(const Loaded& loaded, std::vector<ControlGroup>& out) {
     for (const sim::Entry& entry : step.entries) {
       if (&entry.value == label || sim::is_ignored(entry.key)) continue;
       const std::string path = "timeline." + label->text + "." + entry.key;
-      if (sim::is_action(entry.key) && entry.value.is_map() && !sim::is_pick(entry.value)) {
+      if (sim::is_action(entry) && entry.value.is_map() && !sim::is_pick(entry.value)) {
         add_entries(path, entry.value, group.controls);
       } else {
         Durations(path, entry.value, group.controls).add(entry.key);

@@ -2,14 +2,18 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
+#include <utility>
 
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
+#include "sim/run/metrics/cluster_metrics.hpp"
 #include "sim/run/observers/activity.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
+#include "sim/run/observers/sampler.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
 #include "sim/run/timeline/timeline.hpp"
@@ -31,6 +35,7 @@ RunRecord describe_run(const Schedule& schedule) {
   record.about = schedule.about;
   record.seed = schedule.seed;
   record.profile = schedule.profile;
+  if (schedule.node.replication.name != "quorum") record.replicate = schedule.node.replication.name;
   record.sync = sync_name(schedule.node.sync);
   record.versions = to_name(schedule.node.store.versions);
   record.system = words_of(schedule.cluster.system);
@@ -68,6 +73,11 @@ class Runner final : public KernelListener {
         timeline_(schedule, kernel_, judges_.world(), observers_),
         last_phase_(schedule, kernel_, judges_.world(), timeline_) {
     observers_.add(last_phase_);
+    aftermath_.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); };
+    aftermath_.rebalance_delay = schedule.node.partitioning.rebalance_delay;
+    for (const auto& [node, capacity] : schedule.cluster.capacities) {
+      if (capacity == 0) aftermath_.without_data.push_back(node);
+    }
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
   }
   ~Runner() override {
@@ -81,6 +91,7 @@ class Runner final : public KernelListener {
     if (options_.weather != nullptr) kernel_.change_weather(*options_.weather);
     build_cluster(kernel_, *system_, schedule_,
                   options_.dispatch == nullptr ? nullptr : &options_.dispatch->under_way);
+    if (sampler_) sampler_->begin();
     // Clients start at the first instant, in whatever order; steps ask something of them.
     while (!clients_are_up() && kernel_.step()) {}
     timeline_.begin();
@@ -111,6 +122,12 @@ class Runner final : public KernelListener {
     observers_.add(activity_);  // First, because its on_end completes the record.
     if (events_) observers_.add(*events_);
     observers_.add(recorder_);
+    if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
+      observers_.add(cluster_metrics_.emplace(view_));
+    }
+    if (options_.measurements != nullptr && !options_.measurements->empty()) {
+      observers_.add(sampler_.emplace(view_, *options_.measurements));
+    }
     if (options_.phases || options_.reached || options_.sightings) {
       phases_ = std::make_unique<PhaseTracker>(view_, options_);
       if (options_.sightings && options_.guides) {
@@ -165,26 +182,56 @@ class Runner final : public KernelListener {
   End settle() {
     timeline_.dismiss();
     last_phase_.begin();
-    const MonotonicTime until = kernel_.now() + schedule_.limits.settle;
+    aftermath_.recovery_began = kernel_.now();
+    aftermath_.is_healed = schedule_.limits.heal;
+    aftermath_.is_recovering = true;
+    judges_.begin_recovery(aftermath_);
+    MonotonicTime until = kernel_.now() + schedule_.limits.settle;
+    bool has_waited = false;  // for an invariant
+    bool is_extended = false;
     while (true) {
       if (is_aborted_) return End::aborted;
       if (step_to_news(std::min(until, last_phase_.quiet_at()))) continue;
       const MonotonicTime next = kernel_.next_event_at();
-      if (next > until || (next > last_phase_.quiet_at() && last_phase_.is_over())) break;
+      const bool is_over = next > until || (next > last_phase_.quiet_at() && last_phase_.is_over());
+      if (is_over) {
+        if (aftermath_.is_healed && next <= judges_.waits_until()) {
+          has_waited = true;
+        } else if (has_waited && !std::exchange(is_extended, true)) {
+          // What it waited for has consequences, such as a removal, which have to settle too.
+          last_phase_.restart_quiet();
+          until = std::max(until, kernel_.now() + schedule_.limits.settle);
+        } else {
+          break;
+        }
+      }
       if (!within_bounds()) return bound();
       if (!kernel_.step()) break;
     }
     return End::settled;
   }
 
+  // A running node will sync within its period, and the run does not wait for that.
+  void assume_periodic_syncs() {
+    if (schedule_.node.store.fsync == Duration::zero()) return;
+    for (const auto& [id, node] : judges_.world().nodes()) {
+      if (!node.up || node.volatile_changes == 0) continue;
+      judges_.on_fact(kernel_.now(), kernel_.events(),
+                      {.node = id, .client = {}, .incarnation = {}},
+                      fact::StoreDurable{node.changes.back().seq});
+    }
+  }
+
   void finish(End end) {
     note_unfired();
     last_phase_.finish(record_);
     activity_.finish();
-    judges_.at_end(kernel_.now(), kernel_.events(),
-                   {.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); },
-                    .rebalance_delay = schedule_.node.partitioning.rebalance_delay});
+    // A run that was cut short has not given the system its time to recover.
+    if (end != End::settled) aftermath_.is_healed = false;
+    assume_periodic_syncs();
+    judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
     recorder_.finish(timeline_);
+    if (cluster_metrics_) cluster_metrics_->add_to(record_);
     record_.violations = judges_.violations();
     // That a program failed explains what came after it.
     if (std::ranges::count(record_.violations, "programs-behave", &Violation::invariant) != 0) {
@@ -196,6 +243,7 @@ class Runner final : public KernelListener {
       record_.warnings.insert(record_.warnings.end(), result.notes.begin(), result.notes.end());
     }
     if (const ClusterState* const state = system_->cluster_state()) state->add_to(record_);
+    if (sampler_) sampler_->finish(record_);
     record_.judged = judges_.judged();
     record_.unjudged = judges_.unjudged();
     record_.digest = kernel_.digest();
@@ -224,7 +272,12 @@ class Runner final : public KernelListener {
     }
   }
 
-  [[nodiscard]] static std::string_view why_unfired(const Trigger& trigger) {
+  [[nodiscard]] std::string_view why_unfired(const Trigger& trigger) const {
+    const auto* const when = std::get_if<trigger::When>(&trigger);
+    if (when != nullptr && when->what == trigger::When::What::removed &&
+        schedule_.node.membership.remove_after == kNoLimit) {
+      return "no member was removed, and membership.remove-after is never";
+    }
     if (std::holds_alternative<trigger::When>(trigger))
       return "its `when` condition never occurred";
     if (std::holds_alternative<trigger::Quiet>(trigger))
@@ -243,10 +296,13 @@ class Runner final : public KernelListener {
   Recorder recorder_;
   std::unique_ptr<PhaseTracker> phases_;   // likewise
   std::unique_ptr<RunObserver> features_;  // likewise
+  std::optional<ClusterMetrics> cluster_metrics_;
+  std::optional<Sampler> sampler_;
   Observers observers_;
   Kernel kernel_;
   Timeline timeline_;
   LastPhase last_phase_;
+  Aftermath aftermath_;
   bool is_aborted_ = false;
 };
 

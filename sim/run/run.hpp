@@ -12,7 +12,8 @@
 #include "sim/kernel/kernel.hpp"
 
 namespace rejoin {
-struct RunEvents;  // model/records/run_events.hpp
+struct Measurement;  // model/measurement.hpp
+struct RunEvents;    // model/records/run_events.hpp
 }  // namespace rejoin
 
 namespace rejoin::sim {
@@ -52,6 +53,8 @@ struct RunOptions {
   bool verdict_only = false;
   // Called after the built-in observers, in this order. None of them is null.
   std::vector<RunObserver*> observers{};
+  // Their values go to RunRecord::samples. Not with `verdict_only`.
+  const std::vector<Measurement>* measurements = nullptr;
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

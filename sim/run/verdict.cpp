@@ -8,6 +8,8 @@
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
+#include "protocols/partitioning/placement.hpp"
+#include "protocols/replication/replication.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -17,6 +19,8 @@
 namespace rejoin::sim {
 
 namespace {
+
+constexpr std::string_view kNothingChecked = "no invariant was checked";
 
 std::string quantity(const std::string& name, std::int64_t value) {
   return name.ends_with("_ns") ? to_text(Duration(value)) : std::to_string(value);
@@ -104,7 +108,7 @@ std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& reco
     out.push_back(reason + (labels.size() == 1 ? " (step " : " (steps ") + list_text(labels) + ")");
   }
   if (record.judged.empty() && schedule.expect.metrics.empty()) {
-    out.push_back("no invariant was checked");
+    out.emplace_back(kNothingChecked);
   }
   return out;
 }
@@ -128,6 +132,21 @@ void warn_of_conditions(const System& system, RunRecord& record) {
         promise.mechanism + " guarantees " + promise.invariant +
         " only under a condition that this run does not meet: " + join(promise.unmet, "; "));
   }
+}
+
+// The default placement changes owners at once, which is not obvious from a stale quorum read.
+void warn_of_rebalancing(const Schedule& schedule, RunRecord& record) {
+  const auto moved = record.metrics.find("partitions_moved");
+  if (moved == record.metrics.end() || moved->second == 0 ||
+      is_staged(partitioning_of(schedule.node)))
+    return;
+  const bool has_missed = std::ranges::any_of(record.violations, [](const Violation& each) {
+    return each.invariant == "no-stale-read" && !each.code.starts_with("direct-") && !each.expected;
+  });
+  if (!has_missed || schedule.cluster.nodes <= schedule.node.partitioning.replication) return;
+  record.warnings.emplace_back(
+      "partitions changed owners before their data was copied, so quorums need not overlap; "
+      "`cluster.rebalance: staged` prevents that");
 }
 
 // Drops the violations that follow from an input error. False: there is no such error.
@@ -192,6 +211,14 @@ const Violation* input_error_of(const RunRecord& record) {
   return found == record.violations.end() ? nullptr : &*found;
 }
 
+void credit_samples(RunRecord& record) {
+  const bool has_none =
+      std::ranges::all_of(record.samples, [](auto& each) { return each.empty(); });
+  if (has_none || record.verdict_says != "inconclusive: " + std::string(kNothingChecked)) return;
+  record.verdict = Verdict::pass;
+  record.verdict_says = "measured; " + std::string(kNothingChecked);
+}
+
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record) {
   if (blame_input(record)) return;
   if (end == End::aborted) {
@@ -209,6 +236,7 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
   const std::vector<std::string> idle = system->doubts();
   record.warnings.insert(record.warnings.end(), idle.begin(), idle.end());
   warn_of_conditions(*system, record);
+  warn_of_rebalancing(schedule, record);
   std::set<std::string> broken;
   for (const Violation& violation : record.violations) {
     if (!violation.expected) broken.insert(violation.invariant);

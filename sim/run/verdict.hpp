@@ -31,4 +31,8 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
 // nothing. The run then says nothing about the system. Null: there is none.
 [[nodiscard]] const Violation* input_error_of(const RunRecord& record);
 
+// A run that checked nothing is not vacuous if it measured something. This is separate from
+// `judge`, whose verdict depends only on the schedule.
+void credit_samples(RunRecord& record);
+
 }  // namespace rejoin::sim

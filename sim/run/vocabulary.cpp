@@ -5,6 +5,7 @@
 #include "model/system.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
+#include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
 #include "protocols/versions/conflict.hpp"
@@ -43,10 +44,20 @@ std::vector<Vocabulary::Plugin> plugins_of() {
         };
       }
     }
+    if constexpr (std::is_same_v<Spec, DetectorSpec>) {
+      if (spec.interval != Duration::zero()) plugin.field_defaults.set("interval", spec.interval);
+      if (spec.timeout != Duration::zero()) plugin.field_defaults.set("timeout", spec.timeout);
+      plugin.unused_fields.assign(spec.unused.begin(), spec.unused.end());
+    }
     if constexpr (std::is_same_v<Spec, MechanismSpec>) {
       if (spec.refuses != nullptr) {
         plugin.refuses = [&spec](const Params& params, const Schedule& schedule) {
-          return spec.refuses(schedule.node, params);
+          // A strategy that cannot use the mechanism at all gives the better reason.
+          const ReplicationSpec* const strategy =
+              Replications::find(schedule.node.replication.name);
+          const bool is_unusable = strategy != nullptr && strategy->has_leader &&
+                                   std::ranges::count(strategy->mechanisms, spec.name) == 0;
+          return is_unusable ? std::string() : spec.refuses(schedule.node, params);
         };
       }
     }
@@ -104,7 +115,8 @@ Vocabulary linked_vocabulary() {
           .detectors = plugins_of<DetectorSpec>(),
           .conflicts = conflicts(),
           .presets = presets(),
-          .metrics = metrics()};
+          .metrics = metrics(),
+          .replications = plugins_of<ReplicationSpec>()};
 }
 
 }  // namespace rejoin::sim

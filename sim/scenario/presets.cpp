@@ -41,6 +41,29 @@ void put_under(Tree& file, const Tree& settings) {
   }
 }
 
+// The file may change the parameters of a preset's strategy, with a note, but not the strategy.
+void check_strategy(Tree& file, const Tree& settings, const Entry& preset,
+                    std::vector<std::string>& notes, Problems& problems) {
+  const Tree* const wanted = settings.find("replicate");
+  Tree* const said = file.find("replicate");
+  if (wanted == nullptr || said == nullptr || wanted->entries.empty()) return;
+  if (said->is_scalar()) *said = make_map(said->text, said->mark, make_map({}, said->mark));
+  const Entry& strategy = wanted->entries.front();
+  const Tree* const params = said->find(strategy.key);
+  if (params == nullptr) {
+    problems.add(preset.mark,
+                 "the preset `" + preset.key + "` needs `replicate: " + strategy.key +
+                     "`, but the scenario has another strategy",
+                 "remove `replicate`, or add --set replicate=" + strategy.key);
+    file.erase("replicate");
+    return;
+  }
+  for (const Entry& param : params->entries) {
+    notes.push_back("`replicate." + strategy.key + "." + param.key +
+                    "` of the scenario overrides the preset `" + preset.key + "`");
+  }
+}
+
 // `[cassandra, hinted-handoff: { window: 1h }]` changes one parameter of what the preset brings.
 // `brought`: by a preset, and by which.
 struct Item {
@@ -121,6 +144,12 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
       items.push_back({.mechanism = std::move(mechanism), .brought = preset->name});
     }
     settings->erase("sync");
+    const auto has_strategy = [](const Tree& each) { return each.find("replicate") != nullptr; };
+    if (has_strategy(*settings) && std::ranges::any_of(rest, has_strategy)) {
+      problems.add(entry.mark, "`" + preset->name + "` and another preset both choose `replicate`",
+                   "use one of them, or compare them with --sync A,B");
+    }
+    check_strategy(file, *settings, entry, notes, problems);
     rest.push_back(*std::move(settings));
     if (preset->caveat.empty()) continue;
     notes.push_back("the preset `" + preset->name + "` " + preset->caveat +

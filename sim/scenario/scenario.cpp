@@ -29,6 +29,7 @@ struct Scenario::Impl {
   std::uint64_t seed = 1;
   std::uint32_t trials = 1;
   std::vector<Threshold> thresholds;
+  Measurements measurements;
   std::vector<std::string> notes;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Undrawn> undrawn;
@@ -203,6 +204,8 @@ void check_all(Scenario::Impl& impl, Problems& problems) {
     resolve_picks_of_round(tree, round, problems);
     ScheduleReader reader(impl.vocabulary, problems);
     Schedule schedule = reader.read(tree);
+    // From the file as it is written, so that picks in them are rejected.
+    if (problems.empty()) impl.measurements = reader.read_measurements(impl.tree, schedule);
     if (rounds == 1) impl.undrawn = Undrawn{std::move(schedule), reader.nemesis()};
     notes.insert(reader.notes().begin(), reader.notes().end());
   }
@@ -227,6 +230,10 @@ const std::vector<std::string>& Scenario::notes() const {
 
 const std::vector<Threshold>& Scenario::thresholds() const {
   return impl_->thresholds;
+}
+
+const Measurements& Scenario::measurements() const {
+  return impl_->measurements;
 }
 
 bool Scenario::is_as_described() const {
@@ -300,8 +307,8 @@ namespace {
 
 // What the file's description may tell of, as text.
 std::string story_of(Tree tree) {
-  for (const char* const other :
-       {"name", "about", "seed", "trials", "expect", "check", "thresholds"}) {
+  for (const char* const other : {"name", "about", "seed", "trials", "expect", "check",
+                                  "thresholds", "measure", "published"}) {
     tree.erase(other);
   }
   return print_yaml(in_order(tree));

@@ -13,6 +13,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/measurement.hpp"
 #include "model/records/comparison_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/scenario/variation.hpp"
@@ -69,6 +70,8 @@ class Scenario {
   [[nodiscard]] const std::vector<std::string>& notes() const;
   // What the file asks of a comparison. No run is judged by them.
   [[nodiscard]] const std::vector<Threshold>& thresholds() const;
+
+  [[nodiscard]] const Measurements& measurements() const;
 
   // Resolves the picks by (seed, path) and checks every value.
   [[nodiscard]] tl::expected<Schedule, Diagnostics> materialise(std::uint64_t seed) const;

@@ -36,6 +36,9 @@ struct Vocabulary {
     std::function<std::string(const Params&, const Schedule&)> refuses = {};
     // Of systems, as SystemSpec has it.
     bool takes_settings = false;
+    // Of detectors: their own defaults for keys of `membership`, and the keys that they ignore.
+    Params field_defaults = {};
+    std::vector<std::string> unused_fields = {};
   };
   // A name for several mechanisms and what goes with them.
   struct Preset {
@@ -54,6 +57,7 @@ struct Vocabulary {
   std::vector<Plugin> conflicts;     // resolvers
   std::vector<Preset> presets;       // of mechanisms
   std::vector<std::string> metrics;  // as the run record spells them
+  std::vector<Plugin> replications{};
 };
 
 // The plugin with that name (`-` and `_` alike), or null.

@@ -221,6 +221,28 @@ TEST_CASE("question growing: the larger the cluster, the less its newest member 
   });
 }
 
+TEST_CASE("question detectors: SWIM detects sooner than phi accrual, and accuses nobody" *
+          doctest::test_suite("extended")) {
+  const Answer answer("detectors.yaml");
+  with_every_seed([&](std::uint64_t seed) {
+    CHECK(answer.of("none", 2, seed, "detection_first_ns") <
+          answer.of("none", 1, seed, "detection_first_ns"));
+    CHECK(answer.of("none", 0, seed, "false_positives") > 0);
+    CHECK(answer.of("none", 2, seed, "false_positives") == 0);
+  });
+}
+
+TEST_CASE("question placements: zone-aware moves only what the new node takes" *
+          doctest::test_suite("extended")) {
+  const Answer answer("placements.yaml");
+  with_every_seed([&](std::uint64_t seed) {
+    // A fifth of its zone's 256 replicas.
+    CHECK(answer.of("none", 3, seed, "partitions_moved") == 51);
+    CHECK(answer.of("none", 3, seed, "load_excess_ppm") <
+          answer.of("none", 0, seed, "load_excess_ppm"));
+  });
+}
+
 TEST_CASE("question files: each has a test here") {
   std::set<std::string> files;
   for (const auto& entry : fs::directory_iterator(REJOIN_SOURCE_DIR "/" + kFolder)) {

@@ -12,7 +12,7 @@
 #include "sim/app/cli/load.hpp"
 #include "sim/app/commands/list.hpp"
 #include "sim/hosting/real/syscalls/table.hpp"
-#include "sim/scenario/format/schema.hpp"
+#include "sim/scenario/schema/schema.hpp"
 #include "tests/support/golden.hpp"
 
 namespace rejoin::app::reference_test {
@@ -142,6 +142,8 @@ std::string type_of(const Json& schema) {
     if (each->contains("$ref")) {
       const std::string target = (*each)["$ref"];
       add(target.substr(target.rfind('/') + 1));
+    } else if (each->contains("const")) {
+      add(code(plain((*each)["const"])));
     } else if (each->contains("enum")) {
       for (const Json& value : (*each)["enum"]) add(code(plain(value)));
     } else if (each->contains("type")) {
@@ -165,6 +167,8 @@ bool is_plugin(const std::string& path, const std::string& key) {
   };
   if (path == "timeline" || path == "nemesis.faults") return is_listed("faults");
   if (path == "sync") return is_listed("mechanisms") || is_listed("presets");
+  if (path == "cluster.placement" || path == "membership.detector" || path == "replicate")
+    return true;
   if (path == "check") return is_listed("invariants");
   return path == "expect.metrics";
 }
@@ -176,9 +180,14 @@ std::string map_section(const std::string& path, const Json& schema, const Json&
   std::set<std::string> seen;
   for (const Json* each : alternatives(schema)) {
     for (const char* name : {"step", "when"}) {
+      if (path.starts_with("measure")) break;  // its events are those of `timeline.when`
       if (each->value("$ref", "") == std::string("#/definitions/") + name) {
         return map_section(path, definitions[name], definitions);
       }
+    }
+    // A map from names of the user's choice to maps.
+    if (each->contains("additionalProperties") && !each->contains("properties")) {
+      nested += map_section(path + ".NAME", each->at("additionalProperties"), definitions);
     }
     if (!each->contains("properties") || each->at("properties").contains("pick")) continue;
     for (const auto& item : each->at("properties").items()) {
@@ -196,7 +205,7 @@ std::string map_section(const std::string& path, const Json& schema, const Json&
           map_section(path.empty() ? item.key() : path + "." + item.key(), field, definitions);
     }
   }
-  if (rows.empty()) return "";
+  if (rows.empty()) return nested;
   return "\n## " + (path.empty() ? "Top level" : path) + "\n" +
          table({"Field", "Type", "Default", "Meaning"}, rows) + nested;
 }

@@ -162,7 +162,8 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
       {{"list", "invariant5"},
        "error: `rejoin list` has no kind `invariant5`\n"
        "  hint: did you mean `invariants`? kinds: mechanisms, presets, faults, invariants, "
-       "workloads, systems, distributions, selectors, placements, detectors, conflicts, mutants, "
+       "workloads, systems, distributions, selectors, placements, detectors, replication, "
+       "conflicts, mutants, "
        "metrics, scenarios\n"},
   };
   for (const Mistake& mistake : mistakes) {
@@ -177,26 +178,26 @@ TEST_CASE("a mechanism that is not known stops everything before the first run")
   const test::Finished by_flag = test::rejoin({"run", kSeed, "--sync", "rejoin-snc"});
   CHECK(by_flag.err ==
         "error: --sync: there is no mechanism `rejoin-snc`\n"
-        "  hint: did you mean `rejoin-sync`? mechanisms and presets: cassandra, digest-list, "
-        "hinted-handoff, hook-copy, merkle, none, read-repair, rejoin-sync, riak, "
-        "versioned-merge\n");
+        "  hint: did you mean `rejoin-sync`? mechanisms and presets: cassandra, cockroach, "
+        "delta-log, digest-list, garage, hinted-handoff, hook-copy, kafka, merkle, mongodb, none, "
+        "postgres, range, rateless-iblt, read-repair, redis, rejoin-sync, riak, versioned-merge\n");
   CHECK(by_flag.status == 2);
   CHECK(by_flag.out.empty());
 
   const test::Finished in_a_sum = test::rejoin({"run", kSeed, "--sync", "hook-copy+gossip"});
-  CHECK(
-      in_a_sum.err ==
-      "error: --sync: there is no mechanism `gossip`\n"
-      "  hint: mechanisms and presets: cassandra, digest-list, hinted-handoff, hook-copy, merkle, "
-      "none, read-repair, rejoin-sync, riak, versioned-merge\n");
+  CHECK(in_a_sum.err ==
+        "error: --sync: there is no mechanism `gossip`\n"
+        "  hint: mechanisms and presets: cassandra, cockroach, delta-log, digest-list, garage, "
+        "hinted-handoff, hook-copy, kafka, merkle, mongodb, none, postgres, range, rateless-iblt, "
+        "read-repair, redis, rejoin-sync, riak, versioned-merge\n");
   CHECK(in_a_sum.status == 2);
 
   const test::Finished by_set = test::rejoin({"run", kSeed, "--set", "sync=rejoin-snc"});
   CHECK(by_set.err ==
         "--set sync=rejoin-snc: error: unknown mechanism `rejoin-snc`\n"
-        "  hint: did you mean `rejoin-sync`? expected one of: cassandra, digest-list, "
-        "hinted-handoff, "
-        "hook-copy, merkle, none, read-repair, rejoin-sync, riak, versioned-merge\n");
+        "  hint: did you mean `rejoin-sync`? expected one of: cassandra, cockroach, delta-log, "
+        "digest-list, garage, hinted-handoff, hook-copy, kafka, merkle, mongodb, none, postgres, "
+        "range, rateless-iblt, read-repair, redis, rejoin-sync, riak, versioned-merge\n");
   CHECK(by_set.status == 2);
   CHECK(by_set.out.empty());
 }

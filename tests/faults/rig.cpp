@@ -121,12 +121,12 @@ void FaultRig::write_script(std::uint32_t n, Transport transport) {
 
 void FaultRig::strike(std::size_t step) {
   const Params& params = steps_[step].params;
+  const std::string label = "step-" + std::to_string(step);
   FaultSite site{.kernel = machines.kernel,
                  .params = params,
-                 .key = {.seed = seed_,
-                         .domain = Domain::fault,
-                         .who = hash64("step-" + std::to_string(step))},
-                 .agenda = *this};
+                 .key = {.seed = seed_, .domain = Domain::fault, .who = hash64(label)},
+                 .agenda = *this,
+                 .label = label};
   for (const ParamSpec& spec : steps_[step].fault->params) {
     const std::string name(spec.name);
     if (spec.type == ParamType::hosts) site.hosts[name] = resolve(params.get<Selectors>(name));

@@ -88,18 +88,39 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   const std::map<std::string, std::uint64_t> budgets = {
       {"cluster-apply-twice", 10},
       {"cluster-rebalance-lost", 10},
+      {"delta-gap-ignored", 3},
+      {"delta-id-survives-restart", 60},
+      {"delta-position-before-data", 90},
+      {"phi-echo-is-heartbeat", 5},
+      {"primary-answer-without-epoch", 5},
+      {"primary-join-by-watermark", 140},
+      {"primary-last-replica-standing", 5},
+      {"primary-no-epochs", 5},
+      {"primary-truncate-to-watermark", 10},
       {"raft-commit-old-term", 15},
       {"raft-config-before-commit", 15},
       {"raft-config-overlap", 5},
       {"raft-entry-not-synced", 5},
+      {"raft-follower-never-wakes", 5},
+      {"raft-lease-after-transfer", 20},
       {"raft-no-check-quorum", 3},
       {"raft-no-log-check", 90},
       {"raft-no-pre-vote", 35},
       {"raft-no-resend", 10},
+      {"raft-quiesce-lagging", 10},
+      {"raft-read-before-commit", 150},
+      {"raft-read-unconfirmed", 150},
       {"raft-restless", 5},
+      {"raft-retry-applied-twice", 5},
       {"raft-snapshot-behind", 20},
       {"raft-vote-not-synced", 10},
+      {"rebalance-no-fence", 55},
+      {"rebalance-old-quorum", 10},
+      {"rebalance-one-source", 25},
       {"store-keeps-value", 1},
+      {"swim-no-reconnect", 50},
+      {"swim-no-refutation", 10},
+      {"swim-stale-alive", 20},
       {"sync-blind-hook", 5},
       {"sync-blind-merge", 10},
       {"sync-hint-not-durable", 10},
@@ -131,13 +152,29 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   }
 }
 
+TEST_CASE("without a bug, delta-log, range and rateless-iblt survive their nemeses") {
+  for (const char* const file :
+       {"delta-gaps", "delta-histories", "delta-positions", "sync-ranges", "sync-symbols"}) {
+    check_survives(file, 100);
+  }
+}
+
 TEST_CASE("without a bug the scenarios that are made for one break nothing") {
   for (const char* const file :
-       {"raft-votes", "raft-terms", "raft-changes", "raft-deaf", "raft-partial", "raft-snapshots",
-        "rebalances", "store-values", "sync-hooks", "sync-deletes", "sync-hints", "sync-reads",
-        "sync-tombstones", "sync-trees", "versions-actors", "versions-clocks", "versions-counters",
-        "versions-dots",
-        "versions-lives", "versions-siblings"}) {
+       {"raft-votes",        "raft-terms",     "raft-changes",    "raft-deaf",
+        "raft-partial",      "raft-snapshots", "rebalances",      "store-values",
+        "sync-hooks",        "sync-deletes",   "sync-hints",      "sync-reads",
+        "sync-tombstones",   "sync-trees",     "versions-actors", "versions-clocks",
+        "versions-counters", "versions-dots",  "versions-lives",  "versions-siblings",
+        "phi-accrual",       "staged-moves",   "staged-reads",    "swim",
+        "swim-evictions"}) {
+    check_survives(file, 100);
+  }
+}
+
+TEST_CASE("without a bug the scenarios of Raft groups break nothing") {
+  for (const char* const file :
+       {"groups", "groups-idle", "groups-last-entries", "groups-registers", "groups-transfers"}) {
     check_survives(file, 100);
   }
 }

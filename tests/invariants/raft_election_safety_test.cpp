@@ -79,4 +79,14 @@ TEST_CASE("raft-election-safety rejects a vote for another candidate as no vote 
   CHECK(story.violations().size() == 1);
 }
 
+TEST_CASE("raft-election-safety lets only a new replica of a partition vote again") {
+  for (const bool is_dropped : {false, true}) {
+    Story story({kName});
+    story.tell(1, fact::VoteGranted{GroupId(2), Term(4), NodeId(2), Incarnation(1)});
+    if (is_dropped) story.tell(1, fact::PartitionDropped{PartitionId(0), 1});
+    story.tell(1, fact::VoteGranted{GroupId(2), Term(4), NodeId(3), Incarnation(1)});
+    CHECK(story.violations().empty() == is_dropped);
+  }
+}
+
 }  // namespace raft_election_safety_test

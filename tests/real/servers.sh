@@ -93,4 +93,9 @@ for seed in "${seeds[@]}"; do
     check "$seed" "$file" || failed=1
   done
 done
+# The preset must agree with the server.
+if [ "$system" = redis ]; then
+  GUEST_ENVIRONMENT=$(guests_find) python3 -B "$source/../../../tests/cluster/redis_agrees.py" "$rejoin" ||
+    failed=1
+fi
 exit $failed

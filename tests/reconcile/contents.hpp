@@ -12,6 +12,7 @@
 
 #include "model/random.hpp"
 #include "model/wire.hpp"
+#include "protocols/reconcile/digest_list.hpp"
 #include "protocols/reconcile/items.hpp"
 
 namespace rejoin::reconcile::test {
@@ -31,6 +32,17 @@ inline std::vector<Item> items_of(const Contents& contents) {
   std::vector<Item> out;
   for (const auto& [key, print] : contents) out.push_back({key, print});
   return out;
+}
+
+inline OrderedReplica replica_of(const Contents& contents) {
+  return {[&contents](const KeyRange& range, std::size_t count) {
+    std::vector<Item> out;
+    auto at = range.after ? contents.upper_bound(*range.after) : contents.begin();
+    for (; at != contents.end() && out.size() < count && range.contains(at->first); ++at) {
+      out.push_back({at->first, at->second});
+    }
+    return out;
+  }};
 }
 
 // Few keys of any bytes, the empty one among them, so that two draws meet.

@@ -11,17 +11,6 @@
 namespace rejoin::reconcile::test::digest_list_test {
 namespace {
 
-OrderedReplica replica_of(const Contents& contents) {
-  return {[&contents](const KeyRange& range, std::size_t count) {
-    std::vector<Item> out;
-    auto at = range.after ? contents.upper_bound(*range.after) : contents.begin();
-    for (; at != contents.end() && out.size() < count && range.contains(at->first); ++at) {
-      out.push_back({at->first, at->second});
-    }
-    return out;
-  }};
-}
-
 struct Conversation {
   Conversation(const Contents& a, const Contents& b, const DigestListOptions& with)
       : here(a), there(b), exchange(77, with) {

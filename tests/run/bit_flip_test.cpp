@@ -59,7 +59,7 @@ std::map<MessageKind, FirstFrames::Sent> one_of_each_kind() {
   schedule.timeline.push_back(test::step("V", trigger::After{20s}, via_moved));
   (void)run(schedule, {.expectations = false, .trace = &sink});
   // Replicas that miss writes, and compare what they hold.
-  for (const char* const name : {"merkle", "digest-list"}) {
+  for (const char* const name : {"merkle", "digest-list", "range", "rateless-iblt", "delta-log"}) {
     Schedule comparing = test::seed_schedule(name);
     comparing.node.store.versions = VersionScheme::timestamp;
     comparing.node.sync.mechanisms.front().params.set("period", Duration(1s));
@@ -89,6 +89,37 @@ std::map<MessageKind, FirstFrames::Sent> one_of_each_kind() {
                                          test::operate(OperationKind::remove, {"key-1", "key-2"})));
   deleting.timeline.push_back(test::step("L", trigger::After{20s}, action::Wait{}));
   (void)run(deleting, {.expectations = false, .trace = &sink});
+  // Detectors with messages of their own, and staged moves.
+  for (const char* const name : {"swim", "phi-accrual"}) {
+    Schedule gossiping = test::seed_schedule("rejoin-sync");
+    gossiping.cluster.nodes = 5;
+    gossiping.node.membership.detector = name;
+    gossiping.node.membership.interval = 500ms;
+    gossiping.node.membership.timeout = 200ms;
+    gossiping.node.partitioning.rebalance = Rebalance::staged;
+    (void)run(gossiping, {.expectations = false, .trace = &sink});
+  }
+  // An operator's steps, and clusters that have to be kept apart.
+  for (const char* const fault : {"leave", "force-new-cluster"}) {
+    Schedule operating = test::seed_schedule("rejoin-sync");
+    operating.cluster.nodes = 4;
+    operating.node.membership.found_after = 5s;
+    operating.timeline = {test::step("W", trigger::After{2s}, wiped),
+                          test::step("O", trigger::After{10s}, test::inject(fault, NodeId(3))),
+                          test::step("J", trigger::After{10s}, wiped),
+                          test::step("L", trigger::After{20s}, action::Wait{})};
+    std::get<action::Inject>(operating.timeline.front().action)
+        .params.set("target", Selectors{select(NodeId(1))});
+    (void)run(operating, {.expectations = false, .trace = &sink});
+  }
+  Schedule led = test::seed_schedule("none");
+  led.node.replication.name = "primary";
+  (void)run(led, {.expectations = false, .trace = &sink});
+  // A Raft group for each partition, whose replicas move.
+  Schedule groups = test::seed_schedule("none");
+  groups.cluster.nodes = 4;
+  groups.node.replication.name = "raft";
+  (void)run(groups, {.expectations = false, .trace = &sink});
   // And those of systems of others.
   Schedule own = test::seed_schedule("none");
   own.cluster.system = {.name = "primary-backup",

@@ -138,6 +138,8 @@ TEST_CASE("each file of scenarios/cases breaks under each mechanism exactly what
   std::string table;
   for (const std::string& name : cases()) {
     const Schedule schedule = schedule_of(name);
+    // Mechanisms do not apply to replication by a leader.
+    if (schedule.node.replication.name != "quorum") continue;
     table += name + "\n";
     for (const MechanismSpec& spec : Mechanisms::all()) {
       const auto params = chosen(spec).params;

@@ -221,6 +221,7 @@ topology:
 timeline:
   - { label: writes, at: 1s, write: { keys: key-1..key-2000, clients: 5, every: 50ms }, background: true }
   - { label: open-streams, at: 2s, for: 500ms, crash: node-5 }
+  - { label: copy, at: 11s, backup: node-4 }
 )";
 
 // Either sea survives all that is done to the island. `heal` mends links, and not what they lose.
@@ -357,6 +358,8 @@ const std::vector<Case>& cases() {
       {"slow-link", "for: 5s, slow-link: { from: node-4, to: client-1 }", kOfLink},
       {"weather", "for: 5s, weather: { from: node-4, share: 60%, slot: 200ms }", kOfNode4sLinks},
       // Disks.
+      {"backup", "backup: node-4", kOfNode4},
+      {"restore", "restore: node-4", kOfNode4},
       {"bit-rot", "bit-rot: { target: node-4, bits: 4000 }", kOfNode4},
       {"corrupt-tail", "corrupt-tail: { target: node-4, bytes: 64B }", kOfNode4},
       {"disk-full", "for: 5s, disk-full: { target: node-4, free: 1KiB }", kOfNode4},
@@ -494,6 +497,8 @@ TEST_CASE("every fault is removed by a test") {
   std::set<std::string_view> removed;
   for (const Case& each : cases()) removed.insert(each.fault);
   for (const FaultSpec& fault : Faults::all()) {
+    // A change of the members reaches every node at once, so nothing is outside its future.
+    if (fault.kind == FaultClass::member) continue;
     INFO(fault.name);
     CHECK(removed.contains(fault.name));
   }

@@ -52,7 +52,8 @@ TEST_CASE("T0-T5 with rejoin-sync under 200 seeds of bounded nemesis: nothing pr
     for (const auto& [fault, touched] : record.injected) injected[fault] += touched;
   }
   for (const FaultSpec& fault : Faults::all()) {
-    if (!fault.nemesis.exempt.empty()) continue;
+    // Only the preset `members` draws that class; see tests/cluster/operator_steps.py.
+    if (!fault.nemesis.exempt.empty() || fault.kind == FaultClass::member) continue;
     INFO(fault.name);
     CHECK(injected[std::string(fault.name)] > 0);
   }

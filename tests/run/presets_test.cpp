@@ -40,7 +40,8 @@ std::vector<std::string> mechanisms_of(const Schedule& schedule) {
 }
 
 TEST_CASE("presets: each is a composition that is not refused") {
-  CHECK(Presets::names() == std::vector<std::string>{"cassandra", "riak"});
+  CHECK(Presets::names() == std::vector<std::string>{"cassandra", "cockroach", "garage", "kafka",
+                                                     "mongodb", "postgres", "redis", "riak"});
   for (const PresetSpec& preset : Presets::all()) {
     CAPTURE(preset.name);
     const auto scenario =
@@ -50,12 +51,15 @@ TEST_CASE("presets: each is a composition that is not refused") {
     const auto schedule = scenario->materialise(1);
     REQUIRE(schedule.has_value());
     CHECK(check_schedule(*schedule).empty());
+    CHECK(complaints_about(*schedule).empty());
+    CHECK(doubts_about(*schedule).empty());
+    CHECK(preset.details.find("Sources: ") != std::string::npos);
+    if (preset.name != "cassandra" && preset.name != "riak") continue;
     const bool streams = preset.name == "cassandra";
     std::vector<std::string> mechanisms = {"hinted-handoff", "read-repair", "merkle"};
     if (streams) mechanisms.insert(mechanisms.begin(), "rejoin-sync");
     CHECK(mechanisms_of(*schedule) == mechanisms);
     CHECK(schedule->node.sync.gate == (streams ? GateMode::fence : GateMode::open));
-    CHECK(doubts_about(*schedule).empty());
   }
 }
 
@@ -68,11 +72,11 @@ TEST_CASE("presets: a scenario that uses one has a note on how it differs from t
     for (const std::string& note : scenario->notes()) out += note + "\n";
     return out;
   };
-  const std::string cassandra = notes("cassandra");
-  CHECK(cassandra.starts_with("the preset `cassandra` syncs each write before acknowledging it"));
-  CHECK(notes("none", {{"sync", "cassandra"}}) == cassandra);
-  CHECK(notes("cassandra", {{"sync.merkle.period", "1h"}}) == cassandra);
-  CHECK(notes("cassandra", {{"sync", "none"}}).find("the preset") == std::string::npos);
+  const std::string redis = notes("redis");
+  CHECK(redis.starts_with("the preset `redis` assumes `appendonly yes`"));
+  CHECK(notes("none", {{"sync", "redis"}}) == redis);
+  CHECK(notes("redis", {{"sync.delta-log.backlog", "2MiB"}}) == redis);
+  CHECK(notes("redis", {{"sync", "none"}}).find("the preset") == std::string::npos);
   CHECK(notes("riak").find("Riak also reads from fallback nodes") != std::string::npos);
 }
 
@@ -92,8 +96,9 @@ TEST_CASE("cassandra: an outage below the hint window is made good by hints, wit
 }
 
 TEST_CASE("cassandra: who restarts after hints have ended stays stale until it is read") {
-  const RunRecord record = run(
-      under("cases/hints-short-outage.yaml", "cassandra", {{"sync.hinted-handoff.window", "1s"}}));
+  const RunRecord record =
+      run(under("cases/hints-short-outage.yaml", "cassandra",
+                {{"sync.hinted-handoff.window", "1s"}, {"store.fsync", "always"}}));
   CHECK(broken(record).contains("no-stale-read"));
   CHECK(*record.metrics.at("stale_keys") == 30);
   CHECK(*record.metrics.at("repairs_started") == 0);

@@ -64,6 +64,8 @@ void put_in_place(Schedule& schedule, const MechanismSpec& spec, std::string_vie
   SyncOptions::Mechanism& it = subject(schedule, promise);
   if (it.name == spec.name) return;
   Params params = default_params(spec.params);
+  // A file that is written for a mechanism without passes must not be repaired by one.
+  if (params.has("period")) params.set("period", Duration::zero());
   for (const auto& [name, value] : it.params.all()) {
     const bool shared = std::any_of(spec.params.begin(), spec.params.end(),
                                     [&](const ParamSpec& param) { return param.name == name; });
@@ -113,6 +115,7 @@ const std::map<std::string_view, Restore>& restores() {
       {"strict-quorums", [](Schedule& s, auto&) { s.node.coordinator.sloppy = false; }},
       {"quorum-writes", [](Schedule& s, auto&) { s.client.write = Consistency::quorum; }},
       {"covering-sources", with("source", std::string("quorum"))},
+      {"synced-writes", [](Schedule& s, auto&) { s.node.store.fsync = {}; }},
       {"pull", with("direction", std::string("both"))},
       {"on-return", with("on_return", true)},
       {"merging", with("mode", std::string("merge"))},

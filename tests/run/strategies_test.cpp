@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
 #include "sim/run/run.hpp"
@@ -59,6 +60,7 @@ std::vector<Variant> variants() {
   for (const PresetSpec& preset : Presets::all()) {
     const std::string name(preset.name);
     Variant& variant = out.emplace_back(Variant{"preset " + name, under(name)});
+    variant.schedule.node.membership.remove_after = {};  // T2 waits for the removal
     // One of 64 partitions every 15 s: a pass takes 16 minutes, and meets one of two others.
     if (name != "riak") continue;
     variant.schedule.limits.settle = 1h;
@@ -68,6 +70,7 @@ std::vector<Variant> variants() {
 }
 
 std::string refusal_of(const Schedule& schedule) {
+  if (std::string why = replication_problem(schedule.node); !why.empty()) return why;
   for (const auto& each : schedule.node.sync.mechanisms) {
     const MechanismSpec& spec = *Mechanisms::find(each.name);
     if (spec.refuses == nullptr) continue;

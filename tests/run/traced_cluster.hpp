@@ -209,6 +209,8 @@ class TracedCluster {
                                 .erased = written->erased};
       record.origins.push_back(written->origin);
       node.append({.seq = written->seq, .key = written->key, .record = record});
+    } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
+      node.append({.seq = removed->seq, .key = removed->key, .record = std::nullopt});
     } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
       for (auto [key, record] : std::map(node.store)) {
         if (partition_of(key, partitions_) != dropped->partition) continue;

@@ -16,6 +16,7 @@
 #include "model/schedule.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "tests/run/traced_cluster.hpp"
+#include "tests/run/traced_membership.hpp"
 
 namespace rejoin::test {
 
@@ -84,6 +85,11 @@ class TracedMetrics final : public sim::TraceSink {
     count_staleness(record.virtual_end);
     count_losses(record);
     count_conflicts();
+    TracedMembership membership;
+    for (const Row& row : facts_) {
+      if (!row.source.twin) membership.absorb(row.at, row.source.node, row.fact);
+    }
+    membership.add_to(values_);
     const bool agree = values_["stale_keys"] == 0 && values_["missing_keys"] == 0;
     values_["converged_after_ns"] = agree ? std::optional(converged_after(record)) : std::nullopt;
     return values_;
@@ -243,8 +249,8 @@ class TracedMetrics final : public sim::TraceSink {
     }
     if (showed_stores != cluster_.shows_stores ||
         is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-               fact::StoreRecovered, fact::PartitionDropped, fact::MembersApplied,
-               fact::MapApplied>(row.fact)) {
+               fact::StoreRecovered, fact::PartitionDropped, fact::RecordRemoved,
+               fact::MembersApplied, fact::MapApplied>(row.fact)) {
       for (const auto& [key, history] : cluster_.keys) recount(key);
     }
     const std::int64_t copies = total_.stale + total_.missing;

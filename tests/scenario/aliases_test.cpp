@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/run/vocabulary.hpp"
-#include "sim/scenario/format/schema.hpp"
+#include "sim/scenario/schema/schema.hpp"
 #include "tests/scenario/support.hpp"
 
 namespace rejoin::sim::aliases_test {

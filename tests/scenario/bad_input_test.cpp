@@ -11,7 +11,7 @@ TEST_CASE("an unknown key is pointed at, with the nearest name and all that are 
         R"(t.yaml:2:9: error: unknown key `heartbeet` in `raft`
   2 | raft: { heartbeet: 50ms }
     |         ^
-  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
+  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, initial, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
 )");
 }
 
@@ -20,7 +20,7 @@ TEST_CASE("an unknown key of the file itself is") {
         R"(t.yaml:2:1: error: unknown key `membrship` in a scenario
   2 | membrship: {}
     | ^
-  hint: did you mean `membership`? expected one of: about, check, client, cluster, conflict, coordinator, disk, expect, extends, fetch, fifo, format, found, host, limits, membership, name, nemesis, network, profile, raft, read-fence, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
+  hint: did you mean `membership`? expected one of: about, check, client, cluster, conflict, coordinator, disk, expect, extends, fetch, fifo, format, found, host, limits, measure, membership, name, nemesis, network, profile, published, raft, read-fence, replicate, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
 )");
 }
 
@@ -122,7 +122,7 @@ TEST_CASE("a value of the wrong kind is named") {
   hint: the unit is missing: 100B or 100KiB?
 )");
   CHECK(complaints(with_timeline(R"(client: { write: quorm })")) ==
-        R"(t.yaml:2:18: error: `write` takes one, quorum, all, 2, 3, 4 or 5, not `quorm`
+        R"(t.yaml:2:18: error: `write` takes one, quorum, all, 2, 3, 4, 5 or first, not `quorm`
   2 | client: { write: quorm }
     |                  ^
   hint: did you mean `quorum`?
@@ -303,7 +303,7 @@ TEST_CASE("steps are checked") {
 )")) == R"(t.yaml:3:26: error: unknown key `quite` in `when`
   3 |   - { label: T0, when: { quite: 5s } }
     |                          ^
-  hint: did you mean `quiet`? expected one of: committed, crashed, ended, halted, hook-fired, joined, leader, logged, quiet, read-fence-opened, rebalanced, removed, repair-completed, repair-started, started, storage-corrupt, sync-completed, sync-requested, upgraded
+  hint: did you mean `quiet`? expected one of: committed, crashed, declared-down, ended, halted, hook-fired, joined, leader, logged, quiet, read-fence-opened, rebalanced, removed, repair-completed, repair-started, started, storage-corrupt, suspected, sync-completed, sync-requested, upgraded
 )");
   CHECK(complaints(with_steps(R"(  - { label: T0, write: key-1, expect: value }
 )")) == R"(t.yaml:3:40: error: `expect` takes ok, not `value`
@@ -470,7 +470,7 @@ TEST_CASE("each alternative of a pick is checked, not only that of the seed") {
 TEST_CASE("overrides are checked like files") {
   CHECK(complaints(with_timeline("seed: 1"), {{"raft.heartbeet", "1s"}}) ==
         R"(--set raft.heartbeet=1s: error: unknown key `heartbeet` in `raft`
-  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
+  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, initial, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"timeline.T9.at", "3s"}}) ==
         R"(--set timeline.T9.at=3s: error: no step has the label `T9`
@@ -512,7 +512,7 @@ TEST_CASE("hosts that are not there are refused, each at its own place") {
   CHECK(
       complaints(with_steps(R"(  - { label: T0, crash: ledaer }
 )")) ==
-      R"(t.yaml:3:25: error: `target` takes a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), owner(KEY), owners(KEY), zone(SITE), twin(NODE), followers, members, nodes, clients, all or others, not `ledaer`
+      R"(t.yaml:3:25: error: `target` takes a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), owner(KEY), owners(KEY), primary(KEY), zone(SITE), twin(NODE), followers, members, nodes, clients, all or others, not `ledaer`
   3 |   - { label: T0, crash: ledaer }
     |                         ^
   hint: did you mean `leader`?

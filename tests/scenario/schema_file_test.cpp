@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "sim/run/vocabulary.hpp"
-#include "sim/scenario/format/schema.hpp"
 #include "sim/scenario/format/selectors.hpp"
+#include "sim/scenario/schema/schema.hpp"
 #include "tests/support/golden.hpp"
 
 namespace rejoin::sim::schema_file_test {

@@ -48,6 +48,7 @@ Vocabulary test_vocabulary() {
                                 test_param("time", ParamType::duration, "5s")}},
                     {.name = "no-stale-read"},
                     {.name = "replicas-converge"}};
+  out.replications = {{.name = "quorum"}};
   out.placements = {{.name = "rendezvous"}};
   out.detectors = {{.name = "heartbeat"}};
   out.conflicts = {{.name = "natural"}};

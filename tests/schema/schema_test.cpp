@@ -1,6 +1,6 @@
 // The schema that editors use: it accepts every scenario file, and it refuses
 // what the reader refuses, as far as one value at a time can tell.
-#include "sim/scenario/format/schema.hpp"
+#include "sim/scenario/schema/schema.hpp"
 
 #include <doctest/doctest.h>
 #include <yaml-cpp/yaml.h>

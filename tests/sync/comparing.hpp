@@ -43,6 +43,17 @@ struct Comparing : Cluster {
   }
 };
 
+// The messages of one kind that were sent so far.
+template <class Message>
+std::vector<Message> sent_messages(Cluster& cluster) {
+  std::vector<Message> out;
+  for (const Sent& sent : cluster.world().sent) {
+    if (sent.kind != Message::kind) continue;
+    out.push_back(decode<Message>(decode_frame(sent.frame).value().body).value());
+  }
+  return out;
+}
+
 // What every mechanism that compares has to do, whatever it compares by.
 inline void check_returns(const std::string& name) {
   Comparing cluster(comparing(name));

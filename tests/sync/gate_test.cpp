@@ -348,9 +348,11 @@ TEST_CASE("replicas that have all lost their disks accept each other") {
 }
 
 TEST_CASE("owners that are all new to a partition claim no repair until one who held it answers") {
-  for (const std::string name : {"rejoin-sync", "merkle", "digest-list", "versioned-merge"}) {
+  for (const std::string name : {"rejoin-sync", "merkle", "digest-list", "versioned-merge", "range",
+                                 "rateless-iblt", "delta-log"}) {
     INFO(name);
     Setup setup = with(GateMode::fence, name);
+    if (name == "delta-log") setup.sync.mechanisms = {mechanism(name, {{"period", "0s"}})};
     setup.nodes = 5;  // the last one never owns it: it is asked, and takes nothing
     setup.partitions = 2;
     const PartitionId moving = partition_of("a", setup.partitions);

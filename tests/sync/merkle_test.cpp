@@ -72,6 +72,22 @@ TEST_CASE("merkle: passes are a period apart, and by jitter up to so much longer
   for (const std::size_t count : spread) CHECK((count > 58 && count < 76));
 }
 
+TEST_CASE("merkle: random peers are chosen evenly, and not in turn") {
+  Comparing cluster(comparing("merkle", {{"period", "1s"}, {"peer", "random"}}));
+  cluster.run_for(200s);
+  std::size_t second = 0;
+  std::size_t repeats = 0;
+  NodeId previous;
+  for (const auto& started : cluster.node(1).facts<fact::RepairStarted>()) {
+    const NodeId peer = started.sources.at(0);
+    if (peer == NodeId(2)) ++second;
+    if (std::exchange(previous, peer) == peer) ++repeats;
+  }
+  // Both counts have a mean of 100 and a standard deviation of 7.
+  CHECK((second > 75 && second < 125));
+  CHECK((repeats > 75 && repeats < 125));
+}
+
 TEST_CASE("merkle: a pass compares as many partitions at once as it is told to") {
   for (const std::size_t wanted : {1U, 3U}) {
     Setup setup = comparing(
@@ -169,7 +185,8 @@ TEST_CASE("merkle: a shape that no tree can have is refused with the reason") {
 }
 
 TEST_CASE("merkle: passes that cannot be paced so are refused with the reason") {
-  for (const std::string name : {"merkle", "digest-list", "versioned-merge"}) {
+  for (const std::string name :
+       {"merkle", "digest-list", "versioned-merge", "range", "rateless-iblt"}) {
     CAPTURE(name);
     const MechanismSpec& spec = *Mechanisms::find(name);
     NodeOptions options;

@@ -190,6 +190,8 @@ TEST_CASE("a protocol includes only those that it is built on") {
       {"store", {"log", "versions"}},
       {"client", {"versions"}},
       {"sync", {"reconcile", "store", "versions", "membership", "raft", "log"}},
+      {"replication",
+       {"client", "sync", "partitioning", "store", "versions", "membership", "raft", "log"}},
       {"coordinator",
        {"client", "sync", "partitioning", "store", "versions", "membership", "raft", "log"}}};
   static const std::regex include("^#include \"protocols/(\\w+)/(\\w+)");

@@ -56,6 +56,9 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
   auto scenario = sim::load_scenario(file, vocabulary(), overrides);
   if (!scenario) return tl::unexpected(text_of(scenario.error()));
   for (const std::string& note : scenario->notes()) print_note(note);
+  if (seeds != Seeds::run_here && !scenario->measurements().all.empty()) {
+    print_note("only `rejoin run` takes the measurements of " + file);
+  }
   Job job{.file = file, .scenario = std::move(*scenario), .first_seed = 0, .trials = 1};
   job.first_seed = selection.seed.value_or(job.scenario.seed());
   job.trials = std::max<std::uint32_t>(1, job.scenario.trials());

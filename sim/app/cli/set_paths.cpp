@@ -5,7 +5,7 @@
 
 #include "model/params.hpp"
 #include "sim/app/cli/load.hpp"
-#include "sim/scenario/format/schema.hpp"
+#include "sim/scenario/schema/schema.hpp"
 
 namespace rejoin::app {
 

@@ -182,7 +182,11 @@ Action read_flags(Args& args) {
     args.fail("`rejoin explain` takes one scenario file or one name",
               "rejoin explain t0-t5, or rejoin explain no-stale-read");
   }
-  const Selection selection = read_selection(args, args.all("FILE"));
+  // A single word may be the name of a mechanism, which is no misplaced value of --sync.
+  const Words words = args.all("FILE");
+  const bool is_name = words.size() == 1 && !args.has("--sync");
+  Selection selection = read_selection(args, is_name ? Words{} : words);
+  if (is_name) selection.files = words;
   if (!args.error().empty()) return {};
   if (Action action = explain_name(args, selection.files.front())) return action;
   args.forbid_empty({"--failure", "--reseeds"});

@@ -88,7 +88,10 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   const std::string wrong = problems_of(job.scenario, seed);
   if (!wrong.empty()) return {.wrong = wrong};
   const Schedule schedule = job.schedule(seed);
-  return {.wrong = {}, .system = sim::words_of(schedule.cluster.system), .sync = sync_of(schedule)};
+  const std::string& replicate = schedule.node.replication.name;
+  return {.wrong = {},
+          .system = sim::words_of(schedule.cluster.system),
+          .sync = replicate == "quorum" ? sync_of(schedule) : replicate};
 }
 
 // Drawing a seed may fail by what the seed picked: that is a finding of the campaign. What is wrong

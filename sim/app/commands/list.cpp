@@ -12,6 +12,7 @@
 #include "model/text/listing.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
+#include "protocols/replication/replication.hpp"
 #include "protocols/sync/preset.hpp"
 #include "protocols/sync/promises.hpp"
 #include "protocols/versions/conflict.hpp"
@@ -80,6 +81,16 @@ std::vector<ListEntry> mechanisms() {
       entry.notes.emplace_back(promises.empty() ? "if" : "if, for " + promises, conditions);
     }
     put_refusals(spec, entry);
+  });
+}
+
+std::vector<ListEntry> replications() {
+  return entries_of(Replications::all(), [](const ReplicationSpec& spec, ListEntry& entry) {
+    if (!spec.promises.empty()) entry.notes.emplace_back("guarantees", join(spec.promises));
+    for (const auto& [promises, conditions] : conditions_text(spec)) {
+      entry.notes.emplace_back(promises.empty() ? "if" : "if, for " + promises, conditions);
+    }
+    if (!spec.models.empty()) entry.notes.emplace_back("models", join(spec.models));
   });
 }
 
@@ -334,6 +345,8 @@ const std::vector<ListKind>& list_kinds() {
        &plain_entries<&Placements::all>},
       {"detectors", "Failure detectors (`membership: { detector: }`).",
        &plain_entries<&Detectors::all>},
+      {"replication", "Strategies that keep the replicas of a partition alike (`replicate:`).",
+       &replications},
       {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
       {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
       {"metrics", "Measurements of a run (`expect: { metrics: }`).",

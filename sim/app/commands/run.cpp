@@ -7,6 +7,8 @@
 #include "model/text/listing.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
+#include "reports/measured/measured.hpp"
+#include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/terminal/screen.hpp"
@@ -52,7 +54,7 @@ struct RunCommand {
 const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& schedule) {
   const NodeOptions& options = schedule.node;
   const MechanismSpec* found = nullptr;
-  if (!schedule.cluster.system.name.empty()) return found;
+  if (!schedule.cluster.system.name.empty() || !record.replicate.empty()) return found;
   for (const MechanismSpec& spec : Mechanisms::all()) {
     const bool used = std::ranges::any_of(options.sync.mechanisms,
                                           [&](auto& each) { return each.name == spec.name; });
@@ -107,14 +109,15 @@ struct Outcome {
 };
 
 // Runs one seed, beside a second process if that was asked for.
-Verification run_seed(const RunCommand& command, const Schedule& schedule, TracePrinter* trace,
-                      RunEvents* events) {
+Verification run_seed(const RunCommand& command, const Job& job, const Schedule& schedule,
+                      TracePrinter* trace, RunEvents* events) {
   std::vector<sim::WrongRead> unexplained;
   const sim::RunOptions options{.expectations = command.selection.expectations,
                                 .trace = trace,
                                 .dispatch = guarded_dispatch(),
                                 .events = events,
-                                .unexplained = &unexplained};
+                                .unexplained = &unexplained,
+                                .measurements = &job.scenario.measurements().all};
   const auto start = std::chrono::steady_clock::now();
   const RunProgress progress(trace != nullptr);
   std::optional<sim::FileKeeper> keeper;
@@ -130,6 +133,7 @@ Verification run_seed(const RunCommand& command, const Schedule& schedule, Trace
           .count();
   if (keeper && !keeper->error().empty()) out.failure = "--keep-files: " + keeper->error();
   keeper.reset();
+  sim::credit_samples(out.record);
   sim::explain(schedule, options, unexplained, out.record);
   return out;
 }
@@ -162,12 +166,15 @@ std::optional<std::string> crash_of(const Job& job, const RunCommand& command) {
 Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, TracePrinter* trace,
                 Outputs& outputs) {
   Outcome out;
+  // Measurements take tens of thousands of trials, and their summary needs little of each.
+  const bool is_brief = !job.scenario.measurements().all.empty() && !command.verbose &&
+                        !command.json && command.outputs.all.empty();
   for (std::uint32_t trial = 0; trial < job.trials; ++trial) {
     const std::uint64_t seed = job.first_seed + trial;
     RunEvents events;
     std::optional<os::CodeWitness> code;
     if (job.scenario.has("found")) code.emplace();
-    Verification found = run_seed(command, job.schedule(seed), trace,
+    Verification found = run_seed(command, job, job.schedule(seed), trace,
                                   asks_for(command, picture_formats()) ? &events : nullptr);
     RunRecord& record = found.record;
     record.file = job.file;
@@ -192,8 +199,17 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     }
     // Of many trials only what their summary needs.
     if (job.trials > 1) record.history = {};
+    if (is_brief && trial != 0 && record.verdict == Verdict::pass && record.violations.empty()) {
+      record.metrics.clear();
+      record.transitions = std::vector<Transition>();
+      record.reads = std::vector<ReadRecord>();
+      record.history = std::vector<Operation>();
+      record.staleness = {};
+    }
     out.trials.push_back(std::move(record));
   }
+  reports::add_measured(job.scenario.measurements(), job.schedule(job.first_seed),
+                        command.selection.expectations, out.trials);
   return out;
 }
 
@@ -209,6 +225,16 @@ std::size_t rows_for_summary(const RunCommand& command, const std::vector<Job>& 
     taken += reports::rows_on_screen("note: " + note, reports::TextOptions().width);
   }
   return reports::kScreenRows - std::min(reports::kScreenRows, taken);
+}
+
+void print_measured(const std::vector<std::shared_ptr<const MeasuredTable>>& measured) {
+  if (measured.empty()) return;
+  std::vector<const MeasuredTable*> tables;
+  tables.reserve(measured.size());
+  for (const auto& each : measured) tables.push_back(each.get());
+  reports::Page page(reports::TextOptions().width, wants_colour());
+  reports::put_measured(page, tables);
+  print("\n" + page.take());
 }
 
 void print_verified(bool has_trials) {
@@ -333,6 +359,7 @@ ExitStatus execute(const RunCommand& command) {
   std::size_t passed = 0;
   const std::size_t rows = rows_for_summary(command, *jobs);
   const bool is_list = jobs->size() > 1 && !command.verbose && !command.trace;
+  std::vector<std::shared_ptr<const MeasuredTable>> measured;
   reports::FileSummaries files(jobs->size(), rows);
   for (const Job& job : *jobs) {
     const auto index = static_cast<std::size_t>(&job - &jobs->front());
@@ -345,17 +372,19 @@ ExitStatus execute(const RunCommand& command) {
         return fail_with(error_text(job.file + ": " + wrong->says));
       }
     }
-    if (std::ranges::all_of(outcome.trials,
-                            [](auto& each) { return each.verdict == Verdict::pass; })) {
+    if (reports::worst_verdict(outcome.trials) == Verdict::pass) {
       ++passed;
     } else if (status == ExitStatus::as_expected) {
       status = ExitStatus::not_as_expected;
     }
+    if (bisected) add_measured_to_bisect(job, outcome.trials, *bisected);
     if (outcome.stopped) status = std::max(status, *outcome.stopped);
     if (text) {
       if ((index != 0 && !is_list) || command.trace) print("\n");
       report_text(command, job, outcome, rows, is_list ? &files : nullptr);
     }
+    if (is_list && outcome.trials.front().measured != nullptr)
+      measured.push_back(outcome.trials.front().measured);
     // Nothing of a run is kept that nobody will ask for.
     if (!json && command.outputs.all.empty()) continue;
     Finished& done = all.emplace_back();
@@ -371,6 +400,7 @@ ExitStatus execute(const RunCommand& command) {
   if (json) {
     print(json_of(all));
   } else if (text && jobs->size() > 1) {
+    print_measured(measured);
     print("\n" + reports::counted(jobs->size(), "file") + ": " + std::to_string(passed) +
           " as expected, " + std::to_string(jobs->size() - passed) + " not" +
           (is_list ? ". Add -v for the full reports.\n" : "\n"));

@@ -1,5 +1,5 @@
 // `rejoin schema`: the JSON Schema of scenario files, for editors.
-#include "sim/scenario/format/schema.hpp"
+#include "sim/scenario/schema/schema.hpp"
 
 #include "sim/app/cli/command_spec.hpp"
 #include "sim/app/cli/load.hpp"

@@ -162,6 +162,7 @@ void Outputs::put(Target& target, std::string_view name, const OutputPart& part,
                   std::string_view text) {
   std::optional<OutputFile> in_directory;
   if (target.file == nullptr) {
+    if (target.format == "csv" && text.empty()) return;
     const std::string path = directories_.at(*part.job) + "/" + std::string(name);
     in_directory.emplace(std::string(path).insert(path.rfind('.'), part.suffix));
     in_directory->write(text);  // the directory is new, and `latest` does not point to it yet

@@ -55,6 +55,8 @@ const Formats<FinishedFiles>& summary_formats() {
        [](auto& all) { return reports::metrics_csv(records_of(all)); }},
       {{"csv", "steps.csv", "Steps"}, [](auto& all) { return reports::steps_csv(all[0].trials); }},
       {{"csv", "reads.csv", "Reads"}, [](auto& all) { return reports::reads_csv(all[0].trials); }},
+      {{"csv", "measurements.csv", "Measurements"},
+       [](auto& all) { return reports::measurements_csv(all[0].trials); }},
       {{"markdown", "report.md", "Tables for a pull request"},
        [](auto& all) { return reports::markdown_report(records_of(all)); }},
       {{"sarif", "report.sarif", "Failures, for code scanning"}, run_sarif}};

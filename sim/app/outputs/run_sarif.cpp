@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "reports/measured/measured.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/timeline/step_words.hpp"
@@ -33,6 +34,19 @@ std::vector<sim::Signature> failures_of(const RunRecord& record) {
 
 void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out) {
   const auto first = std::ssize(out);
+  // A single trial has them among its own failures.
+  if (const auto misses = reports::measured_misses(done.trials);
+      done.trials.size() > 1 && !misses.empty()) {
+    const RunRecord& record = done.trials.front();
+    out.push_back({.rule = "unmet",
+                   .signature = "unmet-measurement",
+                   .says = join(misses, "; "),
+                   .scenario = record.scenario,
+                   .file = done.job->file,
+                   .line = 0,
+                   .seed = record.seed,
+                   .reproduce = done.commands.front()});
+  }
   for (std::size_t trial = 0; trial < done.trials.size(); ++trial) {
     const RunRecord& record = done.trials[trial];
     for (const sim::Signature& signature : failures_of(record)) {

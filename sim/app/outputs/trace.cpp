@@ -169,6 +169,9 @@ std::optional<std::string> TraceFilter::add(std::string_view term) {
 void TraceFilter::Known::add(const Schedule& schedule) {
   nodes = std::max(nodes, schedule.cluster.nodes);
   clients = std::max(clients, schedule.cluster.clients);
+  if (schedule.node.replication.name == "raft") {
+    groups = std::max(groups, schedule.node.partitioning.partitions + 1);
+  }
   for (const Step& step : schedule.timeline) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr) keys.insert(operate->keys.begin(), operate->keys.end());
@@ -203,9 +206,12 @@ std::optional<std::string> TraceFilter::problem(const Known& known) const {
         known.keys.empty() ? "the timeline uses no keys" : "try key=" + *known.keys.begin());
   }
   for (const GroupId group : groups_) {
-    if (group == kClusterGroup) continue;
+    if (!group.is_none() && group.value <= known.groups) continue;
     return bad_term("there is no group " + std::to_string(group.value),
-                    "the only group is 1, the cluster's Raft group");
+                    known.groups == 1
+                        ? "the only group is 1, the cluster's Raft group"
+                        : "group 1 is the cluster's, and 2 to " + std::to_string(known.groups) +
+                              " are those of the partitions");
   }
   return std::nullopt;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "reports/measured/measured.hpp"
+#include "reports/run/aggregate.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/explore/fuzz/findings.hpp"
 #include "sim/explore/trial.hpp"
@@ -51,6 +53,10 @@ ExitStatus worse(ExitStatus one, ExitStatus other) {
   return ExitStatus::as_expected;
 }
 
+bool is_measured(const Job& job) {
+  return !job.scenario.measurements().all.empty() && !job.scenario.has("found");
+}
+
 std::string_view word_of(ExitStatus status) {
   if (status == ExitStatus::as_expected) return "good";
   return status == ExitStatus::not_as_expected ? "bad" : "skip";
@@ -71,6 +77,7 @@ BisectVerdict judge_for_bisect(const std::vector<Job>& jobs, const Selection& se
       if (!answer) return {ExitStatus::own_failure, true, "cannot start a process for the runs\n"};
       const sim::Trial trial = sim::trial_of(seed, *answer);
       out.died = out.died || answer->death.has_value();
+      if (is_measured(job) && !answer->death) continue;
       const Judged judged =
           found ? judged_by_found(trial, *found, sim::found_broke(yaml).value_or(""))
                 : judged_by_verdict(trial, answer->death.has_value());
@@ -79,6 +86,19 @@ BisectVerdict judge_for_bisect(const std::vector<Job>& jobs, const Selection& se
     }
   }
   return out;
+}
+
+void add_measured_to_bisect(const Job& job, const std::vector<RunRecord>& trials,
+                            BisectVerdict& out) {
+  if (!is_measured(job)) return;
+  const Verdict verdict = reports::worst_verdict(trials);
+  const ExitStatus status = verdict == Verdict::pass   ? ExitStatus::as_expected
+                            : verdict == Verdict::fail ? ExitStatus::not_as_expected
+                                                       : ExitStatus::not_judged;
+  const std::vector<std::string> misses = reports::measured_misses(trials);
+  out.status = worse(out.status, status);
+  out.says += std::string(word_of(status)) + ": " + job.file + ": " +
+              (misses.empty() ? std::string(to_name(verdict)) : misses.front()) + "\n";
 }
 
 }  // namespace rejoin::app

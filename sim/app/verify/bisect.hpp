@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "model/run_record.hpp"
 #include "sim/app/cli/load.hpp"
 
 namespace rejoin::app {
@@ -22,5 +23,8 @@ struct BisectVerdict {
 };
 [[nodiscard]] BisectVerdict judge_for_bisect(const std::vector<Job>& jobs,
                                              const Selection& selection);
+// Measurements are judged over all trials, so judge_for_bisect leaves their files to this.
+void add_measured_to_bisect(const Job& job, const std::vector<RunRecord>& trials,
+                            BisectVerdict& out);
 
 }  // namespace rejoin::app

@@ -372,7 +372,8 @@ class ChainMaker {
       add(Rank::context, "state", noted);
     } else if (!mentions(named_, noted.who)) {
       return;
-    } else if (is_any<ProcessHalted, ProgramFailed, DiskWiped, StorageCorrupt>(what)) {
+    } else if (is_any<ProcessHalted, ProgramFailed, DiskWiped, DiskRestored, ClusterFounded,
+                      StorageCorrupt>(what)) {
       add(Rank::data, "state", noted);
     } else if (operations_.empty() ? is_any<LogRecovered>(what) : is_any<StoreRecovered>(what)) {
       if (run_.record.system.empty() && is_latest()) add(Rank::context, "state", noted);

@@ -8,6 +8,7 @@
 #include "reports/run/transactions.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -39,6 +40,10 @@ struct Deed {
   Text operator()(const fact::ProcessHalted& f) const { return "halts: " + clipped(f.reason); }
   Text operator()(const fact::ProgramFailed& f) const { return "fails: " + clipped(f.how); }
   Text operator()(const fact::DiskWiped& f) const { return "loses its files (" + f.part + ")"; }
+  Text operator()(const fact::DiskRestored& f) const { return "gets the disk of step " + f.name; }
+  Text operator()(const fact::ClusterFounded& f) const {
+    return f.is_forced ? "becomes the only member of a new cluster" : "founds a second cluster";
+  }
   Text operator()(const fact::FaultInjected& f) const { return f.target; }
   Text operator()(const fact::FaultEnded& f) const {
     return "step " + f.label + (f.fault == "crash" ? " ends with a restart" : " ends");
@@ -95,6 +100,9 @@ struct Deed {
   }
   Text operator()(const fact::GateOpened& f) const {
     return "starts serving reads of " + to_name(f.partition);
+  }
+  Text operator()(const fact::RecordRemoved& f) const {
+    return "undoes the write of " + f.key + " to follow its leader";
   }
   Text operator()(const fact::PartitionDropped& f) const {
     return "drops its copy of " + to_name(f.partition);
@@ -208,7 +216,12 @@ std::string answered(const Operation& operation) {
 }
 
 std::string told(const Recording::Noted& noted) {
-  const std::string deed = std::visit(Deed{}, noted.fact);
+  const auto describe = [](const auto& fact) {
+    std::string text = Deed{}(fact);
+    if constexpr (requires { fact.group; }) text += text.empty() ? "" : group_suffix(fact.group);
+    return text;
+  };
+  const std::string deed = std::visit(describe, noted.fact);
   return deed.empty() || noted.who.empty() ? deed : noted.who + " " + deed;
 }
 

@@ -72,6 +72,7 @@ Values values_of(const Schedule& schedule) {
   for (const Field& field : fields()) {
     if (field.is(Field::kOfWorkload)) continue;
     out[path_of(field)] = rejoin::to_text(field.get(schedule, field));
+    add_params(path_of(field) + "." + out[path_of(field)], field.params_in(schedule), {}, out);
   }
   const SystemOptions& system = schedule.cluster.system;
   out[kSystem] = system.name.empty() ? "built-in" : system.name;
@@ -94,6 +95,7 @@ Values values_of(const Schedule& schedule) {
   }
   Tree structures = make_map({});
   add_network(schedule, structures);
+  add_nodes_settings(schedule, structures);
   add_leaves("", structures, out);
   return out;
 }

@@ -20,8 +20,8 @@ class FewestCopies {
   // Call after the world has absorbed the fact.
   void on_fact(const Fact& fact) {
     if (is_any<fact::RecordWritten, fact::OperationReturned, fact::ProcessCrashed,
-               fact::ProcessHalted, fact::DiskWiped, fact::StoreRecovered, fact::PartitionDropped>(
-            fact)) {
+               fact::ProcessHalted, fact::DiskWiped, fact::DiskRestored, fact::StoreRecovered,
+               fact::PartitionDropped, fact::RecordRemoved>(fact)) {
       on_change(fact);
     }
   }

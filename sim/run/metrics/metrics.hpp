@@ -1,7 +1,7 @@
 // The figures that every run reports: what each is, for people.
 //
-// Units are in the names: `_ns`, `_bytes`, `_per_s`; the rest are counts. A metric that a run has
-// no value for (no read, no convergence) is none, not 0.
+// Units are in the names: `_ns`, `_bytes`, `_per_s`, `_ppm`; the rest are counts. A metric that a
+// run has no value for (no read, no convergence) is none, not 0.
 #pragma once
 
 #include <cstdint>

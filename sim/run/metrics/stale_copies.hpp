@@ -48,7 +48,8 @@ class StaleCopies {
 // Of a node's process or disk: what it stores may be anything now.
 [[nodiscard]] inline bool changes_process(const Fact& fact) {
   return is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-                fact::StoreRecovered, fact::PartitionDropped>(fact);
+                fact::DiskRestored, fact::StoreRecovered, fact::PartitionDropped,
+                fact::RecordRemoved>(fact);
 }
 
 }  // namespace rejoin::sim

@@ -193,7 +193,8 @@ void CausalLog::note_client(const Noted& noted) {
     if (!reads_.contains(read.id)) return;
     reads_.at(read.id).returned = {noted.at, noted.event};
     // An external system does not report when it reads its copy.
-    if (world_.is_fixed()) note_look(read.id, read.served_by, {noted.at, noted.event}, 0);
+    if (world_.is_fixed() || (read.level == kUnstatedConsistency && !read.direct))
+      note_look(read.id, read.served_by, {noted.at, noted.event}, 0);
   }
 }
 
@@ -207,6 +208,8 @@ void CausalLog::note_node(const Noted& noted) {
   if (const auto* const written = std::get_if<RecordWritten>(&what)) {
     if (hearing_ != nullptr) hearing_->decided = true;  // Read repair of the coordinator's copy.
     written->stored ? note_copy(written->key, noted) : note_write(written->origin, noted);
+  } else if (const auto* const removed = std::get_if<RecordRemoved>(&what)) {
+    note_copy(removed->key, noted);
   } else if (changes_process(what)) {
     for (const auto& [key, copies] : copies_) note_copy(key, noted);
   } else if (is_any<MembersApplied>(what) && std::exchange(view_, world_.view()) != world_.view()) {

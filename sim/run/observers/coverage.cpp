@@ -49,6 +49,9 @@ Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
     const bool is_sent = traffic.kinds[spec.kind.value % traffic.kinds.size()];
     // The kinds of message that an external system could send are unknown.
     if (!is_sent && ((met & kNeedsBuiltin) == 0 || spec.kind == kOwnMessage)) continue;
+    const bool is_of_groups = spec.name == "NodeHeartbeat" || spec.name == "ReplicaRequest" ||
+                              spec.name == "ReplicaReply";
+    if (is_of_groups && schedule.node.replication.name != "raft") continue;
     out.messages.emplace(spec.name, is_sent ? 1U : 0U);
   }
   return out;

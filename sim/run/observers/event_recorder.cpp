@@ -254,7 +254,10 @@ void EventRecorder::on_mishap(MonotonicTime at, std::uint64_t /*event*/, Address
 void EventRecorder::on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                             const Fact& fact) {
   // The spans of replicas already show what these make durable.
-  if (is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HintsDurable>(
+  // Pages mark BecameLeader as a new leader of the cluster. A partition's has BecamePrimary.
+  const auto* const won = std::get_if<fact::BecameLeader>(&fact);
+  if ((won != nullptr && won->group != kClusterGroup) ||
+      is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HintsDurable>(
           fact)) {
     ++events_.hidden.facts;
     return;

@@ -24,9 +24,9 @@ constexpr FactSet kConsensusFacts =
              fact::EntryAppended, fact::EntryApplied, fact::LogTruncated, fact::Committed,
              fact::Claimed, fact::LogCompacted, fact::LogRecovered, fact::SnapshotInstalled>();
 constexpr FactSet kClusterFacts =
-    fact_set<fact::HealthChecked, fact::MemberRemoved, fact::MemberAdded, fact::MapApplied,
-             fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed, fact::HintStored,
-             fact::HintEnded, fact::OperationInvoked, fact::OperationReturned>();
+    fact_set<fact::HealthChecked, fact::HealthChanged, fact::MemberRemoved, fact::MemberAdded,
+             fact::MapApplied, fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed,
+             fact::HintStored, fact::HintEnded, fact::OperationInvoked, fact::OperationReturned>();
 
 // The hosts that the fault takes out of action, or else all that it names. Sorted.
 std::vector<Address> victims_of(const action::Inject& inject, const Moment& moment) {
@@ -180,11 +180,12 @@ void PhaseTracker::on_stop(NodeId id, Node& node) {
 void PhaseTracker::on_consensus(NodeId id, Node& node, const Fact& fact) {
   if (const auto* const entry = std::get_if<fact::EntryAppended>(&fact)) {
     node.appended = entry->index;
+    node.appended_in = entry->group;
     enter(id, uncommitted);
   } else if (is_any<fact::EntryApplied>(fact)) {
     node.has_log = true;
   } else if (const auto* const commit = std::get_if<fact::Committed>(&fact)) {
-    if (commit->index >= node.appended) leave(id, uncommitted);
+    if (commit->group == node.appended_in && commit->index >= node.appended) leave(id, uncommitted);
     for (const fact::RaftServer& holder : commit->holders) enter(holder.node, committed, kRecent);
   } else if (is_any<fact::Claimed>(fact)) {
     enter(id, committed, kRecent);  // An external system reports its decisions as claims.
@@ -204,9 +205,11 @@ void PhaseTracker::on_consensus(NodeId id, Node& node, const Fact& fact) {
     if (node.compacted) count("start from a compacted log");
   } else if (const auto* const shown = std::get_if<fact::LeadingShown>(&fact)) {
     set_leading(id, shown->leads);
-  } else {
-    if (is_any<fact::LostLeadership>(fact)) on_leader_lost(node);
-    set_leading(id, is_any<fact::BecameLeader>(fact));
+  } else if (const auto* const won = std::get_if<fact::BecameLeader>(&fact)) {
+    won->group == kClusterGroup ? set_leading(id, true) : enter(id, elected, kRecent);
+  } else if (std::get<fact::LostLeadership>(fact).group == kClusterGroup) {
+    on_leader_lost(node);
+    set_leading(id, false);
   }
 }
 
@@ -220,6 +223,9 @@ void PhaseTracker::on_leader_lost(const Node& node) {
 void PhaseTracker::on_cluster(NodeId id, Node& node, const Fact& fact) {
   if (const auto* const check = std::get_if<fact::HealthChecked>(&fact)) {
     check->healthy ? leave(check->target, suspected) : enter(check->target, suspected);
+  } else if (const auto* const health = std::get_if<fact::HealthChanged>(&fact)) {
+    health->health == fact::Health::alive ? leave(health->target, suspected)
+                                          : enter(health->target, suspected);
   } else if (is_any<fact::OperationInvoked>(fact)) {
     seen_.entered |= 1U << operation_open;
   } else if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact)) {

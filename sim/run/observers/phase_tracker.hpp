@@ -77,6 +77,7 @@ class PhaseTracker final : public RunObserver {
     MonotonicTime stored{};                      // when it last wrote a record or began a sync
     MonotonicTime map{};                         // when it last applied a map as the leader
     std::uint64_t last_sync = 0;
+    GroupId appended_in = kClusterGroup;
     LogIndex appended{};
     std::size_t repairs = 0;  // partitions that it is repairing
     bool has_log = false;     // it has applied entries since its disk was new

@@ -290,8 +290,8 @@ void Recorder::count(const FactSource& source, const Fact& fact) {
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     add("repairs_failed");
     counts_["repair_rounds"] += failed->rounds;
-  } else if (std::holds_alternative<fact::BecameLeader>(fact)) {
-    add("elections");
+  } else if (const auto* won = std::get_if<fact::BecameLeader>(&fact)) {
+    if (won->group == kClusterGroup) add("elections");
   } else if (const auto* leading = std::get_if<fact::LeadingShown>(&fact)) {
     if (leading->leads) add("elections");
   } else if (std::holds_alternative<fact::MessageRejected>(fact)) {

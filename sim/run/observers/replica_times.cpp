@@ -52,9 +52,10 @@ void ReplicaTimes::on_fact(MonotonicTime at, const FactSource& source, const Fac
   if (source.twin) return;  // what a twin holds or suffers is not its node's
   absorb(at, source, fact);
   behind_.on_fact(source, fact);
-  const bool of_node = changes_process(fact) ||
-                       is_any<fact::RecordWritten, fact::RepairStarted, fact::RepairCompleted,
-                              fact::RepairFailed, fact::GateOpened, fact::GateClosed>(fact);
+  const bool of_node =
+      changes_process(fact) ||
+      is_any<fact::RecordWritten, fact::RecordRemoved, fact::RepairStarted, fact::RepairCompleted,
+             fact::RepairFailed, fact::GateOpened, fact::GateClosed>(fact);
   const bool is_new_view = is_any<fact::MembersApplied, fact::MapApplied>(fact) &&
                            std::exchange(view_, world_.view()) != world_.view();
   const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact);
@@ -73,6 +74,9 @@ void ReplicaTimes::absorb(MonotonicTime at, const FactSource& source, const Fact
     if (!written->stored) return;
     look_at_held(at, source.node, written->key, held_cause_of(written->cause));
     undurable_[source.node].push_back({written->seq, written->key});
+  } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
+    look_at_held(at, source.node, removed->key, Cause::repair);
+    undurable_[source.node].push_back({removed->seq, removed->key});
   } else if (const auto* durable = std::get_if<fact::StoreDurable>(&fact)) {
     make_durable(at, source.node, durable->up_to);
   } else if (changes_process(fact)) {

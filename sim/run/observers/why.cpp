@@ -255,6 +255,10 @@ class Replica {
     Text how = (is_any<fact::ProcessHalted>(end.fact) ? " and halted" : " and crashed") + when +
                ", before it was durable";
     if (is_any<fact::DiskWiped>(end.fact)) how = ", but its data was wiped" + when;
+    if (is_any<fact::DiskRestored>(end.fact))
+      how = ", but its disk was restored from an older backup" + when;
+    if (is_any<fact::RecordRemoved>(end.fact))
+      how = ", but undid it" + when + " to follow a leader that lacked it";
     if (is_any<fact::PartitionDropped>(end.fact))
       how = ", but dropped its copy of the partition" + when;
     if (is_any<fact::StoreRecovered>(end.fact)) {
@@ -297,6 +301,10 @@ class Replica {
     }
     const std::vector<NodeId>& owners = log_.write(write_.id).owners;
     const bool owned = owners.empty() || std::ranges::count(owners, node_) != 0;
+    if (owned && write_.level == kUnstatedConsistency) {
+      return {{done, name_ + " had not received " + it + " from the partition's leader"},
+              since(done)};
+    }
     return {{done, owned ? "no node sent " + it + " to " + name_ + " (" + kUnknown + ")"
                          : name_ + " did not own " + to_name(partition()) +
                                " then, so it was not sent the " + noun_of(write_)},
@@ -468,7 +476,7 @@ Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Ope
                        : ", because this system does not show what its nodes store";
     return out;
   }
-  if (read.direct || log.world().is_fixed()) {
+  if (read.direct || log.world().is_fixed() || read.level == kUnstatedConsistency) {
     out.summary += why::of_copy(log, read, missed, read.served_by, "it", out.causes);
     return out;
   }
@@ -511,6 +519,7 @@ Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write, const Vio
 std::string why_without_log(const Schedule& schedule, const World& world, const Span& down,
                             const Operation& read) {
   if (!read.direct || world.is_fixed() || !schedule.node.sync.mechanisms.empty()) return {};
+  if (read.level == kUnstatedConsistency) return {};  // a leader repairs its followers
   const KeyHistory& history = *world.history_of(read.key);
   const Operation& write = history.writes.front();
   const bool should_have_it =

@@ -7,10 +7,13 @@
 #include "protocols/membership/detector.hpp"
 #include "protocols/node/node.hpp"
 #include "protocols/partitioning/placement.hpp"
+#include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/versions/conflict.hpp"
 #include "sim/run/systems/cluster.hpp"
+#include "sim/run/systems/layout.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/run/validate/cluster_problems.hpp"
 #include "sim/run/validate/doubts.hpp"
 
 namespace rejoin::sim {
@@ -35,9 +38,28 @@ std::optional<OperationMessage> read_as(OperationMessage::Kind kind, ByteView by
   return out;
 }
 
+bool forces_new_cluster(const Step& step) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  return inject != nullptr && inject->fault == "force-new-cluster";
+}
+
+bool may_found_cluster(const Schedule& schedule) {
+  return schedule.node.membership.found_after != kNoLimit ||
+         std::ranges::any_of(schedule.timeline, forces_new_cluster);
+}
+
+Complaint no_first_writes(const std::string& where) {
+  return {.where = where,
+          .what = "`first` is a level for reads",
+          .allowed = "`one`: a write goes to all replicas at every level"};
+}
+
 class BuiltinNode final : public System {
  public:
-  explicit BuiltinNode(const Schedule& schedule) : schedule_(schedule), options_(schedule.node) {}
+  explicit BuiltinNode(const Schedule& schedule)
+      : schedule_(schedule),
+        options_(schedule.node),
+        may_found_cluster_(may_found_cluster(schedule)) {}
 
   void add_nodes(Kernel& kernel, bool* /*dispatching*/) const override {
     std::vector<Founder> founders;
@@ -47,11 +69,14 @@ class BuiltinNode final : public System {
     // Any number will do, as long as no other cluster has it.
     const ClusterId cluster(mix(hash64(schedule_.name), schedule_.seed));
     const auto commons = std::make_shared<Commons>();
-    const Founding founding(cluster, founders, options_, commons.get());
+    const Layout layout = layout_of(schedule_);
+    const Founding founding(cluster, founders, options_, commons.get(), layout);
     for (std::uint32_t n = 1; n <= schedule_.cluster.nodes; ++n) {
-      kernel.add_host(host_of(NodeId(n), commons));
+      kernel.add_host(host_of(NodeId(n), cluster, commons, layout));
       if (n > founders.size()) continue;
-      for (const DiskFile& file : founding.files_of(NodeId(n))) {
+      const auto log = schedule_.cluster.initial_logs.find(NodeId(n));
+      const bool has_log = log != schedule_.cluster.initial_logs.end();
+      for (const DiskFile& file : founding.files_of(NodeId(n), has_log ? &log->second : nullptr)) {
         kernel.provision(node_address(NodeId(n)), file.name, file.content);
       }
     }
@@ -60,6 +85,8 @@ class BuiltinNode final : public System {
   [[nodiscard]] ClientOptions client_options() const override {
     ClientOptions options = schedule_.client;
     options.conflict = options_.store.conflict;
+    // A leader knows no levels, so no read is allowed to be stale.
+    if (replication_of(options_).has_leader) options.read = options.write = kUnstatedConsistency;
     return options;
   }
   [[nodiscard]] ClusterShape shape() const override {
@@ -77,14 +104,23 @@ class BuiltinNode final : public System {
     // node that is removed and returns makes two, and files grow by doubling.
     constexpr std::uint64_t kPairBytes = 32;
     const std::uint64_t nodes = schedule_.cluster.nodes;
-    const bool may_change = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
-      return std::holds_alternative<action::Inject>(step.action);
+    const bool removes = options_.membership.remove_after != kNoLimit;
+    const bool may_change = std::ranges::any_of(schedule_.timeline, [removes](const Step& step) {
+      const auto* const inject = std::get_if<action::Inject>(&step.action);
+      return inject != nullptr && (removes || inject->fault == "restart" ||
+                                   inject->fault == "move" || inject->fault == "join");
     });
-    return nodes * (kNodeBytes + kPartitionBytes * options_.partitioning.partitions +
-                    (may_change ? kPairBytes * nodes : 0));
+    // Every member keeps a window of arrival times for every other one.
+    constexpr std::uint64_t kAccrualPairBytes = 512;
+    const bool is_accrual = options_.membership.detector == "phi-accrual";
+    return nodes *
+           (kNodeBytes + kPartitionBytes * options_.partitioning.partitions +
+            (may_change ? kPairBytes * nodes : 0) + (is_accrual ? kAccrualPairBytes * nodes : 0));
   }
 
-  [[nodiscard]] bool repairs() const override { return has_repair(schedule_); }
+  [[nodiscard]] bool repairs() const override {
+    return has_repair(schedule_) || replication_of(options_).has_leader;
+  }
   [[nodiscard]] std::optional<OperationMessage> interpret(MessageKind kind,
                                                           ByteView frame) const override {
     using Part = OperationMessage;
@@ -99,7 +135,21 @@ class BuiltinNode final : public System {
     return std::nullopt;
   }
 
-  [[nodiscard]] std::vector<Promise> promises() const override { return promises_of(schedule_); }
+  [[nodiscard]] std::vector<Promise> promises() const override {
+    std::vector<Promise> out = promises_of(schedule_);
+    const auto rolls_back = [](const Step& step) {
+      const auto* const inject = std::get_if<action::Inject>(&step.action);
+      return forces_new_cluster(step) || (inject != nullptr && inject->fault == "restore");
+    };
+    if (std::ranges::none_of(schedule_.timeline, rolls_back)) return out;
+    // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
+    for (Promise& promise : out) promise.unmet.emplace_back("no `restore` or `force-new-cluster`");
+    return out;
+  }
+  [[nodiscard]] std::vector<std::string> always_checked() const override {
+    if (!may_found_cluster_) return {};
+    return {"one-cluster"};
+  }
   [[nodiscard]] std::vector<std::string> doubts() const override { return doubts_about(schedule_); }
 
   [[nodiscard]] std::vector<Complaint> complaints() const override {
@@ -142,13 +192,42 @@ class BuiltinNode final : public System {
           "mechanism would deliver it later",
           "add hinted-handoff to `sync`");
     }
+    if (Replications::find(options_.replication.name) == nullptr) {
+      complain("unknown replication strategy " + options_.replication.name);
+    } else if (std::string problem = replication_problem(options_); !problem.empty()) {
+      complain(std::move(problem));
+    }
+    if (out.empty()) {
+      for (std::string& what : cluster_problems(schedule_)) complain(std::move(what));
+    }
+    if (schedule_.client.write == Consistency::first) out.push_back(no_first_writes({}));
     if (auto wrong = level_problem("client.write", schedule_.client.write)) out.push_back(*wrong);
     if (auto wrong = level_problem("client.read", schedule_.client.read)) out.push_back(*wrong);
     return out;
   }
   [[nodiscard]] std::vector<Complaint> complaints(const Step& step) const override {
     const auto* const workload = std::get_if<action::Workload>(&step.action);
+    const auto* const operate = std::get_if<action::Operate>(&step.action);
+    if ((operate != nullptr && changes_key(operate->kind) &&
+         operate->level == Consistency::first) ||
+        (workload != nullptr && workload->write_level == Consistency::first &&
+         std::ranges::any_of(workload->mix,
+                             [](const auto& each) { return changes_key(each.first); }))) {
+      return {no_first_writes(step.where)};
+    }
+    const ReplicationSpec* const replication = Replications::find(options_.replication.name);
+    if (forces_new_cluster(step) && replication != nullptr && replication->has_leader) {
+      return {
+          {.where = step.where,
+           .what = "force-new-cluster rewrites only the cluster's own log, and with `replicate: " +
+                   options_.replication.name +
+                   "` every partition would still wait for its lost replicas",
+           .allowed = "`replicate: quorum`"}};
+    }
     if (workload == nullptr || workload->model.empty()) return {};
+    if (replication != nullptr && std::ranges::count(replication->models, workload->model) != 0) {
+      return {};
+    }
     return {{.where = step.where,
              .what = "the built-in node does not serve the model " + workload->model,
              .allowed = "`keys` and `mix`, or a `cluster.system` of your own"}};
@@ -166,9 +245,16 @@ class BuiltinNode final : public System {
     return seeds;
   }
 
-  [[nodiscard]] HostSpec host_of(NodeId node, const std::shared_ptr<Commons>& commons) const {
-    const NodeConfig config{
-        .node = node, .seeds = seeds_of(node), .options = options_, .commons = commons};
+  [[nodiscard]] HostSpec host_of(NodeId node, ClusterId cluster,
+                                 const std::shared_ptr<Commons>& commons,
+                                 const Layout& layout) const {
+    const NodeConfig config{.node = node,
+                            .seeds = seeds_of(node),
+                            .options = options_,
+                            .commons = commons,
+                            .layout = layout,
+                            .first_cluster = may_found_cluster_ ? cluster : ClusterId{},
+                            .is_first_seed = node == NodeId(1)};
     return {.address = node_address(node),
             .name = to_name(node),
             .node = node,
@@ -185,6 +271,7 @@ class BuiltinNode final : public System {
               // Software of version v reads and speaks wire formats 1 to v.
               running.reads = static_cast<WireFormat>(
                   std::min<std::uint32_t>(installed.version, kNewestFormat));
+              running.forces_new_cluster = installed.forces_new_cluster;
               auto& partitions = running.options.partitioning.partitions;
               partitions = installed.partitions.value_or(partitions);
               return std::make_unique<Node>(env, observer, running);
@@ -212,6 +299,7 @@ class BuiltinNode final : public System {
 
   const Schedule& schedule_;
   const NodeOptions& options_;
+  bool may_found_cluster_;
 };
 
 }  // namespace

@@ -25,9 +25,9 @@ constexpr std::uint64_t kCheckedEvery = 16;
 // By the machine, clients and the world, whatever runs on the nodes.
 constexpr FactSet kOfMachines =
     fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-             fact::FaultInjected, fact::FaultEnded, fact::SyncRequested, fact::SyncCompleted,
-             fact::MessageRejected, fact::OperationInvoked, fact::OperationReturned,
-             fact::OperationAbandoned>();
+             fact::DiskBackedUp, fact::DiskRestored, fact::FaultInjected, fact::FaultEnded,
+             fact::SyncRequested, fact::SyncCompleted, fact::MessageRejected,
+             fact::OperationInvoked, fact::OperationReturned, fact::OperationAbandoned>();
 constexpr FactSet kOfReplicas =
     fact_set<fact::Claimed, fact::LeadingShown, fact::Logged, fact::ProgramFailed,
              fact::ReplayMayDiffer, fact::RecordWritten, fact::StoreDurable,
@@ -40,7 +40,8 @@ constexpr std::array<std::string_view, 4> kOfSeveralValues = {
 bool is_of_builtin(const Selector& selector) {
   using Kind = Selector::Kind;
   return selector.kind == Kind::member || selector.kind == Kind::members ||
-         selector.kind == Kind::owner || selector.kind == Kind::owners;
+         selector.kind == Kind::owner || selector.kind == Kind::owners ||
+         selector.kind == Kind::primary;
 }
 
 // Whether a step could ever be told of it.
@@ -65,6 +66,8 @@ bool is_shown(trigger::When::What what) {
     case What::gate_opened:
     case What::hook_fired:
     case What::upgraded:
+    case What::suspected:
+    case What::declared_down:
     case What::committed_index:
     case What::committed_count:
       return false;

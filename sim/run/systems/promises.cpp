@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
+#include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
 #include "sim/faults/fault.hpp"
 
@@ -46,14 +48,74 @@ bool reads_directly(const Schedule& schedule) {
   });
 }
 
+// Counts different nodes. A selector by role counts as a new node each time.
+class NodeTally {
+ public:
+  explicit NodeTally(std::uint32_t nodes) : nodes_(nodes) {}
+
+  void add(const Params& params) {
+    if (!params.has("target")) return add_all();
+    for (const Selector& each : params.get<Selectors>("target")) {
+      using Who = Selector::Kind;
+      const bool is_one = each.kind == Who::leader || each.kind == Who::follower ||
+                          each.kind == Who::member || each.kind == Who::owner ||
+                          each.kind == Who::primary;
+      if (each.kind == Who::node) {
+        named_.insert(each.node);
+      } else if (each.kind != Who::client && each.kind != Who::clients) {
+        unnamed_ += is_one ? 1 : each.kind == Who::random ? each.count : nodes_;
+      }
+    }
+  }
+  void add_all() { unnamed_ += nodes_; }
+  [[nodiscard]] std::uint32_t count() const {
+    return static_cast<std::uint32_t>(std::min<std::uint64_t>(nodes_, named_.size() + unnamed_));
+  }
+
+ private:
+  std::uint32_t nodes_;
+  std::set<NodeId> named_;
+  std::uint64_t unnamed_ = 0;
+};
+
+void count_losses(const Schedule& schedule, Terms& terms) {
+  NodeTally crashes(schedule.cluster.nodes);
+  NodeTally power = crashes;
+  NodeTally disks = crashes;
+  for (const Step& step : schedule.timeline) {
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    const FaultSpec* const fault = inject == nullptr ? nullptr : Faults::find(inject->fault);
+    if (fault == nullptr) continue;
+    const Params& params = inject->params;
+    if (inject->fault == "slow-disk" || inject->fault == "backup") continue;
+    const auto& wipes = fault->nemesis.destroys;
+    if (fault->destroys || (wipes != nullptr && wipes(params))) disks.add(params);
+    terms.disks_lie = terms.disks_lie || (fault->destroys && fault->kind == FaultClass::disk);
+    // A node whose disk fails halts.
+    const bool stops = fault->kind == FaultClass::disk ||
+                       std::ranges::any_of(fault->claims, [](const Claim& claim) {
+                         return claim.hold == Hold::kills || claim.hold == Hold::cycles ||
+                                claim.hold == Hold::renews;
+                       });
+    if (!stops && inject->fault != "crash-at") continue;
+    crashes.add(params);
+    if (!params.has("of") || crash_scope_of(params) == CrashScope::machine) power.add(params);
+  }
+  terms.crashes = crashes.count();
+  terms.power_losses = power.count();
+  terms.disk_losses = disks.count();
+}
+
 Terms terms_of(const Schedule& schedule, const ClientOptions& weakest) {
-  return {.node = schedule.node,
-          .client = weakest,
-          .clocks_agree = clocks_agree(schedule),
-          .direct_reads = reads_directly(schedule),
-          .owners_change = schedule.cluster.nodes > schedule.node.partitioning.replication,
-          .under_way = schedule.network.stream.reset_after,
-          .settle_quiet = schedule.limits.settle_quiet};
+  Terms terms{.node = schedule.node,
+              .client = weakest,
+              .clocks_agree = clocks_agree(schedule),
+              .direct_reads = reads_directly(schedule),
+              .owners_change = schedule.cluster.nodes > schedule.node.partitioning.replication,
+              .under_way = schedule.network.stream.reset_after,
+              .settle_quiet = schedule.limits.settle_quiet};
+  count_losses(schedule, terms);
+  return terms;
 }
 
 }  // namespace
@@ -81,17 +143,24 @@ std::vector<Promise> promises_of(const Schedule& schedule) {
   const ClientOptions client = weakest_client(schedule);
   const Terms terms = terms_of(schedule, client);
   std::vector<Promise> out;
-  for (const SyncOptions::Mechanism& mechanism : schedule.node.sync.mechanisms) {
-    const MechanismSpec* spec = Mechanisms::find(mechanism.name);
-    if (spec == nullptr) continue;
-    for (const std::string_view invariant : spec->promises) {
+  const auto add = [&](const std::string& name, const Guarantees& spec, const Params& params) {
+    for (const std::string_view invariant : spec.promises) {
       Promise& promise = out.emplace_back();
-      promise.mechanism = mechanism.name;
+      promise.mechanism = name;
       promise.invariant = invariant;
-      for (const Condition* each : unmet_conditions(*spec, invariant, terms, mechanism.params)) {
+      for (const Condition* each : unmet_conditions(spec, invariant, terms, params)) {
         promise.unmet.emplace_back(each->says);
       }
     }
+  };
+  const ReplicationSpec* const replication = Replications::find(schedule.node.replication.name);
+  if (replication != nullptr && replication->has_leader) {
+    add(schedule.node.replication.name, *replication, replication_params(schedule.node));
+    return out;
+  }
+  for (const SyncOptions::Mechanism& mechanism : schedule.node.sync.mechanisms) {
+    const MechanismSpec* spec = Mechanisms::find(mechanism.name);
+    if (spec != nullptr) add(mechanism.name, *spec, mechanism.params);
   }
   return out;
 }

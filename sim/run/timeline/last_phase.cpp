@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "model/operator.hpp"
 #include "model/unmet.hpp"
+#include "protocols/replication/replication.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network/network.hpp"
@@ -25,12 +27,18 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
     past.failed.clear();
   } else if (const auto* halted = std::get_if<fact::ProcessHalted>(&fact)) {
     past.halted = halted->reason;
+    if (is_departure(past.halted)) std::erase(core_, source.node);
+  } else if (std::holds_alternative<fact::DiskRestored>(fact)) {
+    past.corrupt = false;
   } else if (std::holds_alternative<fact::StorageCorrupt>(fact)) {
     past.corrupt = true;
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
     if (wiped->part == "all") past.corrupt = false;
+  } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
+    past.moving.erase(started->partition);
+    if (started->mechanism == "rebalance") past.moving.insert(started->partition);
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
-    past.failed.insert(failed->partition);
+    if (past.moving.erase(failed->partition) == 0) past.failed.insert(failed->partition);
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
     past.failed.erase(completed->partition);
   }
@@ -46,13 +54,18 @@ void LastPhase::begin() {
               {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = kLabel});
   for (const auto& [node, past] : past_) {
     const bool named = std::ranges::find(hosts, kernel_.address_of(node)) != hosts.end();
-    if (named && past.started) core_.push_back(node);
+    if (named && past.started && !is_departure(past.halted)) core_.push_back(node);
   }
   (void)revive();
 }
 
 MonotonicTime LastPhase::quiet_at() const {
   return std::max(quiet_from_, world_.last_change()) + schedule_.limits.settle_quiet;
+}
+
+void LastPhase::restart_quiet() {
+  quiet_from_ = kernel_.now();
+  looked_at_ = {};
 }
 
 bool LastPhase::is_over() {
@@ -63,7 +76,13 @@ bool LastPhase::is_over() {
     return false;
   }
   looked_at_ = world_.order();
-  return !somebody_lags() &&
+  // A follower catches up by itself, and may have to wait for a full copy.
+  const auto catches_up = [](const auto& each) { return !each.second.repairing.empty(); };
+  if (replication_of(schedule_.node).has_leader &&
+      std::ranges::any_of(world_.nodes(), catches_up)) {
+    return false;
+  }
+  return !somebody_lags() && world_.map().moves.empty() &&
          std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
 }
 
@@ -118,6 +137,7 @@ bool LastPhase::repairs(NodeId node) const {
 
 bool LastPhase::is_whole(NodeId node) const {
   const ShadowNode& shadow = world_.node(node);
+  if (world_.clusters().is_foreign(node)) return true;
   return shadow.up && shadow.member && !repairs(node);
 }
 

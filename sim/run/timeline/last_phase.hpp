@@ -10,6 +10,8 @@
 // 4. Where faults end, nobody who is up lags behind the leader's log when it is over, unless its
 //    time was up.
 // 5. The core need not recover if the voters have lost their majority (sim/invariants/voters.hpp).
+// 6. A node that has left, that an operator has removed, or that belongs to another cluster is no
+//    longer of the core.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +33,8 @@ class LastPhase final : public RunObserver {
 
   [[nodiscard]] FactSet interests() const override {
     return fact_set<fact::ProcessStarted, fact::ProcessHalted, fact::StorageCorrupt,
-                    fact::DiskWiped, fact::RepairFailed, fact::RepairCompleted>();
+                    fact::DiskWiped, fact::DiskRestored, fact::RepairStarted, fact::RepairFailed,
+                    fact::RepairCompleted>();
   }
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
 
@@ -40,6 +43,8 @@ class LastPhase final : public RunObserver {
   [[nodiscard]] MonotonicTime quiet_at() const;
   // Whether the run is over, when the next event is later than that. May start nodes of the core.
   [[nodiscard]] bool is_over();
+  // The cluster has to be quiet for limits.settle_quiet from now on.
+  void restart_quiet();
   // Whether all faults are over and these two, which are up, can talk to each other, both ways.
   [[nodiscard]] bool can_talk(NodeId a, NodeId b) const;
   // What the core lacks, in sentences (unless no promises are asked for), and the row of the table.
@@ -53,6 +58,7 @@ class LastPhase final : public RunObserver {
     bool corrupt = false;            // what it read back was not what it wrote
     std::string halted{};            // why this process stopped by itself
     std::set<PartitionId> failed{};  // repairs that failed and were not completed since
+    std::set<PartitionId> moving{};  // the last copy was for a move, which the map keeps track of
     std::uint32_t tries = 0;
   };
 

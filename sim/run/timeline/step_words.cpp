@@ -80,6 +80,8 @@ std::string says(const Trigger& trigger) {
       {What::storage_corrupt, node + " detects disk corruption"},
       {What::gate_opened, node + " lifts a read fence"},
       {What::hook_fired, "a hook has run on " + node},
+      {What::suspected, node + " is suspected"},
+      {What::declared_down, node + " is declared down"},
       {What::upgraded, node + " runs a different version"},
       {What::logged, "a program logs `" + when->text + "`"},
       {What::committed_index, "entry " + count + " is committed"},

@@ -108,6 +108,10 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
       nodes = owners(moment, selector.argument);
       if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
       return nodes;
+    case Who::primary: {
+      const NodeId primary = moment.world.primary_of(selector.argument);
+      return primary.is_none() ? std::vector<NodeId>() : std::vector{primary};
+    }
     case Who::zone:
       return nodes_in_site(moment.schedule, selector.argument);
     case Who::nodes:
@@ -258,6 +262,37 @@ bool withhold_unless_tolerated(Targets& targets, const Moment& moment) {
   if (std::ranges::none_of(all_nodes(moment), is_needed)) return false;
   for (auto& [name, hosts] : targets.hosts) hosts.clear();
   return true;
+}
+
+void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInjected& out) {
+  const auto has = [&targets](std::string_view param) { return targets.hosts.contains(param); };
+  const auto nodes_at = [&](std::string_view param) {
+    const std::vector<Address>& hosts = targets.hosts.find(param)->second;
+    std::vector<NodeId> nodes = all_nodes(moment);
+    std::erase_if(nodes, [&](NodeId node) {
+      return !std::ranges::binary_search(hosts, moment.kernel.address_of(node));
+    });
+    return nodes;
+  };
+  const bool is_link = has("from") && has("to");
+  if (is_link || (has("one") && has("other"))) {
+    out.nodes = nodes_at(is_link ? "from" : "one");
+    out.peers = nodes_at(is_link ? "to" : "other");
+  } else {
+    out.nodes = has("target") ? nodes_at("target") : all_nodes(moment);
+  }
+  // A fault that finds nothing to act on is never ended, so it must name nobody.
+  const auto needs_process = [](const Claim& claim) {
+    return claim.hold == Hold::kills || claim.hold == Hold::stills;
+  };
+  if (std::ranges::any_of(Faults::find(out.fault)->claims, needs_process)) {
+    std::erase_if(out.nodes, [&](NodeId node) { return !moment.world.node(node).up; });
+  }
+  for (const auto& [param, sets] : targets.sets) {
+    if (std::ranges::count_if(sets, [](const auto& set) { return !set.empty(); }) < 2) {
+      out.nodes.clear();
+    }
+  }
 }
 
 const Step* first_step_at_leader(const Schedule& schedule) {

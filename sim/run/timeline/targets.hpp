@@ -45,6 +45,9 @@ struct Targets {
 // Empties the targets if the voters cannot spare the log of one of them, and returns whether it
 // did.
 bool withhold_unless_tolerated(Targets& targets, const Moment& moment);
+// Sets `nodes` and `peers`. A fault with other parameters than a target, or the two ends of links,
+// may impair every node.
+void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInjected& out);
 // The first step whose fault targets `leader`. Null if there is none.
 [[nodiscard]] const Step* first_step_at_leader(const Schedule& schedule);
 

@@ -19,6 +19,7 @@ Timeline::Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
       kernel_(kernel),
       world_(world),
       observers_(observers),
+      events_(schedule, kernel, world),
       workload_(system_of(schedule)->client_options(), schedule.cluster.nodes),
       steps_(schedule.timeline.size()) {
   for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
@@ -53,46 +54,13 @@ void Timeline::reach(std::size_t step) {
   } else if (const auto* quiet = std::get_if<trigger::Quiet>(&trigger)) {
     check_quiet(step, quiet->length);
   } else if (const auto* when = std::get_if<trigger::When>(&trigger)) {
-    begin_to_wait(step, *when);
+    state.wait = events_.begin(*when, schedule_.timeline[step].label);
     watching_.insert(std::ranges::upper_bound(watching_, step), step);
     spare_ += is_spare(step) ? 1U : 0U;
-    if (holds(step, *when)) schedule(step, kernel_.now());
+    const bool has_ended =
+        when->what == trigger::When::What::ended && steps_[by_label_.at(when->text)].taken_back;
+    if (has_ended || events_.holds(state.wait, *when)) schedule(step, kernel_.now());
   }
-}
-
-void Timeline::begin_to_wait(std::size_t step, const trigger::When& when) {
-  State& state = steps_[step];
-  state.committed = committed_;
-  if (!when.node.is_none()) state.awaits = {{.node = when.node, .twin = false}};
-  const Moment moment{.schedule = schedule_,
-                      .kernel = kernel_,
-                      .world = world_,
-                      .label = schedule_.timeline[step].label};
-  for (const Selector& selector : when.who) {
-    if (selector.kind == Selector::Kind::twin) {
-      state.awaits.push_back({.node = selector.node, .twin = true});
-    }
-  }
-  for (const NodeId node : resolve_nodes(when.who, moment)) {
-    state.awaits.push_back({.node = node, .twin = false});
-  }
-  // Nobody is not anybody: no node has this id.
-  if (state.awaits.empty() && !when.who.empty()) state.awaits = {{.node = {}, .twin = true}};
-}
-
-// What is so already, of the triggers that are states.
-bool Timeline::holds(std::size_t step, const trigger::When& when) const {
-  using What = trigger::When::What;
-  const State& state = steps_[step];
-  if (when.what == What::ended) return steps_[by_label_.at(when.text)].taken_back;
-  if (when.what == What::committed_index) return committed_.value >= when.count;
-  if (when.what != What::leader) return false;
-  if (state.awaits.empty()) {
-    return std::ranges::any_of(world_.nodes(), [](const auto& item) { return item.second.leader; });
-  }
-  return std::any_of(state.awaits.begin(), state.awaits.end(), [this](const Awaited& awaited) {
-    return !awaited.node.is_none() && world_.leader() == awaited.node;
-  });
 }
 
 bool Timeline::is_spare(std::size_t step) const {
@@ -192,13 +160,17 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   if (inject.if_tolerated && withhold_unless_tolerated(targets, moment)) {
     says = "withheld, to keep a majority of the voters: " + says;
   }
-  kernel_.publish({}, fact::FaultInjected{.fault = inject.fault, .target = says});
+  fact::FaultInjected injected{
+      .fault = inject.fault, .target = says, .label = label, .lasts = fault->ends};
+  name_impaired(targets, moment, injected);
+  kernel_.publish({}, injected);
   FaultSite site{.kernel = kernel_,
                  .params = inject.params,
                  .key = {.seed = schedule_.seed, .domain = Domain::fault, .who = hash64(label)},
                  .agenda = *this,
                  .hosts = std::move(targets.hosts),
-                 .sets = std::move(targets.sets)};
+                 .sets = std::move(targets.sets),
+                 .label = label};
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
@@ -327,97 +299,15 @@ void Timeline::count_down(std::size_t step) {
   if (--state.operations_left == 0) complete(step);
 }
 
-bool Timeline::matches(std::size_t step, const trigger::When& when, const FactSource& source,
-                       const Fact& fact) const {
-  using What = trigger::When::What;
-  const State& state = steps_[step];
-  const auto awaits = [&state](NodeId node, bool twin) {
-    if (state.awaits.empty()) return !twin && !node.is_none();
-    return std::any_of(state.awaits.begin(), state.awaits.end(), [&](const Awaited& awaited) {
-      return awaited.node == node && awaited.twin == twin;
-    });
-  };
-  const bool of_node = awaits(source.node, source.twin);
-  switch (when.what) {
-    case What::removed: {
-      const auto* f = std::get_if<fact::MemberRemoved>(&fact);
-      return f != nullptr && f->on_leader && awaits(f->node, false);
-    }
-    case What::joined: {
-      const auto* f = std::get_if<fact::MemberAdded>(&fact);
-      return f != nullptr && f->on_leader && awaits(f->member.node, false);
-    }
-    case What::leader: {
-      const auto* shown = std::get_if<fact::LeadingShown>(&fact);
-      if (shown != nullptr) return shown->leads && of_node;
-      const auto* f = std::get_if<fact::BecameLeader>(&fact);
-      return f != nullptr && f->group == kClusterGroup && of_node;
-    }
-    case What::rebalanced: {
-      const auto* f = std::get_if<fact::MapApplied>(&fact);
-      return f != nullptr && f->on_leader;
-    }
-    case What::repair_started:
-      return std::holds_alternative<fact::RepairStarted>(fact) && of_node;
-    case What::repair_completed:
-      return std::holds_alternative<fact::RepairCompleted>(fact) && of_node;
-    case What::sync_requested: {
-      const auto* f = std::get_if<fact::SyncRequested>(&fact);
-      return f != nullptr && of_node && f->count == when.count;
-    }
-    case What::sync_completed: {
-      const auto* f = std::get_if<fact::SyncCompleted>(&fact);
-      return f != nullptr && of_node && f->count == when.count;
-    }
-    case What::ended: {
-      const auto* f = std::get_if<fact::FaultEnded>(&fact);
-      return f != nullptr && f->label == when.text;
-    }
-    case What::crashed:
-      return of_node && is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact);
-    case What::halted:
-      return std::holds_alternative<fact::ProcessHalted>(fact) && of_node;
-    case What::storage_corrupt:
-      return std::holds_alternative<fact::StorageCorrupt>(fact) && of_node;
-    case What::gate_opened:
-      return std::holds_alternative<fact::GateOpened>(fact) && of_node;
-    case What::hook_fired:
-      return std::holds_alternative<fact::HookFired>(fact) && of_node;
-    case What::upgraded:
-      return upgraded_ && of_node;
-    case What::logged: {
-      const auto* f = std::get_if<fact::Logged>(&fact);
-      return f != nullptr && f->text.find(when.text) != std::string::npos;
-    }
-    case What::committed_index:
-      return committed_.value >= when.count;
-    case What::committed_count:
-      return committed_.value - state.committed.value >= when.count;
-    case What::started:
-      return false;  // decided where steps fire
-  }
-  return false;
-}
-
-void Timeline::absorb(const FactSource& source, const Fact& fact) {
-  upgraded_ = false;
-  if (source.node.is_none() || source.twin) return;
-  if (const auto* committed = std::get_if<fact::Committed>(&fact)) {
-    if (committed->group == kClusterGroup) committed_ = std::max(committed_, committed->index);
-  } else if (std::holds_alternative<fact::ProcessStarted>(fact)) {
-    const std::uint32_t version = kernel_.version_of(kernel_.address_of(source.node));
-    const auto [at, is_first] = software_.emplace(source.node, version);
-    upgraded_ = !is_first && at->second != version;
-    at->second = version;
-  }
-}
-
 void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fact) {
-  absorb(source, fact);
+  events_.absorb(source, fact);
+  if (is_any<fact::Logged, fact::ProcessHalted, fact::ClusterFounded>(fact)) {
+    for (const Watcher& watcher : watchers_) watcher(source, fact);
+  }
   for (auto step = watching_.begin(); step != watching_.end();) {
     const auto& when = std::get<trigger::When>(schedule_.timeline[*step].trigger);
     const bool waits = steps_[*step].phase == Phase::waiting;
-    if (waits && matches(*step, when, source, fact)) schedule(*step, at);
+    if (waits && events_.matches(steps_[*step].wait, when, source, fact)) schedule(*step, at);
     step = waits ? step + 1 : watching_.erase(step);
   }
   if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {

@@ -31,6 +31,7 @@
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/observers/observer.hpp"
+#include "sim/run/timeline/events.hpp"
 #include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
@@ -44,11 +45,12 @@ class Timeline final : public Agenda {
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
     const bool is_followed = is_any<fact::Committed, fact::ProcessStarted, fact::OperationReturned,
                                     fact::OperationAbandoned>(fact);
-    if (is_followed || !watching_.empty()) watch(at, source, fact);
+    if (is_followed || !watching_.empty() || !watchers_.empty()) watch(at, source, fact);
   }
   void on_control(std::uint64_t id);
   // Agenda: in a control event, that much later.
   void after(Duration delay, std::function<void()> act) override;
+  void watch_reports(const Watcher& watcher) override { watchers_.push_back(watcher); }
   // Ends every fault that is in force and can be taken back.
   void take_back_all();
 
@@ -69,11 +71,6 @@ class Timeline final : public Agenda {
 
  private:
   enum class Phase : std::uint8_t { unreached, waiting, scheduled, fired, completed, dismissed };
-  // A process, by whose it is.
-  struct Awaited {
-    NodeId node;
-    bool twin = false;
-  };
   struct Act {
     std::function<void()> run{};
     bool awaited = false;
@@ -81,9 +78,7 @@ class Timeline final : public Agenda {
   struct State {
     Phase phase = Phase::unreached;
     MonotonicTime reached{};
-    // Whom its trigger waits for: who they were when the waiting began. Empty: any node.
-    std::vector<Awaited> awaits{};
-    LogIndex committed{};             // by then
+    Events::Wait wait{};
     std::size_t operations_left = 0;  // of a workload, one for each that is yet to begin, too
     std::optional<Load> load{};       // of a workload, once it has fired
     Injection injection{};            // `end` is empty when it is not in force
@@ -113,21 +108,17 @@ class Timeline final : public Agenda {
   void complete(std::size_t step);
   void count_down(const Operation& operation);
   void count_down(std::size_t step);
-  void begin_to_wait(std::size_t step, const trigger::When& when);
-  [[nodiscard]] bool holds(std::size_t step, const trigger::When& when) const;
-  [[nodiscard]] bool matches(std::size_t step, const trigger::When& when, const FactSource& source,
-                             const Fact& fact) const;
   void watch(MonotonicTime at, const FactSource& source, const Fact& fact);
-  // Of what the steps wait for, as facts have it.
-  void absorb(const FactSource& source, const Fact& fact);
 
   const Schedule& schedule_;
   Kernel& kernel_;
   const World& world_;
   const Observers& observers_;
+  Events events_;
   Workload workload_;
   std::vector<State> steps_;
   std::vector<std::size_t> watching_;  // steps that wait for a fact, or did at the last; ascending
+  std::vector<Watcher> watchers_;
   std::map<std::string, std::size_t> by_label_;
   std::size_t acting_ = 0;  // whose fault strikes or acts now
   // Ends of durations and acts of faults that do not end, to come: the timeline waits for them.
@@ -136,9 +127,6 @@ class Timeline final : public Agenda {
   std::size_t completed_ = 0;
   std::size_t spare_ = 0;  // steps that wait, and that nobody waits for
   std::uint64_t operations_open_ = 0;
-  LogIndex committed_{};                      // of the cluster group, as far as any server knows
-  std::map<NodeId, std::uint32_t> software_;  // the version that each runs, or ran last
-  bool upgraded_ = false;                     // the fact under way is a start with another
 };
 
 }  // namespace rejoin::sim

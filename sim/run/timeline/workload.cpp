@@ -7,7 +7,7 @@ namespace rejoin::sim {
 namespace {
 
 Consistency level_of(const action::Operate& operate, const ClientOptions& options) {
-  if (operate.level) return *operate.level;
+  if (operate.level && options.read != kUnstatedConsistency) return *operate.level;
   return operate.kind == OperationKind::read ? options.read : options.write;
 }
 
@@ -58,6 +58,7 @@ std::optional<OperationRequest> Workload::begin(const Load& load, const action::
   const bool reads = out.kind == OperationKind::read;
   out.level = reads ? workload.read_level.value_or(options_.read)
                     : workload.write_level.value_or(options_.write);
+  if (options_.read == kUnstatedConsistency) out.level = kUnstatedConsistency;
   // Padded to its size behind its name, which stays unique, for no name has a point in it.
   if (out.kind == OperationKind::write) {
     const std::string name = to_name(out.id);

@@ -12,6 +12,7 @@
 #include "sim/run/systems/system.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/run/validate/contradictions.hpp"
+#include "sim/run/validate/step_times.hpp"
 #include "sim/run/validate/value_memory.hpp"
 
 namespace rejoin::sim {
@@ -36,6 +37,7 @@ class Checker {
       }
     }
     for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) check_step(s);
+    if (out_.empty()) check_restores();
     if (out_.empty()) out_ = contradictions_in(schedule_);
     return std::move(out_);
   }
@@ -167,6 +169,43 @@ class Checker {
     }
     if (fault->problem == nullptr) return;
     if (auto problem = fault->problem(inject.params, schedule_)) complain(step, problem->says);
+  }
+
+  [[nodiscard]] const action::Inject* injection_of(std::size_t s, std::string_view fault) const {
+    const auto* const inject = std::get_if<action::Inject>(&schedule_.timeline[s].action);
+    return inject != nullptr && inject->fault == fault ? inject : nullptr;
+  }
+
+  void check_restores() {
+    std::optional<StepTimes> times;
+    for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) {
+      const action::Inject* const restore = injection_of(s, "restore");
+      if (restore == nullptr || restore->may_miss) continue;
+      if (!times) times.emplace(schedule_);
+      const auto& name = restore->params.get<std::string>("backup");
+      for (const Selector& host : restore->params.get<Selectors>("target")) {
+        if (may_have_backup(host, name, *times, s)) continue;
+        complain(schedule_.timeline[s],
+                 "no earlier step " + (name == "latest" ? "" : "labelled " + name + " ") +
+                     "makes a backup of " + to_text(host),
+                 "add a `backup` step; a node can only be restored from a backup of its own disk");
+      }
+    }
+  }
+
+  [[nodiscard]] bool may_have_backup(const Selector& host, const std::string& name,
+                                     const StepTimes& times, std::size_t restore) const {
+    const auto may_be_host = [&host](const Selector& each) {
+      return each.kind != Kind::node || host.kind != Kind::node || each.node == host.node;
+    };
+    for (std::size_t s = 0; s < schedule_.timeline.size(); ++s) {
+      const action::Inject* const backup = injection_of(s, "backup");
+      if (backup == nullptr || times.in_order(times.of(restore), times.of(s))) continue;
+      if (name != "latest" && normal_name(name) != normal_name(schedule_.timeline[s].label))
+        continue;
+      if (std::ranges::any_of(backup->params.get<Selectors>("target"), may_be_host)) return true;
+    }
+    return false;
   }
 
   // Whether the step is a fault that ends; complains about `of`, which assumes it.

@@ -199,6 +199,7 @@ class Search {
       case Kind::random:
       case Kind::owner:
       case Kind::owners:
+      case Kind::primary:
       case Kind::others:
       case Kind::twin:  // no name of a host that is there before the run
         out.roving = true;

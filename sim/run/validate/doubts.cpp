@@ -7,7 +7,9 @@
 
 #include "model/text/listing.hpp"
 #include "protocols/partitioning/placement.hpp"
+#include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
+#include "sim/run/systems/layout.hpp"
 
 namespace rejoin::sim {
 
@@ -82,36 +84,20 @@ void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
   }
 }
 
-// The sites that fail as a whole at one level of the topology.
-struct FailureDomains {
-  std::map<std::uint32_t, const TopologyOptions::Site*> of_node;  // lacks nodes without a site
-  std::size_t count = 0;  // a node without a site counts as one
-};
-
-// The domain of a node is the outermost site around it that is no larger than `level`, or else the
-// site that lists it.
-FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind level) {
-  using Site = TopologyOptions::Site;
-  std::map<std::string, const Site*> by_name;
-  for (const Site& site : schedule.topology.sites) by_name[site.name] = &site;
-  FailureDomains out;
-  std::set<std::string> names;
-  for (const Site& site : schedule.topology.sites) {
-    const Site* domain = &site;
-    for (auto above = by_name.find(domain->within);
-         above != by_name.end() && above->second->kind >= level &&
-         above->second->kind < domain->kind;
-         above = by_name.find(domain->within)) {
-      domain = above->second;
-    }
-    for (const Address host : site.hosts) {
-      if (host.value < 1 || host.value > schedule.cluster.nodes) continue;
-      out.of_node[host.value] = domain;
-      names.insert(domain->name);
-    }
+// With a leader, the strategy's parameters say who must answer.
+void add_levels(const Schedule& schedule, std::vector<std::string>& out) {
+  const auto has_level = [](const Step& step) {
+    const auto* const operate = std::get_if<action::Operate>(&step.action);
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    return (operate != nullptr && operate->level) ||
+           (workload != nullptr && (workload->read_level || workload->write_level));
+  };
+  const ClientOptions& client = schedule.client;
+  if (client.write != Consistency::one || client.read != Consistency::one ||
+      std::ranges::any_of(schedule.timeline, has_level)) {
+    out.push_back("consistency levels have no effect with `replicate: " +
+                  schedule.node.replication.name + "`");
   }
-  out.count = names.size() + schedule.cluster.nodes - out.of_node.size();
-  return out;
 }
 
 // Empty if every partition spans as many domains as it can.
@@ -149,14 +135,14 @@ bool has_repair(const Schedule& schedule) {
   });
 }
 
-// A placement does not receive the topology, but a plugin may know it by node ids: so check the
-// map.
+// It checks the map, because a plugin may know the topology by other means than the layout.
 std::optional<std::string> placement_warning(const Schedule& schedule) {
   if (schedule.topology.sites.empty() || !schedule.cluster.system.name.empty()) return std::nullopt;
   std::vector<NodeId> nodes;
   for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes.emplace_back(n);
   const PartitioningOptions& options = schedule.node.partitioning;
-  const auto map = make_map(Epoch{}, options, std::move(nodes));
+  if (options.placement == "zone-aware") return std::nullopt;
+  const auto map = make_map(Epoch{}, options, std::move(nodes), nullptr, layout_of(schedule));
   if (!map) return std::nullopt;
   using Level = TopologyOptions::Kind;
   for (const Level level : {Level::region, Level::zone, Level::rack}) {
@@ -170,9 +156,35 @@ std::optional<std::string> placement_warning(const Schedule& schedule) {
 
 std::vector<std::string> doubts_about(const Schedule& schedule) {
   std::vector<std::string> out;
-  add_blind(schedule, out);
-  add_gate(schedule, out);
-  add_tombstones(schedule, out);
+  if (replication_of(schedule.node).has_leader) {
+    add_levels(schedule, out);
+  } else {
+    add_blind(schedule, out);
+    add_gate(schedule, out);
+    add_tombstones(schedule, out);
+  }
+  const PlacementSpec* const placement = Placements::find(schedule.node.partitioning.placement);
+  const auto is_weight = [](const auto& each) { return each.second > 1; };
+  if (placement != nullptr && !placement->uses_capacities &&
+      std::ranges::any_of(schedule.cluster.capacities, is_weight)) {
+    out.push_back("placement `" + std::string(placement->name) +
+                  "` ignores capacities above 0, so only the load metrics use them");
+  }
+  if (schedule.node.partitioning.transfers != PartitioningOptions().transfers &&
+      !is_staged(partitioning_of(schedule.node))) {
+    out.emplace_back("`cluster.transfers` has no effect without `cluster.rebalance: staged`");
+  }
+  const auto is_leave = [](const Step& step) {
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    return inject != nullptr && inject->fault == "leave";
+  };
+  if (schedule.node.sync.mechanisms.empty() && !is_staged(partitioning_of(schedule.node)) &&
+      schedule.cluster.nodes > schedule.node.partitioning.replication &&
+      std::ranges::any_of(schedule.timeline, is_leave)) {
+    out.emplace_back(
+        "nothing copies the data of a node that leaves: name a mechanism in `sync`, or set "
+        "`cluster.rebalance: staged`");
+  }
   if (auto warning = placement_warning(schedule)) out.push_back(*std::move(warning));
   return out;
 }

@@ -66,6 +66,7 @@ constexpr std::int64_t kUint32Max = std::numeric_limits<std::uint32_t>::max();
 constexpr Field::Rules kPositive{.least = 1};
 // With shorter periods, a simulated second would cost a real one.
 constexpr Field::Rules kMillisecond{.least = 1'000'000};
+constexpr Field::Rules kProbe{.least = kMillisecond.least, .traits = Field::kOfDetector};
 constexpr Field::Rules kCount{.least = 1, .most = kUint32Max};
 constexpr Field::Rules kSubject{.traits = Field::kNeverReset};
 constexpr Field::Rules kLoad{.traits = Field::kOfWorkload};
@@ -113,8 +114,18 @@ const std::vector<Field>& fields() {
             {.least = 1, .most = kPartitionsMax}),
       FIELD("cluster.replication", node.partitioning.replication, "Replicas of each partition",
             {.least = 1, .most = 1'000}),
-      FIELD("cluster.placement", node.partitioning.placement,
-            "Algorithm that assigns partitions to nodes", {.plugins = &Vocabulary::placements}),
+      FIELD(
+          "cluster.placement", node.partitioning.placement,
+          "Algorithm that assigns partitions to nodes",
+          {.plugins = &Vocabulary::placements,
+           .traits = Field::kNeverReset,
+           .params = [](Schedule& s) -> Params& { return s.node.partitioning.placement_params; }}),
+      FIELD("cluster.rebalance", node.partitioning.rebalance,
+            "immediate: owners change at once, and copy afterwards; staged: each replica is copied "
+            "first, so quorums stay correct; auto: staged, except with `rendezvous`",
+            kSubject, {"auto", "immediate", "staged"}),
+      FIELD("cluster.transfers", node.partitioning.transfers,
+            "Replicas that staged rebalancing copies at once", kCount),
       FIELD("cluster.shortage", node.partitioning.shortage,
             "With fewer nodes than replicas: keep one replica per node, or leave the map unchanged",
             {}, {"as-many-as-nodes", "refuse"}),
@@ -131,15 +142,26 @@ const std::vector<Field>& fields() {
             "Also run OnPartitionChange when an owner switches between primary and replica"),
 
       FIELD("membership.detector", node.membership.detector, "Failure detector",
-            {.plugins = &Vocabulary::detectors}),
+            {.plugins = &Vocabulary::detectors,
+             .traits = Field::kNeverReset,
+             .params = [](Schedule& s) -> Params& { return s.node.membership.detector_params; }}),
+      FIELD("membership.remove-after", node.membership.remove_after,
+            "How long a leader considers a member down before it removes it; with `never`, the "
+            "member keeps its partitions",
+            {.traits = Field::kMayBeNever | Field::kNeverReset}),
+      FIELD("membership.found-after", node.membership.found_after,
+            "node-1 founds a new cluster if it starts with an empty disk and reaches none for this "
+            "long",
+            {.least = kMillisecond.least, .traits = Field::kMayBeNever | Field::kNeverReset}),
       FIELD("membership.every-member-checks", node.membership.every_member_checks,
             "All members run health checks from their start; only the leader removes members"),
-      FIELD("membership.interval", node.membership.interval, "Time between rounds of health checks",
-            kMillisecond),
-      FIELD("membership.timeout", node.membership.timeout, "Timeout of a health check",
-            kMillisecond),
+      FIELD("membership.interval", node.membership.interval,
+            "Time between health checks, probes or heartbeats; a detector may have another default",
+            kProbe),
+      FIELD("membership.timeout", node.membership.timeout,
+            "Timeout of a health check or probe; a detector may have another default", kProbe),
       FIELD("membership.failures", node.membership.failures,
-            "Consecutive failed health checks before a node is removed", kCount),
+            "Consecutive failed health checks before a node is down", kCount),
       FIELD("membership.join-timeout", node.membership.join_timeout, "Timeout of one join attempt",
             kMillisecond),
       FIELD("membership.join-backoff", node.membership.join_backoff,
@@ -227,6 +249,10 @@ const std::vector<Field>& fields() {
             "POSIX does not guarantee",
             {}, {"ext4", "posix"}),
 
+      FIELD("replicate", node.replication.name, "Replication strategy",
+            {.plugins = &Vocabulary::replications,
+             .traits = Field::kNeverReset,
+             .params = [](Schedule& s) -> Params& { return s.node.replication.params; }}),
       FIELD("versions", node.store.versions,
             "How replicas order writes. none: the last to arrive wins; timestamp, hlc: the later "
             "clock wins; version-vector, dvv: concurrent writes are detected",
@@ -246,6 +272,10 @@ const std::vector<Field>& fields() {
             "For rule `all-ack`: time since the last owner acknowledged", kSubject),
       FIELD("store.snapshot-log", node.store.snapshot_log_bytes,
             "Log size that triggers a snapshot", kPositive),
+      FIELD("store.fsync", node.store.fsync,
+            "`always` syncs a write before it is acknowledged. With a duration, it is acknowledged "
+            "first and synced within that time, so a power loss can take it",
+            {.traits = Field::kMayBeAlways | Field::kNeverReset}),
       FIELD("coordinator.timeout", node.coordinator.timeout, "How long to wait for replicas",
             kMillisecond),
       FIELD("coordinator.sloppy", node.coordinator.sloppy,
@@ -266,7 +296,9 @@ const std::vector<Field>& fields() {
             "Replicas that must acknowledge a write: W, out of `cluster.replication`", kLevel,
             levels),
       FIELD("client.read", client.read,
-            "Replicas that must answer a read: R, out of `cluster.replication`", kLevel, levels),
+            "Replicas that must answer a read: R, out of `cluster.replication`. `one` asks one at "
+            "a time, and `first` asks all",
+            kLevel, levels),
       FIELD("client.try-timeout", client.try_timeout,
             "Time before the request is retried with another coordinator", kMillisecond),
       FIELD("client.timeout", client.timeout,
@@ -310,6 +342,11 @@ const std::vector<Field>& fields() {
 
 #undef FIELD
 
+const Params& Field::params_in(const Schedule& schedule) const {
+  static const Params none;
+  return rules.params == nullptr ? none : rules.params(const_cast<Schedule&>(schedule));
+}
+
 const Field* find_field(std::string_view section, std::string_view key) {
   for (const Field& each : fields()) {
     if (each.section == section && same_name(each.key, key)) return &each;
@@ -324,6 +361,7 @@ std::vector<Section> sections_within(std::string_view parent) {
 }
 
 bool is_of_builtin_node(std::string_view section, std::string_view key) {
+  if (section == "cluster" && same_name(key, "capacity")) return true;
   if (const Field* const one = find_field(section, key)) return one->is(Field::kBuiltinNode);
   bool is_section = false;
   for (const Field& each : fields()) {

@@ -23,12 +23,17 @@ struct Field {
     kAlwaysWritten = 2,  // written even when it has its default value
     kNeverReset = 4,     // defines what is being tested, so shrinking does not try its default
     kOfWorkload = 8,     // describes the load or the faults, not the system under test
+    kMayBeNever = 16,    // a duration that may be `never`
+    kOfDetector = 32,    // a detector with parameters may have another default
+    kMayBeAlways = 64,   // a duration that may be `always`, which is zero
   };
   struct Rules {
     std::int64_t least = 0;  // for integers, nanoseconds and bytes
     std::int64_t most = std::numeric_limits<std::int64_t>::max();
     std::vector<Vocabulary::Plugin> Vocabulary::*plugins = nullptr;  // it names one of these
     unsigned traits = 0;
+    // Where the parameters of that plugin are kept. Null if it takes none.
+    Params& (*params)(Schedule&) = nullptr;
   };
 
   std::string_view section;  // such as `network.stream`; empty for a top-level key
@@ -41,6 +46,8 @@ struct Field {
   void (*set)(Schedule&, const ParamValue&, const Field&) = nullptr;
 
   [[nodiscard]] bool is(Trait trait) const { return (rules.traits & trait) != 0; }
+  // Empty unless the field names a plugin that has some.
+  [[nodiscard]] const Params& params_in(const Schedule& schedule) const;
 };
 
 // A map that holds fields.

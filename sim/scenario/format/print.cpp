@@ -18,15 +18,16 @@ constexpr std::size_t kColumns = 100;
 
 // The keys of the file, in the order of the manual.
 const std::vector<std::string_view> kOrder = {
-    "format",      "name",     "about",    "seed",    "trials",     "profile", "cluster",
-    "membership",  "raft",     "topology", "network", "host",       "disk",    "store",
-    "coordinator", "versions", "sync",     "gate",    "fetch",      "client",  "fifo",
-    "timeline",    "nemesis",  "check",    "expect",  "thresholds", "limits"};
+    "format",  "name",       "about",       "seed",      "trials",     "profile",
+    "cluster", "membership", "raft",        "topology",  "network",    "host",
+    "disk",    "store",      "coordinator", "replicate", "versions",   "sync",
+    "gate",    "fetch",      "client",      "fifo",      "timeline",   "nemesis",
+    "check",   "expect",     "measure",     "published", "thresholds", "limits"};
 const std::vector<std::string_view> kStepOrder = {"label", "at", "after", "when"};
 
 std::size_t rank(std::string_view key, const std::vector<std::string_view>& order) {
-  const auto at = std::ranges::find_if(
-      order, [&](std::string_view each) { return same_name(each, key); });
+  const auto at =
+      std::ranges::find_if(order, [&](std::string_view each) { return same_name(each, key); });
   return static_cast<std::size_t>(at - order.begin());
 }
 

@@ -79,10 +79,8 @@ const Form<Schedule> ScheduleReader::kFile = {
     {"expect", "expect", "Expected outcome of the run", by<&Self::read_expect>,
      [](const Schedule& schedule) { return write_form(kExpect, schedule.expect); }},
     {"thresholds", "thresholds", "Limits on metrics for `rejoin compare`; single runs ignore them"},
-};
-
-const Form<Schedule> ScheduleReader::kCluster = {
-    {"system", "system", "System under test (default: the built-in node)", by<&Self::read_system>},
+    {"measure", "measure", "Named quantities that `rejoin run` measures over the trials"},
+    {"published", "published", "Where the expected values of `measure` were published"},
 };
 
 Schedule ScheduleReader::read(const Tree& file) {
@@ -98,7 +96,12 @@ Schedule ScheduleReader::read(const Tree& file) {
   }
   schedule_ = profile_defaults(schedule_.profile);
   if (const Tree* const cluster = file.find("cluster")) read_section(*cluster, "cluster", kCluster);
+  if (const Tree* const cluster = file.find("cluster");
+      cluster != nullptr && cluster->find("capacity") != nullptr) {
+    read_capacities(*cluster->find("capacity"));
+  }
   read_section(file, "", kFile);
+  if (const Tree* const membership = file.find("membership")) follow_detector(*membership);
   read_nemesis_section(file);
   schedule_.expect.nothing = file.find("found") != nullptr;
   check_whole(file);
@@ -122,6 +125,8 @@ void ScheduleReader::read_section(const Tree& tree, const std::string& section,
     } else if (is_file && name == "network") {
       read_section(entry.value, name, kNetwork);
       check_network(entry.value);
+    } else if (is_file && name == "raft") {
+      read_section(entry.value, name, kRaft);
     } else if (find_named(within, name) != nullptr) {
       read_section(entry.value, is_file ? name : section + "." + name, {});
     } else if (const std::string home(only_section_with(name)); !home.empty()) {
@@ -144,6 +149,16 @@ void ScheduleReader::read_name(const Tree& value) {
 }
 
 void ScheduleReader::read_field(const Tree& value, const Field& field) {
+  if (field.rules.params != nullptr) return read_plugin(value, field);
+  if (field.is(Field::kMayBeNever) || field.is(Field::kMayBeAlways)) {
+    const std::string word = field.is(Field::kMayBeNever) ? "never" : "always";
+    if (value.is_scalar() && same_name(value.text, word)) {
+      return field.set(schedule_, word == "never" ? kNoLimit : Duration{}, field);
+    }
+    if (value.is_scalar() && !parse_duration(value.text)) {
+      return wrong(value, field.key, "a duration such as 20s or 1h30m, or " + word);
+    }
+  }
   // No hosts is a value: a nemesis may have named some, where the file says nothing.
   const std::string_view fallback = field.type == ParamType::hosts ? "none" : "";
   auto read = read_value(value, {field.key, field.type, {}, fallback, field.help, field.choices});

@@ -11,6 +11,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "model/measurement.hpp"
 #include "model/records/comparison_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/scenario/format/aliases.hpp"
@@ -54,12 +55,18 @@ class ScheduleReader {
   [[nodiscard]] Schedule complete(const Undrawn& undrawn, const Tree& file);
   // What a file asks of a comparison, apart from the schedule (read_thresholds.cpp).
   [[nodiscard]] std::vector<Threshold> read_thresholds(const Tree& list);
+  // After read(), with its result: `measure` and `published`, which are no part of the schedule.
+  [[nodiscard]] Measurements read_measurements(const Tree& file, const Schedule& schedule);
   // What is right and may be meant otherwise; a sentence each.
   [[nodiscard]] const std::set<std::string>& notes() const { return notes_; }
 
   // The maps of a file. Each is defined beside the functions that read its keys.
   static const Form<Schedule> kFile;
   static const Form<Schedule> kCluster;
+  static const Form<Schedule> kRaft;
+  static const Form<InitialLog> kInitialLog;
+  static const Form<Measurement> kMeasurement;
+  static const Form<Measurements> kPublished;
   static const Form<Expectation> kExpect;
   static const Form<MetricBound> kBound;
   static const Form<Threshold> kThreshold;
@@ -175,6 +182,23 @@ class ScheduleReader {
   void check_steps();
   void check_sites();
   void check_faults();
+
+  // ---- read_cluster.cpp ----
+  void read_plugin(const Tree& value, const Field& field);
+  void follow_detector(const Tree& membership);
+  [[nodiscard]] std::vector<NodeId> read_node_range(const Entry& entry, std::string_view name);
+  void read_capacities(const Tree& map);
+  void read_initial_logs(const Tree& map);
+
+  // ---- read_measurements.cpp ----
+  [[nodiscard]] Measurement read_measurement(const Entry& entry);
+  [[nodiscard]] trigger::When read_moment(const Entry& entry);
+  [[nodiscard]] std::string read_operating_step(const Entry& entry);
+  [[nodiscard]] std::optional<double> read_quantity(const Tree& value, std::string_view name,
+                                                    Measurement::Unit unit);
+  void read_targets(const Tree& map, Measurement& out);
+  void read_tolerance(const Tree& within, Measurement::Unit unit, Measurement::Target& target);
+  void read_bounds(const Entry& entry, Measurement::Unit unit, Measurement::Target& target);
 
   // ---- read_system.cpp: what runs on the nodes ----
   void read_system(const Tree& value);

@@ -278,6 +278,7 @@ void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamTyp
                                      std::to_string(cluster.nodes) + " nodes");
     case Kind::owner:
     case Kind::owners:
+    case Kind::primary:
       return asked_for_.push_back({mark, {host.argument}});
     case Kind::zone:
       return sites_.push_back({mark, host.argument});

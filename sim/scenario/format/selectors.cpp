@@ -17,6 +17,8 @@ const std::vector<SelectorForm>& selector_forms() {
       {"random(2)", "count", "that many random nodes"},
       {"owner(key-7)", "key", "the first owner of the key's partition"},
       {"owners(key-7)", "key", "all owners of the key's partition"},
+      {"primary(key-7)", "key",
+       "the newest primary or Raft leader of the key's partition; none with `quorum`"},
       {"zone(a)", "site", "every node in that region, zone or rack of the topology"},
       {"twin(node-3)", "node",
        "the second processes that the fault `twin` started with that node's id"},

@@ -94,9 +94,9 @@ std::optional<Step> ScheduleReader::read_step(const Tree& tree) {
                       "two triggers: `" + trigger->key + "` and `" + entry.key + "` in one step");
       }
       trigger = &entry;
-    } else if (normal_name(entry.key) == "remove") {
+    } else if (is_step_removal(entry)) {
       problems_.add(entry.mark, "there is no inherited step to remove");
-    } else if (is_action(entry.key)) {
+    } else if (is_action(entry)) {
       // `att: 3s` is no second action, but a mistyped key.
       if (action != nullptr && !is_known_action(entry.key)) {
         unknown_action(entry, tree);
@@ -117,7 +117,7 @@ std::optional<Step> ScheduleReader::read_step(const Tree& tree) {
   const Tree* const label = tree.find("label");
   if (label != nullptr) step.label = label->text;
   if (trigger != nullptr) step.trigger = read_trigger(*trigger);
-  if (tree.find("remove") != nullptr) return std::nullopt;
+  if (removes_step(tree)) return std::nullopt;
   if (action == nullptr && trigger == nullptr) {
     problems_.add(tree.mark, "a step needs an action or a trigger",
                   "write an action, or `at`, `after` or `when`");
@@ -170,6 +170,10 @@ void ScheduleReader::read_for(const Entry& entry, action::Inject& inject) {
 const std::vector<FactKey> kFactKeys = {
     {"removed", "who", Awaited::removed, "The leader has applied the node's removal"},
     {"joined", "who", Awaited::joined, "The leader has applied the node's addition"},
+    {"suspected", "who", Awaited::suspected,
+     "A health check or probe of the node has failed, or a member has heard so"},
+    {"declared-down", "who", Awaited::declared_down,
+     "A member's failure detector considers the node down"},
     {"crashed", "who", Awaited::crashed, "The node's process has died or halted"},
     {"halted", "who", Awaited::halted, "The node's process has stopped by itself"},
     {"storage-corrupt", "who", Awaited::storage_corrupt, "The node has read corrupt data"},
@@ -312,8 +316,9 @@ void ScheduleReader::read_who(const Entry& entry, trigger::When& when) {
   if (value.is_scalar() && normal_name(value.text) == "any") return;
   const auto who = read_as<Selectors>(value, name, ParamType::hosts);
   if (!who) return;
-  const bool of_member =
-      when.what == Awaited::removed || when.what == Awaited::joined || when.what == Awaited::leader;
+  const bool of_member = when.what == Awaited::removed || when.what == Awaited::joined ||
+                         when.what == Awaited::leader || when.what == Awaited::suspected ||
+                         when.what == Awaited::declared_down;
   for (const Selector& each : *who) {
     using Kind = Selector::Kind;
     if (each.kind == Kind::client || each.kind == Kind::clients || each.kind == Kind::all) {

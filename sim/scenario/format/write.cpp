@@ -122,12 +122,16 @@ Tree step_tree(const Step& step, const Vocabulary* vocabulary) {
 }
 
 // The scalar keys that differ from the profile's defaults.
-void add_fields(const Schedule& schedule, Tree& file) {
+void add_fields(const Schedule& schedule, const Vocabulary* vocabulary, Tree& file) {
   const Schedule defaults = profile_defaults(schedule.profile);
   for (const Field& field : fields()) {
     if (!schedule.cluster.system.name.empty() && field.is(Field::kBuiltinNode)) continue;
     const ParamValue value = field.get(schedule, field);
-    if (!field.is(Field::kAlwaysWritten) && value == field.get(defaults, field)) continue;
+    const bool has_other_default =
+        field.is(Field::kOfDetector) && !schedule.node.membership.detector_params.all().empty();
+    if (!field.is(Field::kAlwaysWritten) && !has_other_default &&
+        value == field.get(defaults, field))
+      continue;
     // `network.weather` is a map in a map.
     Tree* map = &file;
     for (std::string_view path = field.section; !path.empty();) {
@@ -136,7 +140,13 @@ void add_fields(const Schedule& schedule, Tree& file) {
       map = map->find(name);
       path.remove_prefix(std::min(path.size(), name.size() + 1));
     }
-    map->set(field.key, tree_of(value));
+    const Params& params = field.params_in(schedule);
+    map->set(
+        field.key,
+        params.all().empty()
+            ? tree_of(value)
+            : plugin_tree(std::get<std::string>(value), params,
+                          vocabulary == nullptr ? nullptr : &(vocabulary->*field.rules.plugins)));
   }
 }
 
@@ -194,7 +204,8 @@ Tree sync_tree(const Schedule& schedule, const Vocabulary* vocabulary) {
 Tree tree_with(const Schedule& schedule, const Vocabulary* vocabulary) {
   Tree file =
       write_form(ScheduleReader::kFile, schedule, map_of({{"format", member_tree(kFormat)}}));
-  add_fields(schedule, file);
+  add_fields(schedule, vocabulary, file);
+  add_nodes_settings(schedule, file);
   if (const SystemOptions& system = schedule.cluster.system; !system.name.empty()) {
     if (file.find("cluster") == nullptr) file.set("cluster", make_map({}));
     file.find("cluster")->set("system", system_tree(system, vocabulary));

@@ -29,6 +29,8 @@ namespace rejoin::sim {
                                const std::vector<Vocabulary::Plugin>* among);
 [[nodiscard]] Tree operation_tree(const action::Operate& operate);
 void add_trigger(const Trigger& trigger, Tree& step);
+// Adds `cluster.capacity` and `raft.initial`.
+void add_nodes_settings(const Schedule& schedule, Tree& file);
 // Adds `topology`, and the keys of `network` that are not scalar fields.
 void add_network(const Schedule& schedule, Tree& file);
 

@@ -258,7 +258,8 @@ std::string second_colon(std::string_view before) {
 }
 
 bool is_call(std::string_view word) {
-  constexpr std::array<std::string_view, 5> calls = {"random", "owner", "owners", "zone", "twin"};
+  constexpr std::array<std::string_view, 6> calls = {"random",  "owner", "owners",
+                                                     "primary", "zone",  "twin"};
   return std::find(calls.begin(), calls.end(), word) != calls.end();
 }
 

@@ -6,6 +6,7 @@
 
 #include "model/hash.hpp"
 #include "sim/scenario/nemesis/dice.hpp"
+#include "sim/scenario/nemesis/held.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
 
@@ -20,6 +21,7 @@ constexpr Duration kFollowUp = 3s;  // room for the restarts after a fault, in i
 // At once: a disk that lied has had no time to make up for it.
 constexpr Duration kUntilRestart = 1ms;
 constexpr Duration kUntilWipe = 1500ms;  // after that restart: it has read its disk by then
+constexpr Duration kUntilJoin = 5s;
 
 struct Epoch {
   enum class Kind : std::uint8_t {
@@ -32,14 +34,6 @@ struct Epoch {
   MonotonicTime until{};
   Kind kind{};
   std::vector<NodeId> victims{};
-};
-
-// Whom a fault of the timeline itself holds out of action, as far as its times can be known.
-struct Held {
-  MonotonicTime from{};
-  MonotonicTime until = kForever;
-  std::set<NodeId> nodes{};
-  std::uint32_t roving = 0;
 };
 
 // A row of the table.
@@ -64,66 +58,6 @@ Tree waiting(Tree step, const std::string& label, const Tree& when) {
   step.set("label", make_scalar(label, step.mark));
   step.entries.push_back({"when", when.mark, when});
   return step;
-}
-
-// ---- The timeline's own faults ----
-
-// When the step fires, at the earliest; exact when `exact`.
-MonotonicTime earliest(const Schedule& schedule, std::size_t step, bool& exact) {
-  Duration since{};
-  exact = true;
-  for (std::size_t s = step + 1; s-- > 0;) {
-    const Trigger& trigger = schedule.timeline[s].trigger;
-    if (const auto* at = std::get_if<trigger::At>(&trigger)) return at->time + since;
-    exact = false;
-    if (const auto* after = std::get_if<trigger::After>(&trigger)) since += after->delay;
-  }
-  return MonotonicTime(since);
-}
-
-// Whether a later step ends what `inject` (of that label) does to these nodes.
-bool is_end(const Step& later, const std::string& label, const action::Inject& inject,
-            const NodesHit& hit, const Schedule& schedule) {
-  if (const auto* end = std::get_if<action::End>(&later.action)) return end->label == label;
-  const auto* other = std::get_if<action::Inject>(&later.action);
-  if (other == nullptr) return false;
-  if (other->fault == "heal") return inject.fault == "partition" || inject.fault == "cut";
-  if (other->fault != "restart" || inject.fault != "crash" || !other->params.has("target")) {
-    return false;
-  }
-  const NodesHit started = nodes_hit(ParamValue(other->params.get<Selectors>("target")), schedule);
-  return std::ranges::includes(started.nodes, hit.nodes) && hit.roving == 0;
-}
-
-std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& vocabulary) {
-  std::vector<Held> out;
-  for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
-    const auto* inject = std::get_if<action::Inject>(&schedule.timeline[s].action);
-    if (inject == nullptr) continue;
-    const Vocabulary::Plugin* const plugin = find_plugin(vocabulary.faults, inject->fault);
-    if (plugin == nullptr || plugin->nemesis.out.empty()) continue;
-    const std::string param(plugin->nemesis.out);
-    if (!inject->params.has(param)) continue;
-    const NodesHit hit = nodes_hit(inject->params.all().find(param)->second, schedule);
-    bool exact = false;
-    Held held{.from = earliest(schedule, s, exact), .nodes = hit.nodes, .roving = hit.roving};
-    if (exact && inject->lasts) {
-      held.until = held.from + *inject->lasts;
-    } else if (!inject->lasts && plugin->ends) {
-      for (std::size_t later = s + 1; later < schedule.timeline.size(); ++later) {
-        if (!is_end(schedule.timeline[later], schedule.timeline[s].label, *inject, hit, schedule)) {
-          continue;
-        }
-        const MonotonicTime at = earliest(schedule, later, exact);
-        if (exact) held.until = at;
-        break;
-      }
-    } else if (exact && !plugin->ends) {
-      held.until = held.from;
-    }
-    out.push_back(std::move(held));
-  }
-  return out;
 }
 
 // ---- Draws ----
@@ -492,6 +426,13 @@ class Drawer {
     const After after = strike.fault.plugin->nemesis.after;
     if (after == After::replace) {
       if (!destroys(strike.fault, values)) return;
+      if (strike.fault.plugin->name == "remove") {
+        // A running node exits only once its removal is committed, which may take an election.
+        const std::string join = label + "-join";
+        put(join, over + kUntilJoin,
+            step_of(join, mark, over + kUntilJoin, "join",
+                    make_map({{"target", mark, victims}}, mark), {}));
+      }
       return restart(label + "-replace", mark, over + kUntilWipe, victims, {"wipe", "if-down"});
     }
     restart(label + "-restart", mark, over + kUntilRestart, victims);

@@ -48,6 +48,7 @@ void add(const Selector& selector, const Schedule& schedule, Group& out) {
     case Kind::follower:
     case Kind::member:
     case Kind::owner:
+    case Kind::primary:
       ++out.roving;
       return;
     case Kind::random:

@@ -15,8 +15,8 @@
 
 namespace rejoin::sim {
 
-const std::vector<std::string> kNemesisPresets = {"all",   "clocks", "disks",
-                                                  "hosts", "mild",   "network"};
+const std::vector<std::string> kNemesisPresets = {"all",     "clocks", "disks",  "hosts",
+                                                  "members", "mild",   "network"};
 
 namespace {
 
@@ -55,6 +55,8 @@ bool names_leader(const Tree& tree) {
 
 // What a preset means: a class of faults, or a property.
 bool preset_has(const std::string& preset, const Vocabulary::Plugin& fault) {
+  // An operator's changes of the members are no failures, and have to be asked for.
+  if (fault.fault_class == "member") return preset == "members";
   if (preset == "all") return true;
   if (preset == "mild") {
     const NemesisSpec& spec = fault.nemesis;
@@ -333,6 +335,7 @@ class Reader {
                "`when` requires mode: outages or mode: unbounded");
     }
     check_bearable(fault);
+    check_keeps_replicas(fault);
     check_victims(fault, entry);
   }
 
@@ -379,6 +382,17 @@ class Reader {
                    "use `isolate` or `partition` to cut off a minority; mode: unbounded "
                    "has no such limit");
         }
+      }
+    }
+  }
+
+  // Epochs count on as many members as a partition has replicas.
+  void check_keeps_replicas(const NemesisFault& fault) {
+    for (const NemesisFault::Value& value : fault.values) {
+      for (std::uint64_t i = 0; value.param == "keep_replicas" && i < value.draw.count; ++i) {
+        if (!is_no(value.draw.at(i))) continue;
+        complain(value.draw.at(i).mark, "a bounded nemesis needs `keep-replicas: true`",
+                 "mode: outages and mode: unbounded have no such limit");
       }
     }
   }

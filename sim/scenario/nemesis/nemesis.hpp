@@ -15,6 +15,8 @@
 //    leaves room for fewer.
 // 5. Outages: any number of nodes may be struck at once, but every fault is over in the end, and no
 //    disk loses what it has synced.
+// 6. Bounded: `join` and `leave` take nobody out of action, and need no epoch: a member leaves only
+//    while as many stay as a partition has replicas. `remove` counts as the loss of a disk.
 //
 // Not here: what a fault's parameters may be (ScheduleReader reads the steps like written ones).
 #pragma once

@@ -70,14 +70,14 @@ std::vector<std::string> labels_of(const Tree& timeline) {
 
 const Entry* action_of(const Tree& step) {
   const auto at = std::find_if(step.entries.begin(), step.entries.end(),
-                               [](const Entry& entry) { return is_action(entry.key); });
+                               [](const Entry& entry) { return is_action(entry); });
   return at == step.entries.end() ? nullptr : &*at;
 }
 
 // `crash: node-3` as `crash: { target: node-3 }`, so that parameters can be added to it.
 void spell_out(Tree& step, const Vocabulary& vocabulary) {
   for (Entry& entry : step.entries) {
-    if (!is_action(entry.key) || (entry.value.is_map() && !is_pick(entry.value))) continue;
+    if (!is_action(entry) || (entry.value.is_map() && !is_pick(entry.value))) continue;
     const Vocabulary::Plugin* const fault = find_plugin(vocabulary.faults, entry.key);
     std::string first;
     if (fault != nullptr && !fault->params.empty()) first = fault->params.front().name;
@@ -94,17 +94,14 @@ Tree merge_step(const Tree& base, const Tree& over, const Vocabulary& vocabulary
   const Entry* const is = action_of(over);
   if (is != nullptr && is->value.is_map() && !is_pick(is->value)) spell_out(kept, vocabulary);
   const bool other_action = was != nullptr && is != nullptr && !same_name(was->key, is->key);
-  const auto replaces = [&](auto is_kind) {
-    return std::any_of(over.entries.begin(), over.entries.end(),
-                       [&](const Entry& entry) { return is_kind(entry.key); });
-  };
-  const bool new_trigger = replaces(is_trigger);
-  const bool new_action = replaces(is_action);
+  const bool new_trigger = std::any_of(over.entries.begin(), over.entries.end(),
+                                       [](const Entry& entry) { return is_trigger(entry.key); });
+  const bool new_action = is != nullptr;
   std::erase_if(kept.entries, [&](const Entry& entry) {
     if (new_trigger && is_trigger(entry.key)) return true;
     if (other_action && is_option(entry.key)) return true;
     // The same action goes on with its parameters.
-    return new_action && is_action(entry.key) && over.find(entry.key) == nullptr;
+    return new_action && is_action(entry) && over.find(entry.key) == nullptr;
   });
   return merge_maps(kept, over);
 }
@@ -124,14 +121,14 @@ Tree merge_timelines(const Tree& base, const Tree& over, const Vocabulary& vocab
     const auto old = std::find_if(out.items.begin(), out.items.end(),
                                   [&](const Tree& other) { return has_label(other, name); });
     const Tree* const remove = step.find("remove");
-    if (remove == nullptr) {
+    if (!removes_step(step)) {
       if (old == out.items.end()) {
         out.items.push_back(step);
       } else {
         *old = merge_step(*old, step, vocabulary);
       }
     } else if (!remove->is_scalar() || remove->text != "true") {
-      problems.add(remove->mark, "`remove` takes true, not " + found(*remove));
+      problems.add(remove->mark, "`remove` takes true or nodes, not " + found(*remove));
     } else if (old == out.items.end()) {
       problems.add(label->mark, "there is no step `" + label->text + "` to remove",
                    known_hint(label->text, labels_of(base)));
@@ -142,8 +139,23 @@ Tree merge_timelines(const Tree& base, const Tree& over, const Vocabulary& vocab
   return out;
 }
 
-Tree merge_clusters(const Tree& base, const Tree& over, const Vocabulary& vocabulary) {
+// Parameters merge only with those of the same plugin.
+Tree merge_plugins(const Tree& was, const Tree& is) {
+  const bool is_same = !is.entries.empty() && was.find(is.entries.front().key) != nullptr;
+  return is_same ? merge_maps(was, is) : is;
+}
+
+// A section in which `key` holds a plugin.
+Tree merge_with_plugin(const Tree& base, const Tree& over, std::string_view key) {
   Tree out = merge_maps(base, over);
+  const Tree* const was = base.find(key);
+  const Tree* const is = over.find(key);
+  if (was != nullptr && is != nullptr) out.set(key, merge_plugins(*was, *is));
+  return out;
+}
+
+Tree merge_clusters(const Tree& base, const Tree& over, const Vocabulary& vocabulary) {
+  Tree out = merge_with_plugin(base, over, "placement");
   const Tree* const was = base.find("system");
   const Tree* const is = over.find("system");
   if (was != nullptr && is != nullptr) out.set("system", merge_system(*was, *is, vocabulary));
@@ -221,9 +233,20 @@ bool is_trigger(std::string_view key) {
   return is_one_of(key, {"at", "after", "when"});
 }
 
-bool is_action(std::string_view key) {
-  return !is_trigger(key) && !is_option(key) && !is_ignored(key) &&
-         !is_one_of(key, {"label", "remove"});
+bool is_action(const Entry& entry) {
+  return !is_trigger(entry.key) && !is_option(entry.key) && !is_ignored(entry.key) &&
+         !same_name(entry.key, "label") && !is_step_removal(entry);
+}
+
+bool is_step_removal(const Entry& entry) {
+  const Tree& value = entry.value;
+  return same_name(entry.key, "remove") &&
+         (value.kind == Tree::Kind::null ||
+          (value.is_scalar() && is_one_of(value.text, {"true", "false", "yes", "no"})));
+}
+
+bool removes_step(const Tree& step) {
+  return std::any_of(step.entries.begin(), step.entries.end(), is_step_removal);
 }
 
 bool is_option(std::string_view key) {
@@ -245,6 +268,10 @@ Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Pro
       *old = entry.value;
     } else if (is_one_of(entry.key, {"cluster"})) {
       *old = merge_clusters(*old, entry.value, vocabulary);
+    } else if (is_one_of(entry.key, {"replicate"})) {
+      *old = merge_plugins(*old, entry.value);
+    } else if (is_one_of(entry.key, {"membership"})) {
+      *old = merge_with_plugin(*old, entry.value, "detector");
     } else {
       *old = merge_maps(*old, entry.value);
     }
@@ -260,7 +287,7 @@ void settle_labels(Tree& file, bool may_number, Problems& problems) {
   for (Tree& step : timeline->items) {
     ++number;
     // A removal may stand beside a new step of the same label: the way to move a step to the end.
-    if (!step.is_map() || step.find("remove") != nullptr) continue;
+    if (!step.is_map() || removes_step(step)) continue;
     if (step.find("label") == nullptr) {
       if (!may_number) {
         problems.add(step.mark, "this step needs a label",

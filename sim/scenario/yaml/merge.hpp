@@ -12,8 +12,11 @@ namespace rejoin::sim {
 
 // The keys of a step, but for its label: when, what, and more about the what.
 [[nodiscard]] bool is_trigger(std::string_view key);
-[[nodiscard]] bool is_action(std::string_view key);
+[[nodiscard]] bool is_action(const Entry& entry);
 [[nodiscard]] bool is_option(std::string_view key);
+// `remove: true` drops an inherited step, whereas `remove: node-3` is the fault of that name.
+[[nodiscard]] bool is_step_removal(const Entry& entry);
+[[nodiscard]] bool removes_step(const Tree& step);
 
 // `over` on top of `base`: maps merge; everything else is replaced. A pick, `sync`, a latency of
 // another shape, and a step's trigger and action (with its `for`, `expect`, ...) are replaced as a

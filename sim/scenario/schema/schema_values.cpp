@@ -1,4 +1,4 @@
-#include "sim/scenario/format/schema_values.hpp"
+#include "sim/scenario/schema/schema_values.hpp"
 
 #include "sim/scenario/format/selectors.hpp"
 #include "sim/scenario/format/write.hpp"
@@ -145,6 +145,18 @@ Json of(const Field& field, const Vocabulary& vocabulary) {
   Json out = ref(definition_of(field.type));
   if (field.rules.plugins != nullptr) {
     out = one_of(names_of(vocabulary.*field.rules.plugins));
+    std::vector<std::pair<std::string, Json>> plugins;
+    for (const auto& plugin : vocabulary.*field.rules.plugins) {
+      if (field.rules.params == nullptr) break;
+      plugins.emplace_back(
+          plugin.name,
+          described(any_of({{{"type", "null"}}, of_params(plugin.params, true)}), plugin.help));
+    }
+    if (!plugins.empty()) out = any_of({std::move(out), map_of(std::move(plugins))});
+  } else if (field.is(Field::kMayBeAlways)) {
+    out = any_of({std::move(out), {{"const", "always"}}});
+  } else if (field.is(Field::kMayBeNever)) {
+    out = any_of({std::move(out), {{"const", "never"}}});
   } else if (field.type == ParamType::choice) {
     out = one_of({field.choices.begin(), field.choices.end()});
   } else if (field.type == ParamType::integer) {

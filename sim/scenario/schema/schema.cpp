@@ -1,4 +1,4 @@
-#include "sim/scenario/format/schema.hpp"
+#include "sim/scenario/schema/schema.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,8 +6,8 @@
 #include "model/distribution.hpp"
 #include "model/text/listing.hpp"
 #include "sim/scenario/format/read.hpp"
-#include "sim/scenario/format/schema_values.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
+#include "sim/scenario/schema/schema_values.hpp"
 
 namespace rejoin::sim {
 
@@ -132,6 +132,7 @@ Properties fields_of(const std::string& path, const Vocabulary& vocabulary, cons
     const std::string inner = (path.empty() ? "" : path + ".") + std::string(section.name);
     Form<Schedule> form;
     if (inner == "cluster") form = ScheduleReader::kCluster;
+    if (inner == "raft") form = ScheduleReader::kRaft;
     if (inner == "network") form = ScheduleReader::kNetwork;
     const Json map = of_form(form, types, inner, fields_of(inner, vocabulary, types));
     out.emplace_back(section.name, described(map, section.help));
@@ -264,6 +265,35 @@ Json thresholds(const Vocabulary& vocabulary, Types& types) {
   return list_of(of_form(ScheduleReader::kThreshold, types));
 }
 
+Json named(Json value) {
+  return {{"type", "object"}, {"additionalProperties", std::move(value)}};
+}
+
+void add_node_types(Types& types) {
+  types["capacities"] = named(any_of({{{"type", "integer"}, {"minimum", 0}}, ref("pick")}));
+  types["terms"] = list_of(types.at("positive"));
+  types["initial-logs"] = named(of_form(ScheduleReader::kInitialLog, types));
+}
+
+// After `metric`.
+void add_measurement_types(Types& types) {
+  const Json quantity = {{"type", {"number", "string"}}};
+  const Json bounds = schema::map_of({{"at-least", described(quantity, "Lower bound, inclusive")},
+                                      {"at-most", described(quantity, "Upper bound, inclusive")}});
+  Json targets = schema::map_of(
+      {{"within",
+        described(quantity, "Tolerance: a percentage of the value, or an absolute amount")}});
+  targets["patternProperties"]["^(mean|share|min|median|max|p[0-9.]+)$"] =
+      any_of({quantity, bounds});
+  types["quantity"] = quantity;
+  types["targets"] = one_or_list(targets);
+  types["moment"] = any_of({types.at("label"), ref("when")});
+  types["nodes"] = {{"const", "nodes"}};
+  types["prediction"] = one_of({kPredictionNames.begin(), kPredictionNames.end()});
+  types["measure"] = named(of_form(ScheduleReader::kMeasurement, types));
+  types["published"] = schema::map_of(with_rows(ScheduleReader::kPublished, types));
+}
+
 // ---- The timeline --------------------------------------------------------------------------
 
 Json when(Types& types) {
@@ -337,7 +367,14 @@ Json step(const Vocabulary& vocabulary, Types& types) {
   std::vector<std::string> not_asking = {"wait", "end"};
   const std::vector<std::string> not_faults = actions;
   for (const auto& fault : vocabulary.faults) {
-    keys.emplace_back(fault.name, of_fault(fault));
+    // `remove` is also the key that drops an inherited step.
+    const auto shared = std::ranges::find(keys, fault.name, &Properties::value_type::first);
+    if (shared == keys.end()) {
+      keys.emplace_back(fault.name, of_fault(fault));
+    } else {
+      shared->second = described(any_of({shared->second, of_fault(fault)}),
+                                 fault.help + "; `true` drops the inherited step with this label");
+    }
     actions.push_back(fault.name);
     not_asking.push_back(fault.name);
     if (!fault.ends) not_lasting.push_back(fault.name);
@@ -419,6 +456,8 @@ std::string json_schema(const Vocabulary& vocabulary) {
   types["check"] = check(vocabulary);
   types["expect"] = expect(vocabulary, types);
   types["thresholds"] = thresholds(vocabulary, types);
+  add_node_types(types);
+  add_measurement_types(types);
   const Properties options = fields_of("", vocabulary, types);
   // They stand after the keys that say what the file is.
   Properties keys = with_rows(ScheduleReader::kFile, types);

@@ -16,9 +16,9 @@ namespace {
         "is what happens here. Merkle trees have two children per node and 2^15 leaves. A node "
         "that restarts serves at once. A node that gains a range (bootstrap, removenode) first "
         "streams it from one replica. Clients use level one by default, as Cassandra's drivers "
-        "do. Differences from Cassandra: (1) The preset syncs each write before acknowledging "
-        "it. Cassandra acknowledges first and syncs its commit log every 10 s, so a power loss "
-        "can lose acknowledged writes that survive here. (2) Hints are synced too, and a node "
+        "do. A write is acknowledged before the commit log is synced, which happens every 10 s "
+        "(commitlog_sync_period), so a power loss can take it. Differences from Cassandra: (1) "
+        "Each node syncs at the same moments. (2) Hints are synced, and a node "
         "keeps at most 100,000. Cassandra writes them out every 10 s without a sync. (3) A node "
         "has one hint throttle. Cassandra has one for each of its two delivery threads, so it "
         "can serve two returning nodes at that rate. (4) The cluster removes members that are "
@@ -30,6 +30,7 @@ namespace {
     .settings = R"(
 versions: timestamp
 tombstones: { rule: grace, grace: 240h }
+store: { fsync: 10s }
 gate: fence
 coordinator: { sloppy: false }
 client: { read: one, write: one }
@@ -39,8 +40,6 @@ sync:
   - read-repair: { mode: blocking, scope: all, probability: 100%, background: false }
   - merkle: { on-return: false, period: 168h, fanout: 2, depth: 15 }
 )",
-    .caveat = "syncs each write before acknowledging it, whereas Cassandra syncs every 10 s and "
-              "can lose acknowledged writes in a power loss",
 });
 
 }  // namespace

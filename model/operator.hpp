@@ -1,0 +1,70 @@
+// The interface between an operator and the built-in node: the commands that can be given to a
+// running process, and the log lines and exit reasons by which it answers.
+#pragma once
+
+#include <charconv>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "model/env.hpp"
+#include "model/ids.hpp"
+#include "model/message.hpp"
+
+namespace rejoin {
+
+// A command to take a member out of the cluster for good. Every node accepts it, and the leader
+// carries it out. It arrives like a signal: as a timer that the process has not armed.
+struct Order {
+  enum class Kind : std::uint8_t {
+    remove = 1,
+    leave = 2,
+    leave_if_spare = 3,  // only if as many members stay as a partition has replicas
+  };
+  Kind kind{};
+  NodeId node{};
+
+  // Timers of Channel::node below this are the node's own.
+  static constexpr std::uint64_t kFirstSignal = 1ULL << 32U;
+
+  [[nodiscard]] constexpr TimerId signal() const {
+    return TimerId(static_cast<std::uint64_t>(Channel::node) << 56U |
+                   static_cast<std::uint64_t>(kind) * kFirstSignal | node.value);
+  }
+  // `timer` is without its channel.
+  [[nodiscard]] static constexpr Order of_signal(TimerId timer) {
+    return {.kind = static_cast<Kind>(timer.value / kFirstSignal),
+            .node = NodeId(static_cast<std::uint32_t>(timer.value))};
+  }
+};
+
+// The leader logs one of these for an order. A refusal goes on with the reason.
+[[nodiscard]] inline std::string departed_line(NodeId node) {
+  return to_name(node) + " is out of the cluster for good";
+}
+[[nodiscard]] inline std::string refusal_line(NodeId node) {
+  return to_name(node) + " cannot be taken out of the cluster: ";
+}
+
+// Reasons of fact::ProcessHalted. After either, the disk can never be a member's again.
+inline constexpr std::string_view kHasLeft = "it has left the cluster";
+inline constexpr std::string_view kWasRemoved = "an operator has removed it from the cluster";
+[[nodiscard]] inline bool is_departure(std::string_view reason) {
+  return reason == kHasLeft || reason == kWasRemoved;
+}
+
+// Where there may be several clusters, a node logs this whenever it learns its identity.
+inline constexpr std::string_view kClusterLine = "belongs to cluster ";
+[[nodiscard]] inline std::string cluster_line(ClusterId cluster) {
+  return std::string(kClusterLine) + std::to_string(cluster.value);
+}
+// None if it is another line.
+[[nodiscard]] inline ClusterId cluster_in_line(std::string_view line) {
+  ClusterId cluster;
+  if (line.starts_with(kClusterLine)) {
+    std::from_chars(line.data() + kClusterLine.size(), line.data() + line.size(), cluster.value);
+  }
+  return cluster;
+}
+
+}  // namespace rejoin

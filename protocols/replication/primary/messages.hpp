@@ -1,0 +1,84 @@
+// What followers, primaries and the controller say to each other. One message covers any number of
+// partitions. Each may be lost, duplicated or late.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "protocols/replication/primary/leadership.hpp"
+
+namespace rejoin::replication::primary {
+
+// The durable end of a follower's log. It acknowledges all entries before it, and asks for the
+// next.
+struct Position {
+  PartitionId partition{};
+  Epoch epoch{};  // of the leadership
+  EpochOffset end{};
+  Offset watermark = 0;
+  bool wants_answer = false;  // even if there is no entry to send
+  bool wants_copy = false;
+  EpochOffset copy{};        // the end of the full copy that it is receiving
+  std::uint64_t copied = 0;  // its records so far
+  REJOIN_FIELDS(partition, epoch, end, watermark, wants_answer, wants_copy, copy, copied)
+};
+
+struct LogFetch {
+  static constexpr MessageKind kind{Channel::sync, 64};
+  Holder from{};
+  std::uint64_t serial = 0;  // grows with the sender's time
+  bool is_periodic = false;
+  bool is_repair = false;
+  std::vector<Position> positions{};
+  REJOIN_FIELDS(from, serial, is_periodic, is_repair, positions)
+};
+
+// A part of a full copy. The last one has the prefix.
+struct Chunk {
+  EpochOffset copy{};
+  std::uint64_t first = 0;
+  std::vector<Record> records{};
+  std::optional<Prefix> prefix{};
+  REJOIN_FIELDS(copy, first, records, prefix)
+};
+
+struct Batch {
+  PartitionId partition{};
+  Epoch epoch{};
+  EpochOffset after{};  // the position that it answers
+  std::uint64_t serial = 0;
+  Offset watermark = 0;
+  Offset end = 0;  // of the primary's log
+  std::vector<Entry> entries{};
+  std::optional<EpochOffset> diverged{};  // Log::end_of the follower's last epoch
+  bool needs_copy = false;                // which will come later
+  std::optional<Chunk> chunk{};
+  REJOIN_FIELDS(partition, epoch, after, serial, watermark, end, entries, diverged, needs_copy,
+                chunk)
+};
+
+struct LogBatches {
+  static constexpr MessageKind kind{Channel::sync, 65};
+  NodeId from{};
+  std::vector<Batch> batches{};
+  REJOIN_FIELDS(from, batches)
+};
+
+// The value of a node's register.
+struct Registration {
+  std::uint64_t nonce = 0;  // of the process
+  std::uint64_t disk = 0;
+  REJOIN_FIELDS(nonce, disk)
+};
+
+struct ControllerRequest {
+  static constexpr MessageKind kind{Channel::sync, 66};
+  Holder from{};  // with a registration: the last boot that the sender knows of
+  std::optional<Registration> registration{};
+  std::vector<Change> changes{};
+  std::vector<Position> ballots{};
+  REJOIN_FIELDS(from, registration, changes, ballots)
+};
+
+}  // namespace rejoin::replication::primary

@@ -1,0 +1,367 @@
+#include "protocols/replication/primary/replicas.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "protocols/node/dispatch.hpp"
+#include "protocols/replication/primary/controller.hpp"
+#include "protocols/replication/primary/follower.hpp"
+#include "protocols/replication/primary/leader.hpp"
+
+namespace rejoin::replication::primary {
+
+REGISTER_MESSAGE(LogFetch, Purpose::foreground);
+REGISTER_MESSAGE(LogBatches, Purpose::foreground);
+REGISTER_MESSAGE(ControllerRequest, Purpose::consensus);
+
+namespace {
+
+constexpr TimerId kTickTimer{1};
+// A primary that has been silent for this long may have entries that are missing here.
+constexpr Duration kSilence = 3 * kTick;
+
+class Replicas final : public Component, public RequestHandler {
+ public:
+  Replicas(const ReplicationParts& parts, const Settings& settings)
+      : context_{.env = {parts.machine, Channel::sync, "sync"},
+                 .bus = parts.bus,
+                 .self = parts.self,
+                 .settings = settings,
+                 .fetch = parts.options.sync,
+                 .cluster = parts.cluster,
+                 .consensus = parts.raft,
+                 .store = parts.store,
+                 .catch_up = {parts, "primary"},
+                 .leaderships = std::vector<Versioned>(parts.gate.partition_count())},
+        controller_(context_),
+        hold_for_(parts.options.coordinator.timeout),
+        started_(parts.machine.now()),
+        replicas_(parts.gate.partition_count()) {
+    parts.coordination.requests = this;
+  }
+
+  [[nodiscard]] Channel channel() const override { return Channel::sync; }
+  void start() override {
+    const auto wall =
+        static_cast<std::uint64_t>(context_.env.wall_now().time_since_epoch().count());
+    nonce_ = context_.env.random(
+        "boot", mix(wall, static_cast<std::uint64_t>(started_.time_since_epoch().count())), 0);
+    context_.env.arm(kTickTimer, started_ + kTick);
+  }
+  void on_io(const IoDone& /*done*/) override {}
+
+  bool on_message(Address from, MessageKind kind, ByteView body) override {
+    const bool is_taken =
+        !is_client(from) &&
+        dispatch<&Replicas::on_fetch, &Replicas::on_batches, &Replicas::on_controller_request>(
+            *this, from, kind, body);
+    flush();
+    return is_taken;
+  }
+
+  bool on_request(Address client, const ClientRequest& request) override {
+    const OperationKind kind = request.operation;
+    if (kind != OperationKind::read && kind != OperationKind::write &&
+        kind != OperationKind::remove) {
+      return false;
+    }
+    const auto known = held_.find(request.id.client);
+    if (known != held_.end() && known->second.request.id.n > request.id.n) return true;
+    if (known != held_.end()) held_.erase(known);
+    if (!route(client, request)) held_[request.id.client] = {client, request, context_.env.now()};
+    flush();
+    return true;
+  }
+
+  void on_timer(TimerId /*timer*/) override {
+    const MonotonicTime now = context_.env.now();
+    context_.env.arm(kTickTimer, now + kTick);
+    ask_to_register();
+    controller_.on_tick();
+    std::erase_if(held_, [&](const auto& each) {
+      const Held& held = each.second;
+      if (now - held.since < hold_for_) return false;
+      if (held.request.operation == OperationKind::read) reply(held.client, held.request, {});
+      return true;
+    });
+    for (Replica& replica : replicas_) {
+      if (replica.leader) replica.leader->review();
+      if (replica.follower) replica.follower->on_tick(is_heard(replica.follower->primary()));
+    }
+    flush(true);
+  }
+
+  void on_local(const LocalEvent& event) override {
+    controller_.on_local(event);
+    if (const auto* registers = std::get_if<local::RegistersChanged>(&event)) {
+      on_registers(registers->keys);
+    } else if (const auto* changed = std::get_if<local::ClusterChanged>(&event)) {
+      std::vector<std::uint64_t> keys;
+      for (const auto& [key, value] : context_.cluster.state().registers) {
+        if (changed->from_snapshot) keys.push_back(key);
+      }
+      on_registers(keys);
+      assign_all();
+    } else if (std::holds_alternative<local::StoreRecovered>(event)) {
+      assign_all();
+      ask_to_register();
+    } else if (std::holds_alternative<local::LeaderChanged>(event) ||
+               std::holds_alternative<local::CaughtUp>(event)) {
+      ask_to_register();
+    } else if (std::holds_alternative<local::StoreDurable>(event)) {
+      for (const PartitionId partition : std::exchange(unsynced_, {})) review(partition);
+    }
+    flush();
+  }
+
+ private:
+  struct Replica {
+    std::unique_ptr<Log> log;  // null until it is needed
+    Epoch epoch;
+    std::unique_ptr<Leader> leader;
+    std::unique_ptr<Follower> follower;
+  };
+  // A request that waits for a primary.
+  struct Held {
+    Address client;
+    ClientRequest request;
+    MonotonicTime since;
+  };
+
+  // ---- Roles ----
+
+  void ask_to_register() {
+    if (!context_.me.node.is_none() || !context_.store.ready()) return;
+    context_.for_controller.registration = {.nonce = nonce_, .disk = context_.store.life()};
+  }
+
+  void on_registers(const std::vector<std::uint64_t>& keys) {
+    const Holder before = context_.me;
+    for (const std::uint64_t key : keys) {
+      const Register& written = context_.cluster.state().registers.at(key);
+      if (key < replicas_.size()) {
+        context_.leaderships[static_cast<std::size_t>(key)] = {
+            written.version, decode<Leadership>(written.value).value_or(Leadership{})};
+      } else if (key >> 32U == 1) {
+        const NodeId node(static_cast<std::uint32_t>(key - kNodeRegisters));
+        const Registration process = decode<Registration>(written.value).value_or(Registration{});
+        const Holder holder = context_.registered[node] = {node, written.version, process.disk};
+        if (node == context_.self) context_.me = process.nonce == nonce_ ? holder : Holder{};
+      }
+    }
+    if (context_.me != before) return assign_all();
+    for (const std::uint64_t key : keys) {
+      if (key < replicas_.size()) assign(PartitionId(static_cast<std::uint32_t>(key)));
+    }
+    report_moves();
+  }
+
+  void assign_all() {
+    for (std::uint32_t p = 0; p < replicas_.size(); ++p) assign(PartitionId(p));
+    report_moves();
+  }
+
+  void assign(PartitionId partition) {
+    if (!context_.store.ready()) return;
+    Replica& replica = replicas_[partition.value];
+    const Leadership& state = context_.leaderships[partition.value].state;
+    const NodeId self = context_.self;
+    const bool is_replica = context_.is_assigned(self, partition) ||
+                            find_holder(state.in_sync, self) != nullptr ||
+                            find_holder(state.eligible, self) != nullptr;
+    const bool takes_part = is_replica && !context_.me.node.is_none() && !state.epoch.is_none();
+    const bool leads = takes_part && state.primary == context_.me;
+    if (!leads || state.epoch != replica.epoch) replica.leader.reset();
+    if (!takes_part || state.epoch != replica.epoch) replica.follower.reset();
+    replica.epoch = state.epoch;
+    const bool is_founding = started_ == MonotonicTime{} && context_.map().epoch.value <= 1;
+    if (!is_replica) return context_.catch_up.abandon(partition);
+    if (!replica.leader && !replica.follower && !is_founding &&
+        !context_.catch_up.has_finished(partition)) {
+      context_.catch_up.begin(partition, {});
+    }
+    if (!takes_part) return;
+    if (!replica.log)
+      replica.log = std::make_unique<Log>(context_.store, partition, context_.settings);
+    if (leads && !replica.leader) {
+      replica.leader = std::make_unique<Leader>(context_, partition, *replica.log);
+    } else if (!leads && !replica.follower) {
+      replica.follower = std::make_unique<Follower>(context_, partition, *replica.log);
+      heard_.try_emplace(state.primary.node, context_.env.now());
+    }
+    review(partition);
+  }
+
+  void review(PartitionId partition) {
+    const Replica& replica = replicas_[partition.value];
+    if (replica.leader) replica.leader->review();
+    if (replica.follower) replica.follower->review();
+    watch_sync(partition);
+  }
+
+  void watch_sync(PartitionId partition) {
+    const Replica& replica = replicas_[partition.value];
+    if (replica.log && !replica.log->is_durable()) unsynced_.insert(partition);
+  }
+
+  // A new owner has copied a partition once it is in sync. A move ends once its old owner no longer
+  // leads, so that it cannot exit with entries that only it has.
+  void report_moves() {
+    const PartitionMap& map = context_.map();
+    if (map.moves.empty() || context_.me.node.is_none()) return;
+    local::MoveProgress progress{.durable = map.epoch, .copied = {}};
+    for (const Move& move : map.moves) {
+      const Leadership& state = context_.leaderships[move.partition.value].state;
+      const Holder* const own = find_holder(state.in_sync, context_.self);
+      if (move.to == context_.self && !move.is_switched && own != nullptr && *own == context_.me) {
+        progress.copied[move.partition] = map.changed_at(move.partition);
+      }
+      if (move.from == context_.self && move.is_switched && state.last == context_.self) {
+        const Epoch before(map.changed_at(move.partition).value - 1);
+        progress.durable = std::min(progress.durable, before);
+      }
+    }
+    context_.bus.post(std::move(progress));
+  }
+
+  // ---- Clients ----
+
+  // False if the request has to wait.
+  bool route(Address client, const ClientRequest& request) {
+    if (context_.me.node.is_none()) return false;
+    const auto count = static_cast<std::uint32_t>(replicas_.size());
+    const PartitionId partition =
+        context_.bus.commons().of<RecentKeys>().partition_of(request.key, count);
+    if (Leader* const leader = replicas_[partition.value].leader.get()) {
+      const bool is_served = leader->serve(client, request);
+      watch_sync(partition);
+      return is_served;
+    }
+    const NodeId primary = context_.leaderships[partition.value].state.primary.node;
+    const Member* const member = context_.cluster.state().find(primary);
+    if (member == nullptr || primary == context_.self) return false;
+    reply(client, request, member->address);
+    return true;
+  }
+
+  // Sends the client to `primary`. Without one, it refuses the request.
+  void reply(Address client, const ClientRequest& request, Address primary) {
+    send_for_request(
+        context_.env, client,
+        ClientReply{.id = request.id,
+                    .attempt = request.attempt,
+                    .result = primary.is_none() ? ResultKind::unavailable : ResultKind::none,
+                    .served_by = context_.self,
+                    .leader = primary});
+  }
+
+  // ---- Messages ----
+
+  template <class Item>
+  [[nodiscard]] bool are_known(const std::vector<Item>& items) const {
+    return std::ranges::all_of(
+        items, [this](const Item& each) { return each.partition.value < replicas_.size(); });
+  }
+
+  [[nodiscard]] bool is_heard(NodeId node) const {
+    const auto at = heard_.find(node);
+    return at != heard_.end() && context_.env.now() - at->second < kSilence;
+  }
+
+  bool on_fetch(Address /*from*/, const LogFetch& fetch) {
+    if (fetch.from.node.is_none() || fetch.from.node == context_.self ||
+        !are_known(fetch.positions)) {
+      return false;
+    }
+    for (const Position& position : fetch.positions) {
+      Leader* const leader = replicas_[position.partition.value].leader.get();
+      if (leader != nullptr) leader->on_position(fetch, position);
+      watch_sync(position.partition);
+    }
+    // An empty answer is a sign of life.
+    if (fetch.is_periodic) context_.batches[{fetch.from.node, Purpose::consensus}];
+    return true;
+  }
+
+  bool on_batches(Address /*from*/, const LogBatches& message) {
+    if (!are_known(message.batches)) return false;
+    heard_[message.from] = context_.env.now();
+    for (const Batch& batch : message.batches) {
+      Follower* const follower = replicas_[batch.partition.value].follower.get();
+      if (follower == nullptr || follower->primary() != message.from) continue;
+      follower->on_batch(batch);
+      review(batch.partition);
+    }
+    return true;
+  }
+
+  bool on_controller_request(Address /*from*/, const ControllerRequest& request) {
+    if (request.from.node.is_none() || !are_known(request.changes) || !are_known(request.ballots)) {
+      return false;
+    }
+    controller_.on_request(request);
+    return true;
+  }
+
+  void ask_controller() {
+    ControllerRequest request = std::exchange(context_.for_controller, {});
+    const auto known = context_.registered.find(context_.self);
+    request.from = known == context_.registered.end() ? Holder{context_.self} : known->second;
+    const std::optional<raft::Server> leader = context_.consensus.leader(kClusterGroup);
+    if (!leader) return;
+    if (leader->node == context_.self) return controller_.on_request(request);
+    context_.env.send_message(leader->address, request, Purpose::consensus, request.from.boot,
+                              ++requests_);
+  }
+
+  // Data and its acknowledgements go by stream. What is periodic goes by datagram, so that it does
+  // not wait behind a segment that was lost.
+  void flush(bool is_periodic = false) {
+    std::erase_if(
+        held_, [this](const auto& each) { return route(each.second.client, each.second.request); });
+    const ControllerRequest& request = context_.for_controller;
+    if (request.registration || !request.changes.empty() || !request.ballots.empty())
+      ask_controller();
+    controller_.flush();
+    for (auto& [to, positions] : std::exchange(context_.positions, {})) {
+      const LogFetch fetch{context_.me, context_.serial, is_periodic, to.second == Purpose::repair,
+                           std::move(positions)};
+      send(to, !is_periodic, fetch, context_.serial++);
+    }
+    for (auto& [to, batches] : std::exchange(context_.batches, {})) {
+      const bool has_data = std::ranges::any_of(
+          batches, [](const Batch& each) { return !each.entries.empty() || each.chunk; });
+      send(to, has_data, LogBatches{context_.self, std::move(batches)}, ++answers_);
+    }
+  }
+
+  template <class M>
+  void send(std::pair<NodeId, Purpose> to, bool by_stream, const M& message,
+            std::uint64_t identity) {
+    const Member* const member = context_.cluster.state().find(to.first);
+    if (member == nullptr) return;
+    if (!by_stream) return context_.env.send_message(member->address, message, to.second, identity);
+    context_.env.send_message(member->address, Transport::stream, message, to.second, identity);
+  }
+
+  Context context_;
+  Controller controller_;
+  Duration hold_for_;
+  MonotonicTime started_;
+  std::uint64_t nonce_ = 0;
+  std::vector<Replica> replicas_;
+  std::set<PartitionId> unsynced_;
+  std::map<ClientId, Held> held_;
+  std::map<NodeId, MonotonicTime> heard_;  // of primaries
+  std::uint32_t requests_ = 0;
+  std::uint64_t answers_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Component> make_replicas(const ReplicationParts& parts, const Settings& settings) {
+  return std::make_unique<Replicas>(parts, settings);
+}
+
+}  // namespace rejoin::replication::primary

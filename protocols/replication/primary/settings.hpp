@@ -1,0 +1,30 @@
+// The parameters of `replicate: primary`. primary.cpp describes them.
+#pragma once
+
+#include <cstdint>
+
+#include "model/time.hpp"
+
+namespace rejoin::replication::primary {
+
+enum class Acks : std::uint8_t { primary, in_sync, majority };
+enum class Failover : std::uint8_t { in_sync, longest_log, none };
+enum class Diverged : std::uint8_t { truncate, copy, stop };
+
+struct Settings {
+  Acks acks = Acks::in_sync;
+  std::size_t min_in_sync = 1;
+  Duration lag = 30s;
+  bool eligible = true;
+  bool unclean = false;
+  Failover failover = Failover::in_sync;
+  bool resume = false;
+  Duration lease{};  // zero: the primary is not fenced
+  Diverged diverged = Diverged::truncate;
+  Duration copy_delay{};
+  bool durable_log = true;
+  std::uint64_t backlog_bytes = 1U << 30U;
+  bool syncs_late = false;  // store.fsync is periodic
+};
+
+}  // namespace rejoin::replication::primary

@@ -1,0 +1,107 @@
+// One Raft group for each partition, as in CockroachDB and TiKV. The parts are in raft/.
+#include <algorithm>
+
+#include "protocols/replication/raft/replicas.hpp"
+#include "protocols/replication/replication.hpp"
+
+namespace rejoin::replication::groups::registration {
+
+namespace {
+
+Reads reads_of(const Params& params) {
+  const auto& name = params.get<std::string>("reads");
+  if (name == "log") return Reads::log;
+  return name == "lease" ? Reads::lease : Reads::read_index;
+}
+
+std::unique_ptr<Component> make(const ReplicationParts& parts, const Params& params) {
+  return std::make_unique<Replicas>(parts, reads_of(params));
+}
+
+std::string refuses(const NodeOptions& options, const Params& /*params*/) {
+  if (options.store.fsync != Duration::zero()) {
+    return "Raft syncs its log before every acknowledgement, so a period in `store.fsync` would "
+           "save nothing; use `always`";
+  }
+  if (!options.raft.pre_vote) {
+    return "with `raft.pre-vote: false`, a follower that wakes up would depose the leader of its "
+           "idle group; use true";
+  }
+  if (!options.raft.check_quorum) {
+    return "with `raft.check-quorum: false`, a leader that is cut off would keep its partition, "
+           "and "
+           "followers would not honor its lease; use true";
+  }
+  if (options.membership.found_after != kNoLimit) {
+    return "a cluster that `membership.found-after` founds would have no groups, and would reuse "
+           "the identities of the first one's replicas; use `never`";
+  }
+  if (!options.partitioning.founded_with_map) {
+    return "the first map names the first voters of each group, so it needs "
+           "`cluster.founded-with-map: true`";
+  }
+  return {};
+}
+
+std::vector<DiskFile> founding_files(NodeId self, const ClusterState& first,
+                                     const NodeOptions& /*options*/) {
+  std::vector<raft::FoundedGroup> founded;
+  for (std::uint32_t p = 0; p < first.map->partition_count(); ++p) {
+    if (!first.map->owns(self, PartitionId(p))) continue;
+    std::vector<NodeId> voters = first.map->owners_of(PartitionId(p));
+    // Owners are distinct: no ties.
+    std::ranges::sort(voters);
+    founded.push_back({.group = group_of(PartitionId(p)), .voters = std::move(voters)});
+  }
+  return {raft::founding_log_file(founded, PartitionState::empty_snapshot())};
+}
+
+std::vector<Condition> conditions() {
+  return {
+      {.name = "lease-clocks",
+       .says = "with `reads: lease`, no clock faults",
+       .met =
+           [](const Terms& terms, const Params& params) {
+             return terms.clocks_agree || reads_of(params) != Reads::lease;
+           },
+       .promises = {"linearizable"}},
+      {.name = "honest-disks",
+       .says = "no fault that corrupts a disk or loses its syncs",
+       .met = [](const Terms& terms, const Params& /*params*/) { return !terms.disks_lie; },
+       .promises = {"linearizable"}},
+      // A group whose logs are lost stops answering, which linearizability allows.
+      {.name = "intact-logs",
+       .says = "no node loses synced data",
+       .met = [](const Terms& terms, const Params& /*params*/) { return terms.disk_losses == 0; },
+       .promises = {"acknowledged-writes-survive", "replicas-converge"}}};
+}
+
+[[maybe_unused]] const bool registered = Replications::add(
+    {.name = "raft",
+     .help = "each partition is a Raft group, whose leader serves its reads and writes",
+     .details =
+         "A write is acknowledged when a majority has synced it, and a retry takes effect once. "
+         "Other nodes redirect to the leader. `read-index` confirms each read by a round of "
+         "heartbeats, and `log` commits it like a write. With `lease`, such a round covers all "
+         "reads for 90% of the shortest election timeout, which needs clocks whose rates differ "
+         "by less than 10%. The `raft` fields apply to every group, except `voters-max` and "
+         "`initial`. Partition N is group N + 2. A new replica starts as a learner, a leader "
+         "that is moved away transfers its leadership, and the old replica is deleted last. A "
+         "replica outlasts the eviction of its node, but not the loss of its Raft log; a group "
+         "that loses the logs of a majority stays unavailable. An idle group sends nothing. "
+         "Instead, nodes that share groups exchange one message every 6 heartbeats, and wake "
+         "their groups after 13 heartbeats of silence.",
+     .params = {param_spec("reads", ParamType::choice, "read-index",
+                           "how a leader makes sure that a read is not stale",
+                           {"log", "read-index", "lease"})},
+     .promises = {"linearizable", "acknowledged-writes-survive", "replicas-converge"},
+     .conditions = conditions(),
+     .refuses = &refuses,
+     .make = &make,
+     .founding_files = &founding_files,
+     .has_leader = true,
+     .models = {"register", "cas-register"}});
+
+}  // namespace
+
+}  // namespace rejoin::replication::groups::registration

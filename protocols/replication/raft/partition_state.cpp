@@ -1,0 +1,170 @@
+#include "protocols/replication/raft/partition_state.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "model/mutant.hpp"
+
+namespace rejoin::replication::groups {
+
+namespace state_detail {
+
+constexpr std::uint64_t kHeadNote = 0;
+
+struct Note {
+  LogIndex index{};
+  std::uint64_t number = 0;  // of the client's request; in the head note, the epoch
+  bool succeeded = false;
+  REJOIN_FIELDS(index, number, succeeded)
+};
+
+struct Image {
+  LogIndex applied{};
+  Epoch epoch{};
+  std::map<std::uint64_t, std::string> sessions{};
+  std::vector<Record> records{};  // ordered by key
+  REJOIN_FIELDS(applied, epoch, sessions, records)
+};
+
+namespace {
+
+std::string text_of(const Note& note) {
+  const Bytes bytes = encode(note);
+  return {bytes.begin(), bytes.end()};
+}
+
+Note note_of(const std::string& text) {
+  return decode<Note>(Bytes(text.begin(), text.end())).value_or(Note{});
+}
+
+}  // namespace
+
+}  // namespace state_detail
+
+PartitionState::PartitionState(PartitionId partition, Store& store, NodeBus& bus,
+                               const CatchUp& catch_up, ApplyListener& listener)
+    : partition_(partition), store_(store), bus_(bus), catch_up_(catch_up), listener_(listener) {
+  read_notes();
+}
+
+Bytes PartitionState::empty_snapshot() {
+  return encode(state_detail::Image{});
+}
+
+void PartitionState::read_notes() {
+  const auto& notes = store_.notes(partition_);
+  if (!notes.contains(state_detail::kHeadNote)) return;
+  for (const auto& [number, text] : notes) {
+    const state_detail::Note note = state_detail::note_of(text);
+    applied_ = std::max(applied_, note.index);
+    if (number == state_detail::kHeadNote) epoch_ = Epoch(note.number);
+  }
+}
+
+// The head note goes first (invariant 1).
+void PartitionState::erase_notes() {
+  const auto& notes = store_.notes(partition_);
+  while (!notes.empty()) store_.put_note(partition_, notes.begin()->first, {});
+  applied_ = {};
+  epoch_ = {};
+}
+
+void PartitionState::clear() {
+  erase_notes();
+  store_.drop(partition_);
+}
+
+// A note always follows.
+void PartitionState::put(const Record& record, bool is_repair) {
+  repaired_ += is_repair ? 1 : 0;
+  store_.defer_sync();
+  store_.put(partition_, record, MergeRule::overwrite,
+             is_repair ? fact::WriteCause::repair : fact::WriteCause::foreground);
+}
+
+void PartitionState::apply(LogIndex index, Term /*term*/, ByteView bytes, bool /*leading*/) {
+  using state_detail::Note;
+  if (index <= applied_) return;
+  const std::optional<Command> command = decode<Command>(bytes);
+  if (!command) return;
+  if (command->action == Action::read) return listener_.on_applied(partition_, *command, true);
+  if (command->action == Action::place) {
+    applied_ = index;
+    epoch_ = std::max(epoch_, command->epoch);
+    store_.put_note(partition_, state_detail::kHeadNote,
+                    state_detail::text_of({.index = index, .number = epoch_.value}));
+    return;
+  }
+  const RequestId request = command->record.origin;
+  const auto& notes = store_.notes(partition_);
+  const auto session = notes.find(request.client.value);
+  const Note last = session == notes.end() ? Note{} : state_detail::note_of(session->second);
+  if (request.n <= last.number && !MUTANT("raft-retry-applied-twice")) {
+    // A client has one request at a time, so nobody waits for an earlier one.
+    if (request.n == last.number) listener_.on_applied(partition_, *command, last.succeeded);
+    return;
+  }
+  const bool succeeded = execute(*command);
+  applied_ = index;
+  store_.put_note(partition_, request.client.value,
+                  state_detail::text_of({index, request.n, succeeded}));
+  bus_.publish(fact::CommandApplied{group_of(partition_), index, request});
+  listener_.on_applied(partition_, *command, succeeded);
+}
+
+bool PartitionState::execute(const Command& command) {
+  if (command.action == Action::compare_and_set) {
+    const std::optional<Record> found = store_.get(partition_, command.record.key);
+    // A crash came between this entry's record and its note.
+    if (found && found->origin == command.record.origin) return true;
+    const bool is_absent = !found || found->deleted;
+    if (command.expected != (is_absent ? "null" : found->value)) return false;
+  }
+  put(command.record, catch_up_.is_under_way(partition_));
+  return true;
+}
+
+Bytes PartitionState::snapshot() const {
+  state_detail::Image image{
+      .applied = applied_, .epoch = epoch_, .sessions = store_.notes(partition_)};
+  image.sessions.erase(state_detail::kHeadNote);
+  store_.scan(partition_, {}, [&image](const Record& record) {
+    image.records.push_back(record);
+    return true;
+  });
+  return encode(image);
+}
+
+tl::expected<void, raft::SnapshotRefused> PartitionState::restore(ByteView bytes) {
+  const std::optional<state_detail::Image> image = decode<state_detail::Image>(bytes);
+  if (!image) {
+    return tl::unexpected(
+        raft::SnapshotRefused{.why = "the snapshot of " + to_name(partition_) + " is damaged"});
+  }
+  const bool is_valid = store_.notes(partition_).contains(state_detail::kHeadNote);
+  if (is_valid && applied_ >= image->applied) return {};
+  erase_notes();
+  // Only the differences are written, so a direct read never finds the partition empty.
+  std::vector<Key> surplus;
+  auto next = image->records.begin();
+  store_.scan(partition_, {}, [&](const Record& record) {
+    while (next != image->records.end() && next->key < record.key) ++next;
+    if (next == image->records.end() || next->key != record.key) surplus.push_back(record.key);
+    return true;
+  });
+  for (const Key& key : surplus) store_.remove(partition_, key);
+  repaired_ += surplus.size();
+  for (const Record& record : image->records) {
+    if (store_.get(partition_, record.key) != record) put(record, true);
+  }
+  for (const auto& [client, note] : image->sessions) store_.put_note(partition_, client, note);
+  applied_ = image->applied;
+  epoch_ = image->epoch;
+  store_.put_note(partition_, state_detail::kHeadNote,
+                  state_detail::text_of({.index = applied_, .number = epoch_.value}));
+  return {};
+}
+
+}  // namespace rejoin::replication::groups

@@ -1,0 +1,69 @@
+// A replication strategy: how the owners of a partition come to hold the same data. Each has one
+// registration in this folder, and a scenario chooses one with `replicate`.
+//
+// Membership, placement, the store and the client protocol are the same for all of them. A strategy
+// adds one component to the node, on Channel::sync. One with a leader also takes over the clients'
+// reads and writes, by setting Coordination::requests, and always moves partitions in stages.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/registry.hpp"
+#include "protocols/membership/cluster_state.hpp"
+#include "protocols/partitioning/layout.hpp"
+#include "protocols/raft/raft.hpp"
+#include "protocols/store/store.hpp"
+#include "protocols/sync/coordination.hpp"
+#include "protocols/sync/gate.hpp"
+#include "protocols/sync/mechanism.hpp"
+
+namespace rejoin {
+
+// The references outlive the component, except for `options`.
+struct ReplicationParts {
+  NodeId self;
+  Env& machine;
+  NodeBus& bus;
+  const NodeOptions& options;
+  const ClusterStateMachine& cluster;
+  raft::Raft& raft;
+  Store& store;
+  Gate& gate;
+  Coordination& coordination;
+};
+
+struct ReplicationSpec {
+  std::string_view name;
+  std::string_view help;     // one line
+  std::string_view details;  // a paragraph
+  std::vector<ParamSpec> params{};
+  // As those of a MechanismSpec.
+  std::vector<std::string_view> promises{};
+  std::vector<Condition> conditions{};
+  // Why it cannot work with these options, as a sentence; empty if it can. May be null.
+  std::string (*refuses)(const NodeOptions& options, const Params& params) = nullptr;
+  // `params` is complete. The component is made before Raft starts.
+  std::unique_ptr<Component> (*make)(const ReplicationParts& parts, const Params& params) = nullptr;
+  // What an initial member has on its disk for this strategy. May be null.
+  std::vector<DiskFile> (*founding_files)(NodeId self, const ClusterState& first,
+                                          const NodeOptions& options) = nullptr;
+  bool has_leader = false;
+  std::vector<std::string_view> mechanisms{};  // with a leader: the only ones that it can use
+  std::vector<std::string_view> models{};      // the workloads that it serves
+};
+
+using Replications = Registry<ReplicationSpec>;
+
+// The strategy must be registered.
+[[nodiscard]] const ReplicationSpec& replication_of(const NodeOptions& options);
+// Complete.
+[[nodiscard]] Params replication_params(const NodeOptions& options);
+// Why the strategy cannot work with the other options, as a sentence; empty if it can.
+[[nodiscard]] std::string replication_problem(const NodeOptions& options);
+// The options of partitioning, with what the strategy implies.
+[[nodiscard]] PartitioningOptions partitioning_of(const NodeOptions& options);
+
+}  // namespace rejoin

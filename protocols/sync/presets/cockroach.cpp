@@ -1,0 +1,36 @@
+// What the replication layer of CockroachDB 23 does by default.
+#include "protocols/sync/preset.hpp"
+
+namespace rejoin::sync::cockroach {
+
+namespace {
+
+[[maybe_unused]] const bool registered = Presets::add({
+    .name = "cockroach",
+    .help = "A Raft group for each partition, with reads by lease; dead nodes are replaced after 5 "
+            "minutes",
+    .details =
+        "Each range is a Raft group whose log is synced before a write is acknowledged. Its "
+        "leaseholder serves reads without a round trip, and an idle range sends no heartbeats. New "
+        "replicas start as learners. Raft heartbeats go out every second, and an election begins "
+        "after 2 to 4 s (COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS, with a tick of 500 ms). A node's "
+        "replicas move after it has been down for 5 minutes (server.time_until_store_dead), and "
+        "are spread over zones. Differences from CockroachDB: (1) There are no transactions, and "
+        "partitions neither split nor merge. (2) The Raft leader is always the leaseholder, and "
+        "the lease follows from Raft's heartbeats, not from a liveness record. (3) A dead node is "
+        "removed from the cluster, and rejoins by itself. (4) Leases do not follow the load. "
+        "Sources: the CockroachDB documentation on the replication layer and cluster settings; "
+        "pkg/base/config.go.",
+    .settings = R"(
+replicate: { raft: { reads: lease } }
+cluster: { placement: zone-aware }
+raft: { heartbeat: 1s, election: 2s..4s }
+store: { fsync: always }
+membership: { remove-after: 5m }
+sync: none
+)",
+});
+
+}  // namespace
+
+}  // namespace rejoin::sync::cockroach

@@ -1,0 +1,14 @@
+# yaml-language-server: $schema=../schema.json
+# A node fails while all groups are idle. Their keys are read before it returns, so the groups that it
+# led must have noticed by themselves.
+format: 1
+name: nemesis-groups-idle
+cluster: { nodes: 3, clients: 4, partitions: 8 }
+membership: { remove-after: never }
+replicate: raft
+client: { try-timeout: 200ms, timeout: 2s }
+timeline:
+  - { label: load, write: { keys: key-1..key-24, clients: 4 } }
+  - { label: fault, at: { pick: 2s..3s }, crash: random, for: 20s }
+  - { label: look, at: 5s, read: { keys: key-1..key-24, clients: 4 } }
+check: [linearizable, last-reads-answered]

@@ -1,0 +1,101 @@
+#include "sim/faults/orders.hpp"
+
+#include <algorithm>
+#include <memory>
+
+#include "model/text/listing.hpp"
+
+namespace rejoin::sim::faults {
+
+namespace orders_detail {
+
+namespace {
+
+constexpr Duration kRepeatAfter = 500ms;
+
+struct Orders {
+  Kernel& kernel;
+  Agenda& agenda;
+  Order::Kind kind{};
+  MonotonicTime until{};
+  std::vector<NodeId> open{};
+  std::uint64_t departed = 0;
+};
+
+void repeat(const std::shared_ptr<Orders>& orders) {
+  Kernel& kernel = orders->kernel;
+  if (orders->open.empty() || kernel.now() >= orders->until) return;
+  for (NodeId at(1); !kernel.address_of(at).is_none(); at = at.next()) {
+    for (const NodeId node : orders->open) {
+      (void)kernel.signal(kernel.address_of(at), Order{orders->kind, node}.signal());
+    }
+  }
+  orders->agenda.after(kRepeatAfter, [orders] { repeat(orders); });
+}
+
+void on_report(Orders& orders, const FactSource& source, const Fact& fact) {
+  const auto* const logged = std::get_if<fact::Logged>(&fact);
+  const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
+  std::erase_if(orders.open, [&](NodeId node) {
+    // A leader that removes itself exits before it can answer.
+    if ((halted != nullptr && source.node == node && is_departure(halted->reason)) ||
+        (logged != nullptr && logged->text == departed_line(node))) {
+      ++orders.departed;
+      return true;
+    }
+    return logged != nullptr && logged->text.find(refusal_line(node)) != std::string::npos;
+  });
+}
+
+}  // namespace
+
+}  // namespace orders_detail
+
+Injection give_orders(FaultSite& site, Order::Kind kind, const std::vector<Address>& hosts) {
+  using orders_detail::Orders;
+  const MonotonicTime now = site.kernel.now();
+  const auto orders = std::make_shared<Orders>(
+      Orders{.kernel = site.kernel,
+             .agenda = site.agenda,
+             .kind = kind,
+             .until = now + std::min(site.params.get<Duration>("timeout"), kForever - now)});
+  for (NodeId node(1); !site.kernel.address_of(node).is_none(); node = node.next()) {
+    if (std::ranges::count(hosts, site.kernel.address_of(node)) != 0) orders->open.push_back(node);
+  }
+  if (orders->open.empty()) return {};
+  site.agenda.watch_reports([orders](const FactSource& source, const Fact& fact) {
+    orders_detail::on_report(*orders, source, fact);
+  });
+  orders_detail::repeat(orders);
+  return {.touched = orders->open.size(), .did = [orders] { return orders->departed; }};
+}
+
+ParamSpec order_timeout_param() {
+  return param_spec("timeout", ParamType::duration, "5m",
+                    "how long the operator repeats the command, and the recovery phase waits for "
+                    "it; once a leader has recorded it, the cluster carries it out in any case");
+}
+
+std::optional<ValueProblem> order_problem(const Params& params, const Schedule& schedule,
+                                          std::uint32_t least) {
+  if (params.get<Duration>("timeout") <= Duration::zero()) {
+    return ValueProblem("the timeout must be above 0", "timeout");
+  }
+  const std::uint32_t nodes = schedule.cluster.nodes;
+  const auto& target = params.get<Selectors>("target");
+  auto going = std::max<std::uint32_t>(1, static_cast<std::uint32_t>(std::ranges::count(
+                                              target, Selector::Kind::node, &Selector::kind)));
+  for (const Selector& each : target) {
+    if (each.kind == Selector::Kind::twin) {
+      return ValueProblem("a twin is not a separate member; name its node", "target");
+    }
+    if (each.kind == Selector::Kind::nodes || each.kind == Selector::Kind::members) going = nodes;
+  }
+  if (nodes >= going + least) return std::nullopt;
+  return ValueProblem("at least " + count_text(least, "member") + " must stay, but this leaves " +
+                          std::to_string(nodes - std::min(going, nodes)) + " of " +
+                          count_text(nodes, "node"),
+                      "target");
+}
+
+}  // namespace rejoin::sim::faults

@@ -1,0 +1,43 @@
+#include "sim/invariants/clusters.hpp"
+
+#include <algorithm>
+
+#include "model/operator.hpp"
+
+namespace rejoin::sim {
+
+void Clusters::absorb(MonotonicTime at, NodeId node, const Fact& fact) {
+  if (const auto* logged = std::get_if<fact::Logged>(&fact)) {
+    const ClusterId cluster = cluster_in_line(logged->text);
+    if (cluster.is_none()) return;
+    if (followed_.is_none()) followed_ = cluster;
+    assign(node, cluster);
+  } else if (const auto* founded = std::get_if<fact::ClusterFounded>(&fact)) {
+    births_.push_back({founded->cluster, node, at, founded->is_forced});
+    assign(node, founded->cluster);
+    const bool is_extinct =
+        followed_.is_none() || std::ranges::count(nodes_, followed_, &NodeState::cluster) == 0;
+    if (!founded->is_forced && !is_extinct) return;
+    followed_ = founded->cluster;
+    ++successions_;
+  } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
+    if (wiped->part == "all" || wiped->part == "consensus") assign(node, {});
+  } else if (const auto* elected = std::get_if<fact::BecameLeader>(&fact)) {
+    if (elected->group == kClusterGroup) state_of(node).leads = true;
+  } else {
+    const auto* const lost = std::get_if<fact::LostLeadership>(&fact);
+    if (lost == nullptr || lost->group == kClusterGroup) state_of(node).leads = false;
+  }
+}
+
+const Clusters::Birth* Clusters::birth_of(ClusterId cluster) const {
+  const auto at = std::ranges::find(births_, cluster, &Birth::cluster);
+  return at == births_.end() ? nullptr : &*at;
+}
+
+Clusters::NodeState& Clusters::state_of(NodeId node) {
+  if (node.value >= nodes_.size()) nodes_.resize(node.value + 1);
+  return nodes_[node.value];
+}
+
+}  // namespace rejoin::sim

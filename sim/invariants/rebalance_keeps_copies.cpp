@@ -1,0 +1,113 @@
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim::invariants::rebalance_keeps_copies {
+
+namespace {
+
+class RebalanceKeepsCopies final : public Invariant {
+ public:
+  RebalanceKeepsCopies()
+      : Invariant(fact_set<fact::MapApplied, fact::DiskWiped, fact::DiskRestored,
+                           fact::StorageCorrupt>()) {}
+
+  void before(const FactEvent& event, const World& world) override {
+    const auto* const applied = std::get_if<fact::MapApplied>(&event.fact);
+    if (applied == nullptr) {
+      damaged_.insert(event.source.node);
+      return;
+    }
+    const PartitionMap& old = world.map();
+    if (applied->map == nullptr || old.epoch.is_none() || applied->map->epoch <= old.epoch) return;
+    for (const KeyHistory* const history : world.histories()) {
+      const std::vector<NodeId>& before = old.owners_of(history->partition);
+      const std::vector<NodeId>& after = applied->map->owners_of(history->partition);
+      // A node may have forgotten a key that it saw deleted.
+      if (before == after || !history->deletes.empty()) continue;
+      const auto is_damaged = [this](NodeId node) { return damaged_.contains(node); };
+      if (std::ranges::any_of(before, is_damaged) || std::ranges::any_of(after, is_damaged))
+        continue;
+      for (const std::size_t newest : history->newest) {
+        check(event, history->writes[newest], {before, after}, world);
+      }
+    }
+  }
+
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no partition with an acknowledged write changed its owners";
+  }
+
+ private:
+  struct Owners {
+    const std::vector<NodeId>& before;
+    const std::vector<NodeId>& after;
+  };
+
+  static std::vector<NodeId> holders(const std::vector<NodeId>& owners, const Operation& write,
+                                     const World& world) {
+    std::vector<NodeId> out;
+    for (const NodeId node : owners) {
+      const ShadowRecord* const held = world.stored(node, write.key);
+      const auto is_current = [&](RequestId origin) { return !world.older(origin, write.id); };
+      if (held != nullptr && held->any_origin(is_current)) out.push_back(node);
+    }
+    return out;
+  }
+
+  void check(const FactEvent& event, const Operation& write, const Owners& owners,
+             const World& world) {
+    count_judgement();
+    const std::uint32_t promised = write.level == kUnstatedConsistency
+                                       ? 1
+                                       : replicas_needed(write.level, world.copies_wanted());
+    const std::vector<NodeId> had = holders(owners.before, write, world);
+    const std::vector<NodeId> have = holders(owners.after, write, world);
+    const std::size_t lacking = owners.after.size() - have.size();
+    if (lacking + promised <= world.copies_wanted() || lacking <= owners.before.size() - had.size())
+      return;
+    // Nobody could have copied it from a removed node.
+    if (std::ranges::none_of(had, [&world](NodeId node) { return world.node(node).member; }))
+      return;
+    if (!is_new({}, write.key)) return;
+    const std::string epoch =
+        std::to_string(std::get<fact::MapApplied>(event.fact).map->epoch.value);
+    Evidence evidence;
+    evidence.add(write).add(event.at, to_name(event.source.node),
+                            "applies the map of epoch " + epoch + ", which moves the key from " +
+                                list_text(owners.before) + " to " + list_text(owners.after));
+    for (const NodeId owner : owners.after) evidence.add_held(event.at, owner, write.key, world);
+    report(event, {.key = write.key,
+                   .says = "the " + version_text(write.id, world) + " of " + write.key +
+                           " was acknowledged by " + count_text(promised, "replica") +
+                           ", but in the map of epoch " + epoch + " it is on " +
+                           std::to_string(have.size()) + " of its " +
+                           count_text(owners.after.size(), "owner"),
+                   .evidence = evidence.lines(),
+                   .code = "copies-dropped",
+                   .fields = Details()
+                                 .write("write", write)
+                                 .add("epoch", epoch)
+                                 .add("owners", owners.after)
+                                 .add("holders", have)
+                                 .take()});
+  }
+
+  std::set<NodeId> damaged_;  // nodes that have lost data
+};
+
+[[maybe_unused]] const bool registered = register_invariant<RebalanceKeepsCopies>(
+    "rebalance-keeps-copies",
+    "no change of owners leaves an acknowledged write with fewer copies than its level promised",
+    "Checked whenever a new map changes the owners of a key. A write that W of N replicas "
+    "acknowledged may be missing from at most N - W of the new owners, so that every read with "
+    "R + W > N meets it. Staged rebalancing guarantees this if there are versions and quorums are "
+    "not sloppy. Immediate rebalancing does not. "
+    "Keys are skipped if they were ever deleted, if an owner has lost data, or if only removed "
+    "nodes held the write.");
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::rebalance_keeps_copies

@@ -1,0 +1,26 @@
+// The machines of a schedule, as the built-in node's placements see them.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+
+#include "model/schedule.hpp"
+#include "protocols/partitioning/layout.hpp"
+
+namespace rejoin::sim {
+
+// The sites that fail as a whole at one level of the topology.
+struct FailureDomains {
+  std::map<std::uint32_t, const TopologyOptions::Site*> of_node;  // lacks nodes without a site
+  std::size_t count = 0;  // a node without a site counts as one
+};
+
+// The domain of a node is the outermost site around it that is no larger than `level`, or else the
+// site that lists it.
+[[nodiscard]] FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind level);
+
+// Without a topology, all nodes are in one domain.
+[[nodiscard]] Layout layout_of(const Schedule& schedule);
+
+}  // namespace rejoin::sim

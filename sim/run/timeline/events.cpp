@@ -1,0 +1,133 @@
+#include "sim/run/timeline/events.hpp"
+
+#include <algorithm>
+
+#include "sim/run/timeline/targets.hpp"
+
+namespace rejoin::sim {
+
+Events::Wait Events::begin(const trigger::When& when, std::string_view label) const {
+  Wait wait{.committed = committed_};
+  if (!when.node.is_none()) wait.awaits = {{.node = when.node, .twin = false}};
+  const Moment moment{.schedule = schedule_, .kernel = kernel_, .world = world_, .label = label};
+  for (const Selector& selector : when.who) {
+    if (selector.kind == Selector::Kind::twin) {
+      wait.awaits.push_back({.node = selector.node, .twin = true});
+    }
+  }
+  for (const NodeId node : resolve_nodes(when.who, moment)) {
+    wait.awaits.push_back({.node = node, .twin = false});
+  }
+  // Nobody is not anybody: no node has this id.
+  if (wait.awaits.empty() && !when.who.empty()) wait.awaits = {{.node = {}, .twin = true}};
+  return wait;
+}
+
+bool Events::holds(const Wait& wait, const trigger::When& when) const {
+  using What = trigger::When::What;
+  if (when.what == What::committed_index) return committed_.value >= when.count;
+  if (when.what != What::leader) return false;
+  if (wait.awaits.empty()) {
+    return std::ranges::any_of(world_.nodes(), [](const auto& item) { return item.second.leader; });
+  }
+  return std::any_of(wait.awaits.begin(), wait.awaits.end(), [this](const Awaited& awaited) {
+    return !awaited.node.is_none() && world_.leader() == awaited.node;
+  });
+}
+
+bool Events::matches(const Wait& wait, const trigger::When& when, const FactSource& source,
+                     const Fact& fact) const {
+  using What = trigger::When::What;
+  const auto awaits = [&wait](NodeId node, bool twin) {
+    if (wait.awaits.empty()) return !twin && !node.is_none();
+    return std::any_of(wait.awaits.begin(), wait.awaits.end(), [&](const Awaited& awaited) {
+      return awaited.node == node && awaited.twin == twin;
+    });
+  };
+  const bool of_node = awaits(source.node, source.twin);
+  switch (when.what) {
+    case What::removed: {
+      const auto* f = std::get_if<fact::MemberRemoved>(&fact);
+      return f != nullptr && f->on_leader && awaits(f->node, false);
+    }
+    case What::joined: {
+      const auto* f = std::get_if<fact::MemberAdded>(&fact);
+      return f != nullptr && f->on_leader && awaits(f->member.node, false);
+    }
+    case What::leader: {
+      const auto* shown = std::get_if<fact::LeadingShown>(&fact);
+      if (shown != nullptr) return shown->leads && of_node;
+      const auto* f = std::get_if<fact::BecameLeader>(&fact);
+      return f != nullptr && f->group == kClusterGroup && of_node;
+    }
+    case What::rebalanced: {
+      const auto* f = std::get_if<fact::MapApplied>(&fact);
+      return f != nullptr && f->on_leader;
+    }
+    case What::repair_started:
+      return std::holds_alternative<fact::RepairStarted>(fact) && of_node;
+    case What::repair_completed:
+      return std::holds_alternative<fact::RepairCompleted>(fact) && of_node;
+    case What::sync_requested: {
+      const auto* f = std::get_if<fact::SyncRequested>(&fact);
+      return f != nullptr && of_node && f->count == when.count;
+    }
+    case What::sync_completed: {
+      const auto* f = std::get_if<fact::SyncCompleted>(&fact);
+      return f != nullptr && of_node && f->count == when.count;
+    }
+    case What::ended: {
+      const auto* f = std::get_if<fact::FaultEnded>(&fact);
+      return f != nullptr && f->label == when.text;
+    }
+    case What::crashed:
+      return of_node && is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact);
+    case What::halted:
+      return std::holds_alternative<fact::ProcessHalted>(fact) && of_node;
+    case What::storage_corrupt:
+      return std::holds_alternative<fact::StorageCorrupt>(fact) && of_node;
+    case What::gate_opened:
+      return std::holds_alternative<fact::GateOpened>(fact) && of_node;
+    case What::hook_fired:
+      return std::holds_alternative<fact::HookFired>(fact) && of_node;
+    case What::upgraded:
+      return upgraded_ && of_node;
+    case What::logged: {
+      const auto* f = std::get_if<fact::Logged>(&fact);
+      return f != nullptr && f->text.find(when.text) != std::string::npos;
+    }
+    case What::committed_index:
+      return committed_.value >= when.count;
+    case What::committed_count:
+      return committed_.value - wait.committed.value >= when.count;
+    case What::suspected:
+    case What::declared_down: {
+      const bool is_verdict = when.what == What::declared_down;
+      if (const auto* check = std::get_if<fact::HealthChecked>(&fact)) {
+        return (is_verdict ? check->is_down : !check->healthy) && awaits(check->target, false);
+      }
+      const auto* f = std::get_if<fact::HealthChanged>(&fact);
+      return f != nullptr &&
+             f->health == (is_verdict ? fact::Health::down : fact::Health::suspect) &&
+             awaits(f->target, false);
+    }
+    case What::started:
+      return false;  // decided where steps fire
+  }
+  return false;
+}
+
+void Events::absorb(const FactSource& source, const Fact& fact) {
+  upgraded_ = false;
+  if (source.node.is_none() || source.twin) return;
+  if (const auto* committed = std::get_if<fact::Committed>(&fact)) {
+    if (committed->group == kClusterGroup) committed_ = std::max(committed_, committed->index);
+  } else if (std::holds_alternative<fact::ProcessStarted>(fact)) {
+    const std::uint32_t version = kernel_.version_of(kernel_.address_of(source.node));
+    const auto [at, is_first] = software_.emplace(source.node, version);
+    upgraded_ = !is_first && at->second != version;
+    at->second = version;
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,349 @@
+// `measure` and `published`: what `rejoin run` measures over the trials, and what it expects.
+#include <algorithm>
+#include <cmath>
+
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/yaml/pick.hpp"
+
+namespace rejoin::sim {
+
+namespace measure_format {
+
+namespace {
+
+using Kind = Measurement::Kind;
+using Unit = Measurement::Unit;
+
+// Digits with an optional point, such as `1.582` or `.05`.
+std::optional<double> decimal(std::string_view text) {
+  double value = 0;
+  double scale = 0;  // 0 before the point
+  std::size_t digits = 0;
+  for (const char c : text) {
+    if (c == '.' && scale == 0) {
+      scale = 1;
+    } else if (c >= '0' && c <= '9' && ++digits <= 18) {
+      value = value * 10 + (c - '0');
+      scale *= 10;
+    } else {
+      return std::nullopt;
+    }
+  }
+  if (digits == 0) return std::nullopt;
+  return scale == 0 ? value : value / scale;
+}
+
+std::optional<double> percentage(std::string_view text) {
+  const auto percent =
+      text.ends_with('%') ? decimal(text.substr(0, text.size() - 1)) : std::nullopt;
+  return percent ? std::optional(*percent / 100) : std::nullopt;
+}
+
+// In the unit of the samples.
+std::optional<double> quantity(std::string_view text, Unit unit) {
+  if (unit == Unit::nanoseconds) {
+    const auto time = parse_duration(text);
+    return time ? std::optional(static_cast<double>(time->count())) : std::nullopt;
+  }
+  if (const auto size = parse_size(text); size && unit == Unit::bytes)
+    return static_cast<double>(*size);
+  std::optional<double> number = decimal(text);
+  if (unit == Unit::bytes) return number;
+  if (!number) number = percentage(text);
+  return number ? std::optional(*number * kSampleOne) : std::nullopt;
+}
+
+std::string_view example_of(Unit unit) {
+  if (unit == Unit::nanoseconds) return "a duration such as 430ms";
+  if (unit == Unit::bytes) return "a size such as 64KiB";
+  return unit == Unit::share ? "a share such as 97.4% or 0.974" : "a number such as 1.5";
+}
+
+// None if the key names no statistic.
+std::optional<Measurement::Target> statistic_named(const std::string& key) {
+  const std::string name = normal_name(key);
+  if (name == "mean" || name == "share") return Measurement::Target{.statistic = name};
+  const std::optional<double> percent = name == "min"      ? 0
+                                        : name == "median" ? 50
+                                        : name == "max"    ? 100
+                                        : name.starts_with('p')
+                                            ? decimal(std::string_view(name).substr(1))
+                                            : std::nullopt;
+  if (!percent || *percent > 100) return std::nullopt;
+  return Measurement::Target{
+      .statistic = name,
+      .quantile = static_cast<std::uint32_t>(std::floor(*percent * 10'000 + 0.5))};
+}
+
+// Whether it means the same nodes at every moment of a run.
+bool is_fixed(const Selector& selector) {
+  using Who = Selector::Kind;
+  return selector.kind == Who::node || selector.kind == Who::nodes || selector.kind == Who::zone ||
+         selector.kind == Who::twin || selector.kind == Who::all;
+}
+
+bool is_of_every_system(trigger::When::What what) {
+  using What = trigger::When::What;
+  return what == What::started || what == What::ended || what == What::crashed ||
+         what == What::halted || what == What::leader || what == What::logged;
+}
+
+Unit unit_of_metric(const std::string& name) {
+  if (name.ends_with("_ns")) return Unit::nanoseconds;
+  if (name.ends_with("bytes")) return Unit::bytes;
+  return name.ends_with("_ppm") ? Unit::share : Unit::number;
+}
+
+}  // namespace
+
+}  // namespace measure_format
+
+const Form<Measurement> ScheduleReader::kMeasurement = {
+    {"from", "moment",
+     "Step label or event at which the interval begins (default: the start of the run)",
+     [](Self& self, const Entry& entry, Measurement& out) { out.from = self.read_moment(entry); }},
+    {"to", "moment", "Step label or event at which it ends. Without `count`, measures its length",
+     [](Self& self, const Entry& entry, Measurement& out) { out.to = self.read_moment(entry); }},
+    {"count", "when", "Measures how often this event occurs in the interval",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       using What = trigger::When::What;
+       out.kind = Measurement::Kind::count;
+       out.counted = self.read_moment(entry);
+       const What what = out.counted.what;
+       if (what == What::started || what == What::committed_index ||
+           what == What::committed_count) {
+         self.wrong(entry.value, "count", "an event that can repeat, such as { leader: any }");
+       }
+     }},
+    {"metric", "metric", "Measures a metric of each run",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       out.kind = Measurement::Kind::metric;
+       const auto name = self.read_as<std::string>(entry.value, "metric", ParamType::text);
+       if (name) out.subject = self.known_metric(entry.value.mark, *name).value_or("");
+     }},
+    {"latency", "label", "Measures the latency of each answered operation of this step",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       out.kind = Measurement::Kind::latency;
+       out.subject = self.read_operating_step(entry);
+     }},
+    {"fresh-reads", "label",
+     "Measures the share of this step's reads that were answered and not stale",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       out.kind = Measurement::Kind::fresh_reads;
+       out.subject = self.read_operating_step(entry);
+     }},
+    {"load", "nodes", "Measures each member's replicas at the end, relative to its fair share",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       out.kind = Measurement::Kind::load;
+       (void)self.read_as<std::string>(entry.value, "load", ParamType::choice, {"nodes"});
+     }},
+    {"per", "positive", "Divides a count by this number, which makes it a share",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       out.per = self.read_count(entry.value, "per", 1'000'000'000);
+     }},
+    {"above", "quantity", "Measures the share of the values that are above this one"},
+    {"predict", "prediction", "Analytic model to show next to the mean",
+     [](Self& self, const Entry& entry, Measurement& out) {
+       const Choices names(kPredictionNames.begin(), kPredictionNames.end());
+       const auto name =
+           self.read_as<std::string>(entry.value, "predict", ParamType::choice, names);
+       if (name)
+         out.prediction = static_cast<Prediction>(std::ranges::find(names, *name) - names.begin());
+     }},
+    {"expect", "targets",
+     "Statistics over all trials, such as { mean: 430ms, p99: { at-most: 1s }, within: 3% }, or a "
+     "list of such maps"},
+};
+
+const Form<Measurements> ScheduleReader::kPublished = {
+    member<&Measurements::source>("source", "text",
+                                  "Publication that the expected values come from", kRequired),
+    member<&Measurements::fitted>("fitted", "text",
+                                  "Parameters that the source leaves open, and their values here"),
+};
+
+Measurements ScheduleReader::read_measurements(const Tree& file, const Schedule& schedule) {
+  Measurements out;
+  const Tree* const all = file.find("measure");
+  if (const Tree* const published = file.find("published")) {
+    if (want_map(*published, "published")) read_form(*published, "`published`", kPublished, out);
+    if (all == nullptr) problems_.add(published->mark, "`published` needs `measure`");
+  }
+  if (all == nullptr || !want_map(*all, "measure")) return out;
+  schedule_ = schedule;
+  for (const Entry& entry : all->entries) {
+    if (!is_ignored(entry.key) && want_map(entry.value, entry.key))
+      out.all.push_back(read_measurement(entry));
+    const Tree* const predict = entry.value.find("predict");
+    for (const char* const name : {"cluster", "membership", "network", "raft"}) {
+      const Tree* const section = file.find(name);
+      if (predict == nullptr || section == nullptr || pick_rounds(*section) == 1) continue;
+      problems_.add(predict->mark, "`predict` needs the same `" + std::string(name) +
+                                       "` in every trial, and it has a `pick`");
+    }
+  }
+  check_sites();
+  return out;
+}
+
+Measurement ScheduleReader::read_measurement(const Entry& entry) {
+  using measure_format::Kind;
+  using measure_format::Unit;
+  const Tree& map = entry.value;
+  Measurement out{.name = entry.key};
+  const std::size_t before = problems_.size();
+  read_form(map, "a measurement", kMeasurement, out);
+  if (problems_.size() != before) return out;
+  std::size_t kinds = out.kind != Kind::count && (out.from || out.to) ? 1 : 0;
+  for (const char* const key : {"count", "metric", "latency", "fresh-reads", "load"}) {
+    kinds += map.find(key) != nullptr ? 1U : 0U;
+  }
+  if (kinds != 1 || (out.kind == Kind::duration && !out.to)) {
+    problems_.add(
+        entry.mark, "the measurement `" + entry.key + "` must measure exactly one thing",
+        "give it `to`, `count`, `metric`, `latency`, `fresh-reads` or `load`; only `to` and "
+        "`count` take an interval");
+    return out;
+  }
+  out.unit = out.kind == Kind::metric ? measure_format::unit_of_metric(out.subject)
+             : out.kind == Kind::count || out.kind == Kind::load ? Unit::number
+             : out.kind == Kind::fresh_reads                     ? Unit::share
+                                                                 : Unit::nanoseconds;
+  if (out.per && (out.unit != Unit::number || out.kind == Kind::load)) {
+    problems_.add(mark_of(map, "per", entry.mark), "`per` applies only to counts");
+  }
+  out.is_scaled = out.unit == Unit::number;
+  if (out.per) out.unit = Unit::share;
+  if (const Tree* const above = map.find("above")) {
+    out.above = static_cast<std::int64_t>(read_quantity(*above, "above", out.unit).value_or(0));
+    out.unit = Unit::share;
+  }
+  if (const Tree* const expect = map.find("expect")) {
+    if (expect->is_list() && expect->items.empty())
+      wrong(*expect, "expect", "at least one statistic");
+    for (const Tree& each : one_or_many(*expect)) read_targets(each, out);
+  }
+  return out;
+}
+
+trigger::When ScheduleReader::read_moment(const Entry& entry) {
+  if (entry.value.is_scalar()) {
+    return {.what = trigger::When::What::started,
+            .node = {},
+            .text = read_label(entry.value, entry.key)};
+  }
+  const Trigger event = read_when(entry.value);
+  if (std::holds_alternative<trigger::Quiet>(event)) {
+    problems_.add(entry.value.mark, "`" + entry.key + "` cannot wait for `quiet`",
+                  "let a step wait for it, and write that step's label here");
+  }
+  const auto* const when = std::get_if<trigger::When>(&event);
+  if (when == nullptr) return {};
+  if (!std::ranges::all_of(when->who, measure_format::is_fixed)) {
+    problems_.add(entry.value.mark,
+                  "`" + entry.key + "` cannot select nodes by a role, which may change",
+                  "write node names or `any`, or the label of a step that waits for the event");
+  }
+  if (!schedule_.cluster.system.name.empty() && !measure_format::is_of_every_system(when->what)) {
+    problems_.add(entry.value.mark, "only the built-in node has the event of `" + entry.key + "`",
+                  "other systems have crashed, ended, halted, leader, logged and started");
+  }
+  return *when;
+}
+
+std::string ScheduleReader::read_operating_step(const Entry& entry) {
+  std::string label = read_label(entry.value, entry.key);
+  const auto step = std::ranges::find(schedule_.timeline, label, &Step::label);
+  if (step != schedule_.timeline.end() && !std::holds_alternative<action::Operate>(step->action) &&
+      !std::holds_alternative<action::Workload>(step->action)) {
+    problems_.add(entry.value.mark, "step `" + label + "` has no client operations to measure");
+  }
+  return label;
+}
+
+std::optional<double> ScheduleReader::read_quantity(const Tree& value, std::string_view name,
+                                                    Measurement::Unit unit) {
+  const auto out = value.is_scalar() ? measure_format::quantity(value.text, unit) : std::nullopt;
+  if (!out) wrong(value, name, measure_format::example_of(unit));
+  return out;
+}
+
+void ScheduleReader::read_targets(const Tree& map, Measurement& out) {
+  if (!want_map(map, "expect")) return;
+  const Tree* const within = map.find("within");
+  bool has_value = false;
+  for (const Entry& entry : map.entries) {
+    if (is_ignored(entry.key) || &entry.value == within) continue;
+    std::optional<Measurement::Target> target = measure_format::statistic_named(entry.key);
+    if (!target) {
+      unknown_key(entry, "`expect`",
+                  {"max", "mean", "median", "min", "p90", "p99", "p99.9", "share", "within"});
+      has_value = true;
+      continue;
+    }
+    if (target->statistic == "share" && out.unit != Measurement::Unit::share) {
+      problems_.add(entry.mark, "`" + out.name + "` is not a share",
+                    "use `mean`, or add `above` or `per`");
+    }
+    if (entry.value.is_map()) {
+      read_bounds(entry, out.unit, *target);
+    } else {
+      has_value = true;
+      target->value = read_quantity(entry.value, entry.key, out.unit);
+      if (within != nullptr) {
+        read_tolerance(*within, out.unit, *target);
+      } else {
+        problems_.add(
+            entry.mark, "`" + entry.key + "` needs a tolerance",
+            "add `within: 3%`, or write bounds such as { at-most: " + entry.value.text + " }");
+      }
+    }
+    const bool is_probability = out.above || out.kind == Measurement::Kind::fresh_reads;
+    const std::optional<double> highest =
+        target->value ? target->value : std::max(target->at_least, target->at_most);
+    if (is_probability && highest > kSampleOne) {
+      problems_.add(entry.value.mark, "`" + out.name + "` cannot be above 100%",
+                    "write 5% or 0.05");
+    }
+    out.targets.push_back(*std::move(target));
+  }
+  if (within != nullptr && !has_value) {
+    problems_.add(within->mark, "`within` needs a value to be near, such as `mean: 430ms`");
+  } else if (map.entries.empty()) {
+    wrong(map, "expect", "at least one statistic");
+  }
+}
+
+// A percentage is relative to the value. Anything else is absolute.
+void ScheduleReader::read_tolerance(const Tree& within, Measurement::Unit unit,
+                                    Measurement::Target& target) {
+  const double value = target.value.value_or(0);
+  const std::optional<double> relative = measure_format::percentage(within.text);
+  const double margin =
+      relative ? *relative * value : read_quantity(within, "within", unit).value_or(0);
+  target.at_least = value - margin;
+  target.at_most = value + margin;
+  target.tolerance = within.text;
+}
+
+void ScheduleReader::read_bounds(const Entry& entry, Measurement::Unit unit,
+                                 Measurement::Target& target) {
+  const std::size_t before = problems_.size();
+  for (const Entry& bound : entry.value.entries) {
+    if (same_name(bound.key, "at-least")) {
+      target.at_least = read_quantity(bound.value, bound.key, unit);
+    } else if (same_name(bound.key, "at-most")) {
+      target.at_most = read_quantity(bound.value, bound.key, unit);
+    } else if (!is_ignored(bound.key)) {
+      unknown_key(bound, "`" + entry.key + "`", {"at-least", "at-most"});
+    }
+  }
+  if (problems_.size() != before) return;
+  if (!target.at_least && !target.at_most) {
+    wrong(entry.value, entry.key, "a value, `at-least` or `at-most`");
+  } else if (target.at_least && target.at_most && *target.at_least > *target.at_most) {
+    problems_.add(entry.mark, "`at-least` is above `at-most`");
+  }
+}
+
+}  // namespace rejoin::sim

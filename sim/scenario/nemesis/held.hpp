@@ -1,0 +1,24 @@
+// The nodes that a scenario's own steps keep out of action, which a bounded nemesis has to count.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <vector>
+
+#include "model/schedule.hpp"
+#include "sim/scenario/vocabulary.hpp"
+
+namespace rejoin::sim {
+
+// Whom a fault of the timeline itself holds out of action, as far as its times can be known.
+struct Held {
+  MonotonicTime from{};
+  MonotonicTime until = kForever;
+  std::set<NodeId> nodes{};
+  std::uint32_t roving = 0;
+};
+
+[[nodiscard]] std::vector<Held> held_by_timeline(const Schedule& schedule,
+                                                 const Vocabulary& vocabulary);
+
+}  // namespace rejoin::sim
