@@ -23,7 +23,9 @@ namespace rejoin::reports {
 // Of a run or a campaign: its system, or the sync strategy of the built-in node.
 template <class Record>
 [[nodiscard]] const std::string& what_ran(const Record& record) {
-  if (!record.replicate.empty()) return record.replicate;
+  if constexpr (requires { record.replicate; }) {
+    if (!record.replicate.empty()) return record.replicate;
+  }
   return record.system.empty() ? record.sync : record.system;
 }
 

@@ -8,6 +8,7 @@
 #include "protocols/membership/identity.hpp"
 #include "protocols/node/cluster_fence.hpp"
 #include "protocols/raft/log.hpp"
+#include "protocols/replication/replication.hpp"
 
 namespace rejoin {
 
@@ -113,15 +114,20 @@ void Bootstrap::force() {
   cluster_ = new_cluster_id();
   const Member self{
       .node = config_.node, .incarnation = identity->incarnation, .address = env_.self()};
+  ForcedCluster forced{.self = self.node,
+                       .state = forced_state(machine.state(), cluster_, self),
+                       .raft_log = read_[1]};
+  if (const auto force = replication_of(config_.options).force) force(forced);
   // It lies beyond the log, which Raft therefore drops when it starts.
   raft::Snapshot snapshot{.index = held->log.last_index().next(),
                           .term = std::max(held->term, held->log.last_term()).next(),
                           .configuration = {},
-                          .state = encode_state(forced_state(machine.state(), cluster_, self))};
+                          .state = encode_state(forced.state)};
   snapshot.configuration.servers.edit().push_back(
       {.node = self.node, .incarnation = self.incarnation, .address = self.address});
   // The identity comes first: it cuts the node off from the old cluster.
   files_ = identity_files(self.node, self.incarnation, cluster_);
+  files_.insert(files_.end(), forced.files.begin(), forced.files.end());
   files_.push_back({std::string(bootstrap_detail::kFiles[2]), raft::encode_snapshot(snapshot)});
   write_next();
 }

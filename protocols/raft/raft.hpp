@@ -223,5 +223,10 @@ struct FoundedGroup {
 };
 // Takes the place of the empty log on a founder that is a voter of these dynamic groups.
 [[nodiscard]] DiskFile founding_log_file(const std::vector<FoundedGroup>& groups, ByteView state);
+// Replaces the log `file`, which must be sound, so that `self` is the only voter of these dynamic
+// groups. One that it has no snapshot of starts anew from `state`, in `new_term`.
+[[nodiscard]] DiskFile forced_log_file(ByteView file, NodeId self,
+                                       const std::vector<GroupId>& groups, ByteView state,
+                                       Term new_term);
 
 }  // namespace rejoin::raft

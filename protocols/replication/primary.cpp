@@ -169,6 +169,7 @@ std::vector<Condition> conditions() {
          [](const ReplicationParts& parts, const Params& params) {
            return make_replicas(parts, settings_of(parts.options, params));
          },
+     .force = &force_sole_primary,
      .has_leader = true,
      .mechanisms = {"delta-log"}});
 

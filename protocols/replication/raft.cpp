@@ -56,6 +56,17 @@ std::vector<DiskFile> founding_files(NodeId self, const ClusterState& first,
   return {raft::founding_log_file(founded, PartitionState::empty_snapshot())};
 }
 
+void force(ForcedCluster& cluster) {
+  // Above the term of any records that the store has kept of a removed replica.
+  constexpr Term kNewTerm{1'000'000};
+  std::vector<GroupId> groups;
+  for (std::uint32_t p = 0; p < cluster.state.map->partition_count(); ++p) {
+    groups.push_back(group_of(PartitionId(p)));
+  }
+  cluster.files.push_back(raft::forced_log_file(
+      cluster.raft_log, cluster.self, groups, PartitionState::empty_snapshot(kNewTerm), kNewTerm));
+}
+
 std::vector<Condition> conditions() {
   return {
       {.name = "lease-clocks",
@@ -99,6 +110,7 @@ std::vector<Condition> conditions() {
      .refuses = &refuses,
      .make = &make,
      .founding_files = &founding_files,
+     .force = &force,
      .has_leader = true,
      .models = {"register", "cas-register"}});
 

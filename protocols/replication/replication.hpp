@@ -35,6 +35,14 @@ struct ReplicationParts {
   Coordination& coordination;
 };
 
+// What force-new-cluster has made of a node's disk so far (protocols/node/bootstrap.hpp).
+struct ForcedCluster {
+  NodeId self;
+  ClusterState state;  // its map names `self` alone
+  ByteView raft_log;
+  std::vector<DiskFile> files{};  // to replace, besides the identity and the cluster's snapshot
+};
+
 struct ReplicationSpec {
   std::string_view name;
   std::string_view help;     // one line
@@ -50,6 +58,8 @@ struct ReplicationSpec {
   // What an initial member has on its disk for this strategy. May be null.
   std::vector<DiskFile> (*founding_files)(NodeId self, const ClusterState& first,
                                           const NodeOptions& options) = nullptr;
+  // Makes this node the only replica of every partition, with what it holds. May be null.
+  void (*force)(ForcedCluster& cluster) = nullptr;
   bool has_leader = false;
   std::vector<std::string_view> mechanisms{};  // with a leader: the only ones that it can use
   std::vector<std::string_view> models{};      // the workloads that it serves

@@ -254,6 +254,11 @@ class ReplicasConverge final : public Invariant {
     out.code = "lost-everywhere";
     out.fields =
         Details().add("keys", keys_judged).add("lost", lost.size()).add("deletes", deletes).take();
+    const auto differing = std::ranges::count_if(lost, [](const Lost& each) {
+      return std::ranges::any_of(
+          each.copies, [&](const Copy& copy) { return copy.live != each.copies.front().live; });
+    });
+    if (differing != 0) out.fields["differing"] = std::to_string(differing);
     out.says = std::string("at the end no live replica ") +
                (deletes == lost.size() ? "knows of the last acknowledged delete of "
                 : deletes == 0         ? "holds the last acknowledged write of "

@@ -134,6 +134,27 @@ void warn_of_conditions(const System& system, RunRecord& record) {
   }
 }
 
+// The guarantee of convergence holds under weaker conditions than that of durability. Replicas that
+// agree on an older value keep it, if the strategy admits that this run may lose writes.
+void excuse_admitted_losses(const Schedule& schedule, const System& system, RunRecord& record) {
+  const std::string name = "replicas-converge";
+  const auto is_agreed_loss = [&name](const Violation& each) {
+    return each.invariant == name && each.code == "lost-everywhere" &&
+           !each.fields.contains("differing");
+  };
+  if (std::ranges::none_of(record.violations, is_agreed_loss) ||
+      std::ranges::count(schedule.check, name) != 0 ||
+      std::ranges::count(schedule.expect.violates, name) != 0)
+    return;
+  bool is_admitted = false;
+  for (const Promise& promise : system.promises()) {
+    if (promise.invariant != "acknowledged-writes-survive") continue;
+    if (promise.unmet.empty()) return;
+    is_admitted = true;
+  }
+  if (is_admitted) std::erase_if(record.violations, is_agreed_loss);
+}
+
 // The default placement changes owners at once, which is not obvious from a stale quorum read.
 void warn_of_rebalancing(const Schedule& schedule, RunRecord& record) {
   const auto moved = record.metrics.find("partitions_moved");
@@ -227,12 +248,13 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
                   [](const Violation& each) { return each.invariant != "programs-behave"; });
     record.unmet.clear();
   }
+  const std::unique_ptr<System> system = system_of(schedule);
+  excuse_admitted_losses(schedule, *system, record);
   if (expectations) {
     check_violations(schedule, record);
     check_metrics(schedule, record);
     check_steps(schedule, record);
   }
-  const std::unique_ptr<System> system = system_of(schedule);
   const std::vector<std::string> idle = system->doubts();
   record.warnings.insert(record.warnings.end(), idle.begin(), idle.end());
   warn_of_conditions(*system, record);

@@ -50,7 +50,6 @@ class Leave(Case):
                 steps = scenario(f"at: 5s, {step}", "at: 30s, read: key-1..key-40, expect: value", END)
                 report = self.passing(steps, f"replicate={strategy}")
                 self.assertEqual(sorted(states(report).values()), ["alive"] * 3 + ["offline"])
-            self.rejected("rewrites only the cluster's own log", scenario("force-new-cluster: node-1"), f"replicate={strategy}")
 
     def test_it_survives_crashes_of_the_leader_and_of_the_node(self):
         for victim in ("leader", "node-3"):
@@ -149,6 +148,21 @@ class SecondCluster(Case):
             steps = scenario(*lost, "at: 20s, join: nodes", "at: 35s, write: key-1..key-40, expect: ok", END)
             report = self.passing(steps, COPIES, f"cluster.rebalance={rebalance}")
             self.assertEqual(set(states(report).values()), {"alive"})
+
+    def test_a_survivor_serves_what_it_holds_with_a_leader_too(self):
+        lost = ("at: 5s, crash: [node-2, node-3]", "at: 8s, force-new-cluster: node-1", "at: 15s, read: key-1..key-40, expect: value",
+                "write: key-30..key-60, expect: ok", "at: 20s, restart: { target: [node-2, node-3], wipe: true }",
+                "at: 35s, crash: node-1", "at: 70s, read: key-1..key-60, expect: value")
+        for strategy in ("raft", "primary", "{primary: {acks: majority}}", "{primary: {acks: primary}}"):
+            self.passing(scenario(*lost), f"replicate={strategy}", "cluster.nodes=3", "check=[no-stale-read]", "membership.remove-after=0s")
+
+    def test_the_partitions_that_it_lacks_begin_empty(self):
+        lost = ("at: 5s, crash: [node-2, node-3, node-4]", "at: 8s, force-new-cluster: node-1", "at: 15s, write: key-41..key-80, expect: ok",
+                "at: 20s, restart: { target: [node-2, node-3, node-4], wipe: true }", "at: 35s, read: key-41..key-80, expect: value")
+        for strategy in ("raft", "primary"):
+            report = self.report(scenario(*lost, END), f"replicate={strategy}")
+            self.assertEqual({each["invariant"] for each in report["violations"]}, {"acknowledged-writes-survive"})
+            self.assertEqual(report["unmet"], [])
 
     def test_writes_of_the_old_cluster_do_not_reach_the_new_one(self):
         steps = scenario("at: 5s, force-new-cluster: node-1", "at: 5s, cut: { from: node-1, to: [node-2, node-3, node-4] }",

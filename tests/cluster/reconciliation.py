@@ -63,5 +63,12 @@ class Mechanisms(Case):
         self.rejected("it needs `versions`", OUTAGE, "sync=delta-log", "versions=none")
 
 
+class Guarantees(Case):
+    def test_replicas_that_agree_on_an_admitted_loss_have_converged(self):
+        skewed = ("promises/acknowledged-writes-survive-without-agreeing-clocks", "sync={merkle: {period: 1s}}")
+        self.assertEqual(self.broken(*skewed), {"acknowledged-writes-survive"})
+        self.assertIn("replicas-converge", self.broken(*skewed, "check=[replicas-converge]"))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -88,7 +88,7 @@ void write(const Composition& composition, std::uint64_t seed, bool edn) {
                                  {"undecided", nlohmann::json::array()}};
   for (const Violation& violation : record.violations) {
     if (violation.invariant != "linearizable") continue;
-    const bool undecided = violation.says.starts_with("whether");
+    const bool undecided = violation.code == "undecided";
     head[undecided ? "undecided" : "refuted"].push_back(violation.key);
   }
   const std::string lines =

@@ -364,4 +364,16 @@ std::unique_ptr<Component> make_replicas(const ReplicationParts& parts, const Se
   return std::make_unique<Replicas>(parts, settings);
 }
 
+void force_sole_primary(ForcedCluster& cluster) {
+  // The store may hold entries of epochs that the cluster's log had not made durable.
+  constexpr std::uint64_t kEpochGap = 1'000;
+  for (auto& [key, written] : cluster.state.registers) {
+    if (key >= kNodeRegisters) break;
+    const Epoch epoch = decode<Leadership>(written.value).value_or(Leadership{}).epoch;
+    // Without an in-sync set, the controller elects the last primary.
+    const Leadership next{.epoch = Epoch(epoch.value + kEpochGap), .last = cluster.self};
+    written = {.version = written.version + 1, .value = encode(next)};
+  }
+}
+
 }  // namespace rejoin::replication::primary

@@ -15,4 +15,7 @@ namespace rejoin::replication::primary {
 [[nodiscard]] std::unique_ptr<Component> make_replicas(const ReplicationParts& parts,
                                                        const Settings& settings);
 
+// See ReplicationSpec::force.
+void force_sole_primary(ForcedCluster& cluster);
+
 }  // namespace rejoin::replication::primary

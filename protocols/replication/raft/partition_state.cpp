@@ -14,14 +14,14 @@ namespace state_detail {
 constexpr std::uint64_t kHeadNote = 0;
 
 struct Note {
-  LogIndex index{};
+  Position position{};
   std::uint64_t number = 0;  // of the client's request; in the head note, the epoch
   bool succeeded = false;
-  REJOIN_FIELDS(index, number, succeeded)
+  REJOIN_FIELDS(position, number, succeeded)
 };
 
 struct Image {
-  LogIndex applied{};
+  Position applied{};
   Epoch epoch{};
   std::map<std::uint64_t, std::string> sessions{};
   std::vector<Record> records{};  // ordered by key
@@ -49,8 +49,8 @@ PartitionState::PartitionState(PartitionId partition, Store& store, NodeBus& bus
   read_notes();
 }
 
-Bytes PartitionState::empty_snapshot() {
-  return encode(state_detail::Image{});
+Bytes PartitionState::empty_snapshot(Term term) {
+  return encode(state_detail::Image{.applied = {.term = term}});
 }
 
 void PartitionState::read_notes() {
@@ -58,7 +58,7 @@ void PartitionState::read_notes() {
   if (!notes.contains(state_detail::kHeadNote)) return;
   for (const auto& [number, text] : notes) {
     const state_detail::Note note = state_detail::note_of(text);
-    applied_ = std::max(applied_, note.index);
+    applied_ = std::max(applied_, note.position);
     if (number == state_detail::kHeadNote) epoch_ = Epoch(note.number);
   }
 }
@@ -84,17 +84,18 @@ void PartitionState::put(const Record& record, bool is_repair) {
              is_repair ? fact::WriteCause::repair : fact::WriteCause::foreground);
 }
 
-void PartitionState::apply(LogIndex index, Term /*term*/, ByteView bytes, bool /*leading*/) {
+void PartitionState::apply(LogIndex index, Term term, ByteView bytes, bool /*leading*/) {
   using state_detail::Note;
-  if (index <= applied_) return;
+  const Position position{term, index};
+  if (position <= applied_) return;
   const std::optional<Command> command = decode<Command>(bytes);
   if (!command) return;
   if (command->action == Action::read) return listener_.on_applied(partition_, *command, true);
   if (command->action == Action::place) {
-    applied_ = index;
+    applied_ = position;
     epoch_ = std::max(epoch_, command->epoch);
     store_.put_note(partition_, state_detail::kHeadNote,
-                    state_detail::text_of({.index = index, .number = epoch_.value}));
+                    state_detail::text_of({.position = position, .number = epoch_.value}));
     return;
   }
   const RequestId request = command->record.origin;
@@ -107,9 +108,9 @@ void PartitionState::apply(LogIndex index, Term /*term*/, ByteView bytes, bool /
     return;
   }
   const bool succeeded = execute(*command);
-  applied_ = index;
+  applied_ = position;
   store_.put_note(partition_, request.client.value,
-                  state_detail::text_of({index, request.n, succeeded}));
+                  state_detail::text_of({position, request.n, succeeded}));
   bus_.publish(fact::CommandApplied{group_of(partition_), index, request});
   listener_.on_applied(partition_, *command, succeeded);
 }
@@ -163,7 +164,7 @@ tl::expected<void, raft::SnapshotRefused> PartitionState::restore(ByteView bytes
   applied_ = image->applied;
   epoch_ = image->epoch;
   store_.put_note(partition_, state_detail::kHeadNote,
-                  state_detail::text_of({.index = applied_, .number = epoch_.value}));
+                  state_detail::text_of({.position = applied_, .number = epoch_.value}));
   return {};
 }
 

@@ -3,13 +3,14 @@
 // Invariants:
 // 1. If note 0 exists, the store holds the result of a prefix of the committed log, and perhaps the
 //    record of one more entry. Without that note, the records are leftovers.
-// 2. Every entry that has an effect ends by writing a note with its index. Entries up to the
-//    highest such index are skipped, so a replay of the log never takes a record back.
+// 2. Every entry that has an effect ends by writing a note with its position. Entries up to the
+//    highest such position are skipped, so a replay of the log never takes a record back.
 // 3. Note N is the last request of client N that took effect, with its result (dissertation 6.3).
 //
 // Nothing waits for the store's syncs: whatever a crash takes from it is still in the Raft log.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <utility>
 
@@ -19,6 +20,15 @@
 #include "protocols/store/store.hpp"
 
 namespace rejoin::replication::groups {
+
+// Of an entry. Committed entries need no term, but force-new-cluster may reuse the index of one
+// that the store has kept and the log has not.
+struct Position {
+  Term term{};
+  LogIndex index{};
+  friend auto operator<=>(const Position&, const Position&) = default;
+  REJOIN_FIELDS(term, index)
+};
 
 class ApplyListener {
  public:
@@ -33,8 +43,8 @@ class PartitionState final : public raft::StateMachine {
   PartitionState(PartitionId partition, Store& store, NodeBus& bus, const CatchUp& catch_up,
                  ApplyListener& listener);
 
-  // The snapshot of a partition without records.
-  [[nodiscard]] static Bytes empty_snapshot();
+  // The snapshot of a partition without records. It replaces the results of earlier terms.
+  [[nodiscard]] static Bytes empty_snapshot(Term term = {});
   // Of the last Action::place.
   [[nodiscard]] Epoch epoch() const { return epoch_; }
   // The records that catching up has changed since the last call.
@@ -58,7 +68,7 @@ class PartitionState final : public raft::StateMachine {
   NodeBus& bus_;
   const CatchUp& catch_up_;
   ApplyListener& listener_;
-  LogIndex applied_;
+  Position applied_;
   Epoch epoch_;
   std::uint64_t repaired_ = 0;
 };

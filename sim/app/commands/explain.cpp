@@ -182,11 +182,12 @@ Action read_flags(Args& args) {
     args.fail("`rejoin explain` takes one scenario file or one name",
               "rejoin explain t0-t5, or rejoin explain no-stale-read");
   }
-  // A single word may be the name of a mechanism, which is no misplaced value of --sync.
+  // The selection would take the name of a mechanism for a misplaced value of --sync.
   const Words words = args.all("FILE");
-  const bool is_name = words.size() == 1 && !args.has("--sync");
-  Selection selection = read_selection(args, is_name ? Words{} : words);
-  if (is_name) selection.files = words;
+  if (words.size() == 1 && !meanings_of(words.front()).empty()) {
+    if (Action action = explain_name(args, words.front())) return action;
+  }
+  const Selection selection = read_selection(args, words);
   if (!args.error().empty()) return {};
   if (Action action = explain_name(args, selection.files.front())) return action;
   args.forbid_empty({"--failure", "--reseeds"});

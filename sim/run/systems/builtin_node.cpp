@@ -216,14 +216,6 @@ class BuiltinNode final : public System {
       return {no_first_writes(step.where)};
     }
     const ReplicationSpec* const replication = Replications::find(options_.replication.name);
-    if (forces_new_cluster(step) && replication != nullptr && replication->has_leader) {
-      return {
-          {.where = step.where,
-           .what = "force-new-cluster rewrites only the cluster's own log, and with `replicate: " +
-                   options_.replication.name +
-                   "` every partition would still wait for its lost replicas",
-           .allowed = "`replicate: quorum`"}};
-    }
     if (workload == nullptr || workload->model.empty()) return {};
     if (replication != nullptr && std::ranges::count(replication->models, workload->model) != 0) {
       return {};
