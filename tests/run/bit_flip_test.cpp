@@ -28,8 +28,10 @@ class FirstFrames final : public TraceSink {
   void on_fact(MonotonicTime, std::uint64_t, const FactSource&, const Fact&) override {}
   void on_send(MonotonicTime, std::uint64_t, Address from, Address to, ByteView frame,
                const Tag& tag) override {
-    frames.try_emplace(tag.kind,
-                       Sent{.from = from, .to = to, .frame = Bytes(frame.begin(), frame.end())});
+    const Sent sent{.from = from, .to = to, .frame = Bytes(frame.begin(), frame.end())};
+    // An envelope has the tag of its content.
+    const std::optional<Frame> outer = decode_frame(frame);
+    frames.try_emplace(outer ? outer->kind : tag.kind, sent);
   }
   void on_drop(MonotonicTime, std::uint64_t, Address, Address, const Tag&, DropReason) override {}
 };
