@@ -100,6 +100,8 @@ Meter simulate(const std::string& strategy, std::int64_t keys, NodeId follower, 
   schedule.node.replication.name = strategy;
   schedule.node.partitioning.partitions = 1;
   schedule.node.membership.detector = "none";
+  // Each snapshot copies the whole partition, so the default would make loading quadratic.
+  schedule.node.raft.snapshot_entries = static_cast<std::uint64_t>(2 * keys + kMissed.back());
   schedule.node.store.snapshot_log_bytes = 64 << 20U;
   schedule.limits.events = 1'000'000'000;
   schedule.limits.promises = false;
@@ -152,7 +154,7 @@ void measure(benchmark::State& state, const std::string& strategy) {
     benchmark::RegisterBenchmark(("replicate:" + strategy).c_str(),
                                  [strategy](benchmark::State& state) { measure(state, strategy); })
         ->ArgNames({"keys", "missed"})
-        ->ArgsProduct({{10'000, 100'000, 1'000'000}, {kMissed.begin(), kMissed.end()}})
+        ->ArgsProduct({{10'000, 1'000'000}, {kMissed.begin(), kMissed.end()}})
         ->Unit(benchmark::kMillisecond)
         ->UseManualTime()
         ->Iterations(1);

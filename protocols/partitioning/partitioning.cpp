@@ -119,6 +119,8 @@ void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {
     has_baseline_ = true;
     forget_explained(*changed.new_map);
   }
+  // Only members report, and a move may have waited for this node since before its eviction.
+  if (is_staged_ && std::ranges::count(changed.joined, self_) != 0) report_progress();
   const bool members_changed = !changed.joined.empty() || !changed.removed.empty();
   if (members_changed) target_.reset();
   if (leading_ && (members_changed || changed.old_map != nullptr)) {

@@ -12,4 +12,5 @@ timeline:
   - { label: slow, at: 2s, slow-link: { from: [node-2, node-3, node-4, node-5, node-6], to: node-1, one-way: true, extra: 150ms }, for: 8s }
   - { label: work, at: 3s, workload: { keys: key-1..key-2, for: 5s, clients: 8, mix: { read: 80%, write: 20% }, think: 5ms..30ms }, background: true }
   - { label: join, at: { pick: 2s..3s }, restart: [node-4, node-5, node-6] }
-check: [linearizable, replicas-converge, no-under-replicated-partitions, raft-election-safety]
+check: [linearizable, replicas-converge, no-under-replicated-partitions, raft-election-safety, rebalance-finishes]
+expect: { vacuous: [rebalance-finishes] }

@@ -14,5 +14,5 @@ timeline:
   - { label: look, at: 60s, read: { keys: key-1..key-24, clients: 4 } }
 nemesis: { preset: all, from: 3s, until: 43s }
 limits: { settle: 60s, settle-quiet: 4s }
-check: [linearizable, acknowledged-writes-survive, replicas-converge, last-reads-answered, no-resurrection, applied-exactly-once, no-under-replicated-partitions, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-acknowledged-entries-survive]
-expect: { vacuous: [raft-leader-completeness] }
+check: [linearizable, acknowledged-writes-survive, replicas-converge, last-reads-answered, no-resurrection, applied-exactly-once, no-under-replicated-partitions, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-acknowledged-entries-survive, rebalance-finishes]
+expect: { vacuous: [rebalance-finishes, raft-leader-completeness] }

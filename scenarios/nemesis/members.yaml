@@ -20,4 +20,5 @@ nemesis:
   until: 45s
   faults: { crash: true }
 limits: { settle: 60s }
-check: [acknowledged-writes-survive, membership-agrees, no-false-eviction, no-stale-read, no-under-replicated-partitions, one-map-an-epoch, raft-election-safety, raft-leader-exists, raft-state-machine-safety]
+check: [acknowledged-writes-survive, membership-agrees, no-false-eviction, no-stale-read, no-under-replicated-partitions, one-map-an-epoch, raft-election-safety, raft-leader-exists, raft-state-machine-safety, rebalance-finishes]
+expect: { vacuous: [rebalance-finishes] }

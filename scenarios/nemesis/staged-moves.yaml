@@ -35,5 +35,5 @@ nemesis:
     isolate: { every: 1s..4s, for: 500ms..3s, target: random, direction: { pick: [in, out, both] } }
     loss: { every: 200ms..1s, for: 1s..3s, share: 5%..20% }
 limits: { settle: 60s }
-check: [no-stale-read, rebalance-keeps-copies, no-under-replicated-partitions, one-map-an-epoch, membership-agrees]
-expect: { vacuous: [rebalance-keeps-copies] }
+check: [no-stale-read, rebalance-keeps-copies, no-under-replicated-partitions, one-map-an-epoch, membership-agrees, rebalance-finishes]
+expect: { vacuous: [rebalance-finishes, rebalance-keeps-copies] }

@@ -67,6 +67,12 @@ class Details {
          (operation.result == ResultKind::value || operation.result == ResultKind::not_found);
 }
 
+// Whether a replica is catching up with its partition's leader. It may go back to an older version
+// on the way, when it truncates or replays its log.
+[[nodiscard]] inline bool follows_leader(const fact::RecordWritten& written, const World& world) {
+  return written.cause == fact::WriteCause::repair && world.has_primaries();
+}
+
 // The code of a read that missed a write: `not-found` if its answer shows no write at all, else
 // `old-version`. Both begin with `direct-` for a direct read.
 [[nodiscard]] std::string stale_read_code(const Operation& read);

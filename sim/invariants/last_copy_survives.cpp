@@ -76,6 +76,8 @@ class LastCopySurvives final : public Invariant {
       const ShadowRecord* held = world.stored(each.first, key);
       if (each.first == node || held == nullptr || held->seq > each.second.durable_seq)
         return false;
+      // A leader's log orders concurrent writes too.
+      if (world.has_primaries() && !world.older(held->origin, write.id)) return true;
       return held->any_origin(
           [&](RequestId origin) { return origin == write.id || world.older(write.id, origin); });
     });

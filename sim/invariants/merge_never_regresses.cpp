@@ -15,6 +15,7 @@ class MergeNeverRegresses final : public Invariant {
   void before(const FactEvent& event, const World& world) override {
     const auto& written = std::get<fact::RecordWritten>(event.fact);
     if (!written.replaced || *written.replaced == written.origin) return;
+    if (follows_leader(written, world)) return;
     count_judgement();
     const NodeId node = event.source.node;
     if (!written.stored || !world.older(written.origin, *written.replaced)) return;
@@ -49,7 +50,8 @@ class MergeNeverRegresses final : public Invariant {
     "merge-never-regresses", "no store replaces a version with an older one",
     "Checked whenever a store that already holds a version of a key receives another one from a "
     "client or a repair, whether it accepts or rejects it. Version A is older than version B if A "
-    "was acknowledged before the write of B began, or if the causal context of B contains A.");
+    "was acknowledged before the write of B began, or if the causal context of B contains A. "
+    "Repairs from a partition's leader are not checked, because they may truncate a log.");
 
 }  // namespace
 

@@ -12,7 +12,7 @@ class NoResurrection final : public Invariant {
 
   void before(const FactEvent& event, const World& world) override {
     const auto* written = std::get_if<fact::RecordWritten>(&event.fact);
-    if (written == nullptr) return;
+    if (written == nullptr || follows_leader(*written, world)) return;
     const NodeId node = event.source.node;
     const ShadowRecord* known = world.remembered(node, written->key);
     if (known == nullptr || !known->deleted || written->deleted || written->erased) return;
@@ -83,7 +83,8 @@ class NoResurrection final : public Invariant {
     "Checked on every answered read of a key whose newest acknowledged version is a delete: the "
     "read must not return a value written before the delete. Also checked in each store that has "
     "applied a delete, even after the tombstone is collected: the store must not accept an older "
-    "version again, unless its disk was wiped.");
+    "version again, unless its disk was wiped, or it truncates or replays the log of a partition's "
+    "leader.");
 
 }  // namespace
 

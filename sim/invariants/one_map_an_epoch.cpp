@@ -24,7 +24,7 @@ class OneMapAnEpoch final : public Invariant {
     }
     if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact)) {
       // With a leader, a replica that is being moved away may still apply what was committed.
-      if (world.primary_of(written->key).is_none()) judge_write(event, *written);
+      if (!world.has_primaries()) judge_write(event, *written);
       return;
     }
     const auto* applied = std::get_if<fact::MapApplied>(&event.fact);

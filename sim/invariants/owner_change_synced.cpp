@@ -16,7 +16,7 @@ class OwnerChangeSynced final : public Invariant {
             fact_set<fact::MapApplied, fact::MembersApplied, fact::ProcessStarted, fact::DiskWiped,
                      fact::DiskRestored, fact::RepairStarted, fact::RepairCompleted>()) {}
 
-  void before(const FactEvent& event, const World& /*world*/) override {
+  void before(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
     if (const auto* applied = std::get_if<fact::MapApplied>(&event.fact)) {
       if (applied->map != nullptr) apply(event, node, applied->map);
@@ -35,7 +35,7 @@ class OwnerChangeSynced final : public Invariant {
       holding.started_after = holding.reasons;
       holding.started = event.at;
     } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&event.fact)) {
-      if (completed->claims) complete(event, node, completed->partition);
+      if (completed->claims) complete(event, world, completed->partition);
     }
   }
 
@@ -138,10 +138,12 @@ class OwnerChangeSynced final : public Invariant {
     holding.last_reason = event.at;
   }
 
-  void complete(const FactEvent& event, NodeId node, PartitionId partition) {
+  void complete(const FactEvent& event, const World& world, PartitionId partition) {
+    const NodeId node = event.source.node;
     Holding& holding = holdings_[{node, partition}];
     count_judgement();
     if (holding.gained && holding.started >= holding.gained->at) holding.gained.reset();
+    if (world.has_primaries()) return;
     const auto [served, is_first] = holding.served.try_emplace(holding.mechanism);
     const std::uint64_t before = std::exchange(served->second, holding.started_after);
     // The first repair of a node's life has its return as a reason, whoever told of that.
@@ -180,7 +182,7 @@ class OwnerChangeSynced final : public Invariant {
     "after the gain, regardless of leader changes and restarts. Any map after a node's first can "
     "give it a partition in this sense, and so can the first if the cluster had earlier maps. "
     "Periodic passes report no full repair and are not checked. A mechanism that never repairs "
-    "violates this invariant.",
+    "violates this invariant. A follower of a partition's leader may catch up any number of times.",
     true);
 
 }  // namespace

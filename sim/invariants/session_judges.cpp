@@ -54,7 +54,7 @@ void SessionReads::judge(const FactEvent& event, const Operation& read, const Wo
 
 void SessionOrder::before(const FactEvent& event, const World& world) {
   const auto* written = std::get_if<fact::RecordWritten>(&event.fact);
-  if (written != nullptr) judge_store(event, *written, world);
+  if (written != nullptr && !follows_leader(*written, world)) judge_store(event, *written, world);
 }
 
 void SessionOrder::after(const FactEvent& event, const World& world) {

@@ -205,6 +205,8 @@ class World {
   [[nodiscard]] std::uint32_t partition_count() const { return partitions_; }
   // Of the newest epoch, even if it is down. None if the key has never had one.
   [[nodiscard]] NodeId primary_of(const Key& key) const;
+  // Whether partitions have leaders.
+  [[nodiscard]] bool has_primaries() const { return !primaries_.empty(); }
   [[nodiscard]] std::uint32_t copies_wanted() const { return copies_; }
   // False while a system has yet to say that any of its nodes stores anything: it need not.
   [[nodiscard]] bool shows_stores() const { return shows_stores_; }

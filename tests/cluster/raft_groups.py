@@ -170,5 +170,18 @@ class Groups(Case):
         self.passing(BASE + LOOK + CHECK, "raft.initial={node-1: {term: 2, log: [2]}}")
 
 
+class Checkers(Case):
+    def test_catching_up_with_a_leader_is_no_violation(self):
+        checks = "[merge-never-regresses, monotonic-writes, no-resurrection, owner-change-synced, writes-follow-reads]"
+        for name, trials in (("groups", 4), ("primary", 40)):
+            self.passing(f"nemesis/{name}", f"check={checks}", f"expect.vacuous={checks}", f"trials={trials}")
+
+
+class Moves(Case):
+    def test_an_old_owner_that_rejoins_during_its_move_releases_it(self):
+        self.passing("fuzz/partition-rejoin", "cluster.nodes=5", "replicate=raft", "sync=none", "trials=12",
+                     "check=[rebalance-finishes]", "expect.vacuous=[rebalance-finishes]")
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -19,6 +19,16 @@ TEST_CASE("merge-never-regresses accepts newer and concurrent versions, and refu
   CHECK(story.judged(kName) == 3);
 }
 
+TEST_CASE("merge-never-regresses lets a follower truncate its log, but not go back otherwise") {
+  for (const auto cause : {fact::WriteCause::repair, fact::WriteCause::foreground}) {
+    Story story({kName}, {.partitions = 1});
+    story.cluster().tell(1, fact::BecamePrimary{PartitionId(0), 1});
+    story.write(request(1, 1), "k").begin_write(request(1, 2), "k");
+    story.put(3, "k", request(1, 2)).put(3, "k", request(1, 1), {.cause = cause});
+    CHECK(story.violations().empty() == (cause == fact::WriteCause::repair));
+  }
+}
+
 TEST_CASE("merge-never-regresses accepts what a newer version replaced beside an older one") {
   Story story({kName});
   story.cluster().write(request(1, 1), "k").write(request(1, 2), "k").write(request(1, 3), "k");

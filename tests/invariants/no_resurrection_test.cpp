@@ -63,4 +63,15 @@ TEST_CASE("no-resurrection forgets a delete that a crash took back") {
   CHECK(story.violations().empty());
 }
 
+TEST_CASE("no-resurrection lets a follower truncate a delete, but not go back otherwise") {
+  for (const auto cause : {fact::WriteCause::repair, fact::WriteCause::foreground}) {
+    Story story({"no-resurrection"}, {.partitions = 1});
+    story.cluster().tell(1, fact::BecamePrimary{PartitionId(0), 1});
+    story.write(request(1, 1), "k").begin_remove(request(1, 2), "k");
+    story.put(3, "k", request(1, 2), {.deleted = true})
+        .put(3, "k", request(1, 1), {.cause = cause});
+    CHECK(story.violations().empty() == (cause == fact::WriteCause::repair));
+  }
+}
+
 }  // namespace no_resurrection_test

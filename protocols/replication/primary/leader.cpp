@@ -92,8 +92,12 @@ Offset Leader::end_of(NodeId node) const {
 
 // Up to where all of them have the log or, with acks `majority`, most of them.
 Offset Leader::held_by(const Holders& holders) const {
-  const bool is_majority = context_.settings.acks == Acks::majority;
-  const std::size_t needed = is_majority ? holders.size() / 2 + 1 : holders.size();
+  if (context_.settings.acks != Acks::majority) {
+    Offset least = holders.empty() ? 0 : UINT64_MAX;
+    for (const Holder& each : holders) least = std::min(least, end_of(each.node));
+    return least;
+  }
+  const std::size_t needed = holders.size() / 2 + 1;
   Offset held = 0;
   for (const Holder& candidate : holders) {
     const Offset end = end_of(candidate.node);
@@ -138,7 +142,7 @@ void Leader::review() {
     send_entries(follower);
     send_chunk(follower);
   }
-  advance();
+  if (log_.watermark() < log_.end() || !unanswered_.empty()) advance();
   propose();
 }
 
@@ -171,6 +175,11 @@ std::optional<Holders> Leader::wanted_set() const {
   const auto is_safe = [&](const Holders& set) {
     return !is_majority || (log_.watermark() > epoch_start_ && held_by(set) >= log_.watermark());
   };
+  const auto is_in = [&](const auto& each) { return find_holder(in_sync, each.first) != nullptr; };
+  const auto stays = [this](const Holder& each) {
+    return context_.is_assigned(each.node, partition_) && !is_lagging(each.node);
+  };
+  if (std::ranges::all_of(followers_, is_in) && std::ranges::all_of(in_sync, stays)) return {};
   Holders set = in_sync;
   for (const auto& [node, follower] : followers_) {
     // The watermark of a new primary can be below what its predecessor has committed.

@@ -1,0 +1,77 @@
+#include <algorithm>
+
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim::invariants::rebalance_finishes {
+
+namespace {
+
+constexpr Duration kPatience = 10min;
+
+class RebalanceFinishes final : public Invariant {
+ public:
+  RebalanceFinishes() : Invariant(fact_set<fact::MapApplied>()) {}
+
+  void after(const FactEvent& event, const World& world) override {
+    if (epoch_ == world.map().epoch) return;
+    epoch_ = world.map().epoch;
+    changed_ = event.at;
+    has_moved_ = has_moved_ || !world.map().moves.empty();
+  }
+
+  [[nodiscard]] MonotonicTime waits_until(const World& world) const override {
+    return world.map().moves.empty() ? MonotonicTime{} : changed_ + kPatience;
+  }
+
+  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
+    const std::vector<Move>& moves = world.map().moves;
+    if (!has_moved_) return;
+    if (moves.empty()) return count_judgement();
+    if (at - changed_ < kPatience) return;
+    const auto stuck = std::ranges::find_if(
+        moves, [&](const Move& move) { return could_proceed(world, move.partition); });
+    if (stuck == moves.end()) return;
+    count_judgement();
+    Evidence evidence;
+    evidence.add(changed_, "the map", "last changes, to epoch " + std::to_string(epoch_.value));
+    report(
+        at, event,
+        {.says = "the move of " + to_name(stuck->partition) + " to " + to_name(stuck->to) +
+                 " is unfinished " + to_text(kPatience) +
+                 " after the map last changed, although all of its replicas are running",
+         .evidence = evidence.lines(),
+         .code = stuck->is_switched ? "never-released" : "never-copied",
+         .fields = Details().add("partition", stuck->partition.value).add("to", stuck->to).take()});
+  }
+
+  [[nodiscard]] bool needs_leader() const override { return true; }
+  [[nodiscard]] std::string why_vacuous() const override {
+    return has_moved_ ? "the last moves waited for a node, or had just begun"
+                      : "no partition moved in stages";
+  }
+
+ private:
+  [[nodiscard]] bool could_proceed(const World& world, PartitionId partition) const {
+    const NodeId leader = world.leader();
+    return !leader.is_none() && std::ranges::all_of(world.nodes(), [&](const auto& each) {
+      const auto& [id, node] = each;
+      return !world.map().takes_writes(id, partition) || (node.up && can_talk(leader, id));
+    });
+  }
+
+  Epoch epoch_;
+  MonotonicTime changed_{};
+  bool has_moved_ = false;
+};
+
+[[maybe_unused]] const bool registered = register_invariant<RebalanceFinishes>(
+    "rebalance-finishes", "staged rebalancing does not get stuck",
+    "Checked at the end of a run in which a partition has moved in stages. The recovery phase "
+    "continues until no move is under way, or until the map has not changed for 10 minutes. A move "
+    "that is unfinished by then is a violation, unless one of its replicas is down or cut off from "
+    "the leader.",
+    true);
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::rebalance_finishes
