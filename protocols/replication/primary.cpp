@@ -86,10 +86,12 @@ std::vector<Condition> conditions() {
       {.name = "acks",
        .says = "acks is in-sync or majority",
        .met = [](const Terms&,
-                 const Params& params) { return params.get<std::string>("acks") != "primary"; }},
+                 const Params& params) { return params.get<std::string>("acks") != "primary"; },
+       .promises = {"acknowledged-writes-survive"}},
       {.name = "clean-elections",
        .says = "unclean is false",
-       .met = [](const Terms&, const Params& params) { return !params.get<bool>("unclean"); }},
+       .met = [](const Terms&, const Params& params) { return !params.get<bool>("unclean"); },
+       .promises = {"acknowledged-writes-survive"}},
       {.name = "kept-data",
        .says = "no node loses data: none loses its disk, and none crashes with a periodic "
                "store.fsync or without durable-log. With in-sync acks, eligible and a failover, "
@@ -101,7 +103,8 @@ std::vector<Condition> conditions() {
              const bool tolerates = settings.acks == Acks::in_sync && settings.eligible &&
                                     !settings.resume && settings.failover != Failover::none;
              return lossy_nodes(terms, settings) < (tolerates ? settings.min_in_sync : 1);
-           }},
+           },
+       .promises = {"acknowledged-writes-survive"}},
       {.name = "rewind",
        .says = "diverged is truncate or copy",
        .met = [](const Terms&,

@@ -91,20 +91,22 @@ class ConflictsAccounted final : public AcknowledgedKeys {
           lost->second, [&](RequestId id) { return id == write.id || world.older(write.id, id); });
       if (counted) return true;
     }
-    const bool deleted_since =
-        std::any_of(history.deletes.begin(), history.deletes.end(),
-                    [&](std::size_t d) { return world.older(write.id, history.writes[d].id); });
+    // A leader's log orders concurrent writes too.
+    const auto replaces = [&](RequestId id) {
+      return world.has_primaries() ? !world.older(id, write.id) : world.older(write.id, id);
+    };
+    const bool deleted_since = std::ranges::any_of(
+        history.deletes, [&](std::size_t d) { return replaces(history.writes[d].id); });
     bool replaced_everywhere = true;
     for (const NodeId owner : owners) {
       const ShadowRecord* held = world.remembered(owner, key);
-      if (held == nullptr) {
+      if (held == nullptr || (held->erased && world.has_primaries())) {
         // A delete leaves nothing in the end, not even its own tombstone.
         replaced_everywhere &= deleted_since || write.kind == OperationKind::remove;
         continue;
       }
       if (held->any_origin([&](RequestId id) { return id == write.id; })) return true;
-      replaced_everywhere &=
-          held->any_origin([&](RequestId id) { return world.older(write.id, id); });
+      replaced_everywhere &= held->any_origin(replaces);
     }
     return replaced_everywhere;
   }
@@ -120,7 +122,9 @@ class ConflictsAccounted final : public AcknowledgedKeys {
     "owner has replaced it with a newer version, or removed it after a delete; or a merge reported "
     "it, or a version that replaced it, as lost (ConflictLost). Such a report counts only if the "
     "store held both writes and the writer of the lost one had not seen the other. Conflict rules "
-    "that silently drop concurrent writes, such as last write wins, violate this invariant.",
+    "that silently drop concurrent writes, such as last write wins, violate this invariant. With a "
+    "partition leader, the "
+    "order of its log decides between concurrent writes.",
     true);
 
 }  // namespace

@@ -12,9 +12,9 @@ namespace {
 class OwnerChangeSynced final : public Invariant {
  public:
   OwnerChangeSynced()
-      : Invariant(
-            fact_set<fact::MapApplied, fact::MembersApplied, fact::ProcessStarted, fact::DiskWiped,
-                     fact::DiskRestored, fact::RepairStarted, fact::RepairCompleted>()) {}
+      : Invariant(fact_set<fact::MapApplied, fact::MembersApplied, fact::ProcessStarted,
+                           fact::DiskWiped, fact::DiskRestored, fact::RepairStarted,
+                           fact::RepairCompleted, fact::GateOpened>()) {}
 
   void before(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
@@ -24,6 +24,7 @@ class OwnerChangeSynced final : public Invariant {
       apply(event, node, members->members);
     } else if (std::holds_alternative<fact::ProcessStarted>(event.fact)) {
       come_back(event, node);
+      for (auto& [place, holding] : holdings_) holding.follows &= place.first != node;
     } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&event.fact)) {
       if (wiped->part != "data") nodes_[node].map = nullptr;
     } else if (is_any<fact::DiskRestored>(event.fact)) {
@@ -34,6 +35,8 @@ class OwnerChangeSynced final : public Invariant {
       holding.mechanism = started->mechanism;
       holding.started_after = holding.reasons;
       holding.started = event.at;
+    } else if (const auto* opened = std::get_if<fact::GateOpened>(&event.fact)) {
+      if (world.has_primaries()) holdings_[{node, opened->partition}].follows = true;
     } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&event.fact)) {
       if (completed->claims) complete(event, world, completed->partition);
     }
@@ -47,7 +50,7 @@ class OwnerChangeSynced final : public Invariant {
       const ShadowNode& shadow = world.node(node);
       if (!shadow.up || !shadow.member || !world.map().owns(node, partition)) continue;
       count_judgement();
-      if (!is_new(node, {})) continue;
+      if (holding.follows || !is_new(node, {})) continue;
       const std::string epoch = std::to_string(holding.gained->epoch.value);
       Evidence evidence;
       evidence.add(holding.gained->at, to_name(node),
@@ -80,7 +83,8 @@ class OwnerChangeSynced final : public Invariant {
   };
   struct Holding {
     std::optional<Gain> gained;  // not repaired since
-    std::uint64_t reasons = 0;   // to repair it
+    bool follows = false;       // it has caught up with a leader, which comes before it is an owner
+    std::uint64_t reasons = 0;  // to repair it
     MonotonicTime last_reason{};
     std::string mechanism;                        // of the repair under way, or the last
     std::uint64_t started_after = 0;              // how many reasons there were when it began
@@ -182,7 +186,8 @@ class OwnerChangeSynced final : public Invariant {
     "after the gain, regardless of leader changes and restarts. Any map after a node's first can "
     "give it a partition in this sense, and so can the first if the cluster had earlier maps. "
     "Periodic passes report no full repair and are not checked. A mechanism that never repairs "
-    "violates this invariant. A follower of a partition's leader may catch up any number of times.",
+    "violates this invariant. A follower of a partition's leader may catch up any number of times, "
+    "and before the gain.",
     true);
 
 }  // namespace

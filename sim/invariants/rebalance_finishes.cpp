@@ -6,13 +6,19 @@ namespace rejoin::sim::invariants::rebalance_finishes {
 
 namespace {
 
-constexpr Duration kPatience = 10min;
-
 class RebalanceFinishes final : public Invariant {
  public:
-  RebalanceFinishes() : Invariant(fact_set<fact::MapApplied>()) {}
+  explicit RebalanceFinishes(const Params& params)
+      : Invariant(fact_set<fact::MapApplied, fact::RecordWritten>()),
+        timeout_(params.get<Duration>("timeout")) {}
 
   void after(const FactEvent& event, const World& world) override {
+    if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact)) {
+      if (written->cause != fact::WriteCause::repair || !written->stored) return;
+      const Move* const move = world.map().move_of(written->partition);
+      if (move != nullptr && move->to == event.source.node) changed_ = event.at;
+      return;
+    }
     if (epoch_ == world.map().epoch) return;
     epoch_ = world.map().epoch;
     changed_ = event.at;
@@ -20,25 +26,25 @@ class RebalanceFinishes final : public Invariant {
   }
 
   [[nodiscard]] MonotonicTime waits_until(const World& world) const override {
-    return world.map().moves.empty() ? MonotonicTime{} : changed_ + kPatience;
+    return world.map().moves.empty() ? MonotonicTime{} : changed_ + timeout_;
   }
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
     const std::vector<Move>& moves = world.map().moves;
     if (!has_moved_) return;
     if (moves.empty()) return count_judgement();
-    if (at - changed_ < kPatience) return;
+    if (at - changed_ < timeout_) return;
     const auto stuck = std::ranges::find_if(
         moves, [&](const Move& move) { return could_proceed(world, move.partition); });
     if (stuck == moves.end()) return;
     count_judgement();
     Evidence evidence;
-    evidence.add(changed_, "the map", "last changes, to epoch " + std::to_string(epoch_.value));
+    evidence.add(changed_, "rebalancing", "last makes progress");
     report(
         at, event,
         {.says = "the move of " + to_name(stuck->partition) + " to " + to_name(stuck->to) +
-                 " is unfinished " + to_text(kPatience) +
-                 " after the map last changed, although all of its replicas are running",
+                 " is unfinished " + to_text(timeout_) +
+                 " after the last progress, although all of its replicas are running",
          .evidence = evidence.lines(),
          .code = stuck->is_switched ? "never-released" : "never-copied",
          .fields = Details().add("partition", stuck->partition.value).add("to", stuck->to).take()});
@@ -59,6 +65,7 @@ class RebalanceFinishes final : public Invariant {
     });
   }
 
+  Duration timeout_;
   Epoch epoch_;
   MonotonicTime changed_{};
   bool has_moved_ = false;
@@ -67,10 +74,11 @@ class RebalanceFinishes final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<RebalanceFinishes>(
     "rebalance-finishes", "staged rebalancing does not get stuck",
     "Checked at the end of a run in which a partition has moved in stages. The recovery phase "
-    "continues until no move is under way, or until the map has not changed for 10 minutes. A move "
-    "that is unfinished by then is a violation, unless one of its replicas is down or cut off from "
-    "the leader.",
-    true);
+    "continues until no move is under way, or until `timeout` has passed without a new map or a "
+    "record stored by a new owner. A move that is unfinished by then is a violation, unless one of "
+    "its replicas is down or cut off from the leader. Under `primary` and `raft`, the records of a "
+    "full copy are stored at its end, so `timeout` must exceed the longest copy.",
+    true, {param_spec("timeout", ParamType::duration, "10m", "the longest time without progress")});
 
 }  // namespace
 

@@ -311,7 +311,11 @@ class ReplicasConverge final : public Invariant {
     "that are up and members. They must store the same version of each key, and none may lack an "
     "acknowledged write. A tombstone is equivalent to an absent key. One violation is reported for "
     "each node that differs from the others, and one for all keys whose last acknowledged write is "
-    "on no live replica. Each includes counts and examples.",
+    "on no live replica. Each includes counts and examples. If this invariant is only a guarantee, "
+    "and the strategy "
+    "does not guarantee acknowledged-writes-survive for the run, a loss on which all replicas "
+    "agree is a "
+    "warning instead.",
     true);
 
 }  // namespace

@@ -146,13 +146,19 @@ void excuse_admitted_losses(const Schedule& schedule, const System& system, RunR
       std::ranges::count(schedule.check, name) != 0 ||
       std::ranges::count(schedule.expect.violates, name) != 0)
     return;
-  bool is_admitted = false;
+  std::string admission;
   for (const Promise& promise : system.promises()) {
     if (promise.invariant != "acknowledged-writes-survive") continue;
     if (promise.unmet.empty()) return;
-    is_admitted = true;
+    admission = promise.mechanism + " guarantees " + promise.invariant + " only if " +
+                join(promise.unmet, "; ");
   }
-  if (is_admitted) std::erase_if(record.violations, is_agreed_loss);
+  if (admission.empty()) return;
+  if (std::ranges::count(schedule.check, "acknowledged-writes-survive") == 0) {
+    record.warnings.push_back(std::ranges::find_if(record.violations, is_agreed_loss)->says + "; " +
+                              admission);
+  }
+  std::erase_if(record.violations, is_agreed_loss);
 }
 
 // The default placement changes owners at once, which is not obvious from a stale quorum read.

@@ -148,6 +148,7 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
     if (has_strategy(*settings) && std::ranges::any_of(rest, has_strategy)) {
       problems.add(entry.mark, "`" + preset->name + "` and another preset both choose `replicate`",
                    "use one of them, or compare them with --sync A,B");
+      settings->erase("replicate");
     }
     check_strategy(file, *settings, entry, notes, problems);
     rest.push_back(*std::move(settings));

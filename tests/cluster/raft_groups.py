@@ -172,7 +172,7 @@ class Groups(Case):
 
 class Checkers(Case):
     def test_catching_up_with_a_leader_is_no_violation(self):
-        checks = "[merge-never-regresses, monotonic-writes, no-resurrection, owner-change-synced, writes-follow-reads]"
+        checks = "[conflicts-accounted, merge-never-regresses, monotonic-writes, no-resurrection, owner-change-synced, writes-follow-reads]"
         for name, trials in (("groups", 4), ("primary", 40)):
             self.passing(f"nemesis/{name}", f"check={checks}", f"expect.vacuous={checks}", f"trials={trials}")
 

@@ -19,6 +19,11 @@ TEST_CASE("rebalance-finishes rejects a move that stalls although its replicas a
     CHECK(story.violations().empty());
     CHECK(story.judged("rebalance-finishes") == 0);
   }
+  SUBCASE("still copying") {
+    story.write(request(1, 1), "k").at(55min);
+    story.put(4, "k", request(1, 1), {.cause = fact::WriteCause::repair}).at(1h).end();
+    CHECK(story.violations().empty());
+  }
   SUBCASE("stalled") {
     story.at(1h).end();
     REQUIRE(story.violations().size() == 1);

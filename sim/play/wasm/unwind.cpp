@@ -5,6 +5,7 @@
 // destructor runs on the way: the page takes a new instance for the next question.
 #include <yaml-cpp/exceptions.h>
 
+#include <boost/throw_exception.hpp>
 #include <cstdlib>
 #include <string_view>
 #include <typeinfo>
@@ -31,6 +32,13 @@ extern "C" void __cxa_throw(void* object, std::type_info* type, void (* /*destro
   page_unwind();
   std::abort();
 }
+
+#ifdef BOOST_NO_EXCEPTIONS
+// Boost.Graph throws only if it is misused.
+void boost::throw_exception(const std::exception& /*error*/) {
+  std::abort();
+}
+#endif
 
 extern "C" void rejoin_call(const std::function<void()>* work) {
   (*work)();
