@@ -63,12 +63,31 @@ class Mechanisms(Case):
         self.rejected("it needs `versions`", OUTAGE, "sync=delta-log", "versions=none")
 
 
+# A pass over 12 partitions takes 4.8 s, and the cluster counts as quiet after 2 s.
+SLOW_PASSES = """
+cluster: { nodes: 3, partitions: 12, replication: 3 }
+membership: { detector: none }
+network: { latency-by-purpose: { repair: 200ms } }
+versions: timestamp
+client: { write: quorum }
+timeline:
+  - { label: crash, at: 3s, crash: node-3, for: 300ms }
+  - { label: missed, write: { keys: key-1, via: node-1 } }
+check: [replicas-converge]
+"""
+
+
 class Guarantees(Case):
+    def test_the_run_waits_for_a_slow_pass_on_a_stale_node(self):
+        for name in ("merkle", "delta-log"):
+            self.passing(SLOW_PASSES, f"sync={{{name}: {{period: 500ms, on-return: false}}}}")
+        self.assertEqual(self.broken(SLOW_PASSES, "sync=none"), {"replicas-converge"})
+
     def test_replicas_that_agree_on_an_admitted_loss_have_converged(self):
         skewed = ("promises/acknowledged-writes-survive-without-agreeing-clocks", "sync={merkle: {period: 1s}}")
         self.assertEqual(self.broken(*skewed), {"acknowledged-writes-survive"})
         self.assertIn("replicas-converge", self.broken(*skewed, "check=[replicas-converge]"))
-        warnings = self.passing(*skewed, "check=[membership-agrees]", "expect={}")["warnings"]
+        warnings = self.passing(*skewed, "check=[membership-agrees]", "expect.violates=[]")["warnings"]
         self.assertIn("no live replica holds the last acknowledged write of 20 of 20 keys", " ".join(warnings))
 
 

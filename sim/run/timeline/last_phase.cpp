@@ -25,6 +25,7 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
     past.started = true;
     past.halted.clear();
     past.failed.clear();
+    past.active.clear();
   } else if (const auto* halted = std::get_if<fact::ProcessHalted>(&fact)) {
     past.halted = halted->reason;
     if (is_departure(past.halted)) std::erase(core_, source.node);
@@ -35,11 +36,14 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
     if (wiped->part == "all") past.corrupt = false;
   } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
+    past.active.insert(started->partition);
     past.moving.erase(started->partition);
     if (started->mechanism == "rebalance") past.moving.insert(started->partition);
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
+    past.active.erase(failed->partition);
     if (past.moving.erase(failed->partition) == 0) past.failed.insert(failed->partition);
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
+    past.active.erase(completed->partition);
     past.failed.erase(completed->partition);
   }
 }
@@ -71,7 +75,7 @@ void LastPhase::restart_quiet() {
 bool LastPhase::is_over() {
   // Without a fact nothing has changed, and a large cluster is not looked at for each event.
   if (looked_at_ == world_.order()) return false;
-  if (revive()) {
+  if (revive() || is_stale_node_repairing()) {
     quiet_from_ = kernel_.now();
     return false;
   }
@@ -84,6 +88,20 @@ bool LastPhase::is_over() {
   }
   return !somebody_lags() && world_.map().moves.empty() &&
          std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
+}
+
+bool LastPhase::is_stale_node_repairing() const {
+  if (!schedule_.limits.heal || !schedule_.limits.promises) return false;
+  const auto is_repairing = [this](NodeId node) {
+    const auto past = past_.find(node);
+    return past != past_.end() && !past->second.active.empty() && world_.node(node).up;
+  };
+  if (std::ranges::none_of(past_, [&](const auto& each) { return is_repairing(each.first); })) {
+    return false;
+  }
+  return std::ranges::any_of(world_.snapshots(), [&](const NodeSnapshot& each) {
+    return each.stale_keys + each.missing_keys != 0 && is_repairing(each.node);
+  });
 }
 
 bool LastPhase::can_talk(NodeId a, NodeId b) const {

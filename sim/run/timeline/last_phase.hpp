@@ -12,6 +12,8 @@
 // 5. The core need not recover if the voters have lost their majority (sim/invariants/voters.hpp).
 // 6. A node that has left, that an operator has removed, or that belongs to another cluster is no
 //    longer of the core.
+// 7. Once faults are over, the quiet time starts again if it ends while a node with stale copies is
+//    repairing. A slow pass of anti-entropy changes nothing until it reaches the stale key.
 #pragma once
 
 #include <cstdint>
@@ -59,12 +61,14 @@ class LastPhase final : public RunObserver {
     std::string halted{};            // why this process stopped by itself
     std::set<PartitionId> failed{};  // repairs that failed and were not completed since
     std::set<PartitionId> moving{};  // the last copy was for a move, which the map keeps track of
+    std::set<PartitionId> active{};  // repairs under way, including periodic passes
     std::uint32_t tries = 0;
   };
 
   bool revive();
   void warn_of_outsiders(RunRecord& record, bool must_recover) const;
   [[nodiscard]] bool somebody_lags() const;
+  [[nodiscard]] bool is_stale_node_repairing() const;
   [[nodiscard]] bool is_whole(NodeId node) const;
   [[nodiscard]] bool repairs(NodeId node) const;
 

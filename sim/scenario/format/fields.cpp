@@ -333,7 +333,9 @@ const std::vector<Field>& fields() {
       FIELD("limits.settle", limits.settle,
             "Maximum wait after the last step for the cluster to become quiet", kPositive),
       FIELD("limits.settle-quiet", limits.settle_quiet,
-            "Time without changes after which the cluster counts as quiet", kPositive),
+            "Time without changes after which the cluster counts as quiet; it starts again if a "
+            "node with stale copies is still repairing",
+            kPositive),
       FIELD("limits.patience", limits.patience, "Maximum wait of a step for its `when` event",
             kPositive),
   };
