@@ -71,6 +71,11 @@ class Leave(Case):
         self.assertIn("only 1 of a partition's 3 replicas would be left", " ".join(report["warnings"]))
         self.assertEqual(list(states(report).values()).count("alive"), 2)
 
+    def test_a_node_joins_after_every_founder_has_left(self):
+        steps = scenario("at: 2s, join: node-2", "at: 5s, leave: node-1", "at: 15s, join: node-3", END)
+        report = self.passing(steps, "cluster={initial-members: 1, replication: 1, rebalance: staged}")
+        self.assertEqual([states(report)[f"node-{n}"] for n in (1, 2, 3)], ["offline", "alive", "alive"])
+
     def test_a_dead_node_cannot_leave(self):
         self.assertEqual(self.report(scenario("at: 5s, crash: node-3", "leave: node-3"), COPIES)["verdict"], "vacuous")
 

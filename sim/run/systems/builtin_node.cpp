@@ -43,6 +43,11 @@ bool forces_new_cluster(const Step& step) {
   return inject != nullptr && inject->fault == "force-new-cluster";
 }
 
+bool retires_member(const Step& step) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  return inject != nullptr && (inject->fault == "leave" || inject->fault == "remove");
+}
+
 bool may_found_cluster(const Schedule& schedule) {
   return schedule.node.membership.found_after != kNoLimit ||
          std::ranges::any_of(schedule.timeline, forces_new_cluster);
@@ -226,10 +231,12 @@ class BuiltinNode final : public System {
   }
 
  private:
-  // Whom it asks to join.
+  // Whom it asks to join: the founders. Where members retire, the other nodes follow, because no
+  // founder may be left.
   [[nodiscard]] std::vector<Address> seeds_of(NodeId node) const {
-    const bool one = options_.membership.join_through_founder;
-    const std::uint32_t count = one ? 1 : founder_count(schedule_);
+    std::uint32_t count = founder_count(schedule_);
+    if (std::ranges::any_of(schedule_.timeline, retires_member)) count = schedule_.cluster.nodes;
+    if (options_.membership.join_through_founder) count = 1;
     std::vector<Address> seeds;
     for (std::uint32_t n = 1; n <= count && seeds.size() < kSeedsMax; ++n) {
       if (NodeId(n) != node) seeds.push_back(node_address(NodeId(n)));
