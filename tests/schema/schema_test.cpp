@@ -163,7 +163,7 @@ TEST_CASE("wrong files are refused by the schema, too") {
            "format: 1\nraft: { pre-vote: off }\n",                    // no flag
            "format: 1\ncluster: { nodes: 0 }\n",                      // below its bound
            "format: 1\ncluster: { nodes: { pck: [1] } }\n",           // no pick
-           "format: 1\ncluster: { placement: ring }\n",               // no such plugin
+           "format: 1\ncluster: { placement: rink }\n",               // no such plugin
            "format: 1\nnetwork: { loss: 150 }\n",                     // no share
            "format: 1\nnetwork: { latency: { gauss: 1ms } }\n",       // no such distribution
            "format: 1\nclient: { write: quorm }\n",                   // no such choice

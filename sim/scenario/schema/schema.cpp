@@ -412,6 +412,15 @@ Json nemesis(const Vocabulary& vocabulary, Types& types) {
   const Json lasts =
       described(any_of({ref("range"), {{"enum", {"none", false}}}}), "Duration of each fault");
   const Json occasion = described(ref("when"), "Event that each fault waits for once it is due");
+  // A second way to draw a fault, under a name of its own. That may be the name of another fault.
+  const Json renamed = {{"type", "object"},
+                        {"properties",
+                         {{"every", every},
+                          {"for", lasts},
+                          {"when", occasion},
+                          {"fault", {{"enum", names_of(vocabulary.faults)}}}}},
+                        {"required", {"fault"}}};
+  const Json names_fault = {{"type", "object"}, {"required", {"fault"}}};
   Properties faults;
   for (const auto& fault : vocabulary.faults) {
     Properties keys = {
@@ -422,20 +431,12 @@ Json nemesis(const Vocabulary& vocabulary, Types& types) {
     for (const ParamSpec& spec : fault.params) {
       keys.emplace_back(written_name(spec.name), any_of({schema::of(spec), ref("drawn")}));
     }
-    faults.emplace_back(fault.name,
-                        described(any_of({plain, schema::map_of(std::move(keys))}), fault.help));
+    faults.emplace_back(
+        fault.name,
+        described(any_of({plain, schema::map_of(std::move(keys)), names_fault}), fault.help));
   }
   Json drawn_faults = schema::map_of(std::move(faults));
-  // A second way to draw a fault, under a name of its own.
-  drawn_faults["additionalProperties"] =
-      any_of({plain,
-              {{"type", "object"},
-               {"properties",
-                {{"every", every},
-                 {"for", lasts},
-                 {"when", occasion},
-                 {"fault", {{"enum", names_of(vocabulary.faults)}}}}},
-               {"required", {"fault"}}}});
+  drawn_faults["additionalProperties"] = any_of({plain, renamed});
   types["drawn-faults"] = std::move(drawn_faults);
   types["presets"] = one_or_list(one_of(kNemesisPresets));
   types["mode"] = enum_type<Nemesis::Mode>();

@@ -93,6 +93,8 @@ Json one_of(std::vector<std::string> values) {
     names.push_back(value);
     // YAML reads these as booleans.
     if (value == "true" || value == "false") names.push_back(value == "true");
+    // And these as numbers.
+    if (value.size() == 1 && value[0] >= '0' && value[0] <= '9') names.push_back(value[0] - '0');
   }
   return or_pick({{{"enum", std::move(names)}}});
 }
