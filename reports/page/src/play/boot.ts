@@ -8,9 +8,16 @@ import { XzReadableStream } from 'xz-decompress';
 declare const playground: typeof import('./main');
 
 function unpack(name: string): Response {
-  const text = atob(document.getElementById(`packed-${name}`)!.textContent);
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; ++i) bytes[i] = text.charCodeAt(i);
+  const element = document.getElementById(`packed-${name}`)!;
+  const [digits = '', text = ''] = element.textContent.split('\n');
+  const values = new Uint8Array(128).map((_, code) => digits.indexOf(String.fromCharCode(code)));
+  const bytes = new Uint8Array(Number(element.dataset['bytes']));
+  // Seven digits hold six bytes. The array ignores the padding after its end.
+  for (let from = 0, to = 0; from < text.length; from += 7) {
+    let group = 0;
+    for (let n = 6; n >= 0; --n) group = group * digits.length + values[text.charCodeAt(from + n)]!;
+    for (let n = 0; n < 6; ++n, group = Math.floor(group / 256)) bytes[to++] = group % 256;
+  }
   return new Response(new XzReadableStream(new Response(bytes).body!));
 }
 
