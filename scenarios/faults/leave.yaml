@@ -4,10 +4,11 @@
 format: 1
 name: fault-leave
 extends: base.yaml
-cluster: { replication: 1 }
+cluster: { replication: 1, rebalance: staged }
 timeline:
   - { label: leave, at: 5s, leave: leader }
   - { label: exited, when: { halted: any } }
   - { label: kept, when: { quiet: 2s }, read: { keys: key-1..key-10 }, expect: value }
+check: [acknowledged-writes-survive, one-map-an-epoch, raft-election-safety, rebalance-finishes]
 expect:
   metrics: { members-removed: { equals: 1 }, lost-writes: { equals: 0 } }

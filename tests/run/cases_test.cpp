@@ -79,6 +79,8 @@ Outcome run_under(Schedule schedule, const MechanismSpec& spec) {
   out.repaired = record.metrics.at("repairs_started") != 0;
   schedule.check.clear();
   for (const std::string& name : invariants_to_check(schedule)) out.promised.insert(name);
+  // It is checked wherever a second cluster can be founded, and no mechanism promises it.
+  out.promised.erase("one-cluster");
   return out;
 }
 

@@ -10,6 +10,9 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
+#include <tuple>
+#include <utility>
 #include <vector>
 
 #include "model/check.hpp"
@@ -128,6 +131,7 @@ struct TracedNode {
   std::uint64_t durable = 0;
   std::vector<Entry> log;
   std::map<Key, Record> store;
+  std::map<std::string, std::pair<std::vector<Entry>, std::uint64_t>> backups;  // log, durable
 
   void apply(const Entry& entry) {
     store.erase(entry.key);
@@ -230,6 +234,11 @@ class TracedCluster {
       if (wiped->part != "half") node.log.clear();
       node.durable = 0;
       node.store.clear();
+    } else if (const auto* copied = std::get_if<fact::DiskBackedUp>(&fact)) {
+      node.backups[copied->name] = {node.log, node.durable};
+    } else if (const auto* restored = std::get_if<fact::DiskRestored>(&fact)) {
+      std::tie(node.log, node.durable) = node.backups.at(restored->name);
+      node.keep_durable_only();
     } else if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
       node.up = std::holds_alternative<fact::ProcessStarted>(fact);
       node.applied = {};

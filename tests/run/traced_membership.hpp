@@ -11,16 +11,28 @@
 
 #include "model/facts.hpp"
 #include "model/partition_map.hpp"
+#include "model/schedule.hpp"
 
 namespace rejoin::test {
 
-// For health checks and equal capacities. tests/cluster checks the other detectors.
+// For health checks, and capacities of 0 or 1. tests/cluster checks the other detectors.
 class TracedMembership {
  public:
   using Values = std::map<std::string, std::optional<std::int64_t>>;
 
+  explicit TracedMembership(const ClusterOptions& cluster) {
+    for (const auto& [node, capacity] : cluster.capacities) {
+      if (capacity == 0) without_data_.insert(node);
+    }
+  }
+
   void absorb(MonotonicTime at, NodeId node, const Fact& fact) {
-    if (const auto* applied = std::get_if<fact::MembersApplied>(&fact)) {
+    if (is_any<fact::DiskWiped>(fact)) of_old_cluster_.erase(node);
+    if (of_old_cluster_.contains(node) && !is_any<fact::ProcessStarted, fact::ProcessCrashed>(fact))
+      return;
+    if (const auto* founded = std::get_if<fact::ClusterFounded>(&fact)) {
+      if (founded->is_forced) keep_only(node);
+    } else if (const auto* applied = std::get_if<fact::MembersApplied>(&fact)) {
       for (const fact::MemberInfo& each : applied->members) {
         joined_[each.node] = std::max(joined_[each.node], each.incarnation);
       }
@@ -66,6 +78,14 @@ class TracedMembership {
   bool is_member(NodeId node) { return joined_[node] > left_[node]; }
   int& opinion(NodeId observer, NodeId node) { return views_[observer][{node, joined_[node]}]; }
 
+  void keep_only(NodeId founder) {
+    for (const auto& [node, incarnation] : joined_) {
+      if (node == founder) continue;
+      left_[node] = incarnation;
+      of_old_cluster_.insert(node);
+    }
+  }
+
   void detect(NodeId node, MonotonicTime at) {
     if (undetected_.erase(node) == 0) return;
     ++detections_;
@@ -108,7 +128,7 @@ class TracedMembership {
     std::vector<double> loads;
     double all = 0;
     for (const auto& [node, incarnation] : joined_) {
-      if (maps_.empty() || !is_member(node)) continue;
+      if (maps_.empty() || !is_member(node) || without_data_.contains(node)) continue;
       double& load = loads.emplace_back();
       for (const std::vector<NodeId>& owners : maps_.back().owners) {
         load += static_cast<double>(std::ranges::count(owners, node));
@@ -123,6 +143,8 @@ class TracedMembership {
     values["load_deviation_ppm"] = std::llround(std::sqrt(squares / count) * 1e6);
   }
 
+  std::set<NodeId> without_data_;
+  std::set<NodeId> of_old_cluster_;  // left behind by `force-new-cluster`
   std::map<NodeId, Incarnation> joined_;
   std::map<NodeId, Incarnation> left_;
   std::vector<PartitionMap> maps_;

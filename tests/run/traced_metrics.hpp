@@ -85,7 +85,7 @@ class TracedMetrics final : public sim::TraceSink {
     count_staleness(record.virtual_end);
     count_losses(record);
     count_conflicts();
-    TracedMembership membership;
+    TracedMembership membership(schedule_.cluster);
     for (const Row& row : facts_) {
       if (!row.source.twin) membership.absorb(row.at, row.source.node, row.fact);
     }
@@ -249,8 +249,8 @@ class TracedMetrics final : public sim::TraceSink {
     }
     if (showed_stores != cluster_.shows_stores ||
         is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-               fact::StoreRecovered, fact::PartitionDropped, fact::RecordRemoved,
-               fact::MembersApplied, fact::MapApplied>(row.fact)) {
+               fact::DiskRestored, fact::StoreRecovered, fact::PartitionDropped,
+               fact::RecordRemoved, fact::MembersApplied, fact::MapApplied>(row.fact)) {
       for (const auto& [key, history] : cluster_.keys) recount(key);
     }
     const std::int64_t copies = total_.stale + total_.missing;

@@ -42,6 +42,10 @@ std::vector<double> relative_loads(const Schedule& schedule, const World& world)
 
 void ClusterMetrics::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   if (source.twin || source.node.is_none()) return;
+  if (is_any<fact::MapApplied, fact::BecameLeader>(fact) &&
+      run_.world.clusters().is_foreign(source.node)) {
+    return;
+  }
   if (const auto* applied = std::get_if<fact::MapApplied>(&fact)) return on_map(applied->map);
   if (const auto* leads = std::get_if<fact::BecameLeader>(&fact)) {
     if (leads->group != kClusterGroup || leads->term <= led_) return;
