@@ -11,12 +11,15 @@
 namespace rejoin::cluster_bench {
 namespace {
 
-// Two minutes of SWIM with LAN defaults, in which one member dies and all others detect it.
+// Two minutes of SWIM with LAN defaults, in which one member dies and all others detect it. Every
+// member also follows the Raft log, whose default heartbeats would be 92% of all messages.
 void swim(benchmark::State& state) {
   Schedule schedule;
   schedule.cluster.nodes = static_cast<std::uint32_t>(state.range(0));
   schedule.node.membership = {
       .detector = "swim", .interval = 1s, .timeout = 500ms, .remove_after = kNoLimit};
+  schedule.node.raft.heartbeat = 500ms;
+  schedule.node.raft.election = {5s, 10s};
   schedule.timeline = {
       test::step("crash", trigger::At{MonotonicTime(10s)}, test::inject("crash", NodeId(9))),
       test::step("end", trigger::At{MonotonicTime(120s)}, action::Wait{})};
