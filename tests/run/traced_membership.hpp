@@ -28,8 +28,10 @@ class TracedMembership {
 
   void absorb(MonotonicTime at, NodeId node, const Fact& fact) {
     if (is_any<fact::DiskWiped>(fact)) of_old_cluster_.erase(node);
-    if (of_old_cluster_.contains(node) && !is_any<fact::ProcessStarted, fact::ProcessCrashed>(fact))
-      return;
+    const bool is_of_cluster =
+        is_any<fact::MembersApplied, fact::MemberRemoved, fact::MapApplied, fact::BecameLeader>(
+            fact);
+    if (is_of_cluster && of_old_cluster_.contains(node)) return;
     if (const auto* founded = std::get_if<fact::ClusterFounded>(&fact)) {
       if (founded->is_forced) keep_only(node);
     } else if (const auto* applied = std::get_if<fact::MembersApplied>(&fact)) {

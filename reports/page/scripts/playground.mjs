@@ -29,30 +29,27 @@ function bundle(file, options = {}) {
   return outputFiles[0].text;
 }
 
-/** The ASCII characters that HTML parsers, editors and terminals leave alone. */
-const DIGITS = Array.from({ length: 128 }, (_, code) => String.fromCharCode(code)).filter(
-  (digit) => !'\0\t\n\f\r\x1a\x1b<\x7f'.includes(digit),
+/** 85 printable characters from `!` on, without `<`, which could end the element. */
+const DIGITS = Array.from({ length: 86 }, (_, n) => String.fromCharCode(33 + n)).filter(
+  (digit) => digit !== '<',
 );
 
-/** Writes six bytes as seven digits, lowest first. That is an eighth smaller than base64. */
+/** Base 85: four bytes as five digits, lowest first. */
 function encode(bytes) {
-  const padded = Buffer.concat([bytes, Buffer.alloc(5)]);
   let text = '';
-  for (let at = 0; at < bytes.length; at += 6) {
-    let group = padded.readUIntLE(at, 6);
-    for (let n = 0; n < 7; ++n, group = Math.floor(group / DIGITS.length)) {
-      text += DIGITS[group % DIGITS.length];
-    }
+  // The length of an xz stream is a multiple of four.
+  for (let at = 0; at < bytes.length; at += 4) {
+    let group = bytes.readUInt32LE(at);
+    for (let n = 0; n < 5; ++n, group = Math.floor(group / 85)) text += DIGITS[group % 85];
   }
   return text;
 }
 
-/** As src/play/boot.ts reads it: the digits in order, a line break, and the data. */
+/** As src/play/boot.ts reads it. */
 function packed(name, input) {
   const flags = ['--check=crc32', '--lzma2=preset=9e,dict=4MiB,pb=0', '--threads=1'];
-  const bytes = execFileSync('xz', flags, { input, maxBuffer: Infinity });
-  const text = `${DIGITS.join('')}\n${encode(bytes)}`;
-  return `<script type="text/plain" id="packed-${name}" data-bytes="${bytes.length}">${text}</script>`;
+  const text = encode(execFileSync('xz', flags, { input, maxBuffer: Infinity }));
+  return `<script type="text/plain" id="packed-${name}">${text}</script>`;
 }
 
 /** Of the code of others in the file; terms that several share stand once. */

@@ -7,16 +7,16 @@ import { XzReadableStream } from 'xz-decompress';
 /** What main.ts exports, under the name that scripts/playground.mjs gives it. */
 declare const playground: typeof import('./main');
 
+/** The digits of base 85 begin at `!` and skip `<`. */
+const digit = (code: number): number => code - (code > 60 ? 34 : 33);
+
 function unpack(name: string): Response {
-  const element = document.getElementById(`packed-${name}`)!;
-  const [digits = '', text = ''] = element.textContent.split('\n');
-  const values = new Uint8Array(128).map((_, code) => digits.indexOf(String.fromCharCode(code)));
-  const bytes = new Uint8Array(Number(element.dataset['bytes']));
-  // Seven digits hold six bytes. The array ignores the padding after its end.
-  for (let from = 0, to = 0; from < text.length; from += 7) {
+  const text = document.getElementById(`packed-${name}`)!.textContent;
+  const bytes = new DataView(new ArrayBuffer((text.length / 5) * 4));
+  for (let n = 0; n < text.length / 5; ++n) {
     let group = 0;
-    for (let n = 6; n >= 0; --n) group = group * digits.length + values[text.charCodeAt(from + n)]!;
-    for (let n = 0; n < 6; ++n, group = Math.floor(group / 256)) bytes[to++] = group % 256;
+    for (let at = 5 * n + 4; at >= 5 * n; --at) group = group * 85 + digit(text.charCodeAt(at));
+    bytes.setUint32(4 * n, group, true);
   }
   return new Response(new XzReadableStream(new Response(bytes).body!));
 }
