@@ -227,9 +227,12 @@ def test_a_parent_can_decline_zombies():
     with fails("ECHILD"):
         os.wait()
     seen = catch(SIGCHLD, SA_NOCLDWAIT | SA_RESTART)
+    # The handler is Python code, and crashes if it interrupts the interpreter.
+    block(SIGCHLD)
     child(lambda: 0)
     with fails("ECHILD"):
         os.wait()
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [SIGCHLD])
     until(lambda: seen)
 
 
