@@ -79,7 +79,8 @@ rejoin_suite(hunt FOLDERS hunt TIER extended
   LINK rejoin_scenario ${REJOIN_SIMULATOR} rejoin_protocols_hunt)
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
-foreach(subject detectors measurements operator_steps primary raft_groups rebalancing reconciliation)
+foreach(subject detectors measurements operator_steps primary raft_groups rebalancing recommendations
+    reconciliation)
   rejoin_test("cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/cluster/${subject}.py ${rejoin})
 endforeach()

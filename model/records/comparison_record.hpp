@@ -35,6 +35,22 @@ struct Threshold {
 [[nodiscard]] std::string_view to_name(Threshold::Of of);
 [[nodiscard]] std::optional<Threshold::Of> threshold_of(std::string_view name);
 
+// A bound on a metric for every seed. Without limits, the metric only has to have a value.
+struct Requirement {
+  std::string metric;
+  std::optional<std::int64_t> at_least{};
+  std::optional<std::int64_t> at_most{};
+  bool is_default = false;  // then it is skipped for systems that do not measure the metric
+};
+
+// `goal` of a file: how to choose among the candidates of a comparison.
+struct Goal {
+  std::string minimize = "repair_bytes";
+  std::vector<Requirement> require = {{.metric = "lost_writes", .at_most = 0, .is_default = true},
+                                      {.metric = "converged_after_ns", .is_default = true}};
+  bool is_asked = false;  // the file has `goal` or `candidates`
+};
+
 // What broke in a run. Promised: a mechanism promises it, and its conditions are met.
 struct BrokenInvariant {
   std::string invariant;
@@ -87,6 +103,7 @@ struct VariedPath {
   std::vector<std::optional<double>> sizes;
   // By strategy whether it has that; empty: all have. One that does not is the same in each cell.
   std::vector<bool> had_by{};
+  bool is_from_file = false;  // one of its `conditions`
 
   [[nodiscard]] bool is_had_by(std::size_t strategy) const {
     return had_by.empty() || had_by[strategy];
@@ -115,7 +132,7 @@ struct ComparisonRecord {
   // 32 hex digits of what the scenario says, apart from strategies and what is varied.
   std::string fingerprint;
   std::vector<std::string> strategies;  // as --sync names them, or --system
-  // That names them: `--sync` or `--system`; empty: there is one, the file's own.
+  // That names them: `--sync` or `--system`; empty: the file's own, or its `candidates`.
   std::string flag = "--sync";
   std::string subject = "strategy";  // what each of them is; or `system`
   std::size_t reference = 0;         // the strategy that others are compared with
@@ -126,6 +143,8 @@ struct ComparisonRecord {
   std::string stopped;            // why; empty: it was not
   std::vector<ComparedRun> runs;
   std::vector<Threshold> thresholds;
+  Goal goal;
+  std::string settings;  // the scenario as YAML, before strategies and varied values apply
   std::map<std::string, std::string> help;  // of every metric, a line
   std::vector<std::string> metrics;         // to be shown; empty: those that matter here
   std::optional<ComparisonBaseline> baseline{};

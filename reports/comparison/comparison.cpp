@@ -206,6 +206,19 @@ std::set<std::string> metric_names(const ComparisonRecord& record) {
 }
 
 std::vector<std::string> main_metrics(const ComparisonRecord& record) {
+  if (record.goal.is_asked) {
+    std::vector<std::string> out = {record.goal.minimize};
+    const auto add = [&out](const std::string& name) {
+      if (!holds(out, name)) out.push_back(name);
+    };
+    for (const Requirement& each : record.goal.require) add(each.metric);
+    if (compares_systems(record)) {
+      std::ranges::for_each(kServiceMetrics, add);
+    } else {
+      std::ranges::for_each(kFrontMetrics, add);
+    }
+    return out;
+  }
   if (compares_systems(record)) return {std::begin(kServiceMetrics), std::end(kServiceMetrics)};
   const auto varies = [&record](std::initializer_list<std::string_view> prefixes) {
     return std::ranges::any_of(record.vary, [&](const VariedPath& each) {
@@ -339,6 +352,7 @@ Analysis analyse(const ComparisonRecord& record) {
       strategy.cells.push_back(outcome_of(record, s, cell, shown));
     }
   }
+  recommend(record, out);
   mark_fronts(record, out);
   add_curves(record, out);
   add_fits(record, out);

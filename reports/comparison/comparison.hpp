@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "model/records/comparison_record.hpp"
+#include "reports/comparison/recommendation.hpp"
 #include "reports/statistics.hpp"
 
 namespace rejoin::reports {
@@ -139,6 +140,7 @@ struct Analysis {
   std::vector<StrategySummary> strategies;  // in the order of the record
   std::vector<std::string> metrics;         // that are worth a table
   Duration slot{};                          // of the curves
+  Recommendations recommendations;
   std::vector<FitSummary> fits;
   std::vector<ThresholdSummary> thresholds;
   std::vector<std::string> idle_thresholds;  // that named no strategy which was compared
@@ -168,6 +170,7 @@ inline constexpr const char* kServiceMetrics[] = {"lost_writes", "stale_reads", 
 [[nodiscard]] inline bool compares_systems(const ComparisonRecord& record) {
   return record.subject == "system";
 }
+// The metrics of a goal that was asked for come first.
 // kServiceMetrics for systems, those of the detector or the placement if one strategy is run with
 // several of them, otherwise kFrontMetrics.
 [[nodiscard]] std::vector<std::string> main_metrics(const ComparisonRecord& record);

@@ -5,6 +5,7 @@
 
 #include "reports/json.hpp"
 #include "model/json_depth.hpp"
+#include "reports/comparison/advice.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
@@ -213,6 +214,61 @@ Json changes_json(const ComparisonRecord& record, const Analysis& analysis, Read
           {"figures", std::move(figures)}};
 }
 
+Json goal_json(const Goal& goal) {
+  const auto requirement = [](const Requirement& each) {
+    return Json{{"metric", each.metric},
+                {"at_least", number(each.at_least)},
+                {"at_most", number(each.at_most)}};
+  };
+  return {{"minimize", goal.minimize}, {"require", array_of(goal.require, requirement)}};
+}
+
+Json recommendations_json(const ComparisonRecord& record, const Recommendations& all) {
+  const auto name = [](const RankedCandidate* each) {
+    return each == nullptr ? Json() : Json(each->name);
+  };
+  const auto candidate = [&record](const RankedCandidate& each) {
+    return Json{{"name", each.name},
+                {"strategy", record.strategies[each.strategy]},
+                {"cell", each.cell},
+                {"rank", to_name(each.rank)},
+                {"cost", number(each.cost)},
+                {"low", each.interval ? number(each.interval->low) : Json()},
+                {"high", each.interval ? number(each.interval->high) : Json()},
+                {"why", each.why}};
+  };
+  return array_of(all.conditions, [&](const Recommendation& each) {
+    Json condition = Json::object();
+    for (std::size_t i = 0; i < all.paths.size(); ++i) condition[all.paths[i]] = each.values[i];
+    return Json{{"condition", std::move(condition)},
+                {"best", name(each.best())},
+                {"winners", each.winners()},
+                {"runner_up", name(each.runner_up())},
+                {"candidates", array_of(each.candidates, candidate)}};
+  });
+}
+
+// Null unless the file asks a question.
+Json page_question(const ComparisonRecord& record, const Recommendations& all) {
+  if (!record.goal.is_asked) return {};
+  const Table table = advice_table(record.goal, all);
+  const auto texts = [](const std::vector<Cell>& row) { return array_of(row, &Cell::text); };
+  std::vector<std::vector<std::size_t>> disqualified(record.strategies.size());
+  for (const Recommendation& condition : all.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      if (each.rank == Rank::disqualified) disqualified[each.strategy].push_back(each.cell);
+    }
+  }
+  return {{"goal", goal_sentence(record.goal)},
+          {"answer", advice_sentence(record.goal, all)},
+          {"heads", array_of(table.columns, &Table::Column::title)},
+          {"rows", array_of(table.rows, texts)},
+          {"losers", loser_sentences(all)},
+          {"disqualified", disqualified},
+          {"settings", record.settings},
+          {"command", compare_command(record)}};
+}
+
 Json document(const ComparisonRecord& record, const Analysis& analysis, Reader reader) {
   const bool page = reader == Reader::page;
   Json strategies = Json::array();
@@ -249,7 +305,11 @@ constexpr int kMetricsVersion = 2;
 namespace docs = comparison_documents;
 
 std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis) {
-  return dumped(docs::document(record, analysis, docs::Reader::script), 1) + "\n";
+  Json out = docs::document(record, analysis, docs::Reader::script);
+  const Recommendations& all = analysis.recommendations;
+  out["goal"] = all.conditions.empty() ? Json() : docs::goal_json(record.goal);
+  out["recommendations"] = docs::recommendations_json(record, all);
+  return dumped(out, 1) + "\n";
 }
 
 std::string comparison_page(const ComparisonRecord& record, const Analysis& analysis) {
@@ -258,6 +318,7 @@ std::string comparison_page(const ComparisonRecord& record, const Analysis& anal
   out.update({{"kind", "comparison"},
               {"about", record.about},
               {"subject", record.subject},
+              {"question", docs::page_question(record, analysis.recommendations)},
               {"metrics", array_of(analysis.metrics, metric)}});
   return dumped(out) + "\n";
 }

@@ -9,18 +9,6 @@ namespace {
 
 constexpr double kDoubt = 0.05;
 
-// '<' or '>' where the sign test tells a difference at 95%, else '='. With too few seeds for the
-// test, the median difference decides.
-char sign_of(const std::vector<Paired>& differences) {
-  const Signs signs = signs_of(differences);
-  if (signs.less + signs.more + signs.same < kPairsForInterval) {
-    const std::int64_t median = differences.empty() ? 0 : middle(sorted_of(differences));
-    return median == 0 ? '=' : median < 0 ? '<' : '>';
-  }
-  if (chance_of(signs) > kDoubt) return '=';
-  return signs.less > signs.more ? '<' : '>';
-}
-
 // Less in one, and more in none.
 bool beats(const ComparisonRecord& record, std::size_t cell, std::size_t a, std::size_t b) {
   bool less = false;
@@ -48,6 +36,16 @@ void mark_front(const ComparisonRecord& record, std::size_t cell, Analysis& anal
 }
 
 }  // namespace
+
+char sign_of(const std::vector<Paired>& differences) {
+  const Signs signs = signs_of(differences);
+  if (signs.less + signs.more + signs.same < kPairsForInterval) {
+    const std::int64_t median = differences.empty() ? 0 : middle(sorted_of(differences));
+    return median == 0 ? '=' : median < 0 ? '<' : '>';
+  }
+  if (chance_of(signs) > kDoubt) return '=';
+  return signs.less > signs.more ? '<' : '>';
+}
 
 void mark_fronts(const ComparisonRecord& record, Analysis& analysis) {
   for (std::size_t cell = 0; cell < record.cells(); ++cell) mark_front(record, cell, analysis);

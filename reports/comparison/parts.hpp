@@ -23,6 +23,11 @@ namespace rejoin::reports {
 [[nodiscard]] std::vector<Paired> differences_of(const MetricValues& values,
                                                  const MetricValues& reference, std::size_t seeds);
 
+// '<' or '>' where the sign test shows a difference at 95%, else '='. With too few seeds for the
+// test, the median difference decides.
+[[nodiscard]] char sign_of(const std::vector<Paired>& differences);
+
+void recommend(const ComparisonRecord& record, Analysis& analysis);
 void mark_fronts(const ComparisonRecord& record, Analysis& analysis);
 void add_fits(const ComparisonRecord& record, Analysis& analysis);
 void add_curves(const ComparisonRecord& record, Analysis& analysis);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "reports/comparison/advice.hpp"
 #include "reports/terminal/spark.hpp"
 
 namespace rejoin::reports {
@@ -93,6 +94,15 @@ struct ComparisonSections {
   }
   void warn(const std::vector<std::string>& warnings) {
     for (const std::string& warning : warnings) note(warning, Paint::warn);
+  }
+
+  void recommendation() {
+    const Recommendations& all = analysis.recommendations;
+    if (all.conditions.empty()) return;
+    add("Recommendation", advice_table(record.goal, all));
+    note(goal_sentence(record.goal), Paint::plain);
+    note(advice_sentence(record.goal, all), Paint::strong);
+    for (std::string& sentence : loser_sentences(all)) note(std::move(sentence), Paint::plain);
   }
 
   void wide() {
@@ -312,12 +322,15 @@ Table narrow_table(const ComparisonRecord& record, const std::vector<OutcomeRow>
 
 std::vector<TableSection> wide_sections(const ComparisonRecord& record, const Analysis& analysis) {
   ComparisonSections sections{record, analysis};
+  if (record.goal.is_asked) sections.recommendation();
   sections.wide();
+  if (record.goal.is_asked) sections.out.at(1).title = "Results";
   return sections.finish();
 }
 
 std::vector<TableSection> full_sections(const ComparisonRecord& record, const Analysis& analysis) {
   ComparisonSections sections{record, analysis};
+  sections.recommendation();
   sections.overview();
   sections.staleness_over_time();
   sections.staleness_by_step();

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "reports/comparison/advice.hpp"
 #include "reports/comparison/tables.hpp"
 #include "reports/terminal/screen.hpp"
 
@@ -47,9 +48,15 @@ class ComparisonText {
 
   std::string brief() {
     verdict();
-    answer();
-    page_.blank();
-    table();
+    if (record_.goal.is_asked) {
+      recommendation();
+      judgements();
+    } else {
+      answer();
+      judgements();
+      page_.blank();
+      table();
+    }
     page_.blank();
     warnings();
     const std::vector<NextCommand> failures = reproductions();
@@ -79,7 +86,12 @@ class ComparisonText {
   }
 
   void say_some(const std::vector<std::string>& sentences, Paint paint) {
-    const std::size_t shown = std::min(sentences.size(), 1 + detail_ / 2 / kRowsPerSentence);
+    say_some(sentences, paint, detail_ / 2 / kRowsPerSentence);
+  }
+
+  // The first sentence, and up to `more` others.
+  void say_some(const std::vector<std::string>& sentences, Paint paint, std::size_t more) {
+    const std::size_t shown = std::min(sentences.size(), 1 + more);
     for (std::size_t i = 0; i < shown; ++i) {
       const std::size_t omitted = i + 1 == shown ? sentences.size() - shown : 0;
       say(sentences[i], paint, omitted == 0 ? "" : fmt::format(" [{} more with -v]", omitted));
@@ -98,7 +110,29 @@ class ComparisonText {
         Paint::warn);
   }
 
+  void recommendation() {
+    const Recommendations& all = analysis_.recommendations;
+    say(goal_sentence(record_.goal));
+    say(advice_sentence(record_.goal, all), Paint::strong);
+    page_.blank();
+    Table table = advice_table(record_.goal, all);
+    table.rows.resize(std::min(table.rows.size(), detail_));
+    page_.table(table);
+    const std::size_t omitted = all.conditions.size() - table.rows.size();
+    page_.paragraph("Costs are medians." +
+                        (omitted == 0 ? "" : " Not shown: " + counted(omitted, "more row") + "."),
+                    2, 2, Paint::dim);
+    const std::vector<std::string> losers = loser_sentences(all);
+    if (!losers.empty()) page_.blank();
+    say_some(losers, Paint::plain, detail_ / 2);
+  }
+
   void answer() {
+    if (!analysis_.recommendations.conditions.empty() && detail_ >= kRowsForLongSentences) {
+      say(goal_sentence(record_.goal) + " " +
+              advice_sentence(record_.goal, analysis_.recommendations),
+          Paint::strong);
+    }
     const bool systems = compares_systems(record_);
     std::vector<std::string> best;
     for (const StrategySummary& strategy : analysis_.strategies) {
@@ -130,6 +164,9 @@ class ComparisonText {
       say(fmt::format("Growth of {} with {}: {}.", metric_words(analysis_.metrics[0]),
                       record_.vary[0].path, fmt::join(growth, ", ")));
     }
+  }
+
+  void judgements() {
     if (const std::size_t all = analysis_.thresholds.size(); all != 0) {
       say(fmt::format("Thresholds met: {} of {}.",
                       std::ranges::count(analysis_.thresholds, true, &ThresholdSummary::held),
@@ -169,7 +206,8 @@ class ComparisonText {
               kPairsForInterval),
           Paint::warn);
     }
-    say_some(convergence_warnings(analysis_), Paint::warn);
+    // A recommendation has already said which candidates do not converge.
+    if (!record_.goal.is_asked) say_some(convergence_warnings(analysis_), Paint::warn);
     std::map<std::string, std::vector<std::string>> violators;
     for (const StrategySummary& strategy : analysis_.strategies) {
       for (const BrokenSummary& each : strategy.all.broken) {

@@ -29,6 +29,7 @@ struct Scenario::Impl {
   std::uint64_t seed = 1;
   std::uint32_t trials = 1;
   std::vector<Threshold> thresholds;
+  ComparisonQuestion question;
   Measurements measurements;
   std::vector<std::string> notes;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
@@ -232,6 +233,10 @@ const std::vector<Threshold>& Scenario::thresholds() const {
   return impl_->thresholds;
 }
 
+const ComparisonQuestion& Scenario::question() const {
+  return impl_->question;
+}
+
 const Measurements& Scenario::measurements() const {
   return impl_->measurements;
 }
@@ -307,8 +312,9 @@ namespace {
 
 // What the file's description may tell of, as text.
 std::string story_of(Tree tree) {
-  for (const char* const other : {"name", "about", "seed", "trials", "expect", "check",
-                                  "thresholds", "measure", "published"}) {
+  for (const char* const other :
+       {"name", "about", "seed", "trials", "expect", "check", "thresholds", "goal", "candidates",
+        "conditions", "measure", "published"}) {
     tree.erase(other);
   }
   return print_yaml(in_order(tree));
@@ -377,6 +383,7 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   impl->notes = std::move(notes);
   check_all(*impl, problems);
   impl->thresholds = read_thresholds(*impl, problems);
+  impl->question = ScheduleReader(vocabulary, problems).read_question(impl->tree);
   if (!problems.empty()) return tl::unexpected(problems.take());
   // Checked above: both are whole numbers.
   if (const Tree* const name = impl->tree.find("name")) impl->name = name->text;
@@ -395,7 +402,31 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
 tl::expected<Scenario, Diagnostics> read_scenario(const std::string& file, const std::string& text,
                                                   const Vocabulary& vocabulary,
                                                   const std::vector<Override>& overrides) {
-  return read_with(file, text, vocabulary, overrides, false);
+  auto scenario = read_with(file, text, vocabulary, overrides, false);
+  // Overrides can contradict a candidate that is not going to run.
+  if (!scenario || !overrides.empty()) return scenario;
+  Diagnostics wrong;
+  const auto check = [&](const std::vector<Override>& changes, const std::string& where,
+                         const std::string& what) {
+    const auto changed = read_with(file, text, vocabulary, changes, false);
+    if (changed) return true;
+    const Diagnostic& first = changed.error().front();
+    wrong.push_back(scenario->at(where, what + ": " + first.message, first.hint));
+    return false;
+  };
+  for (const ComparisonQuestion::Candidate& each : scenario->question().candidates) {
+    check(each.overrides, each.where, "candidate `" + each.name + "`");
+  }
+  for (const ComparisonQuestion::Condition& each : scenario->question().conditions) {
+    // A mechanism's parameter applies to the candidates that have it; `compare` checks those.
+    if (normal_name(each.path).starts_with("sync.")) continue;
+    for (const std::string& value : each.values) {
+      if (!check({{.path = each.path, .value = value}}, each.where, "condition `" + value + "`"))
+        break;
+    }
+  }
+  if (!wrong.empty()) return tl::unexpected(std::move(wrong));
+  return scenario;
 }
 
 tl::expected<Scenario, Diagnostics> load_scenario(const std::string& file,

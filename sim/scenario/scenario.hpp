@@ -46,6 +46,23 @@ struct Override {
   std::string value;  // as YAML would write it
 };
 
+// What a file asks `rejoin compare` to decide. `where` is file:line:column.
+struct ComparisonQuestion {
+  struct Candidate {
+    std::string name;
+    std::vector<Override> overrides;
+    std::string where;
+  };
+  struct Condition {
+    std::string path;
+    std::vector<std::string> values;
+    std::string where;
+  };
+  Goal goal;
+  std::vector<Candidate> candidates;
+  std::vector<Condition> conditions;
+};
+
 // A scenario that has been read and merged, but whose picks are open.
 class Scenario {
  public:
@@ -70,6 +87,7 @@ class Scenario {
   [[nodiscard]] const std::vector<std::string>& notes() const;
   // What the file asks of a comparison. No run is judged by them.
   [[nodiscard]] const std::vector<Threshold>& thresholds() const;
+  [[nodiscard]] const ComparisonQuestion& question() const;
 
   [[nodiscard]] const Measurements& measurements() const;
 

@@ -44,7 +44,7 @@ class Answer {
  public:
   explicit Answer(const std::string& file, const std::map<std::string, std::string>& instead = {}) {
     std::vector<std::string> words = command_of(file, instead);
-    REQUIRE_MESSAGE(words.size() > 3, file << " says no command");
+    REQUIRE_MESSAGE(words.size() > 1, file << " says no command");
     CHECK(words[1] == kFolder + file);
     words.insert(words.end(), {"--seeds", std::to_string(kSeeds), "--out", "json=-"});
     const Finished done = rejoin(words);
@@ -61,6 +61,10 @@ class Answer {
     }
     FAIL("no strategy ", strategy);
     return 0;
+  }
+
+  [[nodiscard]] std::string best(std::size_t condition) const {
+    return all_.at("recommendations").at(condition).at("best");
   }
 
  private:
@@ -241,6 +245,14 @@ TEST_CASE("question placements: zone-aware moves only what the new node takes" *
     CHECK(answer.of("none", 3, seed, "load_excess_ppm") <
           answer.of("none", 0, seed, "load_excess_ppm"));
   });
+}
+
+TEST_CASE("question outages: hints win within their window, and a full copy beyond it" *
+          doctest::test_suite("extended")) {
+  const Answer answer("outages.yaml");
+  CHECK(answer.best(0) == "hints");
+  CHECK(answer.best(1) == "hints");
+  CHECK(answer.best(2) == "full-copy");
 }
 
 TEST_CASE("question files: each has a test here") {

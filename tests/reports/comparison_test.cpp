@@ -424,7 +424,8 @@ TEST_CASE("the short comparison gives the verdict, the answer, one table and a c
   const ComparisonRecord record = hand_comparison();
   const std::string text = comparison_text(record, analyse(record), {.max_lines = 31});
   INFO(text);
-  CHECK(text.starts_with("PASS hand: 3 strategies, 8 seeds (3..10)\nBest trade-offs"));
+  CHECK(text.starts_with("PASS hand: 3 strategies, 8 seeds (3..10)\nGoal: minimize repair"));
+  CHECK(has(text, "Best: copy and tree (tied)"));
   CHECK(has(text, "copy, none (did not always converge)."));
   CHECK(has(text, "none never converged in 8 of 8 runs"));
   CHECK(has(text, "Violated, but not guaranteed: replicas-converge (none)."));

@@ -278,6 +278,22 @@ export interface Ghost {
 }
 
 /** Several strategies, the same seeds. */
+/** What a scenario with a `goal` or `candidates` asks, and the answer. */
+export interface Question {
+  goal: string;
+  answer: string;
+  /** A table with a row for each condition. */
+  heads: string[];
+  rows: string[][];
+  /** Why the other candidates lose, a sentence for each condition. */
+  losers: string[];
+  /** By strategy, the cells in which it does not qualify. */
+  disqualified: number[][];
+  /** The scenario as YAML, and the command that repeats the comparison. */
+  settings: string;
+  command: string;
+}
+
 export interface ComparisonData {
   kind: 'comparison';
   rejoin: string;
@@ -289,6 +305,7 @@ export interface ComparisonData {
   reasons: string[];
   /** What is compared: sync strategies, or systems of others. */
   subject: 'strategy' | 'system';
+  question?: Question | null;
   /** Name of the one that the others are compared with. */
   reference: string;
   first_seed: number;

@@ -10,6 +10,7 @@ export type Fit = ComparisonData['fits'][0];
 /** At one size; null: in as many runs it never happened. */
 export interface Level {
   size: number;
+  cell: number;
   low: number | null;
   middle: number | null;
   high: number | null;
@@ -34,15 +35,15 @@ export function growth_of(scope: Scope, metric: string, path: number): Growth[] 
   const { data, cell } = scope;
   const sizes = data.vary[path].sizes as number[];
   const place = (point: Point): number => place_in(data, point.cell, path);
-  const counts = (point: Point): boolean =>
-    !point.invalid &&
-    data.vary.every(
-      (_, i) => i === path || place_in(data, point.cell, i) === place_in(data, cell, i),
-    );
+  const is_in_line = (other: number): boolean =>
+    data.vary.every((_, i) => i === path || place_in(data, other, i) === place_in(data, cell, i));
+  const cells = [...data.cells.keys()].filter(is_in_line);
+  const counts = (point: Point): boolean => !point.invalid && is_in_line(point.cell);
   return data.strategies.map((strategy, index) => {
     const points = strategy.points.filter(counts);
     const levels = sizes.map((size, i) => ({
       size,
+      cell: cells[i],
       ...spread(points.filter((p) => place(p) === i).map((p) => p.metrics[metric])),
     }));
     const fit = data.fits.find(
@@ -68,7 +69,7 @@ function line(samples: [number, number][], exponent: number | undefined): Growth
 }
 
 /** By rank; what never happened counts as more than any. */
-function spread(values: (number | null)[]): Omit<Level, 'size'> {
+function spread(values: (number | null)[]): Omit<Level, 'size' | 'cell'> {
   const sorted = values.map((v) => v ?? Infinity).sort((a, b) => a - b);
   const rank = (share: number): number | null => {
     const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Infinity;

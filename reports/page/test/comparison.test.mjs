@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { fixture, format, launch, open, settle, write_page } from './page.mjs';
 
+const PHONE = { viewport: { width: 390, height: 844 } };
 const data = fixture('comparison.json');
 const names = data.strategies.map((s) => s.name);
 const of_name = (name) => data.strategies.find((s) => s.name === name);
@@ -27,6 +28,33 @@ const rows_of = (page, heading) =>
   page
     .locator(`section[aria-labelledby=${heading}] tbody tr`)
     .evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+
+test('a question is answered first, as text, and fits a phone', async () => {
+  const asked = structuredClone(data);
+  asked.question = {
+    goal: 'Goal: minimize repair bytes.',
+    answer: 'Best by after: <b>hints</b> at 5m; merkle at 6h.',
+    heads: ['after', 'best', 'repair bytes', '95% interval', 'runner-up', 'its cost'],
+    rows: [['5m', 'hints', '2.1 KiB', '1.9 KiB..2.5 KiB', 'merkle', '20.5 KiB']],
+    losers: ['With 5m: merkle costs 9.9 times as much.'],
+    disqualified: names.map((_, i) => (i === 1 ? [0] : [])),
+    settings: `format: 1\nname: ${'long'.repeat(40)}\n`,
+    command: 'rejoin compare outages.yaml --seeds 1..6',
+  };
+  const { page, close } = await open(browser, write_page('question', asked).url, PHONE);
+  assert.equal(await text(page, '.comparison h2'), 'Recommendation');
+  assert.equal(await text(page, '.recommendation .finding'), asked.question.answer);
+  assert.deepEqual(await rows_of(page, 'recommendation'), asked.question.rows);
+  assert.equal(await page.locator('.growing polyline').count(), names.length);
+  assert.equal(await page.locator('.growing .cross').count(), 1);
+  assert.equal(
+    await text(page, 'section[aria-labelledby=assumptions] code'),
+    asked.question.command,
+  );
+  await page.locator('.recommendation summary').click();
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+  await close();
+});
 
 test('its head says pass or fail, why, and that it was stopped; thresholds and baseline have tables', async () => {
   const judged = structuredClone(data);

@@ -44,7 +44,10 @@ const Formats<Analysed> kFormats = {
                                  reports::comparison_page(it.record, it.analysis));
      }}};
 
-ExitStatus execute(const CompareCommand& command) {
+ExitStatus execute(const CompareCommand& given) {
+  const auto completed = with_question(given);
+  if (!completed) return fail_with(completed.error());
+  const CompareCommand& command = *completed;
   auto plan = plan_comparison(command);
   if (!plan) return fail_with(plan.error());
   ComparisonRecord& record = plan->record;
@@ -117,7 +120,8 @@ Flags declare_flags() {
              file_argument(),
              set_values_flag(),
              Flag{"--sync", "A,B+C,...",
-                  "The strategies to compare: mechanisms, presets, or several joined by +"}
+                  "The strategies to compare: mechanisms, presets, or several joined by + "
+                  "(default: the file's `candidates`)"}
                  .repeatable()
                  .completed_by(complete_strategies),
              Flag{"--system", "SYSTEM,...",
@@ -244,19 +248,13 @@ void read_subjects(Args& args, CompareCommand& command) {
     command.strategies = read_systems(args);
   } else if (!words.empty()) {
     command.strategies = read_strategies(args, fmt::format("{}", fmt::join(words, " ")));
-  } else if (args.has("--vary")) {
-    command.flag = "";  // the file's own strategy
-    command.strategies = {""};
   } else {
-    args.fail("`rejoin compare` needs --sync, --system or --vary",
-              "as in --sync none,rejoin-sync,hinted-handoff+merkle");
+    command.flag = "";  // the file decides
   }
 }
 
 Action read_flags(Args& args) {
-  constexpr std::uint64_t kCellsMax = 10'000;
   constexpr std::uint64_t kSeedsMax = 1'000'000;
-  constexpr std::uint64_t kRunsMax = 10'000'000;
   CompareCommand command{
       .selection = {.files = args.all("FILE"), .overrides = read_overrides(args)},
       .vary = read_vary(args),
@@ -269,18 +267,6 @@ Action read_flags(Args& args) {
       .outputs = read_outputs(args, infos_of(kFormats)),
       .verbose = args.has("--verbose")};
   read_subjects(args, command);
-  std::uint64_t cells = 1;
-  for (const Vary& each : command.vary) cells = std::min(cells * each.values.size(), kCellsMax + 1);
-  if (cells > kCellsMax || cells * command.seeds.count() * command.strategies.size() > kRunsMax) {
-    args.fail(
-        fmt::format("this takes more than {} runs, or {} configurations", kRunsMax, kCellsMax),
-        "give --vary fewer values, or run fewer seeds");
-  }
-  const auto is_reference = [&](auto& name) { return same_name(name, command.reference); };
-  if (!command.reference.empty() && std::ranges::none_of(command.strategies, is_reference)) {
-    args.reject("--reference", command.reference, "is not compared",
-                hint_of(command.reference, command.strategies, "strategies"));
-  }
   return [command] { return execute(command); };
 }
 
@@ -291,8 +277,11 @@ const bool kRegistered = Commands::add(
      .summary = "Compare the cost and correctness of sync strategies on the same seeds",
      .details =
          "Every strategy gets the same faults, clients and delays, so differences are paired by "
-         "seed and have 95% confidence intervals. The file's expectations are ignored.",
-     .examples = {{"compare compare/rejoin --sync none,rejoin-sync,merkle",
+         "seed and have 95% confidence intervals. The report recommends the strategy that best "
+         "meets the file's `goal`. The file's expectations are ignored.",
+     .examples = {{"compare compare/outages --seeds 6",
+                   "Recommend one of the file's candidates for each length of outage."},
+                  {"compare compare/rejoin --sync none,rejoin-sync,merkle",
                    "Compare three strategies over 30 seeds."},
                   {"compare compare/rejoin --sync merkle,hinted-handoff+merkle --seeds 100 --open",
                    "Measure whether hints help Merkle trees, and open the report in a browser."}},

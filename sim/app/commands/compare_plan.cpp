@@ -1,5 +1,7 @@
 #include "sim/app/commands/compare_plan.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <range/v3/view/zip.hpp>
 #include <set>
@@ -66,6 +68,14 @@ Selection with_strategy(const CompareCommand& command, const std::string& strate
   return out;
 }
 
+// A candidate's own settings come first, so that --set applies to every candidate.
+Selection with_candidate(Selection selection, const CompareCommand& command, std::size_t strategy) {
+  if (command.candidates.empty()) return selection;
+  const std::vector<sim::Override>& own = command.candidates[strategy].overrides;
+  selection.overrides.insert(selection.overrides.begin(), own.begin(), own.end());
+  return selection;
+}
+
 // Which strategies have the mechanism that a path is about: `sync.merkle.period` says something of
 // those with merkle, and nothing of the others, which go without it.
 class ComparedMechanisms {
@@ -77,7 +87,7 @@ class ComparedMechanisms {
       std::erase_if(selection.overrides,
                     [](const sim::Override& each) { return !about(each.path).empty(); });
       // What is wrong with it is told when it is loaded with all that was asked for.
-      const auto jobs = load_open(selection);
+      const auto jobs = load_open(with_candidate(selection, command, of_.size() - 1));
       if (!jobs && wrong_.empty()) wrong_ = jobs.error();
       if (!jobs) continue;
       const auto schedule = jobs->front().scenario.materialise(command.seeds.first);
@@ -121,7 +131,7 @@ Selection selection_of(const CompareCommand& command, const ComparedMechanisms& 
   Selection out = with_strategy(command, command.strategies[strategy]);
   std::erase_if(out.overrides,
                 [&](const sim::Override& each) { return !mechanisms.takes(strategy, each.path); });
-  return out;
+  return with_candidate(std::move(out), command, strategy);
 }
 
 // Every strategy in every cell is a scenario that can be run: what is wrong with one of them is
@@ -146,10 +156,11 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
       }
       const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
       if (!problems.empty()) {
-        const std::string what = record.flag.empty()
-                                     ? "This scenario cannot be run:"
-                                     : "This scenario cannot be run with " + record.flag + " " +
-                                           record.strategies[s] + ":";
+        const std::string subject = command.candidates.empty() ? record.flag : "candidate";
+        const std::string what =
+            subject.empty() ? "This scenario cannot be run:"
+                            : fmt::format("This scenario cannot be run with {} {}:", subject,
+                                          record.strategies[s]);
         wrong.add(what + "\n" + problems, command.vary, record.name_of(cell));
       }
       cells.push_back(std::move(jobs->front().scenario));
@@ -184,7 +195,7 @@ std::string fingerprint_of(std::string text, const CompareCommand& command) {
 
 ScenarioIdentity identity_of(const Job& job, const CompareCommand& command) {
   sim::Tree settings = sim::in_order(job.scenario.tree());
-  for (const char* key : {"about", "thresholds"}) settings.erase(key);  // no run depends on them
+  for (const char* key : {"about", "thresholds", "goal"}) settings.erase(key);  // not of runs
   const std::string text = os::read_or_empty(job.file);
   return {
       .settings_fingerprint = fingerprint_of(sim::print_yaml(settings), command),
@@ -199,6 +210,7 @@ std::vector<VariedPath> vary_of(const CompareCommand& command,
     VariedPath& path = out.emplace_back();
     path.path = each.path;
     path.values = each.values;
+    path.is_from_file = each.is_from_file;
     for (const std::string& value : each.values) path.sizes.push_back(size_of(value));
     for (std::size_t s = 0; s < command.strategies.size(); ++s) {
       path.had_by.push_back(mechanisms.takes(s, each.path));
@@ -222,29 +234,34 @@ std::string strategy_of(const Schedule& schedule, const std::vector<Vary>& vary)
 // A description is true of one strategy at most, so it names the file's own.
 std::string about_of(const Job& job, const Schedule& schedule) {
   const bool is_built_in = schedule.cluster.system.name.empty();
-  if (!is_built_in || schedule.about.empty() || !job.scenario.is_as_described())
+  if (!is_built_in || schedule.about.empty() || job.scenario.has("candidates") ||
+      !job.scenario.is_as_described())
     return schedule.about;
   return "Scenario description (written for " + sync_of(schedule) + "): " + schedule.about;
+}
+
+// Parameters of mechanisms are left out, because the file's own strategy may not have them.
+tl::expected<std::vector<Job>, std::string> load_without_strategy(Selection selection) {
+  selection.expectations = false;
+  std::erase_if(selection.overrides, [](const sim::Override& each) {
+    return normal_name(each.path).starts_with("sync.");
+  });
+  return load_open(selection);
 }
 
 // The plan without its scenarios.
 tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& command,
                                                      const ComparedMechanisms& mechanisms) {
-  Selection selection = command.selection;
-  selection.expectations = false;
   std::string wrong;
   const auto complain = [&wrong](const std::string& text) {
     if (wrong.find(text) == std::string::npos) wrong += text;
   };
-  for (const sim::Override& each : selection.overrides) {
+  for (const sim::Override& each : command.selection.overrides) {
     complain(mechanisms.wrong("--set", each.path));
   }
   for (const Vary& each : command.vary) complain(mechanisms.wrong("--vary", each.path));
   if (!wrong.empty()) return tl::unexpected(wrong);
-  std::erase_if(selection.overrides, [](const sim::Override& each) {
-    return normal_name(each.path).starts_with("sync.");
-  });
-  const auto jobs = load_open(selection);
+  const auto jobs = load_without_strategy(command.selection);
   if (!jobs) return tl::unexpected(jobs.error());
   const Job& job = jobs->front();
   const auto schedule = job.scenario.materialise(command.seeds.first);
@@ -263,7 +280,7 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   out.fingerprint = fingerprint_of(job.scenario.merged(), command);
   out.strategies = command.strategies;
   out.flag = command.flag;
-  if (out.flag.empty())
+  if (out.flag.empty() && command.candidates.empty())
     out.strategies = {schedule ? strategy_of(*schedule, command.vary) : "the file"};
   if (runs_own_system || out.flag == "--system") out.subject = "system";
   for (std::size_t i = 0; i < out.strategies.size(); ++i) {
@@ -278,6 +295,8 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   out.first_seed = command.seeds.first;
   out.seeds_asked = command.seeds.count();
   out.thresholds = job.scenario.thresholds();
+  out.goal = job.scenario.question().goal;
+  out.settings = job.scenario.resolved();
   for (const sim::MetricSpec& spec : sim::metric_specs()) {
     out.help.emplace(spec.name, spec.help);
   }
@@ -285,7 +304,55 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   return ComparisonPlan{.record = std::move(out), .identity = identity_of(job, command)};
 }
 
+// Text for standard error; empty if the command can run.
+std::string command_problem(const CompareCommand& command) {
+  constexpr std::uint64_t kCellsMax = 10'000;
+  constexpr std::uint64_t kRunsMax = 10'000'000;
+  std::uint64_t cells = 1;
+  for (const Vary& each : command.vary) cells = std::min(cells * each.values.size(), kCellsMax + 1);
+  if (cells > kCellsMax || cells * command.seeds.count() * command.strategies.size() > kRunsMax) {
+    return error_text(
+        fmt::format("this takes more than {} runs, or {} configurations", kRunsMax, kCellsMax),
+        "give --vary fewer values, or run fewer seeds");
+  }
+  const auto is_reference = [&](auto& name) { return same_name(name, command.reference); };
+  if (command.reference.empty() || std::ranges::any_of(command.strategies, is_reference)) return {};
+  return error_text("--reference: `" + command.reference + "` is not compared",
+                    hint_of(command.reference, command.strategies, "strategies"));
+}
+
 }  // namespace
+
+tl::expected<CompareCommand, std::string> with_question(CompareCommand command) {
+  const auto jobs = load_without_strategy(command.selection);
+  if (!jobs) return tl::unexpected(jobs.error());
+  const sim::ComparisonQuestion& question = jobs->front().scenario.question();
+  for (const sim::ComparisonQuestion::Condition& condition : question.conditions) {
+    const auto is_it = [&](const auto& each) { return same_name(each.path, condition.path); };
+    if (std::ranges::any_of(command.vary, is_it) ||
+        std::ranges::any_of(command.selection.overrides, is_it)) {
+      continue;
+    }
+    command.vary.push_back(
+        {.path = condition.path, .values = condition.values, .is_from_file = true});
+  }
+  if (command.strategies.empty()) {
+    command.candidates = question.candidates;
+    for (const auto& each : question.candidates) command.strategies.push_back(each.name);
+  }
+  if (command.strategies.empty()) {
+    if (command.vary.empty()) {
+      return tl::unexpected(error_text(
+          "`rejoin compare` needs --sync, --system or --vary, or a file with `candidates`",
+          "as in --sync none,rejoin-sync,hinted-handoff+merkle"));
+    }
+    command.strategies = {""};  // the file's own
+  }
+  if (std::string problem = command_problem(command); !problem.empty()) {
+    return tl::unexpected(std::move(problem));
+  }
+  return command;
+}
 
 tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& command) {
   const ComparedMechanisms mechanisms(command);

@@ -15,12 +15,14 @@ namespace rejoin::app::compare_command {
 struct Vary {
   std::string path;
   Words values;
+  bool is_from_file = false;
 };
 
 struct CompareCommand {
-  Selection selection{};        // one file; no sync, no seed
-  Words strategies{};           // A, or A+B; or systems
-  std::string flag = "--sync";  // as ComparisonRecord has it
+  Selection selection{};                                         // one file; no sync, no seed
+  Words strategies{};                                            // A, or A+B; or systems
+  std::string flag = "--sync";                                   // as ComparisonRecord has it
+  std::vector<sim::ComparisonQuestion::Candidate> candidates{};  // one for each strategy, or none
   std::vector<Vary> vary{};
   sim::SeedRange seeds{};
   std::uint32_t jobs = 1;
@@ -33,6 +35,10 @@ struct CompareCommand {
 };
 
 using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and cell
+
+// The command with the file's `candidates`, unless it names strategies, and with those of the
+// file's `conditions` that it neither sets nor varies. The error is text for standard error.
+[[nodiscard]] tl::expected<CompareCommand, std::string> with_question(CompareCommand command);
 
 struct ComparisonPlan {
   ComparisonRecord record;  // as far as it is known before the first run

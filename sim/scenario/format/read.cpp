@@ -79,6 +79,11 @@ const Form<Schedule> ScheduleReader::kFile = {
     {"expect", "expect", "Expected outcome of the run", by<&Self::read_expect>,
      [](const Schedule& schedule) { return write_form(kExpect, schedule.expect); }},
     {"thresholds", "thresholds", "Limits on metrics for `rejoin compare`; single runs ignore them"},
+    {"goal", "goal", "What `rejoin compare` minimizes and requires when it recommends a candidate"},
+    {"candidates", "candidates",
+     "Named strategies for `rejoin compare`: each as for --sync, or a map of paths as for --set"},
+    {"conditions", "conditions",
+     "Paths and the values that `rejoin compare` tries, as with --vary"},
     {"measure", "measure", "Named quantities that `rejoin run` measures over the trials"},
     {"published", "published", "Where the expected values of `measure` were published"},
 };
@@ -322,7 +327,10 @@ std::optional<std::int64_t> ScheduleReader::read_figure(const Tree& value, std::
 
 void ScheduleReader::read_metric(const Entry& entry) {
   const std::optional<std::string> known = known_metric(entry.mark, entry.key);
-  if (!known) return;
+  if (known) schedule_.expect.metrics.insert_or_assign(*known, read_bound(entry));
+}
+
+MetricBound ScheduleReader::read_bound(const Entry& entry) {
   MetricBound bound;
   bound.where = to_text(entry.mark);
   if (!entry.value.is_map()) {
@@ -338,7 +346,7 @@ void ScheduleReader::read_metric(const Entry& entry) {
                                     std::to_string(*bound.at_most));
     }
   }
-  schedule_.expect.metrics.insert_or_assign(*known, bound);
+  return bound;
 }
 
 void ScheduleReader::read_plugin_name(const Tree& value, const Field& field, std::string& name) {

@@ -55,6 +55,7 @@ class ScheduleReader {
   [[nodiscard]] Schedule complete(const Undrawn& undrawn, const Tree& file);
   // What a file asks of a comparison, apart from the schedule (read_thresholds.cpp).
   [[nodiscard]] std::vector<Threshold> read_thresholds(const Tree& list);
+  [[nodiscard]] ComparisonQuestion read_question(const Tree& file);
   // After read(), with its result: `measure` and `published`, which are no part of the schedule.
   [[nodiscard]] Measurements read_measurements(const Tree& file, const Schedule& schedule);
   // What is right and may be meant otherwise; a sentence each.
@@ -70,6 +71,7 @@ class ScheduleReader {
   static const Form<Expectation> kExpect;
   static const Form<MetricBound> kBound;
   static const Form<Threshold> kThreshold;
+  static const Form<Goal> kGoal;
   static const Form<Schedule> kNetwork;
   static const Form<NetworkOptions::Link> kLink;
   static const Form<LatencyOptions::Part> kPart;
@@ -173,6 +175,13 @@ class ScheduleReader {
   void read_threshold_metric(const Entry& entry, Threshold& out);
   void read_statistic(const Entry& entry, Threshold& out);
   void read_strategies(const Entry& entry, Threshold& out);
+  [[nodiscard]] MetricBound read_bound(const Entry& entry);
+  [[nodiscard]] std::optional<std::string> goal_metric(const Mark& mark, const std::string& name);
+  void check_unit(const Tree& value, const Entry& entry, const std::string& metric);
+  void read_minimize(const Entry& entry, Goal& out);
+  void read_requirements(const Entry& entry, Goal& out);
+  void read_candidates(const Tree& map, ComparisonQuestion& out);
+  void read_conditions(const Tree& map, ComparisonQuestion& out);
   void read_nemesis_section(const Tree& file);  // read_nemesis.cpp
   void read_drawn(const Nemesis& nemesis, const Tree& section);
   void read_plugin_name(const Tree& value, const Field& field, std::string& name);

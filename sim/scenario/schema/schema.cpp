@@ -269,6 +269,21 @@ Json named(Json value) {
   return {{"type", "object"}, {"additionalProperties", std::move(value)}};
 }
 
+void add_question_types(const Vocabulary& vocabulary, Types& types) {
+  std::vector<std::string> metrics;
+  for (const std::string& name : vocabulary.metrics) {
+    metrics.push_back(written_name(name));
+    if (name.ends_with("_ns")) metrics.push_back(written_name(name.substr(0, name.size() - 3)));
+  }
+  types["goal-metric"] = {{"enum", metrics}};
+  types["requirements"] =
+      named(any_of({types.at("figure"), types.at("any"), of_form(ScheduleReader::kBound, types)}));
+  types["requirements"]["propertyNames"] = any_of({types.at("goal-metric"), {{"pattern", "^x-"}}});
+  types["goal"] = of_form(ScheduleReader::kGoal, types);
+  types["candidates"] = named(any_of({types.at("string"), types.at("settings")}));
+  types["conditions"] = named({{"type", "array"}, {"minItems", 1}});
+}
+
 void add_node_types(Types& types) {
   types["capacities"] = named(any_of({{{"type", "integer"}, {"minimum", 0}}, ref("pick")}));
   types["terms"] = list_of(types.at("positive"));
@@ -457,6 +472,7 @@ std::string json_schema(const Vocabulary& vocabulary) {
   types["check"] = check(vocabulary);
   types["expect"] = expect(vocabulary, types);
   types["thresholds"] = thresholds(vocabulary, types);
+  add_question_types(vocabulary, types);
   add_node_types(types);
   add_measurement_types(types);
   const Properties options = fields_of("", vocabulary, types);

@@ -11,6 +11,7 @@ import { curves } from './curves';
 import { figures } from './figures';
 import { growth } from './growth';
 import { decision_map } from './map';
+import { assumptions, recommendation } from './recommendation';
 import { strategy_panel } from './strategy';
 import { baseline, thresholds, verdict_head } from './verdict';
 
@@ -27,16 +28,23 @@ export const comparison: Make<ComparisonData> = (data, store) => {
   const where = data.cells.length > 1 ? cell_control(scope) : null;
   const x = metric_control(scope, 'x axis', 'x');
   const y = metric_control(scope, 'y axis', 'y');
-  const rest = [growth(scope), figures(scope), thresholds(scope), baseline(scope)].filter(
+  const { question } = data;
+  const costs = growth(scope);
+  const rest = [question ? null : costs, figures(scope), thresholds(scope), baseline(scope)].filter(
     (part) => part !== null,
   );
-  const parts = [where, x, y, map, panel, time, ...rest].filter((part) => part !== null);
+  const parts = [where, x, y, map, panel, time, question ? costs : null, ...rest].filter(
+    (part) => part !== null,
+  );
 
   return {
     element: h(
       'section',
       { class: 'view comparison', 'aria-label': 'comparison' },
       verdict_head(data),
+      question && recommendation(question),
+      question && costs?.element,
+      question && assumptions(data, question),
       where && h('div', { class: 'where' }, where.element),
       h('div', { class: 'bar' }, x.element, y.element, zoom_buttons()),
       h('div', { class: 'split' }, map.element, panel.element),

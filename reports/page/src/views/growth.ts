@@ -65,7 +65,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
       // Of those that are 0 nearly always, the rest would squeeze all others.
       values: all.flatMap(({ levels, fitted }) => [
         ...levels.flatMap((l) => (l.middle === 0 ? [0] : [l.low, l.middle, l.high])),
-        ...fitted.map((end) => end.value),
+        ...(data.question ? [] : fitted).map((end) => end.value),
       ]),
       marks: all.map((line) => line.levels.at(-1)!.middle),
       range: [bottom, plot.top],
@@ -109,7 +109,13 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
       'data-growing': strategy.name,
     });
     const x = (size: number): number => X.at(size) + aside;
-    if (fitted.length) {
+    if (data.question) {
+      // Where lines cross, the winner changes. A fit would move that place.
+      const points = levels
+        .toSorted((a, b) => a.size - b.size)
+        .map((level) => `${x(level.size)},${Y.at(level.middle, index)}`);
+      group.append(s('polyline', { class: 'fit', fill: 'none', points: points.join(' ') }));
+    } else if (fitted.length) {
       const [a, b] = fitted.map((end) => [x(end.size), Y.at(end.value)]);
       group.append(s('line', { class: 'fit', x1: a[0], y1: a[1], x2: b[0], y2: b[1] }));
     }
@@ -123,7 +129,8 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
           y2: Y.at(level.high, index),
         }),
       );
-      const mark = glyph(index, 'kept', 11);
+      const is_out = data.question?.disqualified[index].includes(level.cell);
+      const mark = glyph(index, is_out ? 'broken' : 'kept', 11);
       mark.setAttribute('transform', `translate(${x(level.size)} ${y})`);
       group.append(mark);
     }
@@ -214,7 +221,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
       metric_pick.value = name();
       path_pick.value = data.vary[by()].path;
       const others = data.vary.length > 1;
-      note.textContent = `Marks are medians, vertical lines span the 10th to the 90th percentile, and sloped lines are fits.${others ? ` Other settings as in ${data.cells[scope.cell]}.` : ''}`;
+      note.textContent = `Marks are medians, vertical lines span the 10th to the 90th percentile, and sloped lines ${data.question ? 'join the medians. A crossed mark does not qualify' : 'are fits'}.${others ? ` Other settings as in ${data.cells[scope.cell]}.` : ''}`;
       draw();
       rows.update(`${scope.words(name())} by ${data.vary[by()].path}, over all runs`);
     },

@@ -1,0 +1,159 @@
+#include "reports/comparison/advice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "model/params.hpp"
+#include "reports/comparison/words.hpp"
+
+namespace rejoin::reports {
+
+namespace advice {
+namespace {
+
+std::string requirement_words(const Requirement& wanted) {
+  const std::string words = metric_words(wanted.metric);
+  const auto text = [&wanted](const std::optional<std::int64_t>& limit) {
+    // A limit reads as it was written: `10m`.
+    const bool is_time = limit && wanted.metric.ends_with("_ns");
+    return is_time ? to_text(ParamValue(Duration(*limit))) : cost_text(wanted.metric, limit);
+  };
+  if (wanted.at_most == 0 && !wanted.metric.ends_with("_ns")) return "no " + words;
+  if (wanted.metric == "converged_after_ns" && !wanted.at_least) {
+    return wanted.at_most ? "convergence within " + text(wanted.at_most) : "convergence";
+  }
+  if (!wanted.at_least) return words + " of at most " + text(wanted.at_most);
+  if (!wanted.at_most) return words + " of at least " + text(wanted.at_least);
+  if (wanted.at_least == wanted.at_most) return words + " of " + text(wanted.at_most);
+  return words + " from " + text(wanted.at_least) + " to " + text(wanted.at_most);
+}
+
+std::string listed(const std::vector<std::string>& names) {
+  return join_words(names, "and");
+}
+
+std::string winner_words(const Recommendation& condition) {
+  const std::vector<std::string> winners = condition.winners();
+  if (winners.empty()) return "none qualifies";
+  return listed(winners) + (winners.size() > 1 ? " (tied)" : "");
+}
+
+// Neighbours with the same winners make one range. Only values that were run are named.
+std::string by_ranges(const std::vector<Recommendation>& all) {
+  std::string out;
+  for (auto first = all.begin(); first != all.end();) {
+    const std::string winners = winner_words(*first);
+    const auto end = std::find_if(first, all.end(), [&winners](const Recommendation& each) {
+      return winner_words(each) != winners;
+    });
+    const std::string& from = first->values.front();
+    const std::string& to = std::prev(end)->values.front();
+    append_item(out,
+                from == to ? fmt::format("{} at {}", winners, from)
+                           : fmt::format("{} from {} to {}", winners, from, to),
+                "; ");
+    first = end;
+  }
+  return out;
+}
+
+// Values by label, with the labels in the order in which they first appear.
+class Groups {
+ public:
+  using Group = std::pair<std::string, std::vector<std::string>>;
+
+  void add(const std::string& label, std::string value) {
+    auto at = std::ranges::find(all_, label, &Group::first);
+    if (at == all_.end()) at = all_.insert(at, {label, {}});
+    at->second.push_back(std::move(value));
+  }
+  [[nodiscard]] const std::vector<Group>& all() const { return all_; }
+
+ private:
+  std::vector<Group> all_;
+};
+
+std::string condition_words(const Recommendation& condition) {
+  return join(condition.values, "/");
+}
+
+std::string by_winners(const std::vector<Recommendation>& all) {
+  Groups groups;
+  for (const Recommendation& each : all) groups.add(winner_words(each), condition_words(each));
+  return join(groups.all(), "; ",
+              [](const Groups::Group& each) { return each.first + " with " + join(each.second); });
+}
+
+}  // namespace
+}  // namespace advice
+
+std::string goal_sentence(const Goal& goal) {
+  std::vector<std::string> required;
+  required.reserve(goal.require.size());
+  for (const Requirement& each : goal.require) required.push_back(advice::requirement_words(each));
+  return "Goal: minimize " + metric_words(goal.minimize) +
+         (required.empty() ? "" : ", with " + advice::listed(required)) + ".";
+}
+
+std::string advice_sentence(const Goal& goal, const Recommendations& all) {
+  if (!all.paths.empty()) {
+    return fmt::format(
+        "Best by {}: {}.", join(all.paths, "/"),
+        all.is_ordered ? advice::by_ranges(all.conditions) : advice::by_winners(all.conditions));
+  }
+  const Recommendation& only = all.conditions.front();
+  const RankedCandidate* const best = only.best();
+  if (best == nullptr) return "No candidate qualifies.";
+  return fmt::format("Best: {}, at {}.", advice::winner_words(only),
+                     cost_text(goal.minimize, best->cost));
+}
+
+Table advice_table(const Goal& goal, const Recommendations& all) {
+  Table out;
+  // Only the last part of each path: whole paths are too wide.
+  for (const std::string& path : all.paths)
+    out.columns.push_back({path.substr(path.rfind('.') + 1)});
+  out.columns.insert(out.columns.end(), {{"best"},
+                                         {metric_words(goal.minimize), Align::right},
+                                         {"95% interval", Align::right},
+                                         {"runner-up"},
+                                         {"its cost", Align::right}});
+  const auto cost = [&goal](std::optional<std::int64_t> value) {
+    return cost_text(goal.minimize, value);
+  };
+  for (const Recommendation& condition : all.conditions) {
+    std::vector<Cell>& row = out.rows.emplace_back();
+    for (const std::string& value : condition.values) row.push_back({value});
+    if (const RankedCandidate* const best = condition.best()) {
+      const std::optional<Interval>& interval = best->interval;
+      row.push_back({best->name, Paint::good});
+      row.push_back({cost(best->cost)});
+      row.push_back({interval ? cost(interval->low) + ".." + cost(interval->high) : "-"});
+    } else {
+      row.push_back({"none qualifies", Paint::warn});
+    }
+    if (const RankedCandidate* const second = condition.runner_up()) {
+      row.push_back({second->name + (second->rank == Rank::tied ? " (tied)" : "")});
+      row.push_back({cost(second->cost)});
+    }
+    row.resize(out.columns.size(), Cell{"-"});
+  }
+  return out;
+}
+
+std::vector<std::string> loser_sentences(const Recommendations& all) {
+  std::vector<std::string> out;
+  for (const Recommendation& condition : all.conditions) {
+    std::string reasons;
+    for (const RankedCandidate& each : condition.candidates) {
+      if (!each.why.empty()) append_item(reasons, each.name + " " + each.why, "; ");
+    }
+    if (reasons.empty()) continue;
+    const std::string where = advice::condition_words(condition);
+    out.push_back(fmt::format("{}: {}.", where.empty() ? "Others" : "With " + where, reasons));
+  }
+  return out;
+}
+
+}  // namespace rejoin::reports

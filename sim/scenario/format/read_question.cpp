@@ -1,0 +1,148 @@
+// `goal`, `candidates` and `conditions`: the question that a file puts to `rejoin compare`.
+#include "sim/scenario/format/print.hpp"
+#include "sim/scenario/format/read.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+constexpr std::size_t kCandidatesMax = 64;
+
+// A value as `--set` takes it.
+std::string override_text(const Tree& value) {
+  return value.is_scalar() && !value.quoted ? value.text : print_flow(value);
+}
+
+bool is_question_key(std::string_view path) {
+  const std::string_view first = path.substr(0, path.find('.'));
+  return std::ranges::any_of(
+      std::array{"goal", "candidates", "conditions", "thresholds", "seed", "trials"},
+      [first](const char* key) { return same_name(first, key); });
+}
+
+}  // namespace
+
+const Form<Goal> ScheduleReader::kGoal = {
+    {"minimize", "goal-metric", "Metric whose median decides (default: repair-bytes)",
+     by<&Self::read_minimize>},
+    {"require", "requirements",
+     "Bounds that must hold for every seed. They add to the defaults, no lost writes and "
+     "convergence; `any` removes a default",
+     by<&Self::read_requirements>},
+};
+
+// `converged-after` stands for `converged-after-ns`.
+std::optional<std::string> ScheduleReader::goal_metric(const Mark& mark, const std::string& name) {
+  for (const std::string& known : vocabulary_.metrics) {
+    if (same_name(known, name + "-ns")) return known;
+  }
+  return known_metric(mark, name);
+}
+
+void ScheduleReader::read_minimize(const Entry& entry, Goal& out) {
+  if (!entry.value.is_scalar()) return wrong(entry.value, entry.key, "the name of one metric");
+  out.minimize = goal_metric(entry.value.mark, entry.value.text).value_or("");
+}
+
+void ScheduleReader::check_unit(const Tree& value, const Entry& entry, const std::string& metric) {
+  const std::string text = value.is_scalar() ? value.text : "";
+  if (metric.ends_with("_ns")) {
+    if (text != "0" && !parse_duration(text)) wrong(value, entry.key, "a duration, such as 10m");
+  } else if (metric.ends_with("bytes")) {
+    if (!parse_integer(text) && !parse_size(text)) wrong(value, entry.key, "a size, such as 1GiB");
+  } else if (!parse_integer(text)) {
+    wrong(value, entry.key, "a whole number");
+  }
+}
+
+void ScheduleReader::read_requirements(const Entry& entry, Goal& out) {
+  if (!want_map(entry.value, entry.key)) return;
+  for (const Entry& each : entry.value.entries) {
+    if (is_ignored(each.key)) continue;
+    const auto metric = goal_metric(each.mark, each.key);
+    if (!metric) continue;
+    std::erase_if(out.require, [&](const Requirement& other) {
+      return other.metric == *metric && other.is_default;
+    });
+    if (each.value.is_scalar() && each.value.text == "any") continue;
+    const std::size_t before = problems_.size();
+    if (!each.value.is_map()) check_unit(each.value, each, *metric);
+    for (const Entry& limit : each.value.entries) {
+      if (find_named(kBound, limit.key) != nullptr) check_unit(limit.value, each, *metric);
+    }
+    if (problems_.size() != before) continue;
+    const MetricBound bound = read_bound(each);
+    if (bound.equals && (bound.at_least || bound.at_most)) {
+      problems_.add(each.mark, "`equals` cannot be combined with `at-least` or `at-most`");
+    }
+    out.require.push_back({.metric = *metric,
+                           .at_least = bound.equals ? bound.equals : bound.at_least,
+                           .at_most = bound.equals ? bound.equals : bound.at_most});
+  }
+}
+
+void ScheduleReader::read_candidates(const Tree& map, ComparisonQuestion& out) {
+  if (!map.is_map() || map.entries.empty() || map.entries.size() > kCandidatesMax) {
+    return wrong(map, "candidates",
+                 "a map of 1 to " + std::to_string(kCandidatesMax) +
+                     " names to strategies: { hints: hinted-handoff }");
+  }
+  for (const Entry& entry : map.entries) {
+    if (is_ignored(entry.key)) continue;
+    ComparisonQuestion::Candidate& candidate = out.candidates.emplace_back();
+    candidate.name = entry.key;
+    candidate.where = to_text(entry.mark);
+    if (entry.value.is_scalar()) {
+      candidate.overrides = {{.path = "sync", .value = entry.value.text}};
+    } else if (!entry.value.is_map()) {
+      wrong(entry.value, entry.key, "a strategy as --sync names it, or a map of settings");
+    }
+    for (const Entry& setting : entry.value.entries) {
+      if (is_ignored(setting.key)) continue;
+      if (is_question_key(setting.key)) {
+        problems_.add(setting.mark, "a candidate cannot set `" + setting.key + "`");
+      }
+      // `sync` resets its mechanisms' parameters, so it comes first wherever it is written.
+      const bool is_sync = same_name(setting.key, "sync");
+      candidate.overrides.insert(
+          is_sync ? candidate.overrides.begin() : candidate.overrides.end(),
+          {.path = is_sync ? "sync" : setting.key, .value = override_text(setting.value)});
+    }
+  }
+}
+
+void ScheduleReader::read_conditions(const Tree& map, ComparisonQuestion& out) {
+  if (!want_map(map, "conditions")) return;
+  for (const Entry& entry : map.entries) {
+    if (is_ignored(entry.key)) continue;
+    if (is_question_key(entry.key) || same_name(entry.key, "sync")) {
+      problems_.add(entry.mark, "`" + entry.key + "` cannot be a condition",
+                    "list strategies under `candidates`, and give seeds with --seeds");
+    } else if (!entry.value.is_list() || entry.value.items.empty()) {
+      wrong(entry.value, entry.key, "a list of values, such as [5m, 1h]");
+    }
+    ComparisonQuestion::Condition& condition = out.conditions.emplace_back();
+    condition.path = entry.key;
+    condition.where = to_text(entry.mark);
+    for (const Tree& item : entry.value.items) {
+      std::string text = override_text(item);
+      if (std::ranges::count(condition.values, text) != 0) {
+        problems_.add(item.mark, "`" + entry.key + "` has `" + text + "` twice");
+      }
+      condition.values.push_back(std::move(text));
+    }
+  }
+}
+
+ComparisonQuestion ScheduleReader::read_question(const Tree& file) {
+  ComparisonQuestion out;
+  if (const Tree* const goal = file.find("goal"); goal != nullptr && want_map(*goal, "goal")) {
+    read_form(*goal, "`goal`", kGoal, out.goal);
+  }
+  if (const Tree* const map = file.find("candidates")) read_candidates(*map, out);
+  if (const Tree* const map = file.find("conditions")) read_conditions(*map, out);
+  out.goal.is_asked = file.find("goal") != nullptr || !out.candidates.empty();
+  return out;
+}
+
+}  // namespace rejoin::sim
