@@ -81,8 +81,13 @@ std::string condition_words(const Recommendation& condition) {
 std::string by_winners(const std::vector<Recommendation>& all) {
   Groups groups;
   for (const Recommendation& each : all) groups.add(winner_words(each), condition_words(each));
-  return join(groups.all(), "; ",
-              [](const Groups::Group& each) { return each.first + " with " + join(each.second); });
+  return join(groups.all(), "; ", [](const Groups::Group& each) {
+    constexpr std::size_t kNamedMax = 3;  // so that one winner does not crowd out the others
+    const auto& [winners, conditions] = each;
+    return conditions.size() > kNamedMax
+               ? winners + " in " + counted(conditions.size(), "condition")
+               : winners + " with " + join(conditions);
+  });
 }
 
 }  // namespace

@@ -50,10 +50,11 @@ class ComparisonText {
     verdict();
     if (record_.goal.is_asked) {
       recommendation();
-      judgements();
     } else {
       answer();
-      judgements();
+    }
+    judgements();
+    if (!record_.goal.is_asked || !record_.metrics.empty()) {
       page_.blank();
       table();
     }

@@ -109,6 +109,21 @@ class Recommendations(Comparison):
         longer = self.only(QUESTION, "--set", "timeline.back.after=40s", "--set", "sync.hinted-handoff.window=1h")
         self.assertEqual(longer["best"], "hints")
 
+    def test_a_parameter_of_the_files_mechanism_goes_with_it(self):
+        periods = OUTAGE + "sync: merkle\nconditions: { sync.merkle.period: [1s, 2s] }"
+        self.assertEqual(self.only(periods, "--sync", "none,rejoin-sync")["best"], "rejoin-sync")
+
+    def test_a_single_value_is_an_upper_bound(self):
+        self.assertEqual(self.only(QUESTION + "goal: { require: { converged-after: 1m } }")["best"], "hints")
+        self.assertEqual(self.only(QUESTION + "goal: { require: { converged-after: 3s } }")["best"], "copy")
+
+    def test_metrics_add_their_table(self):
+        self.assertIn("hints stored", self.text(QUESTION, "--metrics", "hints-stored"))
+
+    def test_every_winner_of_many_conditions_is_named(self):
+        text = self.text(QUESTION + LENGTHS, "--vary", "cluster.partitions=1,2", "--seeds", 1)
+        self.assertIn("copy with 1/40s, 2/40s; hints in 4 conditions.", text)
+
     def test_the_command_of_a_run_repeats_it(self):
         run = self.document(QUESTION + LENGTHS, "--seeds", 1)["strategies"][2]["runs"][0]
         again = rejoin(*shlex.split(run["command"])[1:], "--format", "json")
@@ -133,6 +148,7 @@ class BadInput(Comparison):
             ("goal: { require: { converged-after: 10 } }", 37, "a duration"),
             ("goal: { require: { repair-bytes: { at-most: 3h } } }", 45, "a size"),
             ("goal: { require: { lost-writes: 1parsec } }", 33, "a whole number"),
+            ("goal: { minimize: { pick: [bytes] } }", 19, "cannot have a `pick`"),
             ("candidates: [merkle, none]", 13, "names to strategies"),
             ("candidates: { a: merkel }", 15, "did you mean `merkle`"),
             ("candidates: { a: { sync: merkle, sync.merkle.perod: 1s } }", 15, "perod"),
@@ -145,6 +161,15 @@ class BadInput(Comparison):
             error = " ".join(self.compare(OUTAGE + text, status=2).stderr.split())
             self.assertIn(f"case.yaml:{line}:{column}: error", error)
             self.assertIn(message, error)
+
+    def test_no_flag_may_erase_the_difference_between_candidates(self):
+        for message, *words in (
+            ("would replace what is being compared", "--set", "sync=merkle"),
+            ("would replace what is being compared", "--set", "sync=merkle", "--sync", "none,range"),
+            ("the candidate `hints` sets it", "--vary", "sync.hinted-handoff.window=1s,2s"),
+            ("is no setting of a run", "--vary", "goal.minimize=bytes,messages"),
+        ):
+            self.assertIn(message, " ".join(self.compare(QUESTION, *words, status=2).stderr.split()))
 
     def test_the_reference_must_be_a_candidate(self):
         self.assertEqual(self.document(QUESTION, "--reference", "copy")["reference"], "copy")

@@ -195,6 +195,9 @@ std::vector<Vary> read_vary(Args& args) {
       args.reject("--vary", vary.path, "has a flag of its own", "--sync A,B");
     } else if (same_name(vary.path, "seed") || same_name(vary.path, "trials")) {
       args.reject("--vary", vary.path, "has a flag of its own", "--seeds N or A..B");
+    } else if (const std::string section = normal_name(vary.path.substr(0, vary.path.find('.')));
+               section == "goal" || section == "candidates" || section == "conditions") {
+      args.reject("--vary", vary.path, "is no setting of a run", "--set changes it");
     } else if (std::ranges::any_of(out,
                                    [&](auto& other) { return same_name(other.path, vary.path); })) {
       args.reject("--vary", vary.path, "is varied twice");

@@ -259,7 +259,9 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   for (const sim::Override& each : command.selection.overrides) {
     complain(mechanisms.wrong("--set", each.path));
   }
-  for (const Vary& each : command.vary) complain(mechanisms.wrong("--vary", each.path));
+  for (const Vary& each : command.vary) {
+    complain(mechanisms.wrong(each.is_from_file ? "condition" : "--vary", each.path));
+  }
   if (!wrong.empty()) return tl::unexpected(wrong);
   const auto jobs = load_without_strategy(command.selection);
   if (!jobs) return tl::unexpected(jobs.error());
@@ -304,6 +306,33 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   return ComparisonPlan{.record = std::move(out), .identity = identity_of(job, command)};
 }
 
+// Text for standard error if a setting would erase what tells the strategies apart.
+std::string overlap_problem(const CompareCommand& command) {
+  const auto setters = [&command](const std::string& path) {
+    Words names;
+    for (const auto& candidate : command.candidates) {
+      const auto is_it = [&](const sim::Override& each) { return same_name(each.path, path); };
+      if (std::ranges::any_of(candidate.overrides, is_it)) names.push_back(candidate.name);
+    }
+    return names;
+  };
+  for (const sim::Override& each : command.selection.overrides) {
+    const bool replaces_all = command.flag == "--sync" || !command.candidates.empty();
+    if ((replaces_all && same_name(each.path, "sync")) || setters(each.path).size() > 1) {
+      return error_text("--set " + each.path + " would replace what is being compared",
+                        "name the strategies with --sync A,B, or change `candidates`");
+    }
+  }
+  for (const Vary& each : command.vary) {
+    const Words names = setters(each.path);
+    if (names.empty()) continue;
+    return error_text(
+        fmt::format("`{}` is varied, but the candidate `{}` sets it", each.path, names.front()),
+        "remove it from the candidate, or do not vary it");
+  }
+  return {};
+}
+
 // Text for standard error; empty if the command can run.
 std::string command_problem(const CompareCommand& command) {
   constexpr std::uint64_t kCellsMax = 10'000;
@@ -315,6 +344,7 @@ std::string command_problem(const CompareCommand& command) {
         fmt::format("this takes more than {} runs, or {} configurations", kRunsMax, kCellsMax),
         "give --vary fewer values, or run fewer seeds");
   }
+  if (std::string problem = overlap_problem(command); !problem.empty()) return problem;
   const auto is_reference = [&](auto& name) { return same_name(name, command.reference); };
   if (command.reference.empty() || std::ranges::any_of(command.strategies, is_reference)) return {};
   return error_text("--reference: `" + command.reference + "` is not compared",
@@ -336,7 +366,13 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
     command.vary.push_back(
         {.path = condition.path, .values = condition.values, .is_from_file = true});
   }
-  if (command.strategies.empty()) {
+  if (!command.strategies.empty()) {
+    // A parameter of the file's own mechanisms goes with them.
+    const ComparedMechanisms mechanisms(command);
+    std::erase_if(command.vary, [&](const Vary& each) {
+      return each.is_from_file && !mechanisms.wrong("condition", each.path).empty();
+    });
+  } else {
     command.candidates = question.candidates;
     for (const auto& each : question.candidates) command.strategies.push_back(each.name);
   }

@@ -20,14 +20,23 @@ bool is_question_key(std::string_view path) {
       [first](const char* key) { return same_name(first, key); });
 }
 
+// Null if there is none.
+const Tree* first_pick(const Tree& tree) {
+  if (is_pick(tree)) return &tree;
+  for (const Entry& entry : tree.entries) {
+    if (const Tree* const pick = first_pick(entry.value)) return pick;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 const Form<Goal> ScheduleReader::kGoal = {
     {"minimize", "goal-metric", "Metric whose median decides (default: repair-bytes)",
      by<&Self::read_minimize>},
     {"require", "requirements",
-     "Bounds that must hold for every seed. They add to the defaults, no lost writes and "
-     "convergence; `any` removes a default",
+     "Bounds that must hold for every seed; a single value is an upper bound. They add to the "
+     "defaults, no lost writes and convergence; `any` removes a default",
      by<&Self::read_requirements>},
 };
 
@@ -71,7 +80,8 @@ void ScheduleReader::read_requirements(const Entry& entry, Goal& out) {
       if (find_named(kBound, limit.key) != nullptr) check_unit(limit.value, each, *metric);
     }
     if (problems_.size() != before) continue;
-    const MetricBound bound = read_bound(each);
+    MetricBound bound = read_bound(each);
+    if (!each.value.is_map()) std::swap(bound.equals, bound.at_most);
     if (bound.equals && (bound.at_least || bound.at_most)) {
       problems_.add(each.mark, "`equals` cannot be combined with `at-least` or `at-most`");
     }
@@ -137,7 +147,11 @@ void ScheduleReader::read_conditions(const Tree& map, ComparisonQuestion& out) {
 ComparisonQuestion ScheduleReader::read_question(const Tree& file) {
   ComparisonQuestion out;
   if (const Tree* const goal = file.find("goal"); goal != nullptr && want_map(*goal, "goal")) {
-    read_form(*goal, "`goal`", kGoal, out.goal);
+    if (const Tree* const pick = first_pick(*goal)) {
+      problems_.add(pick->mark, "`goal` cannot have a `pick`", "one goal applies to all seeds");
+    } else {
+      read_form(*goal, "`goal`", kGoal, out.goal);
+    }
   }
   if (const Tree* const map = file.find("candidates")) read_candidates(*map, out);
   if (const Tree* const map = file.find("conditions")) read_conditions(*map, out);
