@@ -90,7 +90,7 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
       {"cluster-rebalance-lost", 10},
       {"delta-gap-ignored", 3},
       {"delta-id-survives-restart", 60},
-      {"delta-position-before-data", 90},
+      {"delta-position-before-data", 10},
       {"phi-echo-is-heartbeat", 5},
       {"primary-answer-without-epoch", 5},
       {"primary-join-by-watermark", 140},
