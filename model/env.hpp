@@ -20,6 +20,7 @@
 #include "model/message.hpp"
 #include "model/random.hpp"
 #include "model/time.hpp"
+#include "model/sized_value.hpp"
 
 namespace rejoin {
 
@@ -105,6 +106,18 @@ class Env {
   // Stops this process as if it had been killed; its machine and files stay. Takes effect when
   // the current event has been handled. `reason` is shown to people.
   virtual void halt(std::string_view reason) = 0;
+
+  // The size of a message or of a part of a file, with what its sized values omit.
+  [[nodiscard]] std::uint64_t size_of(ByteView bytes) const {
+    return has_sized_values_ ? full_size(bytes) : bytes.size();
+  }
+  [[nodiscard]] bool has_sized_values() const { return has_sized_values_; }
+
+ protected:
+  explicit Env(bool has_sized_values) : has_sized_values_(has_sized_values) {}
+
+ private:
+  bool has_sized_values_ = false;
 };
 
 // A program on a machine: it is told what happened, one event at a time, never re-entrantly.

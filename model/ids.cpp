@@ -15,7 +15,7 @@ std::string to_name(NodeId node) {
   return node.is_none() ? "none" : "node-" + std::to_string(node.value);
 }
 std::string to_name(ClientId client) {
-  return "client-" + std::to_string(client.value);
+  return client.is_none() ? "preload" : "client-" + std::to_string(client.value);
 }
 std::string to_name(PartitionId partition) {
   return "partition-" + std::to_string(partition.value);

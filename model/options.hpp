@@ -157,6 +157,7 @@ struct StoreOptions {
   // Zero: a write is synced before it is acknowledged. Otherwise it is acknowledged at once, and
   // synced at most this much later.
   Duration fsync{};
+  bool is_preloaded = false;  // a founder has data at its first start
 };
 
 struct CoordinatorOptions {

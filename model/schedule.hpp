@@ -19,6 +19,7 @@
 #include "model/options.hpp"
 #include "model/params.hpp"
 #include "model/time.hpp"
+#include "model/preload.hpp"
 
 namespace rejoin {
 
@@ -169,6 +170,9 @@ struct Workload {
   Params model_params{};  // complete, and the same in all steps of the model
   bool is_final = false;  // the model's final operations at every node, in place of a count or time
   bool sticky = false;    // client-N asks node N, modulo the number of nodes
+  // Those of Schedule::preload. If there are any, they stand in for empty `keys`, and values are
+  // sized (model/sized_value.hpp).
+  NumberedKeys preloaded{};
 };
 struct Inject {
   std::string fault;                // a registered fault
@@ -263,6 +267,7 @@ struct Schedule {
   std::map<std::string, Params> check_params;
   Expectation expect;
   Limits limits;
+  Preload preload{};
 };
 
 }  // namespace rejoin

@@ -1,5 +1,7 @@
 #include "model/value_name.hpp"
 
+#include "model/sized_value.hpp"
+
 #include <charconv>
 #include <string_view>
 
@@ -14,8 +16,9 @@ std::optional<RequestId> writer_of(const Value& value) {
   if (client.ec != std::errc{} || client.ptr == end || *client.ptr != '/') return std::nullopt;
   const auto number = std::from_chars(client.ptr + 1, end, id.n);
   const auto length = static_cast<std::size_t>(number.ptr - value.data());
+  const std::size_t rest = value.find_first_not_of('.', length);
   const bool named =
-      number.ec == std::errc{} && value.find_first_not_of('.', length) == Value::npos;
+      number.ec == std::errc{} && (rest == Value::npos || value_size(value) > value.size());
   if (!named || id.is_none()) return std::nullopt;
   return id;
 }

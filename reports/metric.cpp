@@ -24,6 +24,12 @@ std::string metric_words(const std::string& metric) {
       {"load_deviation_ppm", "load deviation"},
       {"load_excess_ppm", "load excess"},
       {"transfers_max", "most transfers"},
+      {"outage_day_bytes", "repair bytes on the day of the outage"},
+      {"outage_bytes", "repair bytes per outage"},
+      {"steady_day_bytes", "repair bytes per day"},
+      {"redundant_after_ns", "time to full redundancy"},
+      {"repair_latency_p99_ns", "p99 latency during repair"},
+      {"retained_peak_bytes", "peak hint or log storage"},
       {"min_copies", "fewest copies"}};
   if (const auto named = kNames.find(metric); named != kNames.end()) return named->second;
   std::string out = metric;

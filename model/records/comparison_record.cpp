@@ -30,6 +30,8 @@ std::string_view to_name(RunEnd end) {
       return "died";
     case RunEnd::vacuous:
       return "vacuous";
+    case RunEnd::skipped:
+      return "skipped";
   }
   return {};
 }
@@ -46,6 +48,13 @@ std::optional<Threshold::Of> threshold_of(std::string_view name) {
     if (each == name) return of;
   }
   return std::nullopt;
+}
+
+const ComparedRun* ComparisonRecord::at_full_size(std::size_t strategy, std::size_t cell) const {
+  for (const Confirmation& each : confirmations) {
+    if (each.strategy == strategy && each.cell == cell) return &each.run;
+  }
+  return nullptr;
 }
 
 std::size_t ComparisonRecord::cells() const {

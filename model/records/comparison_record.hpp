@@ -4,7 +4,7 @@
 // Invariants:
 // 1. Every strategy met the same cells and the same seeds: `runs` is a full grid, a strategy after
 //    the other, of each its cells, of each its seeds from `first_seed` on.
-// 2. A run that came to no good end is in it like any other, without metrics.
+// 2. A run that came to no good end, or was skipped, is in it like any other, without metrics.
 //
 // Not here: what follows from it (reports/comparison/comparison.hpp).
 #pragma once
@@ -74,6 +74,7 @@ enum class RunEnd : std::uint8_t {
   unbounded,  // the bound on events or virtual time was reached
   died,       // with its process; or the seed gave no schedule
   vacuous,    // no write or no read succeeded, and nothing explains that
+  skipped,    // it was not run, because its candidate had lost or won already
 };
 [[nodiscard]] std::string_view to_name(RunEnd end);
 
@@ -108,6 +109,13 @@ struct VariedPath {
   [[nodiscard]] bool is_had_by(std::size_t strategy) const {
     return had_by.empty() || had_by[strategy];
   }
+};
+
+// A run at full size, with the first seed, of a candidate that won in scaled runs.
+struct Confirmation {
+  std::size_t strategy = 0;
+  std::size_t cell = 0;
+  ComparedRun run{};
 };
 
 // What an earlier comparison of the same scenario left, to compare with.
@@ -150,7 +158,12 @@ struct ComparisonRecord {
   std::optional<ComparisonBaseline> baseline{};
   std::vector<std::string> flags;  // of each strategy, that every run of it has: ` --set a=b`
   std::string all_flags;           // that the comparison was given: ` --set a=b`; may be empty
+  bool is_raced = false;  // candidates got only as many seeds as their rank needed
+  std::uint32_t scale = 1;  // above 1, the metrics of `runs` are estimates (sim/run/scaling.hpp)
+  std::vector<Confirmation> confirmations;
 
+  // Null if there is none.
+  [[nodiscard]] const ComparedRun* at_full_size(std::size_t strategy, std::size_t cell) const;
   [[nodiscard]] std::size_t cells() const;
   [[nodiscard]] const ComparedRun& run(std::size_t strategy, std::size_t cell,
                                        std::uint64_t seed_index) const {

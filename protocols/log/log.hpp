@@ -46,7 +46,7 @@ class Log {
   // Entries up to this one are durable in the file.
   [[nodiscard]] std::uint64_t synced() const { return synced_; }
   // Of the file, or of what it is being replaced by.
-  [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
+  [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_ + omitted_bytes_; }
 
   // Encodes an entry. The next append() or sync() hands all such to the machine in one piece.
   template <class Entry>
@@ -74,6 +74,7 @@ class Log {
     begin(State::replacing, last, token);
     marked_ = last;
     size_bytes_ = content.size();
+    omitted_bytes_ = env_.size_of(content) - content.size();
     env_.replace(file_, content, token);
   }
   // The sync or replace has completed ok.
@@ -97,6 +98,7 @@ class Log {
   }
   void flush() {
     if (frames_.size() == 0) return;
+    omitted_bytes_ += env_.size_of(frames_.view()) - frames_.size();
     env_.append(file_, frames_.view());
     frames_.clear();
   }
@@ -109,6 +111,7 @@ class Log {
   std::uint64_t synced_ = 0;
   std::uint64_t marked_ = 0;  // the end of the file vouches for entries up to here
   std::uint64_t size_bytes_ = 0;
+  std::uint64_t omitted_bytes_ = 0;  // by sized values
   Writer frames_;  // not yet handed to the machine; keeps its memory
 };
 

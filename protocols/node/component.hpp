@@ -126,7 +126,8 @@ class SubEnv final : public Env {
  public:
   // `files` prefixes file names: component `raft` gets `raft.log` for `log`.
   SubEnv(Env& machine, Channel channel, std::string_view files)
-      : machine_(machine),
+      : Env(machine.has_sized_values()),
+        machine_(machine),
         channel_(channel),
         file_(std::string(files) + "."),
         prefix_(file_.size()) {}
@@ -135,7 +136,7 @@ class SubEnv final : public Env {
   [[nodiscard]] WallTime wall_now() const override { return machine_.wall_now(); }
   [[nodiscard]] Address self() const override { return machine_.self(); }
   void send(Address to, Transport transport, ByteView frame, const Tag& tag) override {
-    machine_.send(to, transport_for(frame.size(), transport), frame, tag);
+    machine_.send(to, transport_for(size_of(frame), transport), frame, tag);
   }
   void arm(TimerId timer, MonotonicTime deadline) override;
   void disarm(TimerId timer) override;

@@ -19,6 +19,7 @@
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/raft/raft.hpp"
 #include "protocols/replication/replication.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin {
 
@@ -251,13 +252,28 @@ Founding::Founding(ClusterId cluster, const std::vector<Founder>& founders,
   first_ = std::make_shared<const ClusterState>(std::move(state));
 }
 
-std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log) const {
+std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log, const PreloadedData* data) const {
   std::vector<DiskFile> files = shared_;
-  if (const auto of_replication = replication_of(options_).founding_files) {
-    for (DiskFile& file : of_replication(self, *first_, options_)) {
+  const auto put = [&files](std::vector<DiskFile> more) {
+    for (DiskFile& file : more) {
       std::erase_if(files, [&file](const DiskFile& each) { return each.name == file.name; });
       files.push_back(std::move(file));
     }
+  };
+  const ReplicationSpec& replication = replication_of(options_);
+  if (replication.founding_files != nullptr) put(replication.founding_files(self, *first_, options_));
+  if (data != nullptr) {
+    PreloadedDisk disk{.data = *data, .self = self};
+    for (std::uint32_t p = 0; p < data->map().partition_count(); ++p) {
+      if (data->map().owns(self, PartitionId(p))) disk.owned.emplace_back(p);
+    }
+    if (replication.preload != nullptr) replication.preload(disk);
+    for (const SyncOptions::Mechanism& each : options_.sync.mechanisms) {
+      const auto preload = Mechanisms::find(each.name)->preload;
+      if (preload != nullptr && !replication.has_leader) preload(disk);
+    }
+    put(store_files(disk));
+    put(std::move(disk.files));
   }
   if (log != nullptr) {
     DiskFile& file = *std::ranges::find(files, "raft.log", &DiskFile::name);

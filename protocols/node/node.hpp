@@ -77,6 +77,8 @@ class Node final : public Process {
   std::unique_ptr<Impl> impl_;
 };
 
+class PreloadedData;
+
 // A founding member.
 struct Founder {
   NodeId node;
@@ -90,8 +92,9 @@ class Founding {
  public:
   Founding(ClusterId cluster, const std::vector<Founder>& founders, const NodeOptions& options,
            Commons* commons = nullptr, const Layout& layout = {});
-  // `log`: null for an empty one.
-  [[nodiscard]] std::vector<DiskFile> files_of(NodeId self, const InitialLog* log = nullptr) const;
+  // `log`: null for an empty one. `data`: null for none.
+  [[nodiscard]] std::vector<DiskFile> files_of(NodeId self, const InitialLog* log = nullptr,
+ const PreloadedData* data = nullptr) const;
 
  private:
   ClusterId cluster_;

@@ -17,7 +17,7 @@ namespace rejoin {
 inline constexpr std::size_t kDatagramBytesMax = 1024;
 
 // What `wanted` becomes for a frame of this size.
-[[nodiscard]] constexpr Transport transport_for(std::size_t frame_bytes,
+[[nodiscard]] constexpr Transport transport_for(std::uint64_t frame_bytes,
                                                 Transport wanted = Transport::datagram) {
   return frame_bytes > kDatagramBytesMax ? Transport::stream : wanted;
 }
@@ -28,7 +28,7 @@ void send_by_size(Env& env, Address to, const M& message, Purpose purpose, std::
                   std::uint32_t attempt = 0) {
   Writer writer;
   const ByteView frame = encode_message(writer, message);
-  env.send(to, transport_for(frame.size()), frame,
+  env.send(to, transport_for(env.size_of(frame)), frame,
            {.kind = M::kind, .purpose = purpose, .identity = identity, .attempt = attempt});
 }
 

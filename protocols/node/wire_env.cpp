@@ -19,7 +19,7 @@ void WireEnv::learn(Address peer, WireFormat reads) {
 void WireEnv::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
   if (fence_ != nullptr) {
     frame = fence_->wrap(to, tag.kind, frame);
-    transport = transport_for(frame.size(), transport);
+    transport = transport_for(size_of(frame), transport);
   }
   if (reads_ == kFirstFormat) return machine_.send(to, transport, frame, tag);
   const auto peer = peers_.find(to);

@@ -44,7 +44,7 @@ DiskFile founding_log_file(const std::vector<FoundedGroup>& groups, ByteView sta
     Snapshot snapshot{.index = LogIndex(1),
                       .term = Term(1),
                       .configuration = {},
-                      .state = Bytes(state.begin(), state.end())};
+                      .state = each.state.empty() ? Bytes(state.begin(), state.end()) : each.state};
     for (const NodeId node : each.voters) {
       snapshot.configuration.servers.edit().push_back({node, kFirst, Address(node.value), true});
     }

@@ -29,6 +29,7 @@ class Backlog {
 
   // The offset of the newest change that was dropped, or 0.
   [[nodiscard]] std::uint64_t floor() const { return floor_; }
+  [[nodiscard]] std::uint64_t size_bytes() const { return used_bytes_; }
   // The offset of the newest change, or 0.
   [[nodiscard]] std::uint64_t head() const;
 

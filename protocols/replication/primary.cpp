@@ -4,6 +4,8 @@
 
 #include "protocols/replication/primary/replicas.hpp"
 
+#include "protocols/replication/primary/log.hpp"
+
 namespace rejoin::replication::primary {
 
 namespace {
@@ -174,7 +176,8 @@ std::vector<Condition> conditions() {
          },
      .force = &force_sole_primary,
      .has_leader = true,
-     .mechanisms = {"delta-log"}});
+     .mechanisms = {"delta-log"},
+     .preload = &Log::preload});
 
 }  // namespace
 

@@ -43,17 +43,29 @@ std::string refuses(const NodeOptions& options, const Params& /*params*/) {
   return {};
 }
 
-std::vector<DiskFile> founding_files(NodeId self, const ClusterState& first,
-                                     const NodeOptions& /*options*/) {
+std::vector<raft::FoundedGroup> founded_groups(NodeId self, const PartitionMap& map) {
   std::vector<raft::FoundedGroup> founded;
-  for (std::uint32_t p = 0; p < first.map->partition_count(); ++p) {
-    if (!first.map->owns(self, PartitionId(p))) continue;
-    std::vector<NodeId> voters = first.map->owners_of(PartitionId(p));
+  for (std::uint32_t p = 0; p < map.partition_count(); ++p) {
+    if (!map.owns(self, PartitionId(p))) continue;
+    std::vector<NodeId> voters = map.owners_of(PartitionId(p));
     // Owners are distinct: no ties.
     std::ranges::sort(voters);
     founded.push_back({.group = group_of(PartitionId(p)), .voters = std::move(voters)});
   }
-  return {raft::founding_log_file(founded, PartitionState::empty_snapshot())};
+  return founded;
+}
+
+std::vector<DiskFile> founding_files(NodeId self, const ClusterState& first,
+                                     const NodeOptions& /*options*/) {
+  return {raft::founding_log_file(founded_groups(self, *first.map), PartitionState::empty_snapshot())};
+}
+
+void preload(PreloadedDisk& disk) {
+  std::vector<raft::FoundedGroup> founded = founded_groups(disk.self, disk.data.map());
+  for (std::size_t i = 0; i < founded.size(); ++i) {
+    founded[i].state = PartitionState::preload(disk, disk.owned[i]);
+  }
+  disk.files.push_back(raft::founding_log_file(founded, {}));
 }
 
 void force(ForcedCluster& cluster) {
@@ -112,7 +124,8 @@ std::vector<Condition> conditions() {
      .founding_files = &founding_files,
      .force = &force,
      .has_leader = true,
-     .models = {"register", "cas-register"}});
+     .models = {"register", "cas-register"},
+     .preload = &preload});
 
 }  // namespace
 

@@ -63,6 +63,7 @@ struct ReplicationSpec {
   bool has_leader = false;
   std::vector<std::string_view> mechanisms{};  // with a leader: the only ones that it can use
   std::vector<std::string_view> models{};      // the workloads that it serves
+  void (*preload)(PreloadedDisk& disk) = nullptr;  // as that of a MechanismSpec
 };
 
 using Replications = Registry<ReplicationSpec>;

@@ -230,6 +230,7 @@ struct Store::Impl {
   StoreOptions options;
   VersionRules rules;
   NodeBus& bus;
+  StorageUse& use = bus.commons().of<StorageUse>();
   ChangeListener listener;
   Version newest;
   std::vector<Partition> partitions;
@@ -331,6 +332,10 @@ const VersionRules& Store::rules() const {
   return impl_->rules;
 }
 
+StorageUse& Store::use() const {
+  return impl_->use;
+}
+
 std::uint64_t Store::life() const {
   CHECK_THAT(impl_->ready);
   return impl_->journal.life();
@@ -347,6 +352,7 @@ void Store::set_change_listener(ChangeListener listener) {
 std::optional<Record> Store::get(PartitionId id, const Key& key) const {
   std::optional<Held> held = impl_->at(id).records.get(key);
   if (!held) return std::nullopt;
+  impl_->use.read_bytes += key.size() + value_size(held->record.value);
   return std::move(held->record);
 }
 
@@ -372,7 +378,9 @@ void Store::scan(PartitionId id, const Key& after,
                  const std::function<bool(const Record&)>& visit) const {
   impl_->at(id).records.visit(after, [&](const Held& held) {
     const bool is_after = after.empty() || held.record.key != after;
-    return !is_after || visit(held.record);
+    if (!is_after) return true;
+    impl_->use.read_bytes += held.record.key.size() + value_size(held.record.value);
+    return visit(held.record);
   });
 }
 

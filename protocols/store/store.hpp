@@ -29,6 +29,7 @@
 #include "model/record.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/versions/merge.hpp"
+#include "protocols/store/storage_use.hpp"
 
 namespace rejoin {
 
@@ -87,6 +88,7 @@ class Store final : public Component {
 
   [[nodiscard]] const StoreOptions& options() const;
   [[nodiscard]] const VersionRules& rules() const;
+  [[nodiscard]] StorageUse& use() const;
   // Which life of this node's data it is: another one once the files were lost. Whoever counts what
   // it does with the data counts by it. Ready only.
   [[nodiscard]] std::uint64_t life() const;

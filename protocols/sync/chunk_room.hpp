@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "model/record.hpp"
+#include "model/sized_value.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -13,7 +14,7 @@ class ChunkRoom {
  public:
   explicit ChunkRoom(std::uint64_t bytes) : room_(std::clamp<std::uint64_t>(bytes, 1, kBytesMax)) {}
   [[nodiscard]] bool full() const { return used_ >= room_; }
-  void add(const Record& record) { used_ += record.key.size() + record.value.size() + kOtherBytes; }
+  void add(const Record& record) { used_ += record.key.size() + value_size(record.value) + kOtherBytes; }
   // The record is represented by its key and fingerprint.
   void add_item(const Key& key) { used_ += key.size() + kOtherBytes; }
 

@@ -34,6 +34,19 @@ std::uint64_t write(Store& store, PartitionId partition, std::uint64_t number,
 }  // namespace
 }  // namespace delta_notes
 
+void DeltaKeeper::preload(PreloadedDisk& disk) {
+  constexpr std::uint64_t kFirstId = 1;
+  disk.notes[{delta_notes::kIdPartition, delta_notes::kIdNote}] =
+      encode(Position{.id = kFirstId, .offset = 0});
+  for (const PartitionId partition : disk.owned) {
+    for (const NodeId source : disk.data.map().owners_of(partition)) {
+      if (source == disk.self) continue;
+      disk.notes[{partition, source.value}] =
+          encode(Position{.id = kFirstId, .offset = disk.data.sequence()});
+    }
+  }
+}
+
 void DeltaKeeper::on_store_ready() {
   if (!keeps()) return;
   const Store& store = context_.store;
@@ -44,6 +57,7 @@ void DeltaKeeper::on_store_ready() {
       backlog.add(store.sequence_of(PartitionId(p), record.key), record);
       return true;
     });
+    retained_.set(retained_.get() + backlog.size_bytes());
   }
   inherited_ = {.id = delta_notes::read(store, delta_notes::kIdPartition, delta_notes::kIdNote).id,
                 .offset = store.last_sequence()};
@@ -62,7 +76,10 @@ void DeltaKeeper::draw_id() {
 
 void DeltaKeeper::on_change(PartitionId partition, const Record* after) {
   if (!keeps() || after == nullptr) return;
-  backlogs_.at(partition.value).add(context_.store.last_sequence(), *after);
+  reconcile::Backlog& backlog = backlogs_.at(partition.value);
+  const std::uint64_t of_others = retained_.get() - backlog.size_bytes();
+  backlog.add(context_.store.last_sequence(), *after);
+  retained_.set(of_others + backlog.size_bytes());
 }
 
 bool DeltaKeeper::is_in_history(const Position& position) const {

@@ -24,6 +24,7 @@
 #include "protocols/reconcile/backlog.hpp"
 #include "protocols/sync/compare_messages.hpp"
 #include "protocols/sync/context.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -36,6 +37,8 @@ class DeltaKeeper {
   [[nodiscard]] bool keeps() const { return backlog_bytes_ != 0; }
 
   // Call it before anything is written to the recovered store.
+  // Every owner has read the logs of the others to their end.
+  static void preload(PreloadedDisk& disk);
   void on_store_ready();
   void on_change(PartitionId partition, const Record* after);
 
@@ -51,6 +54,7 @@ class DeltaKeeper {
   [[nodiscard]] bool is_in_history(const Position& position) const;
 
   SyncContext& context_;
+  RetainedBytes retained_{context_.store.use()};
   std::uint64_t backlog_bytes_ = 0;
   std::vector<reconcile::Backlog> backlogs_;  // by partition
   std::uint64_t id_ = 0;                      // 0 until one is needed

@@ -2,6 +2,8 @@
 // source's log, and takes a full copy if the source no longer has them (delta_keeper.hpp).
 #include "protocols/sync/anti_entropy.hpp"
 
+#include "protocols/sync/delta_keeper.hpp"
+
 namespace rejoin::sync::delta_log {
 
 namespace {
@@ -65,6 +67,7 @@ std::vector<Condition> conditions() {
     .refuses = &refuses,
     .make = &make,
     .exclusive = false,
+    .preload = &sync_detail::DeltaKeeper::preload,
 });
 
 }  // namespace

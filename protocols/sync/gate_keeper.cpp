@@ -154,7 +154,8 @@ void GateKeeper::try_arrive() {
   if (after(standing_, Turn::arrived) == standing_) return;
   if (!file_.is_read() || !context_.store.ready()) return;
   if (!is_current_ || context_.member(context_.self) == nullptr) return;
-  const bool first = standing_ == Standing::founding && found_entries_ == 0;
+  const bool is_preloaded = context_.store.options().is_preloaded && process_since_ == kFounded;
+  const bool first = standing_ == Standing::founding && (found_entries_ == 0 || is_preloaded);
   // Owners take writes before anybody leads, so nothing else tells who starts late that it is.
   const bool was_there = process_since_ == kFounded && missed_entries_ == 0;
   // What is written while a process runs reaches it: it returns as of its start, or its admission.

@@ -95,6 +95,7 @@ void HintLog::load(const IoDone& done) {
     life_ = content.life;
     last_ = content.last;
     hints_ = std::move(content.hints);
+    for (const auto& [seq, hint] : hints_) retained_.set(retained_.get() + size_of(hint));
   }
   replace_file();
 }
@@ -106,6 +107,7 @@ std::uint64_t HintLog::keep(Hint hint) {
   bus_.publish(fact::HintStored{
       .owner = hint.owner, .key = hint.record.key, .origin = hint.record.origin, .seq = seq});
   HintEntry entry{.kind = HintEntryKind::keep, .hint = hint};
+  retained_.set(retained_.get() + size_of(hint));
   // First: the append may write the file anew, from the hints that are here.
   hints_.emplace(seq, std::move(hint));
   append(entry);
@@ -119,6 +121,7 @@ void HintLog::end(std::uint64_t seq, const std::string& how) {
                                .key = at->second.record.key,
                                .origin = at->second.record.origin,
                                .how = how});
+  retained_.set(retained_.get() - size_of(at->second));
   hints_.erase(at);
   HintEntry entry{.kind = HintEntryKind::end, .ended = seq};
   append(entry);
@@ -140,7 +143,7 @@ void HintLog::replace_file() {
   };
   add({.kind = HintEntryKind::head, .number = last_, .count = hints_.size(), .life = life_});
   for (const auto& [seq, hint] : hints_) add({.kind = HintEntryKind::held, .hint = hint});
-  fresh_bytes_ = file.size();
+  fresh_bytes_ = env_.size_of(file.view());
   log_.replace(file.view(), last_, kReplaceHints);
 }
 

@@ -28,6 +28,7 @@
 #include "model/record.hpp"
 #include "protocols/log/recovery.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/store/storage_use.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -45,6 +46,12 @@ struct Hint {
   Record record;
   REJOIN_FIELDS(seq, owner, incarnation, kept, record)
 };
+
+// About what it takes in the file, or in a message.
+[[nodiscard]] inline std::uint64_t size_of(const Hint& hint) {
+  constexpr std::uint64_t kOtherFieldsBytes = 48;
+  return hint.record.key.size() + value_size(hint.record.value) + kOtherFieldsBytes;
+}
 
 enum class HintEntryKind : std::uint8_t {
   head,  // everything up to `number` is told by the `count` hints that follow; `life` of the log
@@ -129,6 +136,7 @@ class HintLog {
   std::uint64_t last_ = 0;
   std::map<std::uint64_t, Hint> hints_;
   wal::Log<HintFormat> log_{env_, kHintFile};
+  RetainedBytes retained_{bus_.commons().of<StorageUse>()};
   std::uint64_t fresh_bytes_ = 0;  // of the file when it was last replaced
 };
 

@@ -16,12 +16,6 @@ constexpr const char* kTooMany = "too many hints";
 constexpr const char* kOtherLife = "its owner is another incarnation now";
 constexpr const char* kNobody = "its owner was never a member";
 
-// Besides key and value.
-constexpr std::uint64_t kOtherFieldsBytes = 48;
-std::uint64_t size_of(const Hint& hint) {
-  return hint.record.key.size() + hint.record.value.size() + kOtherFieldsBytes;
-}
-
 std::uint64_t identity_of(std::uint64_t seq, NodeId target) {
   return mix(seq, target.value);
 }

@@ -18,6 +18,7 @@
 namespace rejoin {
 
 class SyncManager;
+struct PreloadedDisk;
 
 // Why a node may need data.
 struct PartitionNeeded {
@@ -101,6 +102,8 @@ struct MechanismSpec {
   std::string (*refuses)(const NodeOptions& options, const Params& params) = nullptr;
   std::unique_ptr<Mechanism> (*make)(SyncManager& manager, const Params& params) = nullptr;
   bool exclusive = false;  // cannot be combined with another
+  // Adds the state that it would have after the preloaded writes. May be null.
+  void (*preload)(PreloadedDisk& disk) = nullptr;
 };
 
 using Mechanisms = Registry<MechanismSpec>;

@@ -6,6 +6,7 @@
 #include "model/check.hpp"
 #include "protocols/sync/source_client.hpp"
 #include "protocols/sync/source_server.hpp"
+#include "model/sized_value.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -266,7 +267,7 @@ void SourceClient::push(Session& session) {
         context_.store.durable_sequence()) {
       continue;
     }
-    bytes += key.size() + record->value.size();
+    bytes += key.size() + value_size(record->value);
     session.sent.push_back(*std::move(record));
   }
   if (session.sent.empty()) return close(session, session.whole);

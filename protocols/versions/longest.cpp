@@ -3,6 +3,8 @@
 
 #include "protocols/versions/conflict.hpp"
 
+#include "model/sized_value.hpp"
+
 namespace rejoin::versions::longest {
 
 namespace {
@@ -13,7 +15,7 @@ std::size_t choose(const std::vector<Sibling>& siblings) {
   const auto longest =
       std::max_element(siblings.begin(), siblings.end(), [](const Sibling& a, const Sibling& b) {
         if (a.deleted != b.deleted) return a.deleted;
-        if (a.value.size() != b.value.size()) return a.value.size() < b.value.size();
+        if (value_size(a.value) != value_size(b.value)) return value_size(a.value) < value_size(b.value);
         if (a.value != b.value) return a.value < b.value;
         return a.origin < b.origin;
       });

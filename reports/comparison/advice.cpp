@@ -23,10 +23,20 @@ std::string requirement_words(const Requirement& wanted) {
   if (wanted.metric == "converged_after_ns" && !wanted.at_least) {
     return wanted.at_most ? "convergence within " + text(wanted.at_most) : "convergence";
   }
+  if (wanted.metric == "redundant_after_ns" && !wanted.at_least) {
+    return "full redundancy within " + text(wanted.at_most);
+  }
   if (!wanted.at_least) return words + " of at most " + text(wanted.at_most);
   if (!wanted.at_most) return words + " of at least " + text(wanted.at_least);
   if (wanted.at_least == wanted.at_most) return words + " of " + text(wanted.at_most);
   return words + " from " + text(wanted.at_least) + " to " + text(wanted.at_most);
+}
+
+// The label of a step, if the path gives its length. Otherwise the last part.
+std::string short_name(const std::string& path) {
+  constexpr std::string_view kTimeline = "timeline.";
+  if (!path.starts_with(kTimeline) || !path.ends_with(".for")) return path.substr(path.rfind('.') + 1);
+  return path.substr(kTimeline.size(), path.find('.', kTimeline.size()) - kTimeline.size());
 }
 
 std::string listed(const std::vector<std::string>& names) {
@@ -78,6 +88,14 @@ std::string condition_words(const Recommendation& condition) {
   return join(condition.values, "/");
 }
 
+std::string confirmation_words(const Goal& goal, const RankedCandidate& best) {
+  if (!best.full_size_cost || !best.cost) return "not run";
+  const std::string cost = cost_text(goal.minimize, best.full_size_cost);
+  if (*best.full_size_cost == 0) return cost;
+  const double ratio = static_cast<double>(*best.cost) / static_cast<double>(*best.full_size_cost);
+  return fmt::format("{} ({:+.0f}%)", cost, 100 * (ratio - 1));
+}
+
 std::string by_winners(const std::vector<Recommendation>& all) {
   Groups groups;
   for (const Recommendation& each : all) groups.add(winner_words(each), condition_words(each));
@@ -116,14 +134,14 @@ std::string advice_sentence(const Goal& goal, const Recommendations& all) {
 
 Table advice_table(const Goal& goal, const Recommendations& all) {
   Table out;
-  // Only the last part of each path: whole paths are too wide.
-  for (const std::string& path : all.paths)
-    out.columns.push_back({path.substr(path.rfind('.') + 1)});
+  // Whole paths are too wide.
+  for (const std::string& path : all.paths) out.columns.push_back({advice::short_name(path)});
   out.columns.insert(out.columns.end(), {{"best"},
-                                         {metric_words(goal.minimize), Align::right},
+                                         {all.scale > 1 ? "estimate" : metric_words(goal.minimize), Align::right},
                                          {"95% interval", Align::right},
                                          {"runner-up"},
                                          {"its cost", Align::right}});
+  if (all.scale > 1) out.columns.insert(out.columns.end() - 2, {"full size (error)", Align::right});
   const auto cost = [&goal](std::optional<std::int64_t> value) {
     return cost_text(goal.minimize, value);
   };
@@ -135,6 +153,7 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
       row.push_back({best->name, Paint::good});
       row.push_back({cost(best->cost)});
       row.push_back({interval ? cost(interval->low) + ".." + cost(interval->high) : "-"});
+      if (all.scale > 1) row.push_back({advice::confirmation_words(goal, *best)});
     } else {
       row.push_back({"none qualifies", Paint::warn});
     }
@@ -145,6 +164,11 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
     row.resize(out.columns.size(), Cell{"-"});
   }
   return out;
+}
+
+std::string costs_sentence(const Recommendations& all) {
+  if (all.scale == 1) return "Costs are medians.";
+  return fmt::format("Estimates are medians of runs with 1 in {} partitions, scaled up.", all.scale);
 }
 
 std::vector<std::string> loser_sentences(const Recommendations& all) {

@@ -21,12 +21,15 @@ constexpr std::string_view kTold[] = {
     "lost_writes",   "resurrections",        "conflicts_lost",     "failed_operations",
     "repair_rounds", "repair_messages",      "foreground_bytes",   "disk_bytes",
     "hints_dropped", "write_latency_p99_ns", "read_latency_p99_ns"};
+// Shown for a file that asks a question.
+constexpr std::string_view kOperatorCosts[] = {"steady_day_bytes", "outage_bytes", "repair_cross_zone_bytes", "disk_read_bytes", "disk_bytes", "redundant_after_ns", "repair_latency_p99_ns", "retained_peak_bytes"};
 // Less of what is told is better, too; of what is in no list, more is only different.
 constexpr std::string_view kMoreIsBetter[] = {"min_copies", "operations_per_s",
                                               "acknowledged_writes"};
 constexpr std::string_view kLessIsBetter[] = {"abandoned_operations",
                                               "bytes",
                                               "consensus_bytes",
+"cross_zone_bytes", "disk_read_bytes", "outage_bytes", "outage_day_bytes", "redundant_after_ns", "repair_cross_zone_bytes", "repair_latency_p99_ns", "retained_peak_bytes", "steady_day_bytes",
                                               "detection_first_ns",
                                               "detection_last_ns",
                                               "false_positives",
@@ -57,6 +60,10 @@ std::vector<std::string> worth_showing(const ComparisonRecord& record) {
   const std::set<std::string> known = metric_names(record);
   std::vector<std::string> out = main_metrics(record);
   std::erase_if(out, [&known](const std::string& name) { return !known.contains(name); });
+  for (const std::string_view name : kOperatorCosts) {
+    const bool is_wanted = record.goal.is_asked && known.contains(std::string(name));
+    if (is_wanted && !holds(out, name)) out.emplace_back(name);
+  }
   constexpr std::size_t kAlways =
       8;  // of kTold: what is wrong with answers; the rest is on request
   for (std::size_t i = 0; i < kAlways; ++i) {
@@ -116,6 +123,7 @@ Outcome outcome_of(const ComparisonRecord& record, std::size_t strategy,
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
       if (only && cell != *only) continue;
       const ComparedRun& run = record.run(strategy, cell, i);
+      if (run.end == RunEnd::skipped) continue;
       ++out.runs;
       if (run.end != RunEnd::whole) ++out.failed[run.end];
       out.promising += run.promises != 0 ? 1U : 0U;
@@ -243,8 +251,10 @@ std::span<const ComparedRun> runs_of(const ComparisonRecord& record, std::size_t
 
 std::vector<RunPosition> positions_of(const ComparisonRecord& record, std::size_t strategy) {
   std::vector<RunPosition> out;
+  std::size_t n = 0;
   for (const ComparedRun& run : runs_of(record, strategy, {})) {
-    out.push_back({out.size() / record.seeds, record.first_seed + out.size() % record.seeds, run});
+    if (run.end != RunEnd::skipped) out.push_back({n / record.seeds, record.first_seed + n % record.seeds, run});
+    ++n;
   }
   return out;
 }
@@ -280,6 +290,12 @@ std::vector<Paired> differences_of(const MetricValues& values, const MetricValue
     out.push_back({difference(*values[i], *reference[i]), i % seeds});
   }
   return out;
+}
+
+std::string failure_of(const ComparedRun& run) {
+  if (run.end != RunEnd::whole) return "has an invalid run (" + run.says + ")";
+  const auto broken = std::ranges::find(run.broken, true, &BrokenInvariant::promised);
+  return broken == run.broken.end() ? "" : "violates " + broken->invariant;
 }
 
 bool Outcome::kept_its_word() const {
@@ -360,6 +376,7 @@ Analysis analyse(const ComparisonRecord& record) {
   compare_with_baseline(record, metrics, out);
   const auto is_sound = [](const StrategySummary& each) { return each.all.kept_its_word(); };
   out.failed = !std::ranges::all_of(out.strategies, is_sound) ||
+               std::ranges::any_of(record.confirmations, [](auto& each) { return !failure_of(each.run).empty(); }) ||
                !std::ranges::all_of(out.thresholds, &ThresholdSummary::held) ||
                std::ranges::count(out.baseline, Change::worse, &BaselineSummary::change) != 0;
   return out;

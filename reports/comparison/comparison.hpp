@@ -176,12 +176,15 @@ inline constexpr const char* kServiceMetrics[] = {"lost_writes", "stale_reads", 
 [[nodiscard]] std::vector<std::string> main_metrics(const ComparisonRecord& record);
 [[nodiscard]] std::set<std::string> metric_names(const ComparisonRecord& record);
 
+// How a run fails a comparison: `violates no-stale-read`. Empty if it does not.
+[[nodiscard]] std::string failure_of(const ComparedRun& run);
+
 struct RunPosition {
   std::size_t cell;
   std::uint64_t seed;
   const ComparedRun& run;
 };
-// All runs of a strategy, ordered by cell and then by seed.
+// The runs of a strategy that were not skipped, ordered by cell and then by seed.
 [[nodiscard]] std::vector<RunPosition> positions_of(const ComparisonRecord& record,
                                                     std::size_t strategy);
 

@@ -235,7 +235,10 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"cost", number(each.cost)},
                 {"low", each.interval ? number(each.interval->low) : Json()},
                 {"high", each.interval ? number(each.interval->high) : Json()},
-                {"why", each.why}};
+                {"why", each.why},
+{"seeds", each.seeds},
+{"is_estimate", record.scale > 1},
+{"full_size_cost", number(each.full_size_cost)}};
   };
   return array_of(all.conditions, [&](const Recommendation& each) {
     Json condition = Json::object();
@@ -263,6 +266,9 @@ Json page_question(const ComparisonRecord& record, const Recommendations& all) {
           {"answer", advice_sentence(record.goal, all)},
           {"heads", array_of(table.columns, &Table::Column::title)},
           {"rows", array_of(table.rows, texts)},
+          {"costs", costs_sentence(all)},
+{"scale", record.scale},
+{"raced", record.is_raced},
           {"losers", loser_sentences(all)},
           {"disqualified", disqualified},
           {"settings", record.settings},
@@ -307,6 +313,7 @@ namespace docs = comparison_documents;
 std::string comparison_json(const ComparisonRecord& record, const Analysis& analysis) {
   Json out = docs::document(record, analysis, docs::Reader::script);
   const Recommendations& all = analysis.recommendations;
+  out["scale"] = record.scale;
   out["goal"] = all.conditions.empty() ? Json() : docs::goal_json(record.goal);
   out["recommendations"] = docs::recommendations_json(record, all);
   return dumped(out, 1) + "\n";

@@ -45,7 +45,7 @@ std::string why_unmet(const Requirement& wanted, const std::vector<std::int64_t>
     return bad == sorted.size() ? "" : fmt::format(" in {} of {} seeds", bad, sorted.size());
   };
   if (sorted.back() == kNever) {
-    return (wanted.metric == "converged_after_ns" ? "does not converge" : "has no " + words) +
+    return (wanted.metric == "converged_after_ns" ? "does not converge" : wanted.metric == "redundant_after_ns" ? "does not restore all copies" : "has no " + words) +
            seeds_where([](std::int64_t value) { return value == kNever; });
   }
   if (wanted.at_most && sorted.back() > *wanted.at_most) {
@@ -72,7 +72,13 @@ std::string why_disqualified(const ComparisonRecord& record, const Outcome& outc
         wanted, sorted_of(values_of(record, candidate.strategy, wanted.metric, candidate.cell)));
     if (!why.empty()) return why;
   }
-  return {};
+  const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell);
+  if (full == nullptr) return {};
+  std::string why = failure_of(*full);
+  for (const Requirement& wanted : all) {
+    if (why.empty()) why = why_unmet(wanted, sorted_of(MetricValues{metric_of(*full, wanted.metric)}));
+  }
+  return why.empty() ? why : why + " at full size";
 }
 
 MetricValues costs_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
@@ -84,6 +90,10 @@ RankedCandidate assess(const ComparisonRecord& record, const Analysis& analysis,
   const Outcome& outcome = analysis.strategies[candidate.strategy].in(candidate.cell);
   candidate.why = why_disqualified(record, outcome, candidate);
   candidate.rank = candidate.why.empty() ? Rank::beaten : Rank::disqualified;
+  candidate.seeds = outcome.runs;
+  if (const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell)) {
+    candidate.full_size_cost = metric_of(*full, record.goal.minimize);
+  }
   const std::vector<std::int64_t> sorted = sorted_of(costs_of(record, candidate));
   if (sorted.empty()) return candidate;
   candidate.cost = nearest_rank(sorted, 50);
@@ -192,6 +202,7 @@ void recommend(const ComparisonRecord& record, Analysis& analysis) {
     ranking::rank(record, condition.candidates);
   }
   Recommendations& out = analysis.recommendations;
+  out.scale = record.scale;
   std::map<std::string, double> sizes;  // of the values that are quantities
   for (const VariedPath& varied : record.vary) {
     if (ranking::is_parameter(varied)) continue;

@@ -7,6 +7,7 @@
 // 1. Conditions are never pooled.
 // 2. A candidate qualifies only if all its runs are valid, keep its guarantees and meet every
 //    requirement. One bad seed disqualifies it.
+//    So does its run at full size, if it has one.
 // 3. The qualifying candidate with the least median cost is the best. Another one is tied with it
 //    unless the sign test over their paired seeds says that it costs more.
 #pragma once
@@ -34,6 +35,8 @@ struct RankedCandidate {
   std::optional<std::int64_t> cost{};  // the median; none if no run measured it
   std::optional<Interval> interval{};  // of the median; none with too few seeds
   std::string why{};                   // it loses: `costs 3.2 times as much`
+  std::uint64_t seeds = 0;  // that it ran
+  std::optional<std::int64_t> full_size_cost{};  // of a winner of scaled runs
 };
 
 struct Recommendation {
@@ -54,6 +57,7 @@ struct Recommendations {
   std::vector<std::string> paths;  // that make a condition
   // Empty if there is no choice to make. In ascending order if `is_ordered`.
   std::vector<Recommendation> conditions;
+  std::uint32_t scale = 1;  // above 1, costs are estimates
   bool is_ordered = false;  // there is one path, and its values are quantities
 };
 

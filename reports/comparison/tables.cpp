@@ -102,6 +102,7 @@ struct ComparisonSections {
     add("Recommendation", advice_table(record.goal, all));
     note(goal_sentence(record.goal), Paint::plain);
     note(advice_sentence(record.goal, all), Paint::strong);
+    if (all.scale > 1) note(costs_sentence(all), Paint::plain);
     for (std::string& sentence : loser_sentences(all)) note(std::move(sentence), Paint::plain);
   }
 

@@ -120,7 +120,7 @@ class ComparisonText {
     table.rows.resize(std::min(table.rows.size(), detail_));
     page_.table(table);
     const std::size_t omitted = all.conditions.size() - table.rows.size();
-    page_.paragraph("Costs are medians." +
+    page_.paragraph(costs_sentence(all) +
                         (omitted == 0 ? "" : " Not shown: " + counted(omitted, "more row") + "."),
                     2, 2, Paint::dim);
     const std::vector<std::string> losers = loser_sentences(all);
@@ -201,7 +201,7 @@ class ComparisonText {
   }
 
   void warnings() {
-    if (record_.seeds < kPairsForInterval) {
+    if (record_.seeds < kPairsForInterval && (!record_.is_raced || !record_.stopped.empty())) {
       say(fmt::format(
               "Differences may be due to chance: too few seeds. An interval needs {} seeds.",
               kPairsForInterval),

@@ -241,6 +241,7 @@ namespace {
 std::string_view what_ended(RunEnd end) {
   switch (end) {
     case RunEnd::whole:
+    case RunEnd::skipped:
       break;
     case RunEnd::cut_short:
       return "did not play the whole scenario";
@@ -280,6 +281,14 @@ std::vector<FailureReason> reasons_of(const ComparisonRecord& record, const Anal
       out.back().in_json = fmt::format("{} promises {} and broke it in {}", name, what, runs);
     }
   }
+  for (const Confirmation& each : record.confirmations) {
+    const std::string failure = failure_of(each.run);
+    if (failure.empty()) continue;
+    out.push_back({each.run.end == RunEnd::whole ? violation : invalid_runs,
+                   fmt::format("{} {} at full size, seed {}",
+                               name_in_cell(record, record.strategies[each.strategy], each.cell),
+                               failure, record.first_seed)});
+  }
   for (const ThresholdSummary& each : analysis.thresholds) {
     if (each.held) continue;
     const std::string who =
@@ -317,6 +326,8 @@ std::string headline_of(const ComparisonRecord& record, const Analysis& analysis
   out += count == 1 || compares_systems(record) ? counted(count, record.subject)
                                                 : fmt::format("{} strategies", count);
   if (record.cells() > 1) out += " in " + counted(record.cells(), "configuration");
+  if (record.scale > 1) out += fmt::format(", estimated at 1/{} scale", record.scale);
+  if (record.is_raced) return out + ", up to " + counted(record.seeds, "seed");
   if (record.seeds == 1) return out + fmt::format(", seed {}", record.first_seed);
   return out + fmt::format(", {} seeds ({}..{})", grouped(record.seeds), record.first_seed,
                            record.first_seed + record.seeds - 1);
@@ -334,6 +345,7 @@ std::string compare_command(const ComparisonRecord& record) {
   if (record.reference != 0) {
     out += " --reference " + shell_word(record.strategies[record.reference]);
   }
+  if (record.is_raced) return out;
   return out +
          fmt::format(" --seeds {}..{}", record.first_seed, record.first_seed + record.seeds - 1);
 }

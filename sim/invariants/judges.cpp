@@ -74,6 +74,7 @@ std::optional<Fact> Judges::corrected(const Fact& told) const {
 const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSource& source,
                           const Fact& told) {
   CHECK_THAT(!ended_);
+  world_.prepare(source, told);
   const bool is_return = std::holds_alternative<fact::OperationReturned>(told);
   if (is_return) instead_ = corrected(told);
   const Fact& fact = is_return && instead_ ? *instead_ : told;

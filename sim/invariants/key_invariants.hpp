@@ -15,6 +15,7 @@ class AcknowledgedKeys : public Invariant {
   explicit AcknowledgedKeys(FactSet interests = FactSet{0}) : Invariant(interests) {}
 
   void at_end(const World& world, MonotonicTime at, std::uint64_t event) final {
+    count_judgement(world.untouched_keys());
     for (const auto& [key, history] : world.keys()) {
       if (history.acknowledged.empty()) continue;
       const std::vector<NodeId> owners = world.live_owners(history.partition);

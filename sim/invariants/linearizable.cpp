@@ -76,6 +76,9 @@ class Linearizable final : public Invariant {
     if (operation.kind == OperationKind::configure) return;
     if (operation.kind == OperationKind::read && operation.direct) return;
     KeyOperations& history = keys_[operation.key];
+    const Operation* const first =
+        history.operations.empty() ? world.preloaded_write(operation.key) : nullptr;
+    if (first != nullptr) history.operations.push_back({*first, 0, 0});
     history.is_register = history.is_register && (operation.kind == OperationKind::read ||
                                                   operation.kind == OperationKind::write ||
                                                   operation.kind == OperationKind::remove);

@@ -85,7 +85,9 @@ World::World(const ClusterShape& shape)
     : partitions_(shape.partitions),
       copies_(shape.copies),
       is_fixed_(shape.is_fixed),
-      shows_stores_(!shape.is_fixed) {
+      shows_stores_(!shape.is_fixed),
+      keeps_changes_(shape.disks_may_lie),
+      forgets_after_(shape.forgets_after) {
   CHECK_THAT(shape.partitions >= 1);
   CHECK_THAT(shape.copies >= 1);
   for (std::uint32_t n = 1; n <= shape.nodes; ++n) shadow(NodeId(n));
@@ -100,6 +102,7 @@ World::World(const ClusterShape& shape)
     map->owners.assign(shape.partitions, all);
   }
   map_ = std::move(map);
+  if (!shape.preload.empty()) begin_preload(shape);
 }
 
 ShadowNode& World::shadow(NodeId node) {
@@ -129,12 +132,14 @@ ShadowKey& World::shadow(const Key& key) {
   added->holders.reserve(copies_);
   auto& place = stored_[added->key];
   place = std::move(added);
+  if (preloaded_ != nullptr) add_preloaded_write(*place);
   return *place;
 }
 
 void World::absorb(MonotonicTime at, std::uint64_t /*event*/, const FactSource& source,
                    const Fact& fact) {
   ++order_;
+  prepare(source, fact);
   ShadowNode* node = source.twin ? nullptr : find_node(source.node);
   if (node == nullptr && !source.twin && !source.node.is_none()) node = &shadow(source.node);
   if (changes_cluster(fact, node)) last_change_ = at;
@@ -174,6 +179,7 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
       node.volatile_changes = 0;
     while (node.volatile_changes != 0 && first_volatile(node)->seq <= node.durable_seq)
       --node.volatile_changes;
+    if (!keeps_changes_) node.changes.erase(node.changes.begin(), first_volatile(node));
   } else if (const auto* applied = std::get_if<fact::EntryApplied>(&fact)) {
     if (applied->group == kClusterGroup) node.applied = std::max(node.applied, applied->index);
   } else if (std::holds_alternative<fact::ProcessStarted>(fact)) {
@@ -238,6 +244,7 @@ void World::absorb_client(MonotonicTime at, const Fact& fact) {
     close(returned->operation.id);
     returns_.push_back({.at = at, .order = order_, .client = returned->operation.id.client});
     if (returned->operation.result == ResultKind::ok) acknowledge(at, returned->operation);
+    if (forgets_after_) forget_before(at - *forgets_after_, returned->operation);
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
     close(abandoned->operation.id);
   }

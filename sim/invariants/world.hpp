@@ -17,6 +17,8 @@
 // 5. Membership is that of the member list applied at the highest log index, on whichever node.
 // 6. Members, maps and leaders are those of one cluster (clusters.hpp). A node of another is no
 //    member, and only its process and its store are followed.
+// 7. A preloaded key has a write that was acknowledged before the first fact. The key is in keys(),
+//    and in the records of nodes, only once a fact could make it matter (world_preload.cpp).
 //
 // Not here: Raft's logs (raft_shadow.hpp), and any verdict.
 #pragma once
@@ -41,6 +43,7 @@
 #include "model/run_record.hpp"
 #include "sim/invariants/clusters.hpp"
 #include "sim/invariants/voters.hpp"
+#include "model/preload.hpp"
 
 namespace rejoin::sim {
 
@@ -185,6 +188,12 @@ struct ClusterShape {
   // Every node is a member and owns everything, for good, and no read may be stale: a system that
   // knows no members, partitions or levels.
   bool is_fixed = false;
+  Preload preload{};
+  std::shared_ptr<const PartitionMap> preloaded_on{};
+  // If set, no operation takes this long, and reads are forgotten once they have been checked.
+  // Writes are kept, because a hint or a backup can bring back any of them.
+  std::optional<Duration> forgets_after{};
+  bool disks_may_lie = true;  // otherwise durable changes need not be kept for a rollback
 };
 
 class World {
@@ -194,6 +203,10 @@ class World {
   World(World&&) = default;
   World& operator=(World&&) = default;
 
+  // Gives shadow state to the preloaded keys that the fact affects. absorb() does so too.
+  void prepare(const FactSource& source, const Fact& fact) {
+    if (preloaded_ != nullptr) shadow_affected(source, fact);
+  }
   void absorb(MonotonicTime at, std::uint64_t event, const FactSource& source, const Fact& fact);
 
   // ---- State ----
@@ -231,6 +244,12 @@ class World {
   [[nodiscard]] const KeyHistory* history_of(const Key& key) const;
   // Valid until the next absorb, like every pointer to an operation below.
   [[nodiscard]] const Operation* find_write(RequestId id) const;
+  // Null unless the key was preloaded. Valid until the write of another key is asked for.
+  [[nodiscard]] const Operation* preloaded_write(const Key& key) const;
+  // Preloaded keys that are not in keys(): all their owners have them.
+  [[nodiscard]] std::uint64_t untouched_keys() const {
+    return preloaded_ == nullptr ? 0 : preloaded_->untouched;
+  }
   // ClusterShape::is_fixed
   [[nodiscard]] bool is_fixed() const { return is_fixed_; }
   // The position of the last fact in the order of all, from 1, and that of an operation's
@@ -325,6 +344,33 @@ class World {
     std::vector<ShadowNode::Change> torn{};
   };
 
+  struct Preloaded {
+    NumberedKeys keys;
+    std::shared_ptr<const PartitionMap> map;
+    std::vector<std::vector<std::uint32_t>> unshadowed;  // by partition: indexes that may be so
+    std::vector<KeyHistory*> shadows;                    // by index
+    std::uint64_t untouched = 0;
+    Operation write;  // of the untouched key that was last asked for
+  };
+  // A write's place in the history of its key.
+  struct Written {
+    const KeyHistory* history = nullptr;
+    std::size_t position = 0;
+  };
+
+  void begin_preload(const ClusterShape& shape);
+  void shadow_affected(const FactSource& source, const Fact& fact);
+  void shadow_preloaded(PartitionId partition);
+  void add_preloaded_write(ShadowKey& key);
+  [[nodiscard]] bool is_preloaded(RequestId id) const {
+    return id.client.is_none() && preloaded_ != nullptr;
+  }
+  [[nodiscard]] const Operation* preloaded_write(RequestId id) const;
+  [[nodiscard]] KeyHistory* preloaded_history(RequestId id) const;
+  [[nodiscard]] Written written(RequestId id) const;
+  KeyHistory& begin_history(ShadowKey& key);
+  void forget_before(MonotonicTime time, const Operation& ended);
+
   [[nodiscard]] ShadowNode* find_node(NodeId node) const {
     return node.value < by_id_.size() ? by_id_[node.value] : nullptr;
   }
@@ -378,6 +424,10 @@ class World {
   std::map<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
   bool is_fixed_;
   bool shows_stores_;
+  bool keeps_changes_;
+  std::optional<Duration> forgets_after_;
+  RequestId last_read_;  // that ended, and is forgotten next
+  std::unique_ptr<Preloaded> preloaded_;  // null without preloaded keys
   std::map<NodeId, ShadowNode> nodes_;
   std::vector<ShadowNode*> by_id_;
   std::set<NodeId> leaders_;  // as far as they know themselves

@@ -23,6 +23,23 @@ std::uint64_t World::order_of_call(MonotonicTime at, const Operation& operation)
   return order + 1;
 }
 
+KeyHistory& World::begin_history(ShadowKey& key) {
+  key.history = &keys_[key.key];
+  key.history->number = histories_.size();
+  key.history->stored = &key;
+  key.history->partition = key.partition;
+  histories_.push_back(key.history);
+  return *key.history;
+}
+
+// Checkers are still to see the operation that has ended.
+void World::forget_before(MonotonicTime time, const Operation& ended) {
+  if (ended.kind == OperationKind::read) calls_.erase(std::exchange(last_read_, ended.id));
+  // Half at a time, so that it costs O(1) amortised.
+  const auto middle = returns_.begin() + std::ssize(returns_) / 2;
+  if (middle->at < time) returns_.erase(returns_.begin(), middle);
+}
+
 void World::invoke(MonotonicTime at, const Operation& operation) {
   Call& call = calls_[operation.id];
   if (!std::exchange(call.open, true)) ++open_;
@@ -31,13 +48,7 @@ void World::invoke(MonotonicTime at, const Operation& operation) {
   call.invoked = operation.invoked;
   if (!changes_key(operation.kind)) return;
   ShadowKey& key = shadow(operation.key);
-  if (key.history == nullptr) {
-    key.history = &keys_[key.key];
-    key.history->number = histories_.size();
-    key.history->stored = &key;
-    key.history->partition = key.partition;
-    histories_.push_back(key.history);
-  }
+  if (key.history == nullptr) (void)begin_history(key);
   KeyHistory& history = *(call.history = key.history);
   const std::size_t position = call.position = history.writes.size();
   history.writes.push_back(operation);
@@ -93,16 +104,22 @@ void World::supersede(KeyHistory& history, std::size_t position, std::uint64_t o
   }
 }
 
-const Operation* World::find_write(RequestId id) const {
+REJOIN_INLINE inline World::Written World::written(RequestId id) const {
+  if (is_preloaded(id)) return {.history = preloaded_history(id)};
   const Call* const call = calls_.find(id);
-  return call == nullptr || call->history == nullptr ? nullptr
-                                                     : &call->history->writes[call->position];
+  return call == nullptr ? Written{} : Written{call->history, call->position};
+}
+
+const Operation* World::find_write(RequestId id) const {
+  if (is_preloaded(id)) return preloaded_write(id);
+  const auto [history, position] = written(id);
+  return history == nullptr ? nullptr : &history->writes[position];
 }
 
 std::optional<std::size_t> World::position_of(RequestId id, const KeyHistory& history) const {
-  const Call* const call = calls_.find(id);
-  if (call == nullptr || call->history != &history) return std::nullopt;
-  return call->position;
+  const Written write = written(id);
+  if (write.history != &history) return std::nullopt;
+  return write.position;
 }
 
 // ---- Order of versions -----------------------------------------------------------------------
@@ -313,7 +330,7 @@ const Operation* World::promise_broken_by(const Operation& read) const {
 
 bool World::promises_freshness(const Operation& read) const {
   const std::optional<Cut> cut = promised(read);
-  return cut && !newest(read.key, *cut).empty();
+  return cut && (preloaded_write(read.key) != nullptr || !newest(read.key, *cut).empty());
 }
 
 // ---- How far behind a read was ---------------------------------------------------------------

@@ -104,10 +104,11 @@ Disk::Requested Disk::sync(MonotonicTime now, std::string_view name, IoToken tok
     decide(file, pending, bytes);
     if (pending.fate == Fate::no_room) pending.length = file.flushing + room(file);
   }
+  const std::uint64_t charged = size_of(ByteView(*last.content).last(static_cast<std::size_t>(bytes)));
   file.flushing = pending.length;
   const Duration appends = std::exchange(file.append_cost, Duration{});
   const DurationRange latency{options_->sync.min + appends, options_->sync.max + appends};
-  return request(now, index, pending, bytes, latency);
+  return request(now, index, pending, charged, latency);
 }
 
 Disk::Requested Disk::read(MonotonicTime now, std::string_view name, IoToken token) {
@@ -120,7 +121,9 @@ Disk::Requested Disk::read(MonotonicTime now, std::string_view name, IoToken tok
                   .missing = !last.exists,
                   .ordinal = file.operations};
   if (!is_honest()) decide(file, pending, pending.length);
-  return request(now, index, pending, pending.length, options_->read);
+  const std::uint64_t charged = size_of(*last.content);
+  bytes_read_ += charged;
+  return request(now, index, pending, charged, options_->read);
 }
 
 Disk::Requested Disk::replace(MonotonicTime now, std::string_view name, ByteView data,
@@ -137,7 +140,7 @@ Disk::Requested Disk::replace(MonotonicTime now, std::string_view name, ByteView
       {.content = Bytes(data.begin(), data.end()), .born = data.size(), .exists = true});
   file.flushing = data.size();
   file.append_cost = Duration{};
-  return request(now, index, pending, data.size(), options_->sync);
+  return request(now, index, pending, size_of(data), options_->sync);
 }
 
 Disk::Requested Disk::remove(MonotonicTime now, std::string_view name, IoToken token) {
@@ -195,8 +198,9 @@ void Disk::finish(File& file, const Pending& pending, Completed& completed) {
   // A replace that failed may have taken away what a later request was about.
   current.durable = std::clamp<std::uint64_t>(pending.length, write.offset, current.content.size());
   write.length = current.durable - write.offset;
-  write.bytes_hash = hash64(ByteView(*current.content).subspan(write.offset, write.length));
-  bytes_written_ += write.length;
+  const ByteView written = ByteView(*current.content).subspan(write.offset, write.length);
+  write.bytes_hash = hash64(written);
+  bytes_written_ += size_of(written);
   completed.writes.push_back(write);
 }
 

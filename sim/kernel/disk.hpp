@@ -85,8 +85,8 @@ struct DiskTrouble {
 class Disk {
  public:
   // The counts outlive it.
-  Disk(const DiskOptions& options, std::uint64_t seed, Address host, EffectCounts& counts)
-      : options_(&options), seed_(seed), host_(host), counts_(counts) {}
+  Disk(const DiskOptions& options, std::uint64_t seed, Address host, EffectCounts& counts, bool has_sized_values = false)
+      : options_(&options), seed_(seed), host_(host), counts_(counts), has_sized_values_(has_sized_values) {}
   void reseed(std::uint64_t seed) { seed_ = seed; }
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
@@ -161,6 +161,7 @@ class Disk {
                                           std::uint64_t draw_key);
 
   [[nodiscard]] std::uint64_t bytes_written() const { return bytes_written_; }
+  [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }
   // What a machine that lost power now would find at least: durable files and their bytes.
   [[nodiscard]] std::map<std::string, Bytes> durable_files() const;
 
@@ -234,6 +235,9 @@ class Disk {
     garbage,  // by offset
   };
 
+  [[nodiscard]] std::uint64_t size_of(ByteView bytes) const {
+    return has_sized_values_ ? full_size(bytes) : bytes.size();
+  }
   [[nodiscard]] std::uint32_t open(std::string_view name);
   [[nodiscard]] Requested request(MonotonicTime now, std::uint32_t index, const Pending& pending,
                                   std::uint64_t bytes, DurationRange latency);
@@ -288,6 +292,7 @@ class Disk {
   std::uint64_t seed_;
   Address host_;
   EffectCounts& counts_;
+  bool has_sized_values_;
   std::map<std::string, std::uint32_t, std::less<>> names_;
   std::vector<File> files_;
   std::uint32_t last_opened_ = 0;
@@ -296,6 +301,7 @@ class Disk {
   std::uint64_t syncs_ = 0;
   std::optional<std::uint64_t> used_by_file_system_;
   std::uint64_t bytes_written_ = 0;
+  std::uint64_t bytes_read_ = 0;
   MonotonicTime busy_until_{};  // of the bus: transfers queue, latencies overlap
 };
 

@@ -65,17 +65,19 @@ void Engine::publish(const FactSource& source, const Fact& fact) {
 }
 
 void Engine::send(Address from, Address to, Transport transport, ByteView frame, const Tag& tag) {
+  const std::uint64_t bytes = options.has_sized_values ? full_size(frame) : frame.size();
   if (from != to) {
     const auto purpose = static_cast<std::size_t>(tag.purpose);
     CHECK_THAT(purpose < kPurposeCount);
     ++traffic.messages;
     ++traffic.messages_by_purpose[purpose];
-    traffic.bytes += frame.size();
-    traffic.bytes_by_purpose[purpose] += frame.size();
+    traffic.bytes += bytes;
+    traffic.bytes_by_purpose[purpose] += bytes;
+    if (!options.topology.sites.empty()) count_zones(from, to, tag.purpose, bytes);
   }
   if (trace != nullptr) trace->on_send(now, events, from, to, frame, tag);
   traffic.kinds[tag.kind.value % traffic.kinds.size()] = true;
-  const Sending sending = sending_of(from, to, transport, tag, frame.size());
+  const Sending sending = sending_of(from, to, transport, tag, bytes);
   if (const auto direct = network.send_direct(now, sending)) {
     const std::uint64_t what = mix(sending.what, from.value);
     EventRecord& record =
@@ -95,8 +97,27 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
   const std::uint32_t slot = records.acquire();
   Parcel parcel{.from = from, .to = to, .tag = tag, .frame = std::move(records[slot].frame)};
   records.release(slot);
+  parcel.omitted_bytes = bytes - frame.size();
   copy_frame(frame, parcel.frame);
   network.send(transport, std::move(parcel));
+}
+
+[[gnu::noinline]] void Engine::count_zones(Address from, Address to, Purpose purpose, std::uint64_t bytes) {
+  const auto zone_of = [this](Address host) {
+    const Topology& topology = network.topology();
+    std::optional<std::uint32_t> site = topology.site_of(host);
+    while (site && options.topology.sites[*site].kind == TopologyOptions::Kind::rack) {
+      const std::optional<std::uint32_t> holder = topology.holder_of(*site);
+      if (!holder) break;
+      site = holder;
+    }
+    return site;
+  };
+  const std::optional<std::uint32_t> source = zone_of(from);
+  const std::optional<std::uint32_t> target = source ? zone_of(to) : std::nullopt;
+  if (!target) return;
+  (source == target ? traffic.same_zone_bytes : traffic.cross_zone_bytes) += bytes;
+  if (source != target && purpose == Purpose::repair) traffic.repair_cross_zone_bytes += bytes;
 }
 
 void Engine::drop(Address from, Address to, const Tag& tag, DropReason reason) {
@@ -120,6 +141,7 @@ bool Engine::arrives_judged(EventRecord& record, bool up) {
                 .stream = static_cast<std::uint32_t>(record.life >> 32U),
                 .number = static_cast<std::uint32_t>(record.life),
                 .round = record.round};
+  if (options.has_sized_values) parcel.omitted_bytes = full_size(parcel.frame) - parcel.frame.size();
   if (!network.arrive(parcel, up)) return false;
   record.frame = std::move(parcel.frame);
   return true;

@@ -13,12 +13,13 @@
 namespace rejoin::sim {
 
 Host::Host(Engine& engine, HostSpec spec, std::vector<Stop>& stops, bool is_twin)
-    : engine_(engine),
+    : Env(engine.options.has_sized_values),
+      engine_(engine),
       spec_(std::move(spec)),
       twin_(is_twin),
       entropy_(spec_.node.is_none() || is_twin ? spec_.address.value : spec_.node.value),
       stops_(stops),
-      disk_(engine.options.disk, engine.weather_seed, spec_.address, engine.effect_counts) {
+      disk_(engine.options.disk, engine.weather_seed, spec_.address, engine.effect_counts, has_sized_values()) {
   // Clients are fast: what they measure is the cluster.
   if (!spec_.node.is_none() && engine.options.host != HostOptions{}) {
     loads_.emplace_back(EffectId{}, engine.options.host);
@@ -364,7 +365,7 @@ Duration Host::service_of(const EventRecord& record) {
   for (const auto& [id, load] : loads_) {
     Duration own = load.service;
     if (record.kind == EventKind::deliver) {
-      own += transfer_time(record.frame.size(), load.bytes_per_s);
+      own += transfer_time(size_of(record.frame), load.bytes_per_s);
     }
     if (own > 0ns) engine_.effect_counts.add(id);
     service += own;

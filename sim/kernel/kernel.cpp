@@ -470,6 +470,12 @@ std::uint64_t Kernel::disk_bytes_written() const {
   return bytes;
 }
 
+std::uint64_t Kernel::disk_bytes_read() const {
+  std::uint64_t bytes = 0;
+  for (const auto& host : impl_->hosts) bytes += host->disk().bytes_read();
+  return bytes;
+}
+
 Hash128 Kernel::digest() const {
   return impl_->engine.chain.digest();
 }

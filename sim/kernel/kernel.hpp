@@ -44,6 +44,7 @@ struct KernelOptions {
   // Raised while a process or a listener runs, for whoever forbids it the real world (the clock,
   // entropy, threads). Not owned; may be null.
   bool* dispatching = nullptr;
+  bool has_sized_values = false;  // the network and the disks charge for what they omit
 };
 
 // Other luck from some point of a run on: latency, loss, the order of simultaneous events, disks
@@ -179,6 +180,10 @@ struct Traffic {
   std::uint64_t duplicated = 0;
   std::uint64_t corrupted = 0;
   std::uint64_t retransmitted = 0;
+  // Between hosts that are both in a site of the topology.
+  std::uint64_t same_zone_bytes = 0;
+  std::uint64_t cross_zone_bytes = 0;
+  std::uint64_t repair_cross_zone_bytes = 0;
   std::array<std::uint64_t, kPurposeCount> messages_by_purpose{};
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
   std::array<bool, std::size_t{16} * 256>
@@ -274,6 +279,7 @@ class Kernel {
   [[nodiscard]] std::uint64_t events() const;
   [[nodiscard]] const Traffic& traffic() const;
   [[nodiscard]] std::uint64_t disk_bytes_written() const;
+  [[nodiscard]] std::uint64_t disk_bytes_read() const;
   [[nodiscard]] Hash128 digest() const;
 
  private:

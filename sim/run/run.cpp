@@ -18,6 +18,8 @@
 #include "sim/run/timeline/last_phase.hpp"
 #include "sim/run/timeline/timeline.hpp"
 #include "sim/run/verdict.hpp"
+#include "sim/run/metrics/costs.hpp"
+#include "sim/run/scaling.hpp"
 
 namespace rejoin::sim {
 
@@ -68,7 +70,8 @@ class Runner final : public KernelListener {
                  .topology = schedule.topology,
                  .host = schedule.host,
                  .disk = schedule.disk,
-                 .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr},
+                 .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr,
+ .has_sized_values = !schedule.preload.empty()},
                 *this, add_observers()),
         timeline_(schedule, kernel_, judges_.world(), observers_),
         last_phase_(schedule, kernel_, judges_.world(), timeline_) {
@@ -124,6 +127,7 @@ class Runner final : public KernelListener {
     observers_.add(recorder_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
       observers_.add(cluster_metrics_.emplace(view_));
+      if (options_.costs || Costs::are_needed_by(schedule_)) observers_.add(costs_.emplace(view_));
     }
     if (options_.measurements != nullptr && !options_.measurements->empty()) {
       observers_.add(sampler_.emplace(view_, *options_.measurements));
@@ -232,6 +236,8 @@ class Runner final : public KernelListener {
     judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
     recorder_.finish(timeline_);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
+    if (costs_) costs_->add_to(record_, *system_->storage_use());
+    if (schedule_.preload.scale > 1) scale_up(schedule_.preload.scale, record_);
     record_.violations = judges_.violations();
     // That a program failed explains what came after it.
     if (std::ranges::count(record_.violations, "programs-behave", &Violation::invariant) != 0) {
@@ -297,6 +303,7 @@ class Runner final : public KernelListener {
   std::unique_ptr<PhaseTracker> phases_;   // likewise
   std::unique_ptr<RunObserver> features_;  // likewise
   std::optional<ClusterMetrics> cluster_metrics_;
+  std::optional<Costs> costs_;
   std::optional<Sampler> sampler_;
   Observers observers_;
   Kernel kernel_;
@@ -309,7 +316,9 @@ class Runner final : public KernelListener {
 }  // namespace
 
 RunRecord run(const Schedule& schedule, const RunOptions& options) {
-  return Runner(schedule, options).run();
+  if (schedule.preload.scale <= 1) return Runner(schedule, options).run();
+  const Schedule model = scaled_down(schedule);
+  return Runner(model, options).run();
 }
 
 }  // namespace rejoin::sim

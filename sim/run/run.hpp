@@ -55,6 +55,7 @@ struct RunOptions {
   std::vector<RunObserver*> observers{};
   // Their values go to RunRecord::samples. Not with `verdict_only`.
   const std::vector<Measurement>* measurements = nullptr;
+  bool costs = false;  // measure the metrics of MetricOf::cost, even if the schedule needs none
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

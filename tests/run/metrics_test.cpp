@@ -145,7 +145,7 @@ TEST_CASE("metrics: the trace gives a value for each metric, and for nothing els
   const TracedMetrics::Values traced = trace.finish(record);
   std::size_t of_every_run = 0;
   for (const MetricSpec& spec : metric_specs()) {
-    if (spec.of == MetricOf::workload) continue;
+    if (spec.of == MetricOf::workload || spec.of == MetricOf::cost) continue;
     ++of_every_run;
     CHECK_MESSAGE(traced.contains(std::string(spec.name)), std::string(spec.name));
   }
@@ -175,6 +175,7 @@ TEST_CASE("metrics: they agree with the trace in the shipped scenarios, and none
   }
   for (const MetricSpec& spec : metric_specs()) {
     if (spec.of == MetricOf::workload) continue;  // see tests/real/maelstrom_workloads.py
+    if (spec.of == MetricOf::cost) continue;  // see costs_test.cpp
     CHECK_MESSAGE(exercised.contains(std::string(spec.name)), std::string(spec.name));
   }
 }

@@ -64,7 +64,10 @@ void Follower::on_batch(const Batch& batch) {
   if (batch.chunk) return on_chunk(*batch.chunk);
   if (batch.needs_copy || wants_copy_) return fall_behind();
   if (batch.diverged) return on_diverged(*batch.diverged);
-  if (log_.end() + batch.entries.size() < batch.end) fall_behind();
+  if (log_.end() + batch.entries.size() < batch.end) {
+    // An empty answer goes by datagram, so it may have overtaken the entries.
+    if (!batch.entries.empty() || std::exchange(missed_at_, end()) == end()) fall_behind();
+  }
   const bool is_repair = context_.catch_up.is_under_way(partition_);
   for (const Entry& entry : batch.entries) {
     log_.append(entry, is_repair ? fact::WriteCause::repair : fact::WriteCause::foreground);

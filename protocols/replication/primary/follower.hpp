@@ -34,6 +34,7 @@ class Follower {
   bool has_news_ = true;
   bool is_apart_ = false;  // it has diverged, and may not undo anything
   bool wants_copy_ = false;
+  std::optional<EpochOffset> missed_at_;  // where an empty answer last showed a longer log
   EpochOffset copy_;
   std::vector<Record> copied_;
   std::uint64_t behind_since_;  // a serial: older answers do not show that it has caught up

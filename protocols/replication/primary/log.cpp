@@ -27,8 +27,18 @@ Log::Log(Store& store, PartitionId partition, const Settings& settings)
     : store_(store), partition_(partition), settings_(settings) {
   if (settings.durable_log) {
     recover();
+  } else if (store.notes(partition).contains(kPrefixNote)) {
+    // Only preloading writes this note, and only the first start may rely on it.
+    recover();
+    store.put_note(partition, kPrefixNote, {});
   } else if (store.record_count(partition) != 0) {
     prefix_.end = 1;
+  }
+}
+
+void Log::preload(PreloadedDisk& disk) {
+  for (const PartitionId partition : disk.owned) {
+    disk.notes[{partition, kPrefixNote}] = encode(Prefix{.end = 1, .epochs = {{Epoch(1), 0}}});
   }
 }
 
@@ -118,7 +128,7 @@ void Log::append(Entry entry, fact::WriteCause cause) {
 }
 
 void Log::hold(Held held) {
-  bytes_ += bytes_of(held.entry);
+  bytes_.set(bytes_.get() + bytes_of(held.entry));
   note_session(held.entry, end() + 1, sessions_);
   entries_.push_back(std::move(held));
 }
@@ -127,9 +137,9 @@ void Log::commit(Offset offset) {
   watermark_ = std::max(watermark_, std::min(offset, end()));
   // In batches, because each one rewrites the prefix.
   const std::uint64_t backlog = settings_.backlog_bytes;
-  if (bytes_ <= backlog + backlog / 16 || start() >= watermark_) return;
-  while (bytes_ > backlog && start() < watermark_) {
-    bytes_ -= bytes_of(entries_.front().entry);
+  if (bytes_.get() <= backlog + backlog / 16 || start() >= watermark_) return;
+  while (bytes_.get() > backlog && start() < watermark_) {
+    bytes_.set(bytes_.get() - bytes_of(entries_.front().entry));
     note_session(entries_.front().entry, ++prefix_.end, prefix_.sessions);
     entries_.pop_front();
   }
@@ -143,7 +153,7 @@ void Log::truncate(Offset offset) {
     const Held& last = entries_.back();
     if (last.entry.record) apply(last.entry.record->key, last.replaced, fact::WriteCause::repair);
     write_note(end(), {});
-    bytes_ -= bytes_of(last.entry);
+    bytes_.set(bytes_.get() - bytes_of(last.entry));
     entries_.pop_back();
   }
   drop_empty_epochs();
@@ -168,7 +178,8 @@ void Log::install(const FullCopy& full) {
   for (const Record& record : full.records) apply(record.key, record, fact::WriteCause::repair);
   prefix_ = full.prefix;
   sessions_ = prefix_.sessions;
-  bytes_ = watermark_ = 0;
+  bytes_.set(0);
+  watermark_ = 0;
   write_note(kPrefixNote, encode(prefix_));
   sequence_ = store_.last_sequence();
 }

@@ -17,6 +17,8 @@
 
 #include "protocols/replication/primary/settings.hpp"
 #include "protocols/store/store.hpp"
+#include "model/sized_value.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin::replication::primary {
 
@@ -60,6 +62,9 @@ class Log {
  public:
   // Recovers it from the store, which must be ready. The references outlive it.
   Log(Store& store, PartitionId partition, const Settings& settings);
+
+  // The preloaded data of each partition is what remains of one entry of the first epoch.
+  static void preload(PreloadedDisk& disk);
 
   [[nodiscard]] Offset start() const { return prefix_.end; }
   [[nodiscard]] Offset end() const { return start() + entries_.size(); }
@@ -108,14 +113,14 @@ class Log {
   Prefix prefix_;
   std::deque<Held> entries_;
   std::map<ClientId, Session> sessions_;  // as of end()
-  std::uint64_t bytes_ = 0;
+  RetainedBytes bytes_{store_.use()};
   Offset watermark_ = 0;
   std::uint64_t sequence_ = 0;  // of the last change
 };
 
 // About what a record takes in a replication stream.
 [[nodiscard]] inline std::uint64_t size_of(const Record& record) {
-  return record.key.size() + record.value.size() + 24;
+  return record.key.size() + value_size(record.value) + 24;
 }
 
 }  // namespace rejoin::replication::primary

@@ -53,6 +53,12 @@ Bytes PartitionState::empty_snapshot(Term term) {
   return encode(state_detail::Image{.applied = {.term = term}});
 }
 
+Bytes PartitionState::preload(PreloadedDisk& disk, PartitionId partition) {
+  const Position founded{Term(1), LogIndex(1)};
+  disk.notes[{partition, state_detail::kHeadNote}] = encode(state_detail::Note{.position = founded});
+  return encode(state_detail::Image{.applied = founded, .records = disk.data.records_of(partition)});
+}
+
 void PartitionState::read_notes() {
   const auto& notes = store_.notes(partition_);
   if (!notes.contains(state_detail::kHeadNote)) return;

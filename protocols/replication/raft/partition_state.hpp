@@ -18,6 +18,7 @@
 #include "protocols/replication/catch_up.hpp"
 #include "protocols/replication/raft/command.hpp"
 #include "protocols/store/store.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin::replication::groups {
 
@@ -56,6 +57,8 @@ class PartitionState final : public raft::StateMachine {
   // It may be ahead of the log's commit index after a restart. By invariant 2 that does no harm.
   [[nodiscard]] Bytes snapshot() const override;
   [[nodiscard]] tl::expected<void, raft::SnapshotRefused> restore(ByteView bytes) override;
+  // Marks the founding snapshot of the group as applied, and returns its state.
+  [[nodiscard]] static Bytes preload(PreloadedDisk& disk, PartitionId partition);
 
  private:
   void read_notes();

@@ -287,6 +287,12 @@ export interface Question {
   rows: string[][];
   /** Why the other candidates lose, a sentence for each condition. */
   losers: string[];
+  /** What the costs are: medians, or estimates. */
+  costs: string;
+  /** Above 1, one in so many partitions was simulated. */
+  scale: number;
+  /** Candidates that had lost ran fewer seeds. */
+  raced: boolean;
   /** By strategy, the cells in which it does not qualify. */
   disqualified: number[][];
   /** The scenario as YAML, and the command that repeats the comparison. */

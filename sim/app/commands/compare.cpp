@@ -19,6 +19,8 @@
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/run/metrics/metrics.hpp"
+#include "sim/app/search/compare_runs.hpp"
+#include "sim/explore/compare/race.hpp"
 
 namespace rejoin::app::compare_command {
 namespace {
@@ -44,6 +46,75 @@ const Formats<Analysed> kFormats = {
                                  reports::comparison_page(it.record, it.analysis));
      }}};
 
+sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand& command) {
+  const std::uint64_t first = command.seeds.first;
+  return {.seeds = plan.record.is_raced ? sim::SeedRange{first, first} : command.seeds,
+          .jobs = plan.jobs,
+          .run = {.expectations = false, .dispatch = guarded_dispatch(), .costs = true},
+          .interrupted = is_interrupted,
+          .scale = plan.record.scale,
+          .full_size_jobs = plan.full_size_jobs,
+          .longest_run = plan.longest_run};
+}
+
+void enter_runs(sim::Compared compared, ComparisonRecord& record) {
+  record.runs = std::move(compared.runs);
+  record.confirmations = std::move(compared.confirmations);
+  record.seeds = compared.seeds;
+  if (compared.interrupted) record.stopped = "interrupted";
+}
+
+// Fills in the record. Returns a status if the command cannot go on.
+std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& command,
+                                    RunSources& sources) {
+  constexpr double kSaveEverySeconds = 10;
+  ComparisonRecord& record = plan.record;
+  print_error(plan.forecast);
+  sim::FinishedRuns finished;
+  sources.resume(finished);
+  sim::CompareOptions options = options_of(plan, command);
+  options.finished = &finished;
+  ProgressLine progress(plan.forecast.empty() ? ProgressLine::Style::terminal : ProgressLine::Style::always);
+  options.on_progress = [&, saved = progress_seconds()](const sim::CompareProgress& now) mutable {
+    const std::string doing = now.is_full_size  ? "runs at full size"
+                              : record.is_raced ? fmt::format("runs of round {}", now.round)
+                                                : "runs";
+    progress.show(progress_text({.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds}));
+    if (progress_seconds() < saved + kSaveEverySeconds) return;
+    sources.save(finished);
+    saved = progress_seconds();
+  };
+  if (record.is_raced || plan.confirms) {
+    options.next_round = [&](const sim::Compared& so_far) {
+      enter_runs(so_far, record);
+      std::vector<sim::CompareTask> tasks;
+      if (record.is_raced) tasks = sim::next_seeds(record);
+      return tasks.empty() && plan.confirms ? sim::next_confirmations(record) : tasks;
+    };
+  }
+  std::optional<sim::MasterFailure> failure;
+  if (command.spread) {
+    options.elsewhere = [&](auto& tasks, sim::FinishedRuns& runs, const sim::GoesOn& goes_on) {
+      failure = sources.run_on_backend(tasks, runs, goes_on);
+      return !failure;
+    };
+  }
+  sim::Compared compared = sim::compare(plan.scenarios, options);
+  progress.clear();
+  if (compared.interrupted || compared.no_more_workers) sources.save(finished);
+  if (failure) {
+    if (!failure->why.empty()) {
+      print_error(error_text(failure->why, "finished runs are kept: fix the cause, and the same command resumes"));
+    }
+    return failure->refused ? ExitStatus::bad_input : ExitStatus::own_failure;
+  }
+  if (compared.no_more_workers) {
+    return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
+  }
+  enter_runs(std::move(compared), record);
+  return std::nullopt;
+}
+
 ExitStatus execute(const CompareCommand& given) {
   const auto completed = with_question(given);
   if (!completed) return fail_with(completed.error());
@@ -51,6 +122,8 @@ ExitStatus execute(const CompareCommand& given) {
   auto plan = plan_comparison(command);
   if (!plan) return fail_with(plan.error());
   ComparisonRecord& record = plan->record;
+  RunSources sources(command, *plan);
+  if (!command.chunk.empty()) return sources.write_chunk(options_of(*plan, command));
   if (!command.baseline.empty()) {
     auto baseline = load_baseline(record, plan->identity, command.baseline);
     if (!baseline) return fail_with(baseline.error());
@@ -66,24 +139,8 @@ ExitStatus execute(const CompareCommand& given) {
   Outputs& outputs = *opened;
 
   const Interruptible interruptible;
-  ProgressLine progress;
-  sim::Compared compared = sim::compare(
-      plan->scenarios,
-      {.seeds = command.seeds,
-       .jobs = command.jobs,
-       .run = {.expectations = false, .dispatch = guarded_dispatch()},
-       .interrupted = is_interrupted,
-       .on_progress = [&progress](const sim::CompareProgress& now) {
-         progress.show(progress_text(
-             {.doing = "runs", .done = now.done, .all = now.all, .seconds = now.seconds}));
-       }});
-  progress.clear();
-  if (compared.no_more_workers) {
-    return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
-  }
-  record.runs = std::move(compared.runs);
-  record.seeds = compared.seeds;
-  if (compared.interrupted) record.stopped = "interrupted";
+  if (const auto failure = make_runs(*plan, command, sources)) return *failure;
+  const bool is_stopped = !record.stopped.empty();
   if (record.seeds == 0) {
     return fail_with(error_text("interrupted before every strategy had finished the first seed"),
                      ExitStatus::interrupted);
@@ -99,10 +156,12 @@ ExitStatus execute(const CompareCommand& given) {
   }
   outputs.write(kFormats, Analysed{record, analysis});
   if (!outputs.finish()) return ExitStatus::own_failure;
-  if (compared.interrupted) {
+  if (is_stopped) {
+    print_error("note: the same command resumes this comparison\n");
     if (!command.save_baseline.empty()) print_error("no baseline was saved: interrupted\n");
     return ExitStatus::interrupted;
   }
+  sources.discard();
   if (!command.save_baseline.empty()) {
     const auto wrong = save_baseline(record, plan->identity, command.save_baseline);
     if (wrong) return fail_with(*wrong, ExitStatus::own_failure);
@@ -131,7 +190,7 @@ Flags declare_flags() {
                   "Try each of these values; with several paths, every combination"}
                  .repeatable()
                  .completed_by(complete_settings),
-             {"--seeds", "N|A..B", "Run seeds 1 to N, or A to B, with each strategy", "30"},
+             {"--seeds", "N|A..B", "Run seeds 1 to N, or A to B, with each strategy; without it, a file with a `goal` or `candidates` runs only those that matter", "30"},
              jobs_flag(),
              Flag{"--reference", "A", "Show differences from this strategy (default: the first)"}
                  .completed_by(compared),
@@ -144,7 +203,9 @@ Flags declare_flags() {
              Flag{"--baseline", "NAME",
                   "Compare with saved results, and exit with 1 on a regression"}
                  .completed_by(complete_baselines)} +
-         output_flags(infos_of(kFormats)) + Flags{verbose_flag()};
+         output_flags(infos_of(kFormats)) + Flags{verbose_flag()} + spread_flags("runs", "100, or one for each core if they are long") +
+         Flags{{"--restart", "", "Run everything again instead of resuming"},
+               Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}.completed_by(complete_files)};
 }
 
 // Appends `item`, which is part of the flag's `value`, unless it is empty or a duplicate.
@@ -270,6 +331,15 @@ Action read_flags(Args& args) {
       .outputs = read_outputs(args, infos_of(kFormats)),
       .verbose = args.has("--verbose")};
   read_subjects(args, command);
+  args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
+  command.has_seeds = args.has("--seeds");
+  command.restart = args.has("--restart");
+  command.spread = read_spread(args, command.jobs);
+  command.chunk = args.text("--chunk");
+  if (!command.chunk.empty()) {
+    args.forbid({"--on", "--restart", "--out", "--open", "--baseline", "--save-baseline", "--reference", "--metrics", "--verbose"},
+                "cannot be combined with --chunk, which only writes runs");
+  }
   return [command] { return execute(command); };
 }
 
@@ -282,7 +352,7 @@ const bool kRegistered = Commands::add(
          "Every strategy gets the same faults, clients and delays, so differences are paired by "
          "seed and have 95% confidence intervals. The report recommends the strategy that best "
          "meets the file's `goal`. The file's expectations are ignored.",
-     .examples = {{"compare compare/outages --seeds 6",
+     .examples = {{"compare compare/outages",
                    "Recommend one of the file's candidates for each length of outage."},
                   {"compare compare/rejoin --sync none,rejoin-sync,merkle",
                    "Compare three strategies over 30 seeds."},
@@ -292,8 +362,9 @@ const bool kRegistered = Commands::add(
                {ExitStatus::not_as_expected,
                 "A strategy violated its guarantee, a threshold was missed, a metric is worse than "
                 "in the baseline, or a run was vacuous."},
-               {ExitStatus::interrupted, "Interrupted; the results so far were reported."}},
+               {ExitStatus::interrupted, "Interrupted; the results so far were reported, and the same command resumes."}},
      .paths = {kResultsPath,
+ {"results/unfinished/", "The runs of comparisons that can be resumed."},
                {"results/baselines/SCENARIO/NAME.json", "The results of `--save-baseline NAME`."}},
      .flags = declare_flags,
      .read = read_flags});

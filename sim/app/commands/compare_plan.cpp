@@ -298,6 +298,9 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   out.seeds_asked = command.seeds.count();
   out.thresholds = job.scenario.thresholds();
   out.goal = job.scenario.question().goal;
+  // Thresholds and baselines need every seed of every strategy.
+  out.is_raced = out.goal.is_asked && !command.has_seeds && out.thresholds.empty() &&
+                 command.baseline.empty() && command.save_baseline.empty();
   out.settings = job.scenario.resolved();
   for (const sim::MetricSpec& spec : sim::metric_specs()) {
     out.help.emplace(spec.name, spec.help);
@@ -398,6 +401,7 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   if (!scenarios) return tl::unexpected(scenarios.error());
   warn_of_placement(*scenarios, plan->record);
   plan->scenarios = *std::move(scenarios);
+  if (auto problem = plan_size(command, *plan)) return tl::unexpected(*std::move(problem));
   return plan;
 }
 

@@ -4,10 +4,12 @@
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
+#include <optional>
 
 #include "model/records/comparison_record.hpp"
 #include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
+#include "sim/app/search/spread_flags.hpp"
 
 namespace rejoin::app::compare_command {
 
@@ -32,6 +34,10 @@ struct CompareCommand {
   std::string baseline{};       // a name; empty: none is compared with
   OutRequests outputs{};
   bool verbose = false;
+  bool has_seeds = false;          // --seeds was given
+  bool restart = false;            // instead of resuming
+  std::optional<Spread> spread{};  // none: the runs are made on this machine
+  std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison
 };
 
 using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and cell
@@ -44,9 +50,17 @@ struct ComparisonPlan {
   ComparisonRecord record;  // as far as it is known before the first run
   ScenarioIdentity identity;
   Scenarios scenarios{};
+  // As many as the command asks for, or as fit into memory.
+  std::uint32_t jobs = 1;
+  std::uint32_t full_size_jobs = 1;
+  bool confirms = false;   // its runs are scaled, and one at full size fits into memory
+  Duration longest_run{};  // estimated, at full size; zero if runs are short
+  std::string forecast{};  // a line on time and memory for standard error; empty if it is quick
 };
 // The error is text for standard error.
 [[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(
     const CompareCommand& command);
+// The last part of that: chooses the scale, and sets all after `scenarios`. Returns an error.
+[[nodiscard]] std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPlan& plan);
 
 }  // namespace rejoin::app::compare_command

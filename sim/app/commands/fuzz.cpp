@@ -308,7 +308,6 @@ ExitStatus execute(const FuzzCommand& command) {
 }
 
 Flags declare_flags() {
-  const Words backends = sim::engine_names();
   return selection_flags() +
          Flags{{"--runs", "N", "Run N seeds, starting at --seed or at 1", "1000"},
                {"--seeds", "A..B", "Run the seeds from A to B, inclusive"},
@@ -321,33 +320,8 @@ Flags declare_flags() {
                       "results/fuzz/SCENARIO)") +
          output_flags(infos_of(kFormats), "next to the saved failures") +
          Flags{
-             verbose_flag(),
-             Flag{"--on", "BACKEND",
-                  "Run the seeds in chunks on " + join_words(backends, "or") +
-                      "; the same command resumes. -j then applies to each chunk and defaults to 1"}
-                 .with_choices(backends),
-             {"--chunk-size", "N", "Put N seeds in a chunk (default: 1000 for each million seeds)"},
-             {"--tasks", "N", "Run at most N chunks at a time"},
-             {"--attempts", "N", "Submit a chunk at most N times", "3"},
-             Flag{"--backend-arg", "VALUE",
-                  "Pass this to sbatch, kubectl or parallel, as in --backend-arg=--partition=long"}
-                 .with_alias("--engine-arg")
-                 .repeatable(),
-             {"--image", "IMAGE", "The container image for Kubernetes"},
-             {"--volume", "CLAIM[:DIR]",
-              "The volume that pods share with this machine, and where it is mounted here "
-              "(default: the current directory)"},
-             Flag{"--requests", "RESOURCE=AMOUNT,...",
-                  "The resource requests of each pod, as in memory=2Gi (default: cpu=N for -j N)"}
-                 .repeatable(),
-             Flag{"--limits", "RESOURCE=AMOUNT,...",
-                  "The resource limits of each pod, as in memory=4Gi"}
-                 .repeatable(),
-             Flag{"--pod-security", "LEVEL",
-                  "restricted, or unconfined to drop the seccomp profile, which real programs need "
-                  "for exact replays",
-                  "restricted"}
-                 .with_choices({"restricted", "unconfined"}),
+             verbose_flag()} +
+ spread_flags("seeds", "1000 for each million seeds") + Flags{
              {"--restart", "", "Run all chunks again instead of resuming"},
              Flag{"--chunk", "FILE",
                   "Only write the tally of the seeds to FILE, as the tasks of --on do"}
@@ -367,48 +341,11 @@ sim::SeedRange read_seeds(Args& args, std::optional<std::uint64_t> seed) {
   return {.first = first, .last = first + (runs - 1)};
 }
 
-// The API server checks the names and the quantities.
-std::map<std::string, std::string> read_resources(Args& args, const std::string& flag) {
-  std::map<std::string, std::string> out;
-  args.forbid_empty({flag});
-  for (const std::string& item : args.list(flag)) {
-    const std::size_t at = item.find('=');
-    if (at == std::string::npos || at == 0 || at + 1 == item.size()) {
-      args.reject(flag, item, "is not RESOURCE=AMOUNT", flag + " memory=2Gi,cpu=2");
-    }
-    out[item.substr(0, at)] = item.substr(at + 1);
-  }
-  return out;
-}
-
-void read_pods(Args& args, sim::EngineOptions& engine) {
-  const std::string volume = args.text("--volume");
-  const std::size_t colon = volume.find(':');
-  engine.image = args.text("--image");
-  engine.claim = volume.substr(0, colon);
-  if (engine.image.empty() || engine.claim.empty()) {
-    args.fail("--on kubernetes needs --image and --volume",
-              "--image IMAGE --volume CLAIM, where the claim holds the current directory");
-  }
-  const std::string mount = colon == std::string::npos ? "." : volume.substr(colon + 1);
-  std::error_code error;
-  engine.mount = std::filesystem::canonical(mount, error).string();
-  if (error) {
-    args.fail("--volume: there is no directory `" + mount + "`",
-              "CLAIM:DIR, where DIR is the mount point of the volume on this machine");
-  }
-  engine.requests = read_resources(args, "--requests");
-  engine.limits = read_resources(args, "--limits");
-  engine.restricted = args.choice("--pod-security") == "restricted";
-}
-
-std::uint64_t read_chunk_size(Args& args, const sim::SeedRange& seeds) {
+std::uint64_t chunk_size_of(Args& args, std::uint64_t size, const sim::SeedRange& seeds) {
   constexpr std::uint64_t kUnit = 1'000;  // seeds
   constexpr std::uint64_t kUsualChunks = 1'000;
   constexpr std::uint64_t kUsualSizeMax = 100'000;
-  constexpr std::uint64_t kSizeMax = 1'000'000;  // its lines must fit a blob of SQLite
   const std::uint64_t span = seeds.last - seeds.first;
-  std::uint64_t size = args.number("--chunk-size", 1, kSizeMax);
   if (size == 0) size = std::min((span / (kUnit * kUsualChunks) + 1) * kUnit, kUsualSizeMax);
   if (span / size >= sim::kChunksMax) {
     args.fail(fmt::format("seeds {} make more than {} chunks of {}", sim::seeds_word(seeds),
@@ -416,30 +353,6 @@ std::uint64_t read_chunk_size(Args& args, const sim::SeedRange& seeds) {
               "use fewer seeds, or a larger --chunk-size");
   }
   return size;
-}
-
-std::optional<Spread> read_spread(Args& args, const FuzzCommand& command) {
-  constexpr std::uint64_t kAttemptsMax = 100;
-  const Words pod_flags = {"--image", "--volume", "--requests", "--limits", "--pod-security"};
-  if (!args.has("--on")) {
-    for (const Words& flags :
-         {{"--chunk-size", "--attempts", "--tasks", "--backend-arg", "--restart"}, pod_flags}) {
-      args.forbid(flags, "needs --on", "--on " + join_words(sim::engine_names(), "or"));
-    }
-    return std::nullopt;
-  }
-  Spread out{.engine = {.name = args.choice("--on"), .arguments = args.all("--backend-arg")},
-             .chunk_size = read_chunk_size(args, command.seeds),
-             .attempts = args.number("--attempts", 1, kAttemptsMax),
-             .restart = args.has("--restart")};
-  out.engine.tasks_max = args.number("--tasks", 1, sim::kChunksMax);
-  out.engine.cores = args.text("--jobs").empty() ? 1 : command.jobs;
-  if (out.engine.name == "kubernetes") {
-    read_pods(args, out.engine);
-  } else {
-    args.forbid(pod_flags, "is only for --on kubernetes");
-  }
-  return out;
 }
 
 void check_chunk(Args& args, const FuzzCommand& command) {
@@ -471,7 +384,12 @@ Action read_flags(Args& args) {
   args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
   command.chunk = args.text("--chunk");
   if (!command.chunk.empty()) check_chunk(args, command);
-  command.spread = read_spread(args, command);
+  command.spread = read_spread(args, command.jobs);
+  if (command.spread) {
+    command.spread->chunk_size = chunk_size_of(args, command.spread->chunk_size, command.seeds);
+  } else {
+    args.forbid({"--restart"}, "needs --on", "--on " + join_words(sim::engine_names(), "or"));
+  }
   command.verbose = args.has("--verbose");
   return [command] { return execute(command); };
 }

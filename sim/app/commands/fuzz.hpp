@@ -6,18 +6,10 @@
 
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/outputs/outputs.hpp"
-#include "sim/explore/campaign/engines.hpp"
+#include "sim/app/search/spread_flags.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 
 namespace rejoin::app {
-
-// Of `fuzz --on`.
-struct Spread {
-  sim::EngineOptions engine{};
-  std::uint64_t chunk_size = 0;  // seeds
-  std::uint64_t attempts = 0;    // for each chunk
-  bool restart = false;
-};
 
 struct FuzzCommand : SearchCommand {
   sim::SeedRange seeds{};

@@ -60,12 +60,11 @@ std::string code_of(const Schedule& schedule) {
               [](auto& each) { return each.first + " " + each.second; });
 }
 
-// Builds of one commit differ by their plugins and by uncommitted changes, hence the hash.
 sim::ChunkOrigin origin_of(const FuzzCommand& command, const Job& job) {
-  return {.version = version_words() + ", build " + short_hash(os::read_or_empty(kSelf)),
+  return {.version = build_words(),
           .scenario = job.scenario.name() + " " + short_hash(job.scenario.merged()),
           .flags = chunk_flags(command),
-          .code = describe_schedule(job.scenario, code_of)};
+          .code = code_words(job.scenario)};
 }
 
 // Shell text that sets `program`: to the copy on the volume if it runs there, else to this program
@@ -78,12 +77,11 @@ std::string find_program(const std::string& copy) {
   return out + fmt::format("if {0} --version >/dev/null; then program={0}; fi\n", shell_word(copy));
 }
 
-std::string node_command(const FuzzCommand& command, const Job& job,
+std::string node_command(const RemoteWork& work,
                          const sim::EngineOptions& engine) {
-  return fmt::format("cd {}\n{}exec \"$program\"{} fuzz {} {} -j {}",
+  return fmt::format("cd {}\n{}exec \"$program\"{} {} {} {} -j {}",
                      shell_word(fs::current_path()), find_program(engine.program), planted_words(),
-                     shell_word(job.file.starts_with('-') ? "./" + job.file : job.file),
-                     chunk_flags(command), engine.cores);
+                     work.command, shell_word(work.file.starts_with('-') ? "./" + work.file : work.file), work.flags, engine.cores);
 }
 
 bool runs_real_program(const sim::Scenario& scenario) {
@@ -99,11 +97,30 @@ std::string version_words() {
   return std::string(kVersion) + (commit.empty() ? "" : " " + commit) + spreading::planted_words();
 }
 
+// Builds of one commit differ by their plugins and by uncommitted changes, hence the hash.
+std::string build_words() {
+  return version_words() + ", build " + short_hash(os::read_or_empty(spreading::kSelf));
+}
+
+std::string code_words(const sim::Scenario& scenario) {
+  return spreading::describe_schedule(scenario, spreading::code_of);
+}
+
 tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const Job& job,
                                               const std::string& folder,
                                               const sim::Project& project) {
   CHECK_THAT(command.spread.has_value());
-  const Spread& spread = *command.spread;
+  return open_remote(*command.spread, folder,
+                     {.origin = spreading::origin_of(command, job),
+                      .seeds = command.seeds,
+                      .identity = project.commit,
+                      .command = "fuzz",
+                      .file = job.file,
+                      .flags = spreading::chunk_flags(command),
+                      .scenario = job.scenario});
+}
+
+tl::expected<Remote, std::string> open_remote(const Spread& spread, const std::string& folder, const RemoteWork& work) {
   const std::string saved = std::filesystem::canonical(folder);
   const std::string& mount = spread.engine.mount;
   for (const std::string& needed : {saved, std::filesystem::current_path().string()}) {
@@ -112,10 +129,9 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
         fmt::format("--volume: pods would not see `{}`, which is outside `{}`", needed, mount),
         "the current directory and --save-dir must be on the volume"));
   }
-  const sim::ChunkOrigin origin = spreading::origin_of(command, job);
   const std::string key =
-      short_hash(fmt::format("{} {} {} {}", hash64(encode(origin)), project.commit,
-                             sim::seeds_word(command.seeds), spread.chunk_size));
+      short_hash(fmt::format("{} {} {} {}", hash64(encode(work.origin)), work.identity,
+                             sim::seeds_word(work.seeds), spread.chunk_size));
   const std::string chunks = sim::chunk_folder(saved, key);
   sim::EngineOptions options = spread.engine;
   const bool in_pods = !mount.empty();
@@ -126,19 +142,19 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
   auto engine = sim::open_engine(options);
   if (!engine)
     return tl::unexpected(error_text("--on " + spread.engine.name + ": " + engine.error()));
-  if (in_pods && options.restricted && spreading::runs_real_program(job.scenario)) {
+  if (in_pods && options.restricted && spreading::runs_real_program(work.scenario)) {
     print_error(
         "warning: restricted pods cannot turn off address space randomization, so runs of a real "
         "program may not replay exactly; use --pod-security unconfined\n");
   }
   return Remote{.key = key,
-                .plan = {.origin = origin,
-                         .seeds = command.seeds,
+                .plan = {.origin = work.origin,
+ .seeds = work.seeds,
                          .size = spread.chunk_size,
                          .attempts = spread.attempts,
                          .restart = spread.restart,
                          .folder = chunks,
-                         .command = spreading::node_command(command, job, options)},
+                         .command = spreading::node_command(work, options)},
                 .engine = *std::move(engine)};
 }
 

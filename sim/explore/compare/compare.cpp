@@ -5,6 +5,7 @@
 #include <range/v3/view/indices.hpp>
 #include <set>
 #include <utility>
+#include <algorithm>
 
 #include "model/check.hpp"
 #include "model/wire.hpp"
@@ -23,9 +24,37 @@ ComparedRun without_end(std::string why) {
   return out;
 }
 
-ComparedRun run_of(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
-  const auto schedule = draw_runnable(scenario, Variation::of_seed(seed));
-  return schedule ? compared_run(*schedule, options) : without_end(schedule.error());
+ComparedRun run_of(const Scenario& scenario, const CompareTask& task, const CompareOptions& options) {
+  auto schedule = draw_runnable(scenario, Variation::of_seed(task.seed));
+  if (!schedule) return without_end(schedule.error());
+  schedule->preload.scale = task.is_full_size ? 1 : options.scale;
+  return compared_run(*schedule, options.run);
+}
+
+// Of the tasks in `asked`, which are in the order of their rounds.
+void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finished,
+              std::pair<std::size_t, std::size_t> shape, Compared& out) {
+  const auto [strategies, cells] = shape;
+  std::vector<std::vector<const ComparedRun*>> grid(strategies * cells);
+  out.confirmations.clear();
+  out.seeds = 0;
+  for (const CompareTask& task : asked) {
+    const auto run = finished.find(task);
+    if (run == finished.end()) continue;
+    if (task.is_full_size) {
+      out.confirmations.push_back({task.strategy, task.cell, run->second});
+      continue;
+    }
+    auto& seeds = grid[task.strategy * cells + task.cell];
+    if (task.seed == asked.front().seed + seeds.size()) seeds.push_back(&run->second);
+    out.seeds = std::max<std::uint64_t>(out.seeds, seeds.size());
+  }
+  ComparedRun skipped;
+  skipped.end = RunEnd::skipped;
+  out.runs.clear();
+  for (const auto& seeds : grid) {
+    for (std::size_t i = 0; i < out.seeds; ++i) out.runs.push_back(i < seeds.size() ? *seeds[i] : skipped);
+  }
 }
 
 }  // namespace
@@ -72,43 +101,69 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
   return out;
 }
 
+bool run_tasks(const std::vector<std::vector<Scenario>>& scenarios,
+               const std::vector<CompareTask>& tasks, const CompareOptions& options,
+               FinishedRuns& finished, const GoesOn& goes_on) {
+  constexpr int kSlowdownMax = 50;  // as in a build with sanitizers
+  WorkerOptions limits{.count = tasks.front().is_full_size ? options.full_size_jobs : options.jobs};
+  limits.patience += std::chrono::ceil<std::chrono::seconds>(options.longest_run) * kSlowdownMax;
+  limits.idle_patience = std::max(limits.idle_patience, 2 * limits.patience);
+  // The allocator keeps the small blocks of a long run.
+  if (options.longest_run > 1s) limits.tasks_per_process = 1;
+  Workers workers(limits, [&](ByteView number) {
+    const CompareTask& task = tasks[decode<std::size_t>(number).value()];
+    return encode(run_of(scenarios[task.strategy][task.cell], task, options));
+  });
+  std::size_t done = 0;
+  const auto take = [&](const Workers::Answer& answer) {
+    finished[tasks[done++]] = answer.death ? without_end(trial_of(0, *answer.death).says)
+                                           : decode<ComparedRun>(answer.reply).value();
+    return goes_on(done);
+  };
+  const auto make = [](std::uint64_t n) { return encode(n); };
+  const auto tick = [&] { return goes_on(done); };
+  (void)work_in_order(workers, {.end = tasks.size(), .make = make, .take = take, .tick = tick});
+  return !workers.failed();
+}
+
 Compared compare(const std::vector<std::vector<Scenario>>& scenarios,
                  const CompareOptions& options) {
   CHECK_THAT(!scenarios.empty() && !scenarios.front().empty());
-  // Runs are numbered by strategy, then configuration, then seed: an interrupt leaves whole seeds.
-  const std::uint64_t strategies = scenarios.size();
-  const std::uint64_t cells = scenarios.front().size();
-  const std::uint64_t per_seed = strategies * cells;
-  const std::uint64_t all = per_seed * options.seeds.count();
-  Workers workers({.count = options.jobs}, [&](ByteView task) {
-    const std::uint64_t n = decode<std::uint64_t>(task).value();
-    return encode(run_of(scenarios[n % strategies][n / strategies % cells],
-                         options.seeds.first + n / per_seed, options.run));
-  });
-  Compared out;
-  std::vector<ComparedRun> found;
-  const auto goes_on = [&] {
-    out.interrupted = options.interrupted && options.interrupted();
-    return !out.interrupted;
-  };
-  const auto take = [&](const Workers::Answer& answer) {
-    found.push_back(answer.death ? without_end(trial_of(0, *answer.death).says)
-                                 : decode<ComparedRun>(answer.reply).value());
-    return goes_on();
-  };
-  const auto tick = [&, began = std::chrono::steady_clock::now()] {
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-    if (options.on_progress) options.on_progress({found.size(), all, took.count()});
-    return goes_on();
-  };
-  const auto make = [](std::uint64_t n) { return encode(n); };
-  out.seeds =
-      work_in_order(workers, {.end = all, .make = make, .take = take, .tick = tick}) / per_seed;
-  out.no_more_workers = workers.failed();
+  const std::size_t strategies = scenarios.size();
+  const std::size_t cells = scenarios.front().size();
+  FinishedRuns own;
+  FinishedRuns& finished = options.finished == nullptr ? own : *options.finished;
+  const auto is_finished = [&finished](const CompareTask& task) { return finished.contains(task); };
+  std::vector<CompareTask> tasks;
   using ranges::views::indices;
-  for (const auto& [strategy, cell, seed] :
-       ranges::views::cartesian_product(indices(strategies), indices(cells), indices(out.seeds))) {
-    out.runs.push_back(std::move(found[seed * per_seed + cell * strategies + strategy]));
+  for (const auto& [seed, cell, strategy] : ranges::views::cartesian_product(
+           indices(options.seeds.count()), indices(cells), indices(strategies))) {
+    tasks.push_back({.seed = options.seeds.first + seed, .cell = cell, .strategy = strategy});
+  }
+  Compared out;
+  std::vector<CompareTask> asked;
+  for (std::uint32_t round = 1; !tasks.empty(); ++round) {
+    asked.insert(asked.end(), tasks.begin(), tasks.end());
+    std::erase_if(tasks, is_finished);
+    const auto goes_on = [&, began = std::chrono::steady_clock::now()](std::uint64_t done) {
+      const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+      if (options.on_progress) {
+        options.on_progress({done, tasks.size(), took.count(), round, tasks.front().is_full_size});
+      }
+      out.interrupted = out.interrupted || (options.interrupted && options.interrupted());
+      return !out.interrupted;
+    };
+    if (!tasks.empty()) {
+      out.no_more_workers = !(options.elsewhere ? options.elsewhere(tasks, finished, goes_on)
+                                                : run_tasks(scenarios, tasks, options, finished, goes_on));
+    }
+    if (round == 1) {
+      const auto done = static_cast<std::size_t>(std::ranges::find_if_not(asked, is_finished) - asked.begin());
+      asked.resize(done - done % (strategies * cells));
+    }
+    assemble(asked, finished, {strategies, cells}, out);
+    if (out.interrupted || out.no_more_workers || !options.next_round) break;
+    tasks = options.next_round(out);
   }
   return out;
 }

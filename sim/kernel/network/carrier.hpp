@@ -45,6 +45,9 @@ struct Parcel {
   std::uint32_t stream = 0;  // 1 + its slot in Streams; 0: a datagram
   std::uint32_t number = 0;  // on its stream, counted from 1; of a datagram, see Network::Queued
   std::uint32_t round = 0;   // how often it was sent before
+  std::uint64_t omitted_bytes = 0;  // by the sized values in the frame
+
+  [[nodiscard]] std::uint64_t size() const { return frame.size() + omitted_bytes; }
 };
 
 // Where a message without any trouble is to be carried to, without a parcel.

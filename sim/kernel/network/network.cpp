@@ -86,7 +86,7 @@ void Network::carry_datagram(Parcel&& parcel) {
   const MonotonicTime now = carrier_.time();
   if (parcel.from == parcel.to) return carrier_.carry(now + kLoopback, std::move(parcel));
   const Sending sending =
-      sending_of(parcel.from, parcel.to, Transport::datagram, parcel.tag, parcel.frame.size(), 0);
+      sending_of(parcel.from, parcel.to, Transport::datagram, parcel.tag, parcel.size(), 0);
   DropReason dropped{};
   const auto passage = transit_.send(now, sending, dropped);
   if (!passage) return carrier_.lose(parcel, dropped);
@@ -125,7 +125,7 @@ void Network::corrupt(Parcel& parcel, const Sending& sending) {
     if (!bit) continue;
     carrier_.counts().add(trouble.id);
     if (std::exchange(corrupted, true)) continue;
-    std::uint8_t& byte = parcel.frame[*bit / 8];
+    std::uint8_t& byte = parcel.frame[*bit / 8 % parcel.frame.size()];
     byte = static_cast<std::uint8_t>(byte ^ 1U << (*bit % 8));
     carrier_.note(parcel, Mishap::corrupted);
   }

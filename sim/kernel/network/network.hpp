@@ -99,6 +99,7 @@ class Network {
   std::uint64_t heal();
 
   // Every host below that site of the topology, ascending; empty when there is no such site.
+  [[nodiscard]] const Topology& topology() { return transit_.topology(); }
   [[nodiscard]] std::vector<Address> hosts_of_site(std::string_view site);
   // How many directed links between known hosts the set holds.
   [[nodiscard]] std::uint64_t count(const LinkSet& links) const;

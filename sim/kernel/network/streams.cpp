@@ -31,7 +31,7 @@ void Streams::send(Parcel&& parcel) {
         std::max<MonotonicTime>(carrier_.time() + kLoopback, stream.last_arrival + 1ns);
     return carrier_.carry(stream.last_arrival, std::move(parcel));
   }
-  const std::uint64_t bytes = parcel.frame.size();
+  const std::uint64_t bytes = parcel.size();
   Held held{.parcel = std::move(parcel), .arrived = false, .bytes = bytes};
   const Stall* const stall = stall_of(stream);
   if (stall != nullptr && stall->unsent != 0) return hold(stream, std::move(held));
@@ -180,7 +180,7 @@ bool Streams::arrive(Parcel& parcel, bool up) {
     transit_.count_cut(stream.from, stream.to, carrier_.time());
     carrier_.note(parcel, Mishap::stalled);
     ++parcel.round;
-    const std::uint64_t bytes = parcel.frame.size();
+    const std::uint64_t bytes = parcel.size();
     hold(stream, {.parcel = std::move(parcel), .arrived = false, .bytes = bytes});
     return false;
   }

@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include <utility>
 
 #include "model/history.hpp"
 
@@ -31,5 +32,29 @@ inline constexpr Duration kSlow = 1s;
 [[nodiscard]] std::map<std::string, std::optional<std::int64_t>> client_figures(
     const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
     MonotonicTime end);
+
+// The same, of operations that are added one by one when they have ended.
+class ClientFigures {
+ public:
+  // `until`: when it returned, was given up, or the run ended.
+  void add(const Operation& operation, MonotonicTime until, bool is_given_up);
+  [[nodiscard]] std::map<std::string, std::optional<std::int64_t>> finish(
+      const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
+      MonotonicTime end) &&;
+
+ private:
+  std::vector<Duration> reads_;
+  std::vector<Duration> writes_;
+  std::vector<std::pair<MonotonicTime, MonotonicTime>> outages_;
+  MonotonicTime first_ = kForever;
+  MonotonicTime last_{};
+  std::int64_t operations_ = 0;
+  std::int64_t answered_ = 0;
+  std::int64_t failed_ = 0;
+};
+
+// The smallest that at least so many percent do not exceed, in nanoseconds.
+[[nodiscard]] std::optional<std::int64_t> percentile_of(std::vector<Duration> times,
+                                                        std::size_t percent);
 
 }  // namespace rejoin::sim

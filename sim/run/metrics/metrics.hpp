@@ -16,6 +16,7 @@ enum class MetricOf : std::uint8_t {
   stores,    // a system that shows what its nodes store
   builtin,   // the built-in node
   workload,  // a model or a protocol that measures it; other runs lack the metric
+  cost,      // the built-in node in a comparison, with `preload`, or if `expect` names it
 };
 
 struct MetricSpec {

@@ -11,6 +11,7 @@
 #include "sim/run/observers/why.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/run/timeline/timeline.hpp"
+#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 
@@ -49,7 +50,9 @@ Recorder::Recorder(const RunView& run, const RunOptions& options, RunRecord& rec
       convergence_(schedule_),
       fewest_copies_(world_) {
   std::size_t operations = 0;
+  const bool is_long = is_long_run(schedule_);
   for (const Step& step : schedule_.timeline) {
+    if (is_long && std::holds_alternative<action::Workload>(step.action)) streamed_[step.label];
     const auto* operate = std::get_if<action::Operate>(&step.action);
     if (operate != nullptr) operations += operate->keys.size() + operate->settings.size();
     if (operate != nullptr && operate->kind == OperationKind::read) read_steps_.insert(step.label);
@@ -141,7 +144,7 @@ void Recorder::add_effects(const Timeline& timeline) {
 
 // What clients were answered: known when the run has ended, for an answer may never come.
 void Recorder::add_answers() {
-  std::map<std::string_view, Answers> answers;
+  std::map<std::string_view, Answers> answers = streamed_;
   for (const Operation& operation : record_.history) {
     answers[operation.label].count(operation);
     const bool open = !operation.returned && !given_up_.contains(operation.id);
@@ -215,7 +218,23 @@ void Recorder::warn(const std::string& warning) {
   if (std::find(all.begin(), all.end(), warning) == all.end()) all.push_back(warning);
 }
 
-void Recorder::keep_history(const Fact& fact) {
+// False unless the fact is about an operation that the history leaves out.
+bool Recorder::count_streamed(MonotonicTime at, const Fact& fact) {
+  const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact);
+  if (invoked != nullptr) return streamed_.contains(invoked->operation.label);
+  const auto* const returned = std::get_if<fact::OperationReturned>(&fact);
+  const auto* const abandoned = std::get_if<fact::OperationAbandoned>(&fact);
+  if (returned == nullptr && abandoned == nullptr) return false;
+  const Operation& operation = returned != nullptr ? returned->operation : abandoned->operation;
+  const auto answers = streamed_.find(operation.label);
+  if (answers == streamed_.end()) return false;
+  answers->second.count(operation);
+  figures_.add(operation, at, abandoned != nullptr);
+  return true;
+}
+
+void Recorder::keep_history(MonotonicTime at, const Fact& fact) {
+  if (!streamed_.empty() && count_streamed(at, fact)) return;
   if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
     operations_[invoked->operation.id] = record_.history.size();
     record_.history.push_back(invoked->operation);
@@ -237,7 +256,7 @@ FactSet Recorder::interests() const {
 void Recorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   // A search reports this warning, and shrinks differently because of it.
   if (is_any<fact::ReplayMayDiffer>(fact)) note(at, source, fact);
-  keep_history(fact);
+  keep_history(at, fact);
   if (verdict_only_) return;
   if (is_any<fact::GateOpened>(fact) && !source.twin) return take_rows_of(source.node);
   is_row_current_ = false;
@@ -456,7 +475,7 @@ void Recorder::add_metrics() {
   }
   const bool converged = counts_["stale_keys"] == 0 && counts_["missing_keys"] == 0;
   for (const MetricSpec& metric : metric_specs()) {
-    if (metric.of == MetricOf::workload) continue;
+    if (metric.of == MetricOf::workload || metric.of == MetricOf::cost) continue;
     const std::uint64_t* const count = counts_.find(metric.name);
     record_.metrics.emplace_hint(record_.metrics.end(), metric.name,
                                  count == nullptr ? 0 : static_cast<std::int64_t>(*count));
@@ -466,7 +485,7 @@ void Recorder::add_metrics() {
     set_metric(purpose + "_messages", traffic.messages_by_purpose[p]);
     set_metric(purpose + "_bytes", traffic.bytes_by_purpose[p]);
   }
-  for (const auto& [name, value] : client_figures(record_.history, given_up_, kernel_.now())) {
+  for (const auto& [name, value] : std::move(figures_).finish(record_.history, given_up_, kernel_.now())) {
     record_.metrics[name] = value;
   }
   set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel_.now()).count()));

@@ -16,6 +16,8 @@
 #include "sim/run/metrics/stale_time.hpp"
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/observers/why.hpp"
+#include "sim/run/metrics/figures.hpp"
+#include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim {
 
@@ -59,7 +61,8 @@ class Recorder final : public RunObserver {
   void add_answers();
   void count(const FactSource& source, const Fact& fact);
   void note(MonotonicTime at, const FactSource& source, const Fact& fact);
-  void keep_history(const Fact& fact);
+  void keep_history(MonotonicTime at, const Fact& fact);
+  [[nodiscard]] bool count_streamed(MonotonicTime at, const Fact& fact);
   void add_effects(const Timeline& timeline);
   void add_metrics();
   void warn(const std::string& warning);
@@ -93,6 +96,9 @@ class Recorder final : public RunObserver {
   MonotonicTime rows_due_ = kForever;                // of the first late row that is not over
   FlatMap<std::size_t, RequestId> operations_;       // index into record_.history
   std::map<RequestId, MonotonicTime> given_up_;      // operations that were abandoned
+  // By label. The operations of a long run's workloads are counted, and left out of the history.
+  std::map<std::string_view, Answers> streamed_;
+  ClientFigures figures_;
   std::set<std::string> read_steps_;                 // labels
   std::map<NodeId, std::vector<Span>> absences_;     // when it was down
   FlatMap<std::uint64_t, std::string_view> counts_;  // by metric

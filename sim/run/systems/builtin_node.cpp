@@ -15,6 +15,9 @@
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/cluster_problems.hpp"
 #include "sim/run/validate/doubts.hpp"
+#include "sim/run/long_run.hpp"
+#include "sim/run/scaling.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin::sim {
 
@@ -48,6 +51,11 @@ bool retires_member(const Step& step) {
   return inject != nullptr && (inject->fault == "leave" || inject->fault == "remove");
 }
 
+bool fills_disk(const Step& step) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  return inject != nullptr && inject->fault == "disk-full";
+}
+
 bool may_found_cluster(const Schedule& schedule) {
   return schedule.node.membership.found_after != kNoLimit ||
          std::ranges::any_of(schedule.timeline, forces_new_cluster);
@@ -73,15 +81,21 @@ class BuiltinNode final : public System {
     }
     // Any number will do, as long as no other cluster has it.
     const ClusterId cluster(mix(hash64(schedule_.name), schedule_.seed));
-    const auto commons = std::make_shared<Commons>();
+    const auto commons = commons_ = std::make_shared<Commons>();
     const Layout layout = layout_of(schedule_);
     const Founding founding(cluster, founders, options_, commons.get(), layout);
+    PartitionMap map;
+    std::optional<PreloadedData> data;
+    if (!schedule_.preload.empty()) {
+      map = first_map(schedule_);
+      data.emplace(schedule_.preload, options_.store, map);
+    }
     for (std::uint32_t n = 1; n <= schedule_.cluster.nodes; ++n) {
       kernel.add_host(host_of(NodeId(n), cluster, commons, layout));
       if (n > founders.size()) continue;
       const auto log = schedule_.cluster.initial_logs.find(NodeId(n));
       const bool has_log = log != schedule_.cluster.initial_logs.end();
-      for (const DiskFile& file : founding.files_of(NodeId(n), has_log ? &log->second : nullptr)) {
+      for (const DiskFile& file : founding.files_of(NodeId(n), has_log ? &log->second : nullptr, data ? &*data : nullptr)) {
         kernel.provision(node_address(NodeId(n)), file.name, file.content);
       }
     }
@@ -95,9 +109,21 @@ class BuiltinNode final : public System {
     return options;
   }
   [[nodiscard]] ClusterShape shape() const override {
-    return {.nodes = schedule_.cluster.nodes,
+    ClusterShape out{.nodes = schedule_.cluster.nodes,
             .partitions = options_.partitioning.partitions,
             .copies = options_.partitioning.replication};
+    if (!is_long_run(schedule_)) return out;
+    out.preload = schedule_.preload;
+    if (!out.preload.empty()) out.preloaded_on = std::make_shared<PartitionMap>(first_map(schedule_));
+    out.forgets_after = std::min<Duration>(schedule_.client.timeout, kNoCap / 4) * 2 + 1min;
+    out.disks_may_lie = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
+      const auto* const inject = std::get_if<action::Inject>(&step.action);
+      return inject != nullptr && !is_outage(*inject);
+    });
+    return out;
+  }
+  [[nodiscard]] const StorageUse* storage_use() const override {
+    return commons_ == nullptr ? nullptr : &commons_->of<StorageUse>();
   }
   [[nodiscard]] FactSet publishes() const override { return ~FactSet{0}; }
 
@@ -205,6 +231,18 @@ class BuiltinNode final : public System {
     if (out.empty()) {
       for (std::string& what : cluster_problems(schedule_)) complain(std::move(what));
     }
+    if (!schedule_.preload.empty()) {
+      if (merges) complain("`preload` has plain values, which " + options_.store.conflict + " cannot merge");
+      if (!partitioning.founded_with_map) {
+        complain("`preload` needs the first map to know the owners", "cluster.founded-with-map: true");
+      }
+      if (schedule_.disk.capacity_bytes != 0 || std::ranges::any_of(schedule_.timeline, fills_disk)) {
+        complain("with `preload`, a disk cannot be full: its capacity does not count sized values",
+                 "remove disk.capacity and disk-full, or write the data with a step");
+      }
+      const std::uint32_t scale = schedule_.preload.scale;
+      if (auto wrong = scale > 1 ? scaling_problem(schedule_, scale) : std::nullopt) out.push_back(*wrong);
+    }
     if (schedule_.client.write == Consistency::first) out.push_back(no_first_writes({}));
     if (auto wrong = level_problem("client.write", schedule_.client.write)) out.push_back(*wrong);
     if (auto wrong = level_problem("client.read", schedule_.client.read)) out.push_back(*wrong);
@@ -247,13 +285,14 @@ class BuiltinNode final : public System {
   [[nodiscard]] HostSpec host_of(NodeId node, ClusterId cluster,
                                  const std::shared_ptr<Commons>& commons,
                                  const Layout& layout) const {
-    const NodeConfig config{.node = node,
+    NodeConfig config{.node = node,
                             .seeds = seeds_of(node),
                             .options = options_,
                             .commons = commons,
                             .layout = layout,
                             .first_cluster = may_found_cluster_ ? cluster : ClusterId{},
                             .is_first_seed = node == NodeId(1)};
+    config.options.store.is_preloaded = !schedule_.preload.empty();
     return {.address = node_address(node),
             .name = to_name(node),
             .node = node,
@@ -299,6 +338,7 @@ class BuiltinNode final : public System {
   const Schedule& schedule_;
   const NodeOptions& options_;
   bool may_found_cluster_;
+  mutable std::shared_ptr<Commons> commons_;  // of the nodes that add_nodes made
 };
 
 }  // namespace

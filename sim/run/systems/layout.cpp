@@ -3,6 +3,10 @@
 #include <set>
 #include <string>
 
+#include "model/check.hpp"
+#include "protocols/partitioning/placement.hpp"
+#include "sim/run/systems/cluster.hpp"
+
 namespace rejoin::sim {
 
 FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind level) {
@@ -49,6 +53,14 @@ Layout layout_of(const Schedule& schedule) {
     }
   }
   return layout;
+}
+
+PartitionMap first_map(const Schedule& schedule) {
+  std::vector<NodeId> founders;
+  for (std::uint32_t n = 1; n <= founder_count(schedule); ++n) founders.emplace_back(n);
+  auto map = make_map(Epoch(1), schedule.node.partitioning, founders, nullptr, layout_of(schedule));
+  CHECK_THAT(map.has_value());
+  return *std::move(map);
 }
 
 }  // namespace rejoin::sim

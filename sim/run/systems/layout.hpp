@@ -7,6 +7,7 @@
 
 #include "model/schedule.hpp"
 #include "protocols/partitioning/layout.hpp"
+#include "model/partition_map.hpp"
 
 namespace rejoin::sim {
 
@@ -22,5 +23,8 @@ struct FailureDomains {
 
 // Without a topology, all nodes are in one domain.
 [[nodiscard]] Layout layout_of(const Schedule& schedule);
+
+// The map that the founders start with. The cluster must be one that can be founded with a map.
+[[nodiscard]] PartitionMap first_map(const Schedule& schedule);
 
 }  // namespace rejoin::sim

@@ -16,6 +16,7 @@
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/validate/check.hpp"
+#include "protocols/store/storage_use.hpp"
 
 namespace rejoin::sim {
 
@@ -49,6 +50,9 @@ class System {
   [[nodiscard]] virtual NetworkOptions network(NetworkOptions given) const { return given; }
   // The state that the hosting code of its nodes shares. Null if there is none.
   [[nodiscard]] virtual const ClusterState* cluster_state() const { return nullptr; }
+
+  // Of the nodes that add_nodes made. Null if they do not count it.
+  [[nodiscard]] virtual const StorageUse* storage_use() const { return nullptr; }
 
   // What judges know before anything has happened.
   [[nodiscard]] virtual ClusterShape shape() const = 0;

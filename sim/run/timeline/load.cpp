@@ -10,6 +10,7 @@
 #include "model/params.hpp"
 #include "model/random.hpp"
 #include "sim/run/timeline/workload.hpp"
+#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 
@@ -53,6 +54,10 @@ std::vector<std::uint64_t> zipf_heads(std::size_t keys, std::uint32_t exponent_p
   return out;
 }
 
+std::size_t key_count(const action::Workload& workload) {
+  return workload.keys.empty() ? static_cast<std::size_t>(workload.preloaded.count) : workload.keys.size();
+}
+
 // Of `keys` keys, at least one and at most all.
 std::size_t hot_keys(std::size_t keys, Share of) {
   const std::uint64_t exact = (static_cast<std::uint64_t>(keys) * of.ppm + kPpm - 1) / kPpm;
@@ -71,7 +76,7 @@ Load::Load(std::uint64_t seed, const Step& step, const action::Workload& workloa
            MonotonicTime fired)
     : seed_(seed), step_(step), workload_(workload), fired_(fired), label_(hash64(step.label)) {
   if (workload.popularity.kind == action::Workload::Popularity::Kind::zipf) {
-    heads_ = zipf_heads(workload.keys.size(), workload.popularity.exponent_ppm);
+    heads_ = zipf_heads(key_count(workload), workload.popularity.exponent_ppm);
   }
 }
 
@@ -129,7 +134,8 @@ history::Turn Load::turn(ClientId client, std::uint64_t number) const {
 OperationRequest Load::request(ClientId client, std::uint64_t number) const {
   OperationRequest out;
   out.kind = kind_of(draw_of(client, number, kKind));
-  out.key = workload_.keys[key_of(draw_of(client, number, kKey), draw_of(client, number, kWithin))];
+  const std::size_t key = key_of(draw_of(client, number, kKey), draw_of(client, number, kWithin));
+  out.key = workload_.keys.empty() ? workload_.preloaded.at(key) : workload_.keys[key];
   switch (out.kind) {
     case OperationKind::increment:
       out.value = "1";
@@ -144,7 +150,7 @@ OperationRequest Load::request(ClientId client, std::uint64_t number) const {
       const auto& size = workload_.value_size;
       const std::uint64_t bytes =
           size.min + below(draw_of(client, number, kSize), size.max - size.min + 1);
-      out.value.assign(static_cast<std::size_t>(bytes), '.');
+      out.value = workload_.preloaded.count != 0 ? sized_value("", bytes) : Value(static_cast<std::size_t>(bytes), '.');
       break;
     }
     case OperationKind::read:
@@ -172,7 +178,7 @@ OperationKind Load::kind_of(std::uint64_t random) const {
 
 std::size_t Load::key_of(std::uint64_t random, std::uint64_t within) const {
   using Kind = action::Workload::Popularity::Kind;
-  const std::size_t keys = workload_.keys.size();
+  const std::size_t keys = key_count(workload_);
   const auto among = [within](std::size_t bound) {
     return static_cast<std::size_t>(below(within, bound));
   };
@@ -216,7 +222,7 @@ namespace {
 std::optional<std::string> problem_of_model(const action::Workload& workload) {
   if (workload.model.empty()) {
     if (workload.is_final) return "`final` needs a `model`";
-    if (workload.keys.empty()) return "a workload needs `keys` or a `model`";
+    if (key_count(workload) == 0) return "a workload needs `keys` or a `model`";
     return std::nullopt;
   }
   const history::Workload* const model = history::Workloads::find(workload.model);
@@ -241,21 +247,14 @@ std::optional<std::string> problem_of_count(const action::Workload& workload) {
   }
   if (workload.operations && *workload.operations == 0) return "`operations` must be above zero";
   if (workload.lasts && *workload.lasts <= Duration{}) return "`for` must be above zero";
-  const std::string too_many = "more than " + std::to_string(kOperationsMax) + " operations";
-  if (workload.operations && *workload.operations > kOperationsMax) return too_many;
-  if (!workload.lasts) return std::nullopt;
-  using Wide = unsigned __int128;
-  const auto lasts = static_cast<Wide>(workload.lasts->count());
-  if (workload.rate_per_hour != 0) {
-    if (lasts * workload.rate_per_hour / kHour > kOperationsMax) return too_many;
-  } else if (workload.think.min <= Duration{}) {
+  if (workload.lasts && workload.rate_per_hour == 0 && workload.think.min <= Duration{}) {
     return "a closed loop with `for` needs `think` above zero, or the number of operations has no "
            "limit";
-  } else if (lasts / static_cast<Wide>(workload.think.min.count()) * workload.clients >
-             kOperationsMax) {
-    return too_many;
   }
-  return std::nullopt;
+  // The checker of a model needs the whole history.
+  const std::uint64_t most = workload.model.empty() ? kStreamedOperationsMax : kOperationsMax;
+  if (expected_operations(workload) <= most) return std::nullopt;
+  return "more than " + std::to_string(most) + " operations";
 }
 
 std::optional<std::string> problem_of_mix(const action::Workload& workload) {

@@ -62,7 +62,11 @@ std::optional<OperationRequest> Workload::begin(const Load& load, const action::
   // Padded to its size behind its name, which stays unique, for no name has a point in it.
   if (out.kind == OperationKind::write) {
     const std::string name = to_name(out.id);
-    out.value.replace(0, std::min(name.size(), out.value.size()), name);
+    if (workload.preloaded.count != 0) {
+      out.value = sized_value(name, value_size(out.value));
+    } else {
+      out.value.replace(0, std::min(name.size(), out.value.size()), name);
+    }
   }
   return drawn;
 }

@@ -74,7 +74,8 @@ class Load {
                                                                  const action::Workload& workload);
 
 // More than these no workload has, as far as its own numbers say (operations_of).
-inline constexpr std::uint64_t kOperationsMax = 1'000'000;
+inline constexpr std::uint64_t kOperationsMax = 1'000'000;  // with a model
+inline constexpr std::uint64_t kStreamedOperationsMax = 1'000'000'000;
 inline constexpr std::uint64_t kValueBytesMax = 16ULL << 20U;
 inline constexpr std::uint64_t kRatePerHourMax = 3'600'000'000;  // 1000000/s
 inline constexpr std::uint32_t kExponentMaxPpm = 10'000'000;

@@ -14,6 +14,7 @@
 #include "sim/run/validate/contradictions.hpp"
 #include "sim/run/validate/step_times.hpp"
 #include "sim/run/validate/value_memory.hpp"
+#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 namespace {
@@ -126,6 +127,11 @@ class Checker {
         complain(step, "a direct read needs a node (`via`)");
     } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
       if (auto problem = problem_of(*workload)) complain(step, *std::move(problem));
+      const std::uint64_t operations = expected_operations(*workload);
+      if (operations > kOperationsMax && workload->model.empty() && !schedule_.cluster.system.name.empty()) {
+        complain(step, "more than " + std::to_string(kOperationsMax) + " operations",
+                 "only the built-in node runs longer workloads");
+      }
       if (workload->clients > schedule_.cluster.clients) {
         complain(step, "the cluster has " + std::to_string(schedule_.cluster.clients) + " clients");
       }
@@ -263,13 +269,28 @@ class Checker {
   std::vector<Complaint> out_;
 };
 
+Complaint too_long(const Schedule& schedule, const RunEstimate& needs, std::uint64_t nodes_bytes,
+                   const MemoryLimit& limit) {
+  const std::uint64_t parts = (needs.bytes() - 1) / std::max<std::uint64_t>(limit.bytes - nodes_bytes, 1) + 1;
+  const std::string share = "1/" + grouped(parts);
+  return {.where = {},
+          .what = "this scenario needs about " + memory_text(nodes_bytes + needs.bytes()) +
+                  " of memory (" + memory_text(needs.data_bytes) + " for preloaded keys, " +
+                  memory_text(needs.operations_bytes) + " for operations), and " + to_clause(limit),
+          .allowed = schedule.preload.empty()
+                         ? share + " of the operations would fit"
+                         : grouped(schedule.preload.keys.count / parts) + " keys with " + share +
+                               " of the operations would fit; or set preload.scale to at least " +
+                               grouped(parts * std::max<std::uint32_t>(schedule.preload.scale, 1))};
+}
+
+}  // namespace
+
 std::string memory_text(std::uint64_t bytes) {
   if (bytes >> 30U == 0) return grouped(bytes >> 20U) + " MiB";
   const std::uint64_t tenths = ((bytes >> 20U) * 10 + 512) >> 10U;
   return grouped(tenths / 10) + (tenths < 1'000 ? "." + std::to_string(tenths % 10) : "") + " GiB";
 }
-
-}  // namespace
 
 std::string to_clause(const MemoryLimit& limit) {
   return std::string(limit.of) + " " + memory_text(limit.bytes);
@@ -279,6 +300,8 @@ std::optional<Complaint> lack_of_memory(const Schedule& schedule, const MemoryLi
   const std::unique_ptr<System> system = system_of(schedule);
   const std::uint64_t bytes = system->memory_bytes();
   if (bytes <= limit.bytes) {
+    const RunEstimate needs = estimate_run(schedule);
+    if (needs.bytes() > limit.bytes - bytes) return too_long(schedule, needs, bytes, limit);
     // An external system, which has no estimate for its nodes, stores values in its own way.
     const std::uint32_t copies =
         bytes == 0 ? 0 : std::min(schedule.node.partitioning.replication, schedule.cluster.nodes);

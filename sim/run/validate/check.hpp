@@ -27,6 +27,7 @@ struct MemoryLimit {
   std::uint64_t bytes = 0;
   std::string_view of;  // what sets it, as a clause that the size completes: `this machine has`
 };
+[[nodiscard]] std::string memory_text(std::uint64_t bytes);
 // `this machine has 8.0 GiB`.
 [[nodiscard]] std::string to_clause(const MemoryLimit& limit);
 // With the estimate, when the nodes and values of a schedule without other complaints would take

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/run/timeline/workload.hpp"
+#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 
@@ -42,7 +43,7 @@ class ValueSizes {
 
 void add_workload_sizes(const Schedule& schedule, const Step& step, action::Workload workload,
                         ValueSizes& sizes) {
-  if (!workload.model.empty()) return;  // its values are small
+  if (!workload.model.empty() || workload.preloaded.count != 0) return;  // its values are small
   const std::uint64_t mean_bytes = (workload.value_size.min + workload.value_size.max) / 2;
   workload.value_size = {};  // so that drawing an operation does not allocate its value
   Load load(schedule.seed, step, workload, {});
@@ -65,7 +66,8 @@ bool values_surely_fit(const Schedule& schedule, std::uint64_t factor, std::uint
   std::uint64_t largest = 0;
   for (const Step& step : schedule.timeline) {
     if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
-      operations += workload->operations.value_or(kOperationsMax);
+      if (workload->preloaded.count != 0) continue;
+      operations += expected_operations(*workload);
       largest = std::max(largest, workload->value_size.max);
     } else if (const auto* operate = std::get_if<action::Operate>(&step.action)) {
       operations += operate->keys.size();

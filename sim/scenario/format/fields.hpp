@@ -80,5 +80,7 @@ constexpr ParamType param_type_of() {
 // The defaults of a profile: `documented` changes nothing, `clusterkit` follows that library's
 // code.
 [[nodiscard]] Schedule profile_defaults(const std::string& profile);
+// The defaults that depend on `preload`, given that and the cluster.
+void set_preload_defaults(Schedule& schedule);
 
 }  // namespace rejoin::sim

@@ -21,7 +21,7 @@ const std::vector<std::string_view> kOrder = {
     "format",      "name",       "about",    "seed",       "trials", "profile", "cluster",
     "membership",  "raft",       "topology", "network",    "host",   "disk",    "store",
     "coordinator", "replicate",  "versions", "sync",       "gate",   "fetch",   "client",
-    "fifo",        "timeline",   "nemesis",  "check",      "expect", "measure", "published",
+    "fifo", "preload", "timeline",   "nemesis",  "check",      "expect", "measure", "published",
     "candidates",  "conditions", "goal",     "thresholds", "limits"};
 const std::vector<std::string_view> kStepOrder = {"label", "at", "after", "when"};
 

@@ -72,6 +72,8 @@ const Form<Schedule> ScheduleReader::kFile = {
      by<&Self::read_topology>},
     {"sync", "sync", "Repair mechanisms by which a node gets data that it missed (default: none)",
      by<&Self::read_sync>},
+    {"preload", "preload", "Data that the built-in nodes start with; workloads use it by default",
+     nullptr, [](const Schedule& schedule) { return schedule.preload.empty() ? Tree() : write_form(kPreload, schedule.preload); }},
     {"timeline", "steps", "The steps of the scenario, in order", by<&Self::read_timeline>},
     {"nemesis", "nemesis", "Random faults, generated from the seed"},  // read last
     {"check", "check", "Invariants to check in addition to the guarantees of the mechanisms",
@@ -105,6 +107,7 @@ Schedule ScheduleReader::read(const Tree& file) {
       cluster != nullptr && cluster->find("capacity") != nullptr) {
     read_capacities(*cluster->find("capacity"));
   }
+  if (const Tree* const preload = file.find("preload")) read_preload(*preload);
   read_section(file, "", kFile);
   if (const Tree* const membership = file.find("membership")) follow_detector(*membership);
   read_nemesis_section(file);

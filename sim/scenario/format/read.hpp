@@ -72,6 +72,7 @@ class ScheduleReader {
   static const Form<MetricBound> kBound;
   static const Form<Threshold> kThreshold;
   static const Form<Goal> kGoal;
+  static const Form<Preload> kPreload;
   static const Form<Schedule> kNetwork;
   static const Form<NetworkOptions::Link> kLink;
   static const Form<LatencyOptions::Part> kPart;
@@ -273,6 +274,10 @@ class ScheduleReader {
   void read_rate(const Tree& value, action::Workload& out);
   void read_keep(const Tree& value, action::Workload& out);
 
+  // ---- read_preload.cpp ----
+  void read_preload(const Tree& map);
+  void read_preloaded_keys(const Entry& entry, Preload& out);
+
   // ---- read_keys.cpp ----
   [[nodiscard]] std::vector<Key> read_keys(const Tree& keys);
   void add_keys(const Tree& text, std::vector<Key>& out);
@@ -319,6 +324,7 @@ class ScheduleReader {
   std::optional<Nemesis> nemesis_;
   Mark home_;                  // of the file
   bool cluster_known_ = true;  // the number of nodes and clients was read
+  bool has_preload_ = false;
   bool keys_known_ = true;     // no step's were refused
   bool written_here_ = false;  // by this program, as far as the file shows
 

@@ -58,7 +58,7 @@ void ScheduleReader::check_keys() {
   };
   for (const KeyUse& use : asked_for_) {
     for (const Key& key : use.keys) {
-      if (written.contains(key)) continue;
+      if (written.contains(key) || schedule_.preload.keys.index_of(key)) continue;
       problems_.add(use.mark, "there is no key `" + key + "`: no step writes it",
                     hint_for_missing(key));
       break;

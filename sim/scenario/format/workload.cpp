@@ -115,7 +115,7 @@ Tree keep_tree(const Workload& workload) {
 const Form<Workload> ScheduleReader::kWorkload = {
     member<&Workload::keys>(
         "keys", "keys",
-        "key-1..key-100 or a list, most popular first; give either this or `model`"),
+        "key-1..key-100 or a list, most popular first; give this, a `model` or a `preload`"),
     {"model", "model", "Generate and check the operations of this model, such as list-append",
      by<&Self::read_model>, model_tree},
     member<&Workload::is_final>(
@@ -192,7 +192,11 @@ Workload ScheduleReader::read_workload(const Entry& entry) {
     return out;
   }
   const Tree* const keys = entry.value.find("keys");
-  if (keys == nullptr) {
+  out.preloaded = schedule_.preload.keys;
+  if (out.value_size.max == 0) {
+    out.value_size = {schedule_.preload.value_bytes, schedule_.preload.value_bytes};
+  }
+  if (keys == nullptr && !has_preload_) {
     problems_.add(entry.mark, "`workload` needs `keys`, such as key-1..key-100, or a `model`");
     return out;
   }
@@ -202,7 +206,7 @@ Workload ScheduleReader::read_workload(const Entry& entry) {
     writes = writes || (makes_keys(kind) && share.ppm != 0);
     if (changes_key(kind)) operations_.push_back({mix != nullptr ? mix->mark : entry.mark, kind});
   }
-  if (!writes) asked_for_.push_back({keys->mark, out.keys});
+  if (!writes && keys != nullptr) asked_for_.push_back({keys->mark, out.keys});
   return out;
 }
 

@@ -124,13 +124,18 @@ Tree step_tree(const Step& step, const Vocabulary* vocabulary) {
 // The scalar keys that differ from the profile's defaults.
 void add_fields(const Schedule& schedule, const Vocabulary* vocabulary, Tree& file) {
   const Schedule defaults = profile_defaults(schedule.profile);
+  Schedule with_preload = defaults;
+  with_preload.preload = schedule.preload;
+  with_preload.cluster.nodes = schedule.cluster.nodes;
+  with_preload.node.partitioning.replication = schedule.node.partitioning.replication;
+  set_preload_defaults(with_preload);
   for (const Field& field : fields()) {
     if (!schedule.cluster.system.name.empty() && field.is(Field::kBuiltinNode)) continue;
     const ParamValue value = field.get(schedule, field);
     const bool has_other_default =
         field.is(Field::kOfDetector) && !schedule.node.membership.detector_params.all().empty();
     if (!field.is(Field::kAlwaysWritten) && !has_other_default &&
-        value == field.get(defaults, field))
+        value == field.get(defaults, field) && value == field.get(with_preload, field))
       continue;
     // `network.weather` is a map in a map.
     Tree* map = &file;

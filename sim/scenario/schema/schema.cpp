@@ -470,6 +470,7 @@ std::string json_schema(const Vocabulary& vocabulary) {
   types["sync"] = sync(vocabulary);
   types["nemesis"] = nemesis(vocabulary, types);
   types["check"] = check(vocabulary);
+  types["preload"] = of_form(ScheduleReader::kPreload, types);
   types["expect"] = expect(vocabulary, types);
   types["thresholds"] = thresholds(vocabulary, types);
   add_question_types(vocabulary, types);

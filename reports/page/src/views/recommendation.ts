@@ -13,7 +13,7 @@ export function recommendation(question: Question): HTMLElement {
       cells.map((cell) => h('td', {}, cell)),
     ),
   );
-  const table = framed(plain_table(null, question.heads, rows), 'Costs are medians over the seeds');
+  const table = framed(plain_table(null, question.heads, rows), question.costs);
   return h(
     'section',
     { class: 'recommendation', 'aria-labelledby': 'recommendation' },
@@ -21,6 +21,7 @@ export function recommendation(question: Question): HTMLElement {
     h('p', {}, question.goal),
     h('p', { class: 'finding calm' }, h('b', {}, question.answer)),
     table.element,
+    question.scale > 1 ? h('p', { class: 'note' }, `${question.costs} So are all other values and charts on this page.`) : '',
     ...question.losers.map((sentence) => h('p', { class: 'note' }, sentence)),
   );
 }
@@ -33,7 +34,7 @@ export function assumptions(data: ComparisonData, question: Question): HTMLEleme
     h(
       'p',
       {},
-      `Every candidate ran the same ${plural(data.seeds, 'seed')} of this scenario in a simulation, in which computation takes no time. The results hold for its sizes and rates.`,
+      `Every candidate ran ${question.raced ? 'up to' : 'the same'} ${plural(data.seeds, 'seed')} of this scenario in a simulation, in which computation takes no time. The results hold for its sizes and rates.`,
     ),
     h('details', {}, h('summary', {}, 'The scenario'), h('pre', {}, question.settings)),
     h('p', {}, command(question.command)),

@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../schema.json
+# Twelve nodes in three zones hold three copies of a million 1 KiB keys, and serve 100 operations a second.
+# A node is away for 5 minutes to 6 hours. Which strategy costs the least on a day with such an outage?
+
+# rejoin compare scenarios/compare/production.yaml
+format: 1
+cluster: { nodes: 12, clients: 8, partitions: 256, replication: 3, placement: zone-aware }
+topology:
+  sites: { a: node-1..node-4, b: node-5..node-8, c: node-9..node-12 }
+  links: [{ between: [a, b], latency: 1ms }, { between: [b, c], latency: 1ms }, { between: [a, c], latency: 1ms }]
+membership: { remove-after: never }
+raft: { heartbeat: 1s, election: 3s..6s }
+versions: timestamp
+sync: merkle
+client: { write: quorum, read: quorum, cached-map: true, map-refresh: 10m }
+preload: { keys: key-1..key-1000000, value-size: 1KiB }
+timeline:
+  - { label: steady, at: 30s, workload: { for: 61m, <<: &load { rate: 100/s, clients: 8, mix: { read: 90%, write: 10% } } } }
+  - { label: down, crash: node-3 }
+  - { label: outage, workload: { for: 6h, <<: *load } }
+  - { label: back, restart: node-3 }
+  - { label: repair, workload: { for: 5m, <<: *load } }
+candidates:
+  full-copy: rejoin-sync
+  hints: hinted-handoff
+  merkle-10m: merkle
+  merkle-1h: { sync: merkle, sync.merkle.period: 1h }
+  kafka: kafka
+conditions: { timeline.outage.workload.for: [5m, 1h, 6h] }
+goal: { minimize: outage-day-bytes, require: { redundant-after: 5m } }

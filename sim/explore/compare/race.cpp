@@ -1,0 +1,79 @@
+#include "sim/explore/compare/race.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "reports/comparison/parts.hpp"
+
+namespace rejoin::sim {
+
+namespace racing {
+namespace {
+
+using reports::Rank;
+using reports::RankedCandidate;
+
+constexpr std::uint64_t kSeedsToDrop = 3;
+
+reports::MetricValues costs(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  return reports::values_of(record, candidate.strategy, record.goal.minimize, candidate.cell);
+}
+
+std::uint64_t seeds_wanted(const ComparisonRecord& record, const RankedCandidate& other,
+                           const RankedCandidate& best) {
+  if (other.seeds < kSeedsToDrop || best.seeds < kSeedsToDrop) return kSeedsToDrop;
+  const std::int64_t cheapest = reports::sorted_of(costs(record, other)).front();
+  const std::int64_t dearest = reports::sorted_of(costs(record, best)).back();
+  if (cheapest - dearest > std::abs(dearest) / 4) return other.seeds;
+  const std::uint64_t pairs = std::min(other.seeds, best.seeds);
+  if (pairs < reports::kPairsForInterval) return reports::kPairsForInterval;
+  const auto is_large = [&best](const reports::Paired& difference) {
+    return std::abs(difference.value) > std::abs(best.cost.value_or(0)) / 100;
+  };
+  const bool is_open = other.rank == Rank::tied &&
+                       std::ranges::any_of(reports::differences_of(costs(record, other), costs(record, best), record.seeds), is_large);
+  return is_open ? 2 * pairs : pairs;
+}
+
+}  // namespace
+}  // namespace racing
+
+std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
+  std::vector<CompareTask> out;
+  const auto run_up_to = [&](const racing::RankedCandidate& candidate, std::uint64_t seeds) {
+    for (std::uint64_t i = candidate.seeds; i < std::min(seeds, record.seeds_asked); ++i) {
+      out.push_back({.seed = record.first_seed + i, .cell = candidate.cell, .strategy = candidate.strategy});
+    }
+  };
+  const reports::Analysis analysis = reports::analyse(record);
+  for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
+    const racing::RankedCandidate* const best = condition.best();
+    if (best == nullptr) continue;
+    std::uint64_t most =
+        best->seeds < racing::kSeedsToDrop ? racing::kSeedsToDrop : reports::kPairsForInterval;
+    for (const racing::RankedCandidate& other : condition.candidates) {
+      if (&other == best || other.rank == racing::Rank::disqualified) continue;
+      const std::uint64_t wanted = racing::seeds_wanted(record, other, *best);
+      run_up_to(other, wanted);
+      most = std::max(most, wanted);
+    }
+    run_up_to(*best, most);
+  }
+  // Tasks are distinct: no ties.
+  std::sort(out.begin(), out.end());
+  return out;
+}
+
+std::vector<CompareTask> next_confirmations(const ComparisonRecord& record) {
+  std::vector<CompareTask> out;
+  const reports::Analysis analysis = reports::analyse(record);
+  for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
+    const racing::RankedCandidate* const best = condition.best();
+    if (best == nullptr || record.at_full_size(best->strategy, best->cell) != nullptr) continue;
+    out.push_back({.seed = record.first_seed, .cell = best->cell, .strategy = best->strategy, .is_full_size = true});
+  }
+  std::ranges::reverse(out);
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,110 @@
+// The preloaded keys of a World. A key gets shadow state only when something happens to it; until
+// then it is known to be durable on its first owners, and nowhere else.
+#include <algorithm>
+#include <variant>
+
+#include "sim/invariants/world.hpp"
+
+namespace rejoin::sim {
+
+void World::begin_preload(const ClusterShape& shape) {
+  preloaded_ = std::make_unique<Preloaded>();
+  Preloaded& data = *preloaded_;
+  data.keys = shape.preload.keys;
+  data.map = shape.preloaded_on;
+  data.unshadowed = shape.preload.by_partition(partitions_);
+  data.shadows.resize(static_cast<std::size_t>(data.keys.count));
+  data.untouched = data.keys.count;
+  data.write.kind = OperationKind::write;
+  data.write.value = shape.preload.value();
+  data.write.level = Consistency::all;
+  data.write.label = "preload";
+  data.write.returned = MonotonicTime{};
+  data.write.result = ResultKind::ok;
+  for (std::uint32_t p = 0; p < partitions_; ++p) {
+    for (const NodeId owner : data.map->owners[p]) {
+      shadow(owner).live_keys += data.unshadowed[p].size();
+      shadow(owner).durable_seq = data.keys.count;
+    }
+  }
+}
+
+const Operation* World::preloaded_write(const Key& key) const {
+  const auto index = preloaded_ == nullptr ? std::nullopt : preloaded_->keys.index_of(key);
+  return index ? preloaded_write(preload_origin(*index)) : nullptr;
+}
+
+const Operation* World::preloaded_write(RequestId id) const {
+  if (id.is_none() || id.n > preloaded_->keys.count) return nullptr;
+  if (const KeyHistory* const history = preloaded_history(id)) return &history->writes.front();
+  preloaded_->write.id = id;
+  preloaded_->write.key = preloaded_->keys.at(id.n - 1);
+  return &preloaded_->write;
+}
+
+KeyHistory* World::preloaded_history(RequestId id) const {
+  const bool is_known = !id.is_none() && id.n <= preloaded_->keys.count;
+  return is_known ? preloaded_->shadows[static_cast<std::size_t>(id.n - 1)] : nullptr;
+}
+
+// `key` is new.
+void World::add_preloaded_write(ShadowKey& key) {
+  const std::optional<std::uint32_t> index = preloaded_->keys.index_of(key.key);
+  if (!index) return;
+  KeyHistory& history = begin_history(key);
+  history.writes.reserve(2);
+  history.writes.push_back(*preloaded_write(preload_origin(*index)));
+  history.orders.push_back({.invoked = 0, .acknowledged = 0, .superseding = 0});
+  history.acknowledged = history.newest = {0};
+  history.replicas_max = copies_;
+  preloaded_->shadows[*index] = &history;
+  --preloaded_->untouched;
+  const ShadowRecord record{.origin = preload_origin(*index), .seq = 1};
+  for (const NodeId owner : preloaded_->map->owners_of(key.partition)) {
+    ShadowNode& node = shadow(owner);
+    const ShadowNode::Place place{.of = &key, .holder = key.holders.size()};
+    key.holders.push_back({.node = &node, .partition = key.partition, .record = record});
+    node.records[key.partition.value].push_back(place);
+    if (keeps_changes_) {
+      node.changes.push_front({.seq = 1, .place = place, .before = {}, .after = record});
+    }
+  }
+}
+
+void World::shadow_preloaded(PartitionId partition) {
+  for (const std::uint32_t index : std::exchange(preloaded_->unshadowed[partition.value], {})) {
+    (void)shadow(preloaded_->keys.at(index));
+  }
+}
+
+void World::shadow_affected(const FactSource& source, const Fact& fact) {
+  const PartitionMap& first = *preloaded_->map;
+  const auto* const recovered = std::get_if<fact::StoreRecovered>(&fact);
+  if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
+    if (written->stored && !source.twin) (void)shadow(written->key);
+  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    const Operation& read = returned->operation;
+    if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
+    const std::optional<std::uint32_t> index = preloaded_->keys.index_of(read.key);
+    if (!index) return;
+    const bool is_right = read.result == ResultKind::value && read.others.empty() &&
+                          read.value == preloaded_->write.value && read.observed.size() == 1 &&
+                          read.observed.front() == preload_origin(*index);
+    if (!is_right) (void)shadow(read.key);
+  } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
+    if (dropped->partition.value < partitions_) shadow_preloaded(dropped->partition);
+  } else if (const auto* applied = std::get_if<fact::MapApplied>(&fact)) {
+    if (applied->map == nullptr || applied->map->partition_count() != partitions_) return;
+    for (std::uint32_t p = 0; p < partitions_; ++p) {
+      const auto had_it = [&](NodeId node) { return first.owns(node, PartitionId(p)); };
+      if (!std::ranges::all_of(applied->map->owners[p], had_it)) shadow_preloaded(PartitionId(p));
+    }
+  } else if (is_any<fact::DiskWiped, fact::DiskBackedUp, fact::DiskRestored>(fact) ||
+             (recovered != nullptr && recovered->up_to < preloaded_->keys.count)) {
+    for (std::uint32_t p = 0; p < partitions_; ++p) {
+      if (first.owns(source.node, PartitionId(p))) shadow_preloaded(PartitionId(p));
+    }
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,73 @@
+#include "sim/run/long_run.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <variant>
+
+namespace rejoin::sim {
+
+std::uint64_t expected_operations(const action::Workload& workload) {
+  if (!workload.lasts) return workload.operations.value_or(0);
+  using Wide = unsigned __int128;
+  const auto lasts = static_cast<Wide>(workload.lasts->count());
+  const Wide count =
+      workload.rate_per_hour != 0
+          ? lasts * workload.rate_per_hour / static_cast<Wide>(Duration(1h).count())
+          : lasts / static_cast<Wide>(std::max<Duration>(workload.think.min, 1ns).count()) *
+                workload.clients;
+  return static_cast<std::uint64_t>(std::min<Wide>(count, UINT64_MAX));
+}
+
+bool is_long_run(const Schedule& schedule) {
+  constexpr std::uint64_t kHistoryMax = 1'000'000;
+  if (!schedule.cluster.system.name.empty()) return false;
+  return !schedule.preload.empty() || std::ranges::any_of(schedule.timeline, [](const Step& step) {
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    return workload != nullptr && expected_operations(*workload) > kHistoryMax;
+  });
+}
+
+bool is_outage(const action::Inject& inject) {
+  constexpr std::string_view kOutages[] = {"crash",     "cut",   "heal",    "isolate",  "link-down",
+                                           "partition", "pause", "restart", "site-down"};
+  return std::ranges::count(kOutages, inject.fault) != 0 &&
+         !(inject.params.has("wipe") && to_text(inject.params.all().at("wipe")) == "half");
+}
+
+// The constants are fitted to the runs of bench/production_bench.cpp.
+RunEstimate estimate_run(const Schedule& schedule) {
+  constexpr std::uint64_t kCopyBytes = 140;       // in the store and its snapshot
+  constexpr std::uint64_t kIndexBytes = 130;      // in a Merkle tree, or the snapshots of Raft
+  constexpr std::uint64_t kWriteBytes = 1'500;    // in the checkers and the logs
+  constexpr std::uint64_t kLoggedBytes = 1'500;   // in the logs of a leader and its followers
+  constexpr std::uint64_t kReadBytes = 10;        // its latency
+  constexpr std::uint64_t kHistoryBytes = 400;    // of an operation that `linearizable` keeps
+  constexpr Duration kCopyTime = 1'200ns;
+  constexpr Duration kOperationTime = 9us;
+  if (!is_long_run(schedule)) return {};
+  const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
+  const NodeOptions& node = schedule.node;
+  const bool is_raft = node.replication.name == "raft";
+  const bool has_index =
+      is_raft || std::ranges::count(node.sync.mechanisms, "merkle", &SyncOptions::Mechanism::name);
+  const bool keeps_history = is_raft || std::ranges::count(schedule.check, "linearizable") != 0;
+  const std::uint64_t copies = schedule.preload.keys.count / scale *
+                               std::min(node.partitioning.replication, schedule.cluster.nodes);
+  RunEstimate out{.data_bytes = copies * (kCopyBytes + (has_index ? kIndexBytes : 0)),
+                  .time = kCopyTime * static_cast<std::int64_t>(copies)};
+  for (const Step& step : schedule.timeline) {
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    if (workload == nullptr) continue;
+    const std::uint64_t operations = expected_operations(*workload) / scale;
+    const auto read = workload->mix.find(OperationKind::read);
+    const std::uint64_t reads =
+        read == workload->mix.end() ? 0 : operations * read->second.ppm / 1'000'000;
+    out.operations_bytes +=
+        (operations - reads) * (kWriteBytes + (node.replication.name == "quorum" ? 0 : kLoggedBytes)) +
+        reads * kReadBytes + (keeps_history ? operations * kHistoryBytes : 0);
+    out.time += kOperationTime * static_cast<std::int64_t>(operations);
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim

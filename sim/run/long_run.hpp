@@ -1,0 +1,29 @@
+// Long runs of the built-in node: those with preloaded data, or with over a million operations.
+// They leave the operations of workloads out of their history, and their checkers forget reads.
+#pragma once
+
+#include <cstdint>
+
+#include "model/schedule.hpp"
+
+namespace rejoin::sim {
+
+// Of a closed loop that lasts for a time: as many as there can be.
+[[nodiscard]] std::uint64_t expected_operations(const action::Workload& workload);
+[[nodiscard]] bool is_long_run(const Schedule& schedule);
+
+// Whether the fault only stops, starts or disconnects nodes. A disk then keeps what it has synced,
+// or loses all of it.
+[[nodiscard]] bool is_outage(const action::Inject& inject);
+
+// Rough needs of a run, at its scale. They are zero unless it is long.
+struct RunEstimate {
+  std::uint64_t data_bytes = 0;        // of memory, for the preloaded keys
+  std::uint64_t operations_bytes = 0;  // of memory, for the operations of workloads
+  Duration time{};                     // of one processor, in a release build
+
+  [[nodiscard]] std::uint64_t bytes() const { return data_bytes + operations_bytes; }
+};
+[[nodiscard]] RunEstimate estimate_run(const Schedule& schedule);
+
+}  // namespace rejoin::sim

@@ -1,0 +1,163 @@
+#include "sim/run/scaling.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <variant>
+
+#include "model/distribution.hpp"
+#include "protocols/replication/replication.hpp"
+#include "sim/run/long_run.hpp"
+#include "sim/run/systems/layout.hpp"
+
+namespace rejoin::sim {
+
+namespace scaling {
+namespace {
+
+// Parameters of mechanisms that limit a node as a whole.
+constexpr std::string_view kSharedLimits[] = {"build_rate", "cap", "throttle", "visits"};
+
+// Metrics that are sums over the partitions, besides those with one of kProportionalPrefixes.
+constexpr std::string_view kProportional[] = {
+    "abandoned_operations", "acknowledged_writes", "conflicts_lost",    "cross_zone_bytes",
+    "failed_operations",    "lost_writes",         "missing_keys",      "missing_reads",
+    "operations",           "operations_per_s",    "partitions_moved",  "phantom_reads",
+    "repair_bytes",         "repair_messages",     "repair_rounds",     "repair_cross_zone_bytes",
+    "resurrections",        "retained_peak_bytes", "same_zone_bytes",   "stale_copies_max",
+    "stale_key_ns",         "stale_keys",          "stale_reads",       "steady_day_bytes",
+    "tombstones_collected", "unavailable_reads"};
+constexpr std::string_view kProportionalPrefixes[] = {"disk_",  "foreground_", "hints_",
+                                                      "hooks_", "outage_",     "repairs_"};
+
+// Zero means unlimited, and stays so.
+template <class Number>
+void divide(Number& number, std::uint32_t scale) {
+  if (number != 0) number = std::max<Number>(1, (number + scale / 2) / scale);
+}
+
+void divide_limits(Params& params, std::uint32_t scale) {
+  for (const std::string_view name : kSharedLimits) {
+    if (!params.has(name)) continue;
+    ParamValue value = params.all().at(std::string(name));
+    if (auto* const size = std::get_if<Size>(&value)) divide(size->bytes, scale);
+    if (auto* const number = std::get_if<std::int64_t>(&value)) divide(*number, scale);
+    params.set(std::string(name), std::move(value));
+  }
+}
+
+Duration mean_of(const LatencyOptions& latency) {
+  return make_distribution(latency)->mean().value_or(latency.floor);
+}
+
+// Replicas are assumed to be one link apart.
+void slow_down_repairs(Schedule& schedule, std::uint32_t scale) {
+  NetworkOptions& network = schedule.network;
+  auto& given = network.latency_by_purpose[static_cast<std::size_t>(Purpose::repair)];
+  LatencyOptions latency = given.value_or(network.latency);
+  Duration links{};
+  for (const TopologyOptions::Link& link : schedule.topology.links) links += mean_of(link.latency);
+  links /= std::max<std::int64_t>(1, std::ssize(schedule.topology.links));
+  const Duration more = (mean_of(latency) + links) * (scale - 1);
+  latency.floor += more;
+  if (latency.cap != kNoCap) latency.cap += more;
+  given = std::move(latency);
+}
+
+std::vector<std::uint64_t> replicas_by_node(const Schedule& schedule) {
+  std::vector<std::uint64_t> out(std::size_t{schedule.cluster.nodes} + 1);
+  for (const std::vector<NodeId>& owners : first_map(schedule).owners) {
+    for (const NodeId owner : owners) ++out[owner.value];
+  }
+  return out;
+}
+
+}  // namespace
+}  // namespace scaling
+
+std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t scale) {
+  const std::uint32_t partitions = schedule.node.partitioning.partitions;
+  if (partitions % scale != 0 || schedule.preload.keys.count < scale) {
+    return Complaint{.where = {},
+                     .what = "preload.scale is " + std::to_string(scale),
+                     .allowed = "a divisor of the " + std::to_string(partitions) +
+                                " partitions, and at most the number of keys"};
+  }
+  for (const Step& step : schedule.timeline) {
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    const auto* const inject = std::get_if<action::Inject>(&step.action);
+    const bool scales =
+        workload != nullptr ? workload->keys.empty() && workload->model.empty() &&
+                                  workload->rate_per_hour >= scale && !workload->keep
+        : inject != nullptr ? is_outage(*inject)
+                            : !std::holds_alternative<action::Operate>(step.action);
+    if (scales) continue;
+    return Complaint{.where = step.where,
+                     .what = "this step cannot be scaled down",
+                     .allowed =
+                         "with preload.scale: workloads with a `rate` and without `keys`, and "
+                         "faults that stop, start or disconnect nodes"};
+  }
+  return std::nullopt;
+}
+
+bool scales_well(const Schedule& schedule, std::uint32_t scale) {
+  if (scaling_problem(schedule, scale)) return false;
+  Schedule small = schedule;
+  small.node.partitioning.partitions /= scale;
+  return std::ranges::equal(scaling::replicas_by_node(schedule), scaling::replicas_by_node(small),
+                            [scale](std::uint64_t full, std::uint64_t part) {
+                              return 20 * part * scale >= 19 * full &&
+                                     20 * part * scale <= 21 * full;
+                            });
+}
+
+Schedule scaled_down(Schedule schedule) {
+  const std::uint32_t scale = schedule.preload.scale;
+  NetworkOptions& network = schedule.network;
+  schedule.node.partitioning.partitions /= scale;
+  for (std::uint64_t* const number :
+       {&schedule.preload.keys.count, &schedule.node.store.snapshot_log_bytes,
+        &network.bandwidth_bytes_per_s, &network.receive_bandwidth_bytes_per_s,
+        &network.link_bandwidth_bytes_per_s, &schedule.disk.bandwidth_bytes_per_s,
+        &schedule.disk.capacity_bytes, &schedule.host.bytes_per_s}) {
+    scaling::divide(*number, scale);
+  }
+  for (auto& link : schedule.topology.links) scaling::divide(link.bandwidth_bytes_per_s, scale);
+  for (auto& each : schedule.node.sync.mechanisms) scaling::divide_limits(each.params, scale);
+  if (!replication_of(schedule.node).has_leader) scaling::slow_down_repairs(schedule, scale);
+  for (Step& step : schedule.timeline) {
+    auto* const workload = std::get_if<action::Workload>(&step.action);
+    if (workload == nullptr) continue;
+    workload->preloaded = schedule.preload.keys;
+    scaling::divide(workload->rate_per_hour, scale);
+    if (workload->operations) scaling::divide(*workload->operations, scale);
+  }
+  return schedule;
+}
+
+void scale_up(std::uint32_t scale, RunRecord& record) {
+  for (auto& [name, value] : record.metrics) {
+    const auto starts_it = [&name = name](std::string_view prefix) {
+      return name.starts_with(prefix);
+    };
+    if (value && (std::ranges::count(scaling::kProportional, name) != 0 ||
+                  std::ranges::any_of(scaling::kProportionalPrefixes, starts_it))) {
+      *value *= scale;
+    }
+  }
+  // Membership and consensus cost the same at any scale.
+  for (const std::string unit : {"bytes", "messages"}) {
+    if (!record.metrics.contains(unit)) continue;
+    std::int64_t sum = 0;
+    for (std::size_t p = 0; p < kPurposeCount; ++p) {
+      sum += record.metrics[std::string(to_name(static_cast<Purpose>(p))) + "_" + unit].value_or(0);
+    }
+    record.metrics[unit] = sum;
+  }
+  for (std::uint64_t& copies : record.staleness.copies_ns) copies *= scale;
+  record.warnings.push_back("only 1 in " + std::to_string(scale) +
+                            " partitions was simulated (preload.scale): metrics are estimates for "
+                            "the full size, and all other counts are those of the model");
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,30 @@
+// A model of a large run: one in `preload.scale` of its partitions, with their share of the keys
+// and of the operations. Each partition is as large and as busy as at full size, so the protocols
+// do the same work for it. Whatever the partitions of a node share is slowed down by the scale:
+// bandwidths, throttles and, without a leader, the round trips of repairs, of which a node has only
+// a few under way. So times carry over as they are, and amounts are multiplied by the scale.
+//
+// Not here: effects that need all partitions, such as a queue that they overflow together.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "model/run_record.hpp"
+#include "model/schedule.hpp"
+#include "sim/run/validate/check.hpp"
+
+namespace rejoin::sim {
+
+// Why the schedule cannot run at this scale. None if it can.
+[[nodiscard]] std::optional<Complaint> scaling_problem(const Schedule& schedule,
+                                                       std::uint32_t scale);
+// Whether, besides, every node has its share of the data to within 5%.
+[[nodiscard]] bool scales_well(const Schedule& schedule, std::uint32_t scale);
+
+// The schedule has a scale above 1, and no problem with it.
+[[nodiscard]] Schedule scaled_down(Schedule schedule);
+// Turns the metrics of a scaled run into estimates for the full size, and says so in a warning.
+void scale_up(std::uint32_t scale, RunRecord& record);
+
+}  // namespace rejoin::sim
