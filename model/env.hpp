@@ -19,8 +19,8 @@
 #include "model/ids.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
-#include "model/time.hpp"
 #include "model/sized_value.hpp"
+#include "model/time.hpp"
 
 namespace rejoin {
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
+#include <cstring>
 #include <iterator>
 #include <utility>
 
@@ -40,7 +42,26 @@ void fit(Bytes& page, std::size_t bytes) {
   page = std::move(fitting);
 }
 
+// The 8 bytes from `at` on as a big-endian number, with zeros in place of all but `count`.
+std::uint64_t leading_bytes(const std::uint8_t* at, std::size_t count) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, at, sizeof word);
+  if constexpr (std::endian::native == std::endian::little) word = __builtin_bswap64(word);
+  return count >= 8 ? word : word & ~(~std::uint64_t{0} >> (8 * count));
+}
+
+// 16 bytes must be readable.
+std::pair<std::uint64_t, std::uint64_t> prefix_at(const std::uint8_t* key, std::size_t size) {
+  return {leading_bytes(key, size), size > 8 ? leading_bytes(key + 8, size - 8) : 0};
+}
+
 }  // namespace
+
+PackedMap::Probe::Probe(std::string_view text) : key(text) {
+  std::array<std::uint8_t, sizeof(Prefix)> padded{};
+  std::copy_n(text.begin(), std::min(text.size(), padded.size()), padded.begin());
+  prefix = prefix_at(padded.data(), text.size());
+}
 
 std::optional<ByteView> PackedMap::find(std::string_view key) const {
   if (pages_.empty()) return std::nullopt;
@@ -51,7 +72,7 @@ std::optional<ByteView> PackedMap::find(std::string_view key) const {
 }
 
 bool PackedMap::put(std::string_view key, ByteView value) {
-  if (pages_.empty()) pages_.emplace();
+  if (pages_.empty()) pages_.emplace(Bound(""), Bytes());
   const auto page = page_of(key);
   const Place place = seek(page->second, key);
   const std::size_t end = place.found ? entry_at(page->second, place.at).end : place.at;
@@ -89,11 +110,11 @@ void PackedMap::clear() {
 }
 
 PackedMap::Pages::const_iterator PackedMap::page_of(std::string_view key) const {
-  return std::prev(pages_.upper_bound(key));
+  return std::prev(pages_.upper_bound(Probe(key)));
 }
 
 PackedMap::Pages::iterator PackedMap::page_of(std::string_view key) {
-  return std::prev(pages_.upper_bound(key));
+  return std::prev(pages_.upper_bound(Probe(key)));
 }
 
 PackedMap::Entry PackedMap::entry_at(const Bytes& page, std::size_t at) {
@@ -107,8 +128,20 @@ PackedMap::Entry PackedMap::entry_at(const Bytes& page, std::size_t at) {
 }
 
 PackedMap::Place PackedMap::seek(const Bytes& page, std::string_view key) {
+  // Each entry says where the next begins, so the processor would fetch one line after the other.
+  constexpr std::size_t kLineBytes = 64;
+  for (std::size_t line = 0; line < std::min(page.size(), kPageBytes); line += kLineBytes) {
+    __builtin_prefetch(page.data() + line);
+  }
+  const Prefix wanted = Probe(key).prefix;
   std::size_t at = 0;
   while (at < page.size()) {
+    const std::uint8_t* const head = page.data() + at;
+    const bool is_short = at + 2 + sizeof(Prefix) <= page.size() && (head[0] | head[1]) < 0x80;
+    if (is_short && prefix_at(head + 2, head[0]) < wanted) {
+      at += std::size_t{2} + head[0] + head[1];
+      continue;
+    }
     const Entry entry = entry_at(page, at);
     const int order = entry.key.compare(key);
     if (order >= 0) return {.at = at, .found = order == 0};
@@ -154,7 +187,7 @@ void PackedMap::split(Pages::iterator page) {
   Bytes high;
   fit(high, low.size() - at);
   high.assign(middle, low.end());
-  std::string bound(entry_at(low, at).key);
+  Bound bound(entry_at(low, at).key);
   low.erase(middle, low.end());
   fit(low, low.size());
   pages_.emplace_hint(std::next(page), std::move(bound), std::move(high));

@@ -21,6 +21,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "model/bytes.hpp"
 
@@ -28,7 +29,7 @@ namespace rejoin {
 
 class PackedMap {
  public:
-  // Larger pages are searched longer, smaller ones are more: 112 bytes for each.
+  // Larger pages are searched longer, smaller ones are more: 128 bytes for each.
   static constexpr std::size_t kPageBytes = 2048;
   static constexpr std::size_t kSlackBytes = 128;
 
@@ -58,9 +59,28 @@ class PackedMap {
   [[nodiscard]] bool empty() const { return size_ == 0; }
 
  private:
+  // The first 16 bytes of a key as numbers, which compare without a call or another cache miss.
+  using Prefix = std::pair<std::uint64_t, std::uint64_t>;
+  struct Probe {
+    explicit Probe(std::string_view text);
+    Prefix prefix;
+    std::string_view key;
+  };
+  struct Bound {
+    explicit Bound(std::string_view text) : prefix(Probe(text).prefix), key(text) {}
+    Prefix prefix;
+    std::string key;
+  };
+  struct Less {
+    using is_transparent = void;
+    template <class A, class B>
+    bool operator()(const A& a, const B& b) const {
+      return a.prefix != b.prefix ? a.prefix < b.prefix : std::string_view(a.key) < b.key;
+    }
+  };
   // By a bound that is at most its first key, and above those of the page before it. That of the
   // first page is empty.
-  using Pages = std::map<std::string, Bytes, std::less<>>;
+  using Pages = std::map<Bound, Bytes, Less>;
   struct Entry {
     std::string_view key;
     ByteView value;

@@ -18,8 +18,8 @@
 #include "model/ids.hpp"
 #include "model/options.hpp"
 #include "model/params.hpp"
-#include "model/time.hpp"
 #include "model/preload.hpp"
+#include "model/time.hpp"
 
 namespace rejoin {
 

@@ -79,11 +79,13 @@ rejoin_suite(hunt FOLDERS hunt TIER extended
   LINK rejoin_scenario ${REJOIN_SIMULATOR} rejoin_protocols_hunt)
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
-foreach(subject detectors measurements operator_steps primary raft_groups rebalancing recommendations
-    reconciliation)
+foreach(subject detectors measurements operator_steps preload primary racing raft_groups rebalancing
+    recommendations reconciliation)
   rejoin_test("cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/cluster/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("cluster: scaled runs estimate the full size" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/cluster/scaling.py ${rejoin})
 rejoin_test("cluster: staleness over time follows the WARS model" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/cluster/staleness_curve.py ${rejoin})
 rejoin_test("cluster: the published results are reproduced" TIER extended TARGETS rejoin

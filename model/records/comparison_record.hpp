@@ -158,7 +158,7 @@ struct ComparisonRecord {
   std::optional<ComparisonBaseline> baseline{};
   std::vector<std::string> flags;  // of each strategy, that every run of it has: ` --set a=b`
   std::string all_flags;           // that the comparison was given: ` --set a=b`; may be empty
-  bool is_raced = false;  // candidates got only as many seeds as their rank needed
+  bool is_raced = false;           // candidates got only as many seeds as their rank needed
   std::uint32_t scale = 1;  // above 1, the metrics of `runs` are estimates (sim/run/scaling.hpp)
   std::vector<Confirmation> confirmations;
 

@@ -112,7 +112,7 @@ class Log {
   std::uint64_t marked_ = 0;  // the end of the file vouches for entries up to here
   std::uint64_t size_bytes_ = 0;
   std::uint64_t omitted_bytes_ = 0;  // by sized values
-  Writer frames_;  // not yet handed to the machine; keeps its memory
+  Writer frames_;                    // not yet handed to the machine; keeps its memory
 };
 
 }  // namespace rejoin::wal

@@ -252,7 +252,8 @@ Founding::Founding(ClusterId cluster, const std::vector<Founder>& founders,
   first_ = std::make_shared<const ClusterState>(std::move(state));
 }
 
-std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log, const PreloadedData* data) const {
+std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log,
+                                         const PreloadedData* data) const {
   std::vector<DiskFile> files = shared_;
   const auto put = [&files](std::vector<DiskFile> more) {
     for (DiskFile& file : more) {
@@ -261,7 +262,8 @@ std::vector<DiskFile> Founding::files_of(NodeId self, const InitialLog* log, con
     }
   };
   const ReplicationSpec& replication = replication_of(options_);
-  if (replication.founding_files != nullptr) put(replication.founding_files(self, *first_, options_));
+  if (replication.founding_files != nullptr)
+    put(replication.founding_files(self, *first_, options_));
   if (data != nullptr) {
     PreloadedDisk disk{.data = *data, .self = self};
     for (std::uint32_t p = 0; p < data->map().partition_count(); ++p) {

@@ -94,7 +94,7 @@ class Founding {
            Commons* commons = nullptr, const Layout& layout = {});
   // `log`: null for an empty one. `data`: null for none.
   [[nodiscard]] std::vector<DiskFile> files_of(NodeId self, const InitialLog* log = nullptr,
- const PreloadedData* data = nullptr) const;
+                                               const PreloadedData* data = nullptr) const;
 
  private:
   ClusterId cluster_;

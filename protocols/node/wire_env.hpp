@@ -22,7 +22,8 @@ class ClusterFence;
 class WireEnv final : public Env {
  public:
   // `reads`: the newest format of this software.
-  WireEnv(Env& machine, WireFormat reads) : Env(machine.has_sized_values()), machine_(machine), reads_(reads) {}
+  WireEnv(Env& machine, WireFormat reads)
+      : Env(machine.has_sized_values()), machine_(machine), reads_(reads) {}
 
   // None when the bytes are no frame that this software reads. Learns what the sender reads.
   [[nodiscard]] std::optional<Frame> decode(Address from, ByteView bytes) {

@@ -220,7 +220,7 @@ class Raft final : public Component, public Consensus {
 struct FoundedGroup {
   GroupId group;
   std::vector<NodeId> voters;  // ascending
-  Bytes state{};  // its own, instead of the common one
+  Bytes state{};               // its own, instead of the common one
 };
 // Takes the place of the empty log on a founder that is a voter of these dynamic groups.
 [[nodiscard]] DiskFile founding_log_file(const std::vector<FoundedGroup>& groups, ByteView state);

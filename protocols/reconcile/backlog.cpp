@@ -9,7 +9,8 @@ std::uint64_t change_bytes(const Record& record) {
   constexpr std::uint64_t kMetadataBytes = 24;
   std::uint64_t size = record.key.size() + value_size(record.value) + kMetadataBytes;
   if (record.causality == nullptr) return size;
-  for (const Sibling& other : record.causality->others) size += value_size(other.value) + kMetadataBytes;
+  for (const Sibling& other : record.causality->others)
+    size += value_size(other.value) + kMetadataBytes;
   return size;
 }
 

@@ -57,7 +57,8 @@ std::vector<raft::FoundedGroup> founded_groups(NodeId self, const PartitionMap& 
 
 std::vector<DiskFile> founding_files(NodeId self, const ClusterState& first,
                                      const NodeOptions& /*options*/) {
-  return {raft::founding_log_file(founded_groups(self, *first.map), PartitionState::empty_snapshot())};
+  return {
+      raft::founding_log_file(founded_groups(self, *first.map), PartitionState::empty_snapshot())};
 }
 
 void preload(PreloadedDisk& disk) {

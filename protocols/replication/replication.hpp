@@ -61,8 +61,8 @@ struct ReplicationSpec {
   // Makes this node the only replica of every partition, with what it holds. May be null.
   void (*force)(ForcedCluster& cluster) = nullptr;
   bool has_leader = false;
-  std::vector<std::string_view> mechanisms{};  // with a leader: the only ones that it can use
-  std::vector<std::string_view> models{};      // the workloads that it serves
+  std::vector<std::string_view> mechanisms{};      // with a leader: the only ones that it can use
+  std::vector<std::string_view> models{};          // the workloads that it serves
   void (*preload)(PreloadedDisk& disk) = nullptr;  // as that of a MechanismSpec
 };
 

@@ -46,7 +46,10 @@ std::vector<DiskFile> store_files(const PreloadedDisk& disk) {
   for (const PartitionId partition : disk.owned) {
     for (Record& record : disk.data.records_of(partition)) {
       const std::uint64_t seq = record.origin.n;
-      add({.seq = seq, .kind = EntryKind::put, .partition = partition, .record = std::move(record)});
+      add({.seq = seq,
+           .kind = EntryKind::put,
+           .partition = partition,
+           .record = std::move(record)});
     }
   }
   for (const auto& [place, note] : disk.notes) {

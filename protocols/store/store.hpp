@@ -28,8 +28,8 @@
 #include "model/options.hpp"
 #include "model/record.hpp"
 #include "protocols/node/component.hpp"
-#include "protocols/versions/merge.hpp"
 #include "protocols/store/storage_use.hpp"
+#include "protocols/versions/merge.hpp"
 
 namespace rejoin {
 

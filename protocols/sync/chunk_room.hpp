@@ -14,7 +14,9 @@ class ChunkRoom {
  public:
   explicit ChunkRoom(std::uint64_t bytes) : room_(std::clamp<std::uint64_t>(bytes, 1, kBytesMax)) {}
   [[nodiscard]] bool full() const { return used_ >= room_; }
-  void add(const Record& record) { used_ += record.key.size() + value_size(record.value) + kOtherBytes; }
+  void add(const Record& record) {
+    used_ += record.key.size() + value_size(record.value) + kOtherBytes;
+  }
   // The record is represented by its key and fingerprint.
   void add_item(const Key& key) { used_ += key.size() + kOtherBytes; }
 

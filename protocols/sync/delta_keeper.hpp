@@ -22,9 +22,9 @@
 #include <vector>
 
 #include "protocols/reconcile/backlog.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 #include "protocols/sync/compare_messages.hpp"
 #include "protocols/sync/context.hpp"
-#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin::sync_detail {
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/sized_value.hpp"
 #include "protocols/sync/source_client.hpp"
 #include "protocols/sync/source_server.hpp"
-#include "model/sized_value.hpp"
 
 namespace rejoin::sync_detail {
 

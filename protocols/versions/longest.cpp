@@ -15,7 +15,8 @@ std::size_t choose(const std::vector<Sibling>& siblings) {
   const auto longest =
       std::max_element(siblings.begin(), siblings.end(), [](const Sibling& a, const Sibling& b) {
         if (a.deleted != b.deleted) return a.deleted;
-        if (value_size(a.value) != value_size(b.value)) return value_size(a.value) < value_size(b.value);
+        if (value_size(a.value) != value_size(b.value))
+          return value_size(a.value) < value_size(b.value);
         if (a.value != b.value) return a.value < b.value;
         return a.origin < b.origin;
       });

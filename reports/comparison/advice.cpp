@@ -35,7 +35,8 @@ std::string requirement_words(const Requirement& wanted) {
 // The label of a step, if the path gives its length. Otherwise the last part.
 std::string short_name(const std::string& path) {
   constexpr std::string_view kTimeline = "timeline.";
-  if (!path.starts_with(kTimeline) || !path.ends_with(".for")) return path.substr(path.rfind('.') + 1);
+  if (!path.starts_with(kTimeline) || !path.ends_with(".for"))
+    return path.substr(path.rfind('.') + 1);
   return path.substr(kTimeline.size(), path.find('.', kTimeline.size()) - kTimeline.size());
 }
 
@@ -136,11 +137,12 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
   Table out;
   // Whole paths are too wide.
   for (const std::string& path : all.paths) out.columns.push_back({advice::short_name(path)});
-  out.columns.insert(out.columns.end(), {{"best"},
-                                         {all.scale > 1 ? "estimate" : metric_words(goal.minimize), Align::right},
-                                         {"95% interval", Align::right},
-                                         {"runner-up"},
-                                         {"its cost", Align::right}});
+  out.columns.insert(out.columns.end(),
+                     {{"best"},
+                      {all.scale > 1 ? "estimate" : metric_words(goal.minimize), Align::right},
+                      {"95% interval", Align::right},
+                      {"runner-up"},
+                      {"its cost", Align::right}});
   if (all.scale > 1) out.columns.insert(out.columns.end() - 2, {"full size (error)", Align::right});
   const auto cost = [&goal](std::optional<std::int64_t> value) {
     return cost_text(goal.minimize, value);
@@ -168,7 +170,8 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
 
 std::string costs_sentence(const Recommendations& all) {
   if (all.scale == 1) return "Costs are medians.";
-  return fmt::format("Estimates are medians of runs with 1 in {} partitions, scaled up.", all.scale);
+  return fmt::format("Estimates are medians of runs with 1 in {} partitions, scaled up.",
+                     all.scale);
 }
 
 std::vector<std::string> loser_sentences(const Recommendations& all) {

@@ -22,14 +22,24 @@ constexpr std::string_view kTold[] = {
     "repair_rounds", "repair_messages",      "foreground_bytes",   "disk_bytes",
     "hints_dropped", "write_latency_p99_ns", "read_latency_p99_ns"};
 // Shown for a file that asks a question.
-constexpr std::string_view kOperatorCosts[] = {"steady_day_bytes", "outage_bytes", "repair_cross_zone_bytes", "disk_read_bytes", "disk_bytes", "redundant_after_ns", "repair_latency_p99_ns", "retained_peak_bytes"};
+constexpr std::string_view kOperatorCosts[] = {
+    "steady_day_bytes", "outage_bytes",       "repair_cross_zone_bytes", "disk_read_bytes",
+    "disk_bytes",       "redundant_after_ns", "repair_latency_p99_ns",   "retained_peak_bytes"};
 // Less of what is told is better, too; of what is in no list, more is only different.
 constexpr std::string_view kMoreIsBetter[] = {"min_copies", "operations_per_s",
                                               "acknowledged_writes"};
 constexpr std::string_view kLessIsBetter[] = {"abandoned_operations",
                                               "bytes",
                                               "consensus_bytes",
-"cross_zone_bytes", "disk_read_bytes", "outage_bytes", "outage_day_bytes", "redundant_after_ns", "repair_cross_zone_bytes", "repair_latency_p99_ns", "retained_peak_bytes", "steady_day_bytes",
+                                              "cross_zone_bytes",
+                                              "disk_read_bytes",
+                                              "outage_bytes",
+                                              "outage_day_bytes",
+                                              "redundant_after_ns",
+                                              "repair_cross_zone_bytes",
+                                              "repair_latency_p99_ns",
+                                              "retained_peak_bytes",
+                                              "steady_day_bytes",
                                               "detection_first_ns",
                                               "detection_last_ns",
                                               "false_positives",
@@ -253,7 +263,8 @@ std::vector<RunPosition> positions_of(const ComparisonRecord& record, std::size_
   std::vector<RunPosition> out;
   std::size_t n = 0;
   for (const ComparedRun& run : runs_of(record, strategy, {})) {
-    if (run.end != RunEnd::skipped) out.push_back({n / record.seeds, record.first_seed + n % record.seeds, run});
+    if (run.end != RunEnd::skipped)
+      out.push_back({n / record.seeds, record.first_seed + n % record.seeds, run});
     ++n;
   }
   return out;
@@ -376,7 +387,8 @@ Analysis analyse(const ComparisonRecord& record) {
   compare_with_baseline(record, metrics, out);
   const auto is_sound = [](const StrategySummary& each) { return each.all.kept_its_word(); };
   out.failed = !std::ranges::all_of(out.strategies, is_sound) ||
-               std::ranges::any_of(record.confirmations, [](auto& each) { return !failure_of(each.run).empty(); }) ||
+               std::ranges::any_of(record.confirmations,
+                                   [](auto& each) { return !failure_of(each.run).empty(); }) ||
                !std::ranges::all_of(out.thresholds, &ThresholdSummary::held) ||
                std::ranges::count(out.baseline, Change::worse, &BaselineSummary::change) != 0;
   return out;

@@ -236,9 +236,9 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"low", each.interval ? number(each.interval->low) : Json()},
                 {"high", each.interval ? number(each.interval->high) : Json()},
                 {"why", each.why},
-{"seeds", each.seeds},
-{"is_estimate", record.scale > 1},
-{"full_size_cost", number(each.full_size_cost)}};
+                {"seeds", each.seeds},
+                {"is_estimate", record.scale > 1},
+                {"full_size_cost", number(each.full_size_cost)}};
   };
   return array_of(all.conditions, [&](const Recommendation& each) {
     Json condition = Json::object();
@@ -267,8 +267,8 @@ Json page_question(const ComparisonRecord& record, const Recommendations& all) {
           {"heads", array_of(table.columns, &Table::Column::title)},
           {"rows", array_of(table.rows, texts)},
           {"costs", costs_sentence(all)},
-{"scale", record.scale},
-{"raced", record.is_raced},
+          {"scale", record.scale},
+          {"raced", record.is_raced},
           {"losers", loser_sentences(all)},
           {"disqualified", disqualified},
           {"settings", record.settings},

@@ -45,7 +45,9 @@ std::string why_unmet(const Requirement& wanted, const std::vector<std::int64_t>
     return bad == sorted.size() ? "" : fmt::format(" in {} of {} seeds", bad, sorted.size());
   };
   if (sorted.back() == kNever) {
-    return (wanted.metric == "converged_after_ns" ? "does not converge" : wanted.metric == "redundant_after_ns" ? "does not restore all copies" : "has no " + words) +
+    return (wanted.metric == "converged_after_ns"   ? "does not converge"
+            : wanted.metric == "redundant_after_ns" ? "does not restore all copies"
+                                                    : "has no " + words) +
            seeds_where([](std::int64_t value) { return value == kNever; });
   }
   if (wanted.at_most && sorted.back() > *wanted.at_most) {
@@ -76,7 +78,8 @@ std::string why_disqualified(const ComparisonRecord& record, const Outcome& outc
   if (full == nullptr) return {};
   std::string why = failure_of(*full);
   for (const Requirement& wanted : all) {
-    if (why.empty()) why = why_unmet(wanted, sorted_of(MetricValues{metric_of(*full, wanted.metric)}));
+    if (why.empty())
+      why = why_unmet(wanted, sorted_of(MetricValues{metric_of(*full, wanted.metric)}));
   }
   return why.empty() ? why : why + " at full size";
 }

@@ -280,10 +280,12 @@ std::string growth(const ComparisonRecord& record, const Analysis& analysis,
 std::string comparison_svg(const ComparisonRecord& record, const Analysis& analysis) {
   std::string body;
   double top = 10;
-  body += svg_text(10, top + 14,
-                   fmt::format("{}: {}, starting at {}{}", record.scenario,
-                               counted(record.seeds, "seed"), record.first_seed, record.scale > 1 ? fmt::format(", estimated at 1/{} scale", record.scale) : ""),
-                   "font-size=\"15\" font-weight=\"bold\"");
+  body += svg_text(
+      10, top + 14,
+      fmt::format("{}: {}, starting at {}{}", record.scenario, counted(record.seeds, "seed"),
+                  record.first_seed,
+                  record.scale > 1 ? fmt::format(", estimated at 1/{} scale", record.scale) : ""),
+      "font-size=\"15\" font-weight=\"bold\"");
   top += 30;
   const double legend = kTitle + 16 + kRow * static_cast<double>(analysis.strategies.size() + 2);
   for (std::size_t cell = 0; cell < record.cells(); ++cell) {

@@ -11,20 +11,18 @@ topology:
 membership: { remove-after: never }
 raft: { heartbeat: 1s, election: 3s..6s }
 versions: timestamp
-sync: merkle
+sync: { merkle: { period: 1h } }
 client: { write: quorum, read: quorum, cached-map: true, map-refresh: 10m }
 preload: { keys: key-1..key-1000000, value-size: 1KiB }
 timeline:
-  - { label: steady, at: 30s, workload: { for: 61m, <<: &load { rate: 100/s, clients: 8, mix: { read: 90%, write: 10% } } } }
+  - { label: steady, at: 30s, workload: { for: 61m, rate: 100/s, clients: 8, mix: { read: 90%, write: 10% } } }
   - { label: down, crash: node-3 }
-  - { label: outage, workload: { for: 6h, <<: *load } }
+  - { label: outage, workload: { for: 6h, rate: 100/s, clients: 8, mix: { read: 90%, write: 10% } } }
   - { label: back, restart: node-3 }
-  - { label: repair, workload: { for: 5m, <<: *load } }
+  - { label: repair, workload: { for: 5m, rate: 100/s, clients: 8, mix: { read: 90%, write: 10% } } }
+check: [acknowledged-writes-survive, replicas-converge, no-stale-read]
 candidates:
-  full-copy: rejoin-sync
-  hints: hinted-handoff
-  merkle-10m: merkle
-  merkle-1h: { sync: merkle, sync.merkle.period: 1h }
-  kafka: kafka
+  { full-copy: rejoin-sync, hints: hinted-handoff, merkle-10m: merkle, delta-log: { sync: delta-log, sync.delta-log.period: 10m },
+    merkle-1h: { sync: merkle, sync.merkle.period: 1h }, redis: redis }
 conditions: { timeline.outage.workload.for: [5m, 1h, 6h] }
 goal: { minimize: outage-day-bytes, require: { redundant-after: 5m } }

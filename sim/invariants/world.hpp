@@ -40,10 +40,10 @@
 #include "model/flat_map.hpp"
 #include "model/history.hpp"
 #include "model/partition_map.hpp"
+#include "model/preload.hpp"
 #include "model/run_record.hpp"
 #include "sim/invariants/clusters.hpp"
 #include "sim/invariants/voters.hpp"
-#include "model/preload.hpp"
 
 namespace rejoin::sim {
 
@@ -426,7 +426,7 @@ class World {
   bool shows_stores_;
   bool keeps_changes_;
   std::optional<Duration> forgets_after_;
-  RequestId last_read_;  // that ended, and is forgotten next
+  RequestId last_read_;                   // that ended, and is forgotten next
   std::unique_ptr<Preloaded> preloaded_;  // null without preloaded keys
   std::map<NodeId, ShadowNode> nodes_;
   std::vector<ShadowNode*> by_id_;

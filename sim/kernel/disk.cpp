@@ -104,7 +104,8 @@ Disk::Requested Disk::sync(MonotonicTime now, std::string_view name, IoToken tok
     decide(file, pending, bytes);
     if (pending.fate == Fate::no_room) pending.length = file.flushing + room(file);
   }
-  const std::uint64_t charged = size_of(ByteView(*last.content).last(static_cast<std::size_t>(bytes)));
+  const std::uint64_t charged =
+      size_of(ByteView(*last.content).last(static_cast<std::size_t>(bytes)));
   file.flushing = pending.length;
   const Duration appends = std::exchange(file.append_cost, Duration{});
   const DurationRange latency{options_->sync.min + appends, options_->sync.max + appends};

@@ -85,8 +85,13 @@ struct DiskTrouble {
 class Disk {
  public:
   // The counts outlive it.
-  Disk(const DiskOptions& options, std::uint64_t seed, Address host, EffectCounts& counts, bool has_sized_values = false)
-      : options_(&options), seed_(seed), host_(host), counts_(counts), has_sized_values_(has_sized_values) {}
+  Disk(const DiskOptions& options, std::uint64_t seed, Address host, EffectCounts& counts,
+       bool has_sized_values = false)
+      : options_(&options),
+        seed_(seed),
+        host_(host),
+        counts_(counts),
+        has_sized_values_(has_sized_values) {}
   void reseed(std::uint64_t seed) { seed_ = seed; }
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;

@@ -102,7 +102,8 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
   network.send(transport, std::move(parcel));
 }
 
-[[gnu::noinline]] void Engine::count_zones(Address from, Address to, Purpose purpose, std::uint64_t bytes) {
+[[gnu::noinline]] void Engine::count_zones(Address from, Address to, Purpose purpose,
+                                           std::uint64_t bytes) {
   const auto zone_of = [this](Address host) {
     const Topology& topology = network.topology();
     std::optional<std::uint32_t> site = topology.site_of(host);
@@ -141,7 +142,8 @@ bool Engine::arrives_judged(EventRecord& record, bool up) {
                 .stream = static_cast<std::uint32_t>(record.life >> 32U),
                 .number = static_cast<std::uint32_t>(record.life),
                 .round = record.round};
-  if (options.has_sized_values) parcel.omitted_bytes = full_size(parcel.frame) - parcel.frame.size();
+  if (options.has_sized_values)
+    parcel.omitted_bytes = full_size(parcel.frame) - parcel.frame.size();
   if (!network.arrive(parcel, up)) return false;
   record.frame = std::move(parcel.frame);
   return true;

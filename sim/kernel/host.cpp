@@ -19,7 +19,8 @@ Host::Host(Engine& engine, HostSpec spec, std::vector<Stop>& stops, bool is_twin
       twin_(is_twin),
       entropy_(spec_.node.is_none() || is_twin ? spec_.address.value : spec_.node.value),
       stops_(stops),
-      disk_(engine.options.disk, engine.weather_seed, spec_.address, engine.effect_counts, has_sized_values()) {
+      disk_(engine.options.disk, engine.weather_seed, spec_.address, engine.effect_counts,
+            has_sized_values()) {
   // Clients are fast: what they measure is the cluster.
   if (!spec_.node.is_none() && engine.options.host != HostOptions{}) {
     loads_.emplace_back(EffectId{}, engine.options.host);

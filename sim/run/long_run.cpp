@@ -27,6 +27,16 @@ bool is_long_run(const Schedule& schedule) {
   });
 }
 
+bool omits_history(const Schedule& schedule) {
+  constexpr std::uint64_t kKeptMax = 20'000;
+  std::uint64_t operations = 0;
+  for (const Step& step : schedule.timeline) {
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    if (workload != nullptr) operations += expected_operations(*workload);
+  }
+  return operations > kKeptMax && is_long_run(schedule);
+}
+
 bool is_outage(const action::Inject& inject) {
   constexpr std::string_view kOutages[] = {"crash",     "cut",   "heal",    "isolate",  "link-down",
                                            "partition", "pause", "restart", "site-down"};
@@ -36,14 +46,14 @@ bool is_outage(const action::Inject& inject) {
 
 // The constants are fitted to the runs of bench/production_bench.cpp.
 RunEstimate estimate_run(const Schedule& schedule) {
-  constexpr std::uint64_t kCopyBytes = 140;       // in the store and its snapshot
-  constexpr std::uint64_t kIndexBytes = 130;      // in a Merkle tree, or the snapshots of Raft
-  constexpr std::uint64_t kWriteBytes = 1'500;    // in the checkers and the logs
-  constexpr std::uint64_t kLoggedBytes = 1'500;   // in the logs of a leader and its followers
-  constexpr std::uint64_t kReadBytes = 10;        // its latency
-  constexpr std::uint64_t kHistoryBytes = 400;    // of an operation that `linearizable` keeps
+  constexpr std::uint64_t kCopyBytes = 140;      // in the store and its snapshot
+  constexpr std::uint64_t kIndexBytes = 130;     // in a Merkle tree, or the snapshots of Raft
+  constexpr std::uint64_t kWriteBytes = 1'500;   // in the checkers and the logs
+  constexpr std::uint64_t kLoggedBytes = 1'500;  // in the logs of a leader and its followers
+  constexpr std::uint64_t kReadBytes = 10;       // its latency
+  constexpr std::uint64_t kHistoryBytes = 400;   // of an operation that `linearizable` keeps
   constexpr Duration kCopyTime = 1'200ns;
-  constexpr Duration kOperationTime = 9us;
+  constexpr Duration kOperationTime = 15us;
   if (!is_long_run(schedule)) return {};
   const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
   const NodeOptions& node = schedule.node;
@@ -63,7 +73,8 @@ RunEstimate estimate_run(const Schedule& schedule) {
     const std::uint64_t reads =
         read == workload->mix.end() ? 0 : operations * read->second.ppm / 1'000'000;
     out.operations_bytes +=
-        (operations - reads) * (kWriteBytes + (node.replication.name == "quorum" ? 0 : kLoggedBytes)) +
+        (operations - reads) *
+            (kWriteBytes + (node.replication.name == "quorum" ? 0 : kLoggedBytes)) +
         reads * kReadBytes + (keeps_history ? operations * kHistoryBytes : 0);
     out.time += kOperationTime * static_cast<std::int64_t>(operations);
   }

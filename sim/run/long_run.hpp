@@ -1,5 +1,5 @@
 // Long runs of the built-in node: those with preloaded data, or with over a million operations.
-// They leave the operations of workloads out of their history, and their checkers forget reads.
+// Their checkers forget reads.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,8 @@ namespace rejoin::sim {
 // Of a closed loop that lasts for a time: as many as there can be.
 [[nodiscard]] std::uint64_t expected_operations(const action::Workload& workload);
 [[nodiscard]] bool is_long_run(const Schedule& schedule);
+// Whether it is long, and has so many operations in workloads that its history leaves them out.
+[[nodiscard]] bool omits_history(const Schedule& schedule);
 
 // Whether the fault only stops, starts or disconnects nodes. A disk then keeps what it has synced,
 // or loses all of it.

@@ -9,17 +9,17 @@
 #include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
+#include "sim/run/metrics/costs.hpp"
 #include "sim/run/observers/activity.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
 #include "sim/run/observers/sampler.hpp"
+#include "sim/run/scaling.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
 #include "sim/run/timeline/timeline.hpp"
 #include "sim/run/verdict.hpp"
-#include "sim/run/metrics/costs.hpp"
-#include "sim/run/scaling.hpp"
 
 namespace rejoin::sim {
 
@@ -71,7 +71,7 @@ class Runner final : public KernelListener {
                  .host = schedule.host,
                  .disk = schedule.disk,
                  .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr,
- .has_sized_values = !schedule.preload.empty()},
+                 .has_sized_values = !schedule.preload.empty()},
                 *this, add_observers()),
         timeline_(schedule, kernel_, judges_.world(), observers_),
         last_phase_(schedule, kernel_, judges_.world(), timeline_) {
@@ -237,7 +237,9 @@ class Runner final : public KernelListener {
     recorder_.finish(timeline_);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
     if (costs_) costs_->add_to(record_, *system_->storage_use());
-    if (schedule_.preload.scale > 1) scale_up(schedule_.preload.scale, record_);
+    if (schedule_.preload.scale > 1) {
+      scale_up(schedule_.preload.scale, system_->storage_use()->probe_bytes, record_);
+    }
     record_.violations = judges_.violations();
     // That a program failed explains what came after it.
     if (std::ranges::count(record_.violations, "programs-behave", &Violation::invariant) != 0) {

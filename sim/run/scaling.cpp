@@ -19,13 +19,14 @@ constexpr std::string_view kSharedLimits[] = {"build_rate", "cap", "throttle", "
 
 // Metrics that are sums over the partitions, besides those with one of kProportionalPrefixes.
 constexpr std::string_view kProportional[] = {
-    "abandoned_operations", "acknowledged_writes", "conflicts_lost",    "cross_zone_bytes",
-    "failed_operations",    "lost_writes",         "missing_keys",      "missing_reads",
-    "operations",           "operations_per_s",    "partitions_moved",  "phantom_reads",
-    "repair_bytes",         "repair_messages",     "repair_rounds",     "repair_cross_zone_bytes",
-    "resurrections",        "retained_peak_bytes", "same_zone_bytes",   "stale_copies_max",
-    "stale_key_ns",         "stale_keys",          "stale_reads",       "steady_day_bytes",
-    "tombstones_collected", "unavailable_reads"};
+    "abandoned_operations", "acknowledged_writes",  "conflicts_lost",
+    "failed_operations",    "lost_writes",          "missing_keys",
+    "missing_reads",        "operations",           "operations_per_s",
+    "partitions_moved",     "phantom_reads",        "repair_bytes",
+    "repair_messages",      "repair_rounds",        "repair_cross_zone_bytes",
+    "resurrections",        "retained_peak_bytes",  "stale_copies_max",
+    "stale_key_ns",         "stale_keys",           "stale_reads",
+    "steady_day_bytes",     "tombstones_collected", "unavailable_reads"};
 constexpr std::string_view kProportionalPrefixes[] = {"disk_",  "foreground_", "hints_",
                                                       "hooks_", "outage_",     "repairs_"};
 
@@ -61,6 +62,10 @@ void slow_down_repairs(Schedule& schedule, std::uint32_t scale) {
   latency.floor += more;
   if (latency.cap != kNoCap) latency.cap += more;
   given = std::move(latency);
+  for (Duration* const wait :
+       {&schedule.node.sync.fetch_timeout, &schedule.node.sync.retry_backoff}) {
+    *wait = std::min(*wait, kNoCap / scale) * scale;
+  }
 }
 
 std::vector<std::uint64_t> replicas_by_node(const Schedule& schedule) {
@@ -85,11 +90,11 @@ std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t
   for (const Step& step : schedule.timeline) {
     const auto* const workload = std::get_if<action::Workload>(&step.action);
     const auto* const inject = std::get_if<action::Inject>(&step.action);
-    const bool scales =
-        workload != nullptr ? workload->keys.empty() && workload->model.empty() &&
+    const bool scales = workload != nullptr
+                            ? workload->keys.empty() && workload->model.empty() &&
                                   workload->rate_per_hour >= scale && !workload->keep
-        : inject != nullptr ? is_outage(*inject)
-                            : !std::holds_alternative<action::Operate>(step.action);
+                        : inject != nullptr ? is_outage(*inject)
+                                            : !std::holds_alternative<action::Operate>(step.action);
     if (scales) continue;
     return Complaint{.where = step.where,
                      .what = "this step cannot be scaled down",
@@ -135,7 +140,7 @@ Schedule scaled_down(Schedule schedule) {
   return schedule;
 }
 
-void scale_up(std::uint32_t scale, RunRecord& record) {
+void scale_up(std::uint32_t scale, std::uint64_t fixed_bytes, RunRecord& record) {
   for (auto& [name, value] : record.metrics) {
     const auto starts_it = [&name = name](std::string_view prefix) {
       return name.starts_with(prefix);
@@ -145,6 +150,13 @@ void scale_up(std::uint32_t scale, RunRecord& record) {
       *value *= scale;
     }
   }
+  const auto excess = static_cast<std::int64_t>(fixed_bytes * (scale - 1));
+  for (const char* const name :
+       {"repair_bytes", "outage_bytes", "outage_day_bytes", "repair_cross_zone_bytes"}) {
+    const auto metric = record.metrics.find(name);
+    if (metric == record.metrics.end()) continue;
+    metric->second = std::max<std::int64_t>(0, metric->second.value_or(0) - excess);
+  }
   // Membership and consensus cost the same at any scale.
   for (const std::string unit : {"bytes", "messages"}) {
     if (!record.metrics.contains(unit)) continue;
@@ -153,6 +165,13 @@ void scale_up(std::uint32_t scale, RunRecord& record) {
       sum += record.metrics[std::string(to_name(static_cast<Purpose>(p))) + "_" + unit].value_or(0);
     }
     record.metrics[unit] = sum;
+  }
+  // The same split is assumed within and between zones.
+  for (const char* const name : {"cross_zone_bytes", "same_zone_bytes"}) {
+    const auto metric = record.metrics.find(name);
+    if (metric == record.metrics.end() || record.bytes == 0) continue;
+    metric->second = static_cast<std::int64_t>(static_cast<__int128>(metric->second.value_or(0)) *
+                                               record.metrics["bytes"].value_or(0) / record.bytes);
   }
   for (std::uint64_t& copies : record.staleness.copies_ns) copies *= scale;
   record.warnings.push_back("only 1 in " + std::to_string(scale) +

@@ -25,6 +25,7 @@ namespace rejoin::sim {
 // The schedule has a scale above 1, and no problem with it.
 [[nodiscard]] Schedule scaled_down(Schedule schedule);
 // Turns the metrics of a scaled run into estimates for the full size, and says so in a warning.
-void scale_up(std::uint32_t scale, RunRecord& record);
+// `fixed_bytes`: repair bytes that depend on the number of nodes, not on that of partitions.
+void scale_up(std::uint32_t scale, std::uint64_t fixed_bytes, RunRecord& record);
 
 }  // namespace rejoin::sim

@@ -255,6 +255,19 @@ TEST_CASE("question outages: hints win within their window, and a full copy beyo
   CHECK(answer.best(2) == "full-copy");
 }
 
+TEST_CASE("question production: hints beat a full copy after a short outage" *
+          doctest::test_suite("extended")) {
+  const Finished done =
+      rejoin({"compare", kFolder + "production.yaml", "--sync", "rejoin-sync,hinted-handoff",
+              "--set", "preload.keys=key-1..key-100000", "--set", "timeline.steady.workload.for=1m",
+              "--set", "timeline.outage.workload.for=1m", "--set",
+              "timeline.repair.workload.for=1m", "--out", "json=-"});
+  REQUIRE_MESSAGE(done.status == 0, done.err);
+  const json all = json::parse(done.out);
+  CHECK(all.at("scale") == 2);
+  CHECK(all.at("recommendations").at(0).at("best") == "hinted-handoff");
+}
+
 TEST_CASE("question files: each has a test here") {
   std::set<std::string> files;
   for (const auto& entry : fs::directory_iterator(REJOIN_SOURCE_DIR "/" + kFolder)) {

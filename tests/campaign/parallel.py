@@ -24,6 +24,15 @@ class Parallel(Case):
         self.assertIn('"mutation"', (self.found / "seeds.jsonl").read_text())
         self.assert_as_one_process(words)
 
+    def test_a_comparison_gives_the_same_report_as_on_one_machine(self):
+        (self.folder / "question.yaml").write_text(
+            "format: 1\nextends: builtin:compare/rejoin.yaml\ncandidates: { copy: rejoin-sync, trees: merkle }\n")
+        words = ["compare", "question.yaml", "--vary=read-fence=open,fence"]
+        self.rejoin(0, *words, "--out=json=here.json")
+        self.rejoin(0, *words, "--out=json=there.json", "--on=parallel", "--chunk-size=3")
+        self.assertEqual((self.folder / "here.json").read_text(), (self.folder / "there.json").read_text())
+        self.assertFalse((self.folder / "results/unfinished").exists())
+
     def test_a_system_of_others(self):
         self.rejoin(0, "init", "store")
         self.compare(["fuzz", "store/scenario.yaml", "--runs=4", "--save-dir=found"], 3)

@@ -166,5 +166,16 @@ class Input(Case):
             self.assertIn(name, done.stdout)
 
 
+class EmptyAnswers(Case):
+    def test_one_that_overtakes_an_entry_starts_no_repair(self):
+        busy = """
+cluster: { nodes: 3, clients: 4, partitions: 4 }
+network: { latency: { exponential: 5ms } }
+replicate: primary
+timeline: [{ at: 5s, workload: { keys: key-1..key-100, for: 2m, rate: 50/s, clients: 4, mix: { write: 100% } } }]
+"""
+        self.assertEqual(self.passing(busy)["metrics"]["converged_after_ns"], 0)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -10,7 +10,8 @@ import unittest
 
 from support import ROOT, Case, rejoin
 
-SERVER = "redis-server --port 6379 --dir {data} --protected-mode no --appendonly yes"
+# Values are padded with points, which compress far better than real data.
+SERVER = "redis-server --port 6379 --dir {data} --protected-mode no --appendonly yes --rdbcompression no"
 REAL = """
 cluster:
   nodes: 3
@@ -30,7 +31,7 @@ sync: redis
 
 
 class Agreement(Case):
-    def run_on(self, is_real, timeline, seed=1, has_sentinel=False):
+    def run_on(self, is_real, timeline, seed=1, has_sentinel=False, has_recovery=True):
         """The report, and the lines that the servers have logged."""
         if is_real:
             head = REAL.replace("PROGRAM", "sh with-sentinel.sh" if has_sentinel else SERVER)
@@ -38,7 +39,8 @@ class Agreement(Case):
             # As sentinel.conf has it.
             head = PRESET + ("membership: { failures: 2 }\n" if has_sentinel else "")
         client = "client: { try-timeout: 50ms, timeout: 200ms }\n"
-        path = self.file(head + client + "timeline:" + timeline)
+        limits = "" if has_recovery else "limits: { heal: false }\n"
+        path = self.file(head + client + limits + "timeline:" + timeline)
         for name in ("with-sentinel.sh", "redis.conf", "sentinel.conf"):
             shutil.copy(ROOT / "scenarios/real/redis" / name, path.parent)
         report = path.with_name("report.json")
@@ -121,6 +123,30 @@ class Agreement(Case):
 
         real, preset = self.both("first full resync, in seconds", threshold)
         self.assertAlmostEqual(preset, real, delta=0.2 * real)
+
+    def test_the_bytes_of_a_resync_agree(self):
+        # Node-3 misses 300 writes of 1 KiB. The same run without its return gives all other traffic.
+        timeline = """
+  - { label: load, at: 8s, workload: { keys: key-1..key-500, operations: 1000, mix: { write: 100% }, value-size: 1KiB, via: node-1 } }
+  - { label: away, at: 30s, FAULT }
+  - { label: work, workload: { keys: key-1..key-500, operations: 300, mix: { write: 100% }, value-size: 1KiB, via: node-1 } }
+  - { label: back, at: 110s, RETURN }
+  - { label: end, at: 200s, wait: true }
+"""
+        for name, fault, back in (("partial", "isolate: node-3", "end: away"),
+                                  ("full", "crash: node-3", "restart: { target: node-3, wipe: true }")):
+            steps = timeline.replace("FAULT", fault).replace("RETURN", back)
+
+            def sent(real, steps=steps):
+                if not real:
+                    return self.run_on(real, steps)[0]["metrics"]["repair_bytes"]
+                never_back = "".join(line for line in steps.splitlines(True) if "label: back" not in line)
+                with_return, without = (self.run_on(real, text, has_recovery=False)[0]["metrics"]["bytes"]
+                                        for text in (steps, never_back))
+                return with_return - without
+
+            real, preset = self.both(f"bytes of a {name} resync", sent)
+            self.assertAlmostEqual(preset, real, delta=0.2 * real)
 
 
 if __name__ == "__main__":

@@ -250,7 +250,8 @@ TEST_CASE("load: numbers that make no workload are told") {
   CHECK(problem([&](auto& load) {
           endless(load);
           load.think = {100ns, 1s};
-        }) == "more than 1000000 operations");
+          load.lasts = 101s;
+        }) == "more than 1000000000 operations");
   CHECK(problem([&](auto& load) {
           endless(load);
           load.rate_per_hour = 3'600;

@@ -175,7 +175,7 @@ TEST_CASE("metrics: they agree with the trace in the shipped scenarios, and none
   }
   for (const MetricSpec& spec : metric_specs()) {
     if (spec.of == MetricOf::workload) continue;  // see tests/real/maelstrom_workloads.py
-    if (spec.of == MetricOf::cost) continue;  // see costs_test.cpp
+    if (spec.of == MetricOf::cost) continue;      // see tests/cluster/preload.py
     CHECK_MESSAGE(exercised.contains(std::string(spec.name)), std::string(spec.name));
   }
 }

@@ -15,10 +15,10 @@
 #include <optional>
 #include <vector>
 
-#include "protocols/replication/primary/settings.hpp"
-#include "protocols/store/store.hpp"
 #include "model/sized_value.hpp"
+#include "protocols/replication/primary/settings.hpp"
 #include "protocols/store/preloaded_disk.hpp"
+#include "protocols/store/store.hpp"
 
 namespace rejoin::replication::primary {
 

@@ -55,8 +55,10 @@ Bytes PartitionState::empty_snapshot(Term term) {
 
 Bytes PartitionState::preload(PreloadedDisk& disk, PartitionId partition) {
   const Position founded{Term(1), LogIndex(1)};
-  disk.notes[{partition, state_detail::kHeadNote}] = encode(state_detail::Note{.position = founded});
-  return encode(state_detail::Image{.applied = founded, .records = disk.data.records_of(partition)});
+  disk.notes[{partition, state_detail::kHeadNote}] =
+      encode(state_detail::Note{.position = founded});
+  return encode(
+      state_detail::Image{.applied = founded, .records = disk.data.records_of(partition)});
 }
 
 void PartitionState::read_notes() {

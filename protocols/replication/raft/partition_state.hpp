@@ -17,8 +17,8 @@
 #include "protocols/raft/consensus.hpp"
 #include "protocols/replication/catch_up.hpp"
 #include "protocols/replication/raft/command.hpp"
-#include "protocols/store/store.hpp"
 #include "protocols/store/preloaded_disk.hpp"
+#include "protocols/store/store.hpp"
 
 namespace rejoin::replication::groups {
 

@@ -17,10 +17,10 @@
 #include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/app/outputs/results_folder.hpp"
-#include "sim/explore/compare/compare.hpp"
-#include "sim/run/metrics/metrics.hpp"
 #include "sim/app/search/compare_runs.hpp"
+#include "sim/explore/compare/compare.hpp"
 #include "sim/explore/compare/race.hpp"
+#include "sim/run/metrics/metrics.hpp"
 
 namespace rejoin::app::compare_command {
 namespace {
@@ -74,12 +74,14 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
   sources.resume(finished);
   sim::CompareOptions options = options_of(plan, command);
   options.finished = &finished;
-  ProgressLine progress(plan.forecast.empty() ? ProgressLine::Style::terminal : ProgressLine::Style::always);
+  ProgressLine progress(plan.forecast.empty() ? ProgressLine::Style::terminal
+                                              : ProgressLine::Style::always);
   options.on_progress = [&, saved = progress_seconds()](const sim::CompareProgress& now) mutable {
     const std::string doing = now.is_full_size  ? "runs at full size"
                               : record.is_raced ? fmt::format("runs of round {}", now.round)
                                                 : "runs";
-    progress.show(progress_text({.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds}));
+    progress.show(
+        progress_text({.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds}));
     if (progress_seconds() < saved + kSaveEverySeconds) return;
     sources.save(finished);
     saved = progress_seconds();
@@ -104,7 +106,8 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
   if (compared.interrupted || compared.no_more_workers) sources.save(finished);
   if (failure) {
     if (!failure->why.empty()) {
-      print_error(error_text(failure->why, "finished runs are kept: fix the cause, and the same command resumes"));
+      print_error(error_text(
+          failure->why, "finished runs are kept: fix the cause, and the same command resumes"));
     }
     return failure->refused ? ExitStatus::bad_input : ExitStatus::own_failure;
   }
@@ -190,7 +193,10 @@ Flags declare_flags() {
                   "Try each of these values; with several paths, every combination"}
                  .repeatable()
                  .completed_by(complete_settings),
-             {"--seeds", "N|A..B", "Run seeds 1 to N, or A to B, with each strategy; without it, a file with a `goal` or `candidates` runs only those that matter", "30"},
+             {"--seeds", "N|A..B",
+              "Run seeds 1 to N, or A to B, with each strategy; without it, a file with a `goal` "
+              "or `candidates` runs only those that matter",
+              "30"},
              jobs_flag(),
              Flag{"--reference", "A", "Show differences from this strategy (default: the first)"}
                  .completed_by(compared),
@@ -203,9 +209,11 @@ Flags declare_flags() {
              Flag{"--baseline", "NAME",
                   "Compare with saved results, and exit with 1 on a regression"}
                  .completed_by(complete_baselines)} +
-         output_flags(infos_of(kFormats)) + Flags{verbose_flag()} + spread_flags("runs", "100, or one for each core if they are long") +
+         output_flags(infos_of(kFormats)) + Flags{verbose_flag()} +
+         spread_flags("runs", "100, or one for each core if they are long") +
          Flags{{"--restart", "", "Run everything again instead of resuming"},
-               Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}.completed_by(complete_files)};
+               Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}
+                   .completed_by(complete_files)};
 }
 
 // Appends `item`, which is part of the flag's `value`, unless it is empty or a duplicate.
@@ -337,7 +345,8 @@ Action read_flags(Args& args) {
   command.spread = read_spread(args, command.jobs);
   command.chunk = args.text("--chunk");
   if (!command.chunk.empty()) {
-    args.forbid({"--on", "--restart", "--out", "--open", "--baseline", "--save-baseline", "--reference", "--metrics", "--verbose"},
+    args.forbid({"--on", "--restart", "--out", "--open", "--baseline", "--save-baseline",
+                 "--reference", "--metrics", "--verbose"},
                 "cannot be combined with --chunk, which only writes runs");
   }
   return [command] { return execute(command); };
@@ -362,9 +371,10 @@ const bool kRegistered = Commands::add(
                {ExitStatus::not_as_expected,
                 "A strategy violated its guarantee, a threshold was missed, a metric is worse than "
                 "in the baseline, or a run was vacuous."},
-               {ExitStatus::interrupted, "Interrupted; the results so far were reported, and the same command resumes."}},
+               {ExitStatus::interrupted,
+                "Interrupted; the results so far were reported, and the same command resumes."}},
      .paths = {kResultsPath,
- {"results/unfinished/", "The runs of comparisons that can be resumed."},
+               {"results/unfinished/", "The runs of comparisons that can be resumed."},
                {"results/baselines/SCENARIO/NAME.json", "The results of `--save-baseline NAME`."}},
      .flags = declare_flags,
      .read = read_flags});

@@ -1,10 +1,10 @@
 // Turns the flags of `rejoin compare` into a scenario for each strategy and cell.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
-#include <optional>
 
 #include "model/records/comparison_record.hpp"
 #include "sim/app/outputs/baselines.hpp"
@@ -61,6 +61,7 @@ struct ComparisonPlan {
 [[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(
     const CompareCommand& command);
 // The last part of that: chooses the scale, and sets all after `scenarios`. Returns an error.
-[[nodiscard]] std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPlan& plan);
+[[nodiscard]] std::optional<std::string> plan_size(const CompareCommand& command,
+                                                   ComparisonPlan& plan);
 
 }  // namespace rejoin::app::compare_command

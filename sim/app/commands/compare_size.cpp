@@ -62,7 +62,8 @@ std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPl
   const bool may_scale = record.goal.is_asked && !plan.scenarios.front().front().has("nemesis");
   record.scale = given != 0 ? given : may_scale ? best_scale(schedules) : 1;
   for (std::string& flags : record.flags) {
-    if (given == 0 && record.scale > 1) flags += fmt::format(" --set preload.scale={}", record.scale);
+    if (given == 0 && record.scale > 1)
+      flags += fmt::format(" --set preload.scale={}", record.scale);
   }
 
   std::uint64_t bytes = 0;
@@ -83,15 +84,18 @@ std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPl
   plan.confirms = record.scale > 1 && full_bytes <= memory_limit(true).bytes;
   plan.jobs = jobs_that_fit(bytes, command.jobs);
   plan.full_size_jobs = jobs_that_fit(full_bytes, command.jobs);
-  const auto seeds = static_cast<std::int64_t>(record.is_raced ? reports::kPairsForInterval : record.seeds_asked);
+  const auto seeds =
+      static_cast<std::int64_t>(record.is_raced ? reports::kPairsForInterval : record.seeds_asked);
   Duration time = seed_time * seeds / plan.jobs;
   bytes *= plan.jobs;
   if (plan.confirms) {
-    time += std::max(plan.longest_run, full_time / std::ssize(record.strategies) / plan.full_size_jobs);
+    time +=
+        std::max(plan.longest_run, full_time / std::ssize(record.strategies) / plan.full_size_jobs);
     bytes = std::max(bytes, full_bytes * plan.full_size_jobs);
   }
   if (time < 5s || command.spread) return std::nullopt;
-  plan.forecast = fmt::format("note: this should take about {} and up to {} of memory", rough_time(time), sim::memory_text(bytes));
+  plan.forecast = fmt::format("note: this should take about {} and up to {} of memory",
+                              rough_time(time), sim::memory_text(bytes));
   if (record.scale > 1) plan.forecast += fmt::format(", with sweeps at 1/{} scale", record.scale);
   plan.forecast += "\n";
   return std::nullopt;

@@ -318,14 +318,12 @@ Flags declare_flags() {
          search_flags("Start no new seed after this much real time, such as 10m; shrinking follows",
                       "Save failures here, and first rerun those already saved (default: "
                       "results/fuzz/SCENARIO)") +
-         output_flags(infos_of(kFormats), "next to the saved failures") +
-         Flags{
-             verbose_flag()} +
- spread_flags("seeds", "1000 for each million seeds") + Flags{
-             {"--restart", "", "Run all chunks again instead of resuming"},
-             Flag{"--chunk", "FILE",
-                  "Only write the tally of the seeds to FILE, as the tasks of --on do"}
-                 .completed_by(complete_files)};
+         output_flags(infos_of(kFormats), "next to the saved failures") + Flags{verbose_flag()} +
+         spread_flags("seeds", "1000 for each million seeds") +
+         Flags{{"--restart", "", "Run all chunks again instead of resuming"},
+               Flag{"--chunk", "FILE",
+                    "Only write the tally of the seeds to FILE, as the tasks of --on do"}
+                   .completed_by(complete_files)};
 }
 
 sim::SeedRange read_seeds(Args& args, std::optional<std::uint64_t> seed) {

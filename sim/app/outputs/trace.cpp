@@ -169,6 +169,7 @@ std::optional<std::string> TraceFilter::add(std::string_view term) {
 void TraceFilter::Known::add(const Schedule& schedule) {
   nodes = std::max(nodes, schedule.cluster.nodes);
   clients = std::max(clients, schedule.cluster.clients);
+  preloaded.push_back(schedule.preload.keys);
   if (schedule.node.replication.name == "raft") {
     groups = std::max(groups, schedule.node.partitioning.partitions + 1);
   }
@@ -200,7 +201,8 @@ std::optional<std::string> TraceFilter::problem(const Known& known) const {
                         ", world, or the address of a twin or of a node that moved: address-N");
   }
   for (const std::string& key : keys_) {
-    if (known.keys.contains(key)) continue;
+    const auto has_it = [&key](const NumberedKeys& each) { return each.index_of(key).has_value(); };
+    if (known.keys.contains(key) || std::ranges::any_of(known.preloaded, has_it)) continue;
     return bad_term(
         "no step of the timeline uses the key `" + key + "`",
         known.keys.empty() ? "the timeline uses no keys" : "try key=" + *known.keys.begin());

@@ -39,6 +39,7 @@ class TraceFilter {
     std::uint32_t nodes = 0;
     std::uint32_t clients = 0;
     std::set<Key> keys{};
+    std::vector<NumberedKeys> preloaded{};
     std::uint32_t groups = 1;
 
     void add(const Schedule& schedule);

@@ -66,7 +66,8 @@ RunSources::RunSources(const CompareCommand& command, const ComparisonPlan& plan
       scenarios_hash_ = short_hash(scenarios_hash_ + each.name() + each.merged());
     }
   }
-  folder_ = fmt::format("{}/{}-{}", kUnfinished, folder_name(plan.record.scenario), scenarios_hash_);
+  folder_ =
+      fmt::format("{}/{}-{}", kUnfinished, folder_name(plan.record.scenario), scenarios_hash_);
 }
 
 std::string RunSources::flags() const {
@@ -75,7 +76,8 @@ std::string RunSources::flags() const {
     out += " " + command_.flag + " " + shell_word(join(command_.strategies, ","));
   }
   for (const Vary& each : command_.vary) {
-    if (!each.is_from_file) out += " --vary " + shell_word(each.path + "=" + join(each.values, ","));
+    if (!each.is_from_file)
+      out += " --vary " + shell_word(each.path + "=" + join(each.values, ","));
   }
   return out;
 }
@@ -87,11 +89,10 @@ const sim::ChunkOrigin& RunSources::origin() {
     if (plan_.record.subject != "system") break;
     for (const sim::Scenario& each : cells) code = short_hash(code + code_words(each));
   }
-  return origin_.emplace(
-      sim::ChunkOrigin{.version = build_words(),
-                       .scenario = plan_.record.scenario + " " + scenarios_hash_,
-                       .flags = "scale " + std::to_string(plan_.record.scale),
-                       .code = code});
+  return origin_.emplace(sim::ChunkOrigin{.version = build_words(),
+                                          .scenario = plan_.record.scenario + " " + scenarios_hash_,
+                                          .flags = "scale " + std::to_string(plan_.record.scale),
+                                          .code = code});
 }
 
 void RunSources::resume(sim::FinishedRuns& runs) {
@@ -179,15 +180,19 @@ ExitStatus RunSources::write_chunk(sim::CompareOptions options) {
     return task.strategy < plan_.scenarios.size() && task.cell < plan_.record.cells();
   };
   const sim::SeedRange& range = command_.seeds;
-  if (!all || range.first == 0 || range.last > all->size() || !std::ranges::all_of(*all, is_known)) {
-    return fail_with(error_text("--chunk: `" + list + "` does not list the runs " + sim::seeds_word(range),
-                                "--on writes that file; --chunk is only for its tasks"));
+  if (!all || range.first == 0 || range.last > all->size() ||
+      !std::ranges::all_of(*all, is_known)) {
+    return fail_with(
+        error_text("--chunk: `" + list + "` does not list the runs " + sim::seeds_word(range),
+                   "--on writes that file; --chunk is only for its tasks"));
   }
-  const std::vector<sim::CompareTask> tasks(all->begin() + static_cast<std::ptrdiff_t>(range.first - 1),
-                                            all->begin() + static_cast<std::ptrdiff_t>(range.last));
+  const std::vector<sim::CompareTask> tasks(
+      all->begin() + static_cast<std::ptrdiff_t>(range.first - 1),
+      all->begin() + static_cast<std::ptrdiff_t>(range.last));
   const Interruptible interruptible;
   sim::FinishedRuns runs;
-  (void)sim::run_tasks(plan_.scenarios, tasks, options, runs, [](std::uint64_t) { return !is_interrupted(); });
+  (void)sim::run_tasks(plan_.scenarios, tasks, options, runs,
+                       [](std::uint64_t) { return !is_interrupted(); });
   if (runs.size() != tasks.size()) {
     return fail_with(error_text("the chunk was not finished"),
                      is_interrupted() ? ExitStatus::interrupted : ExitStatus::own_failure);

@@ -77,11 +77,11 @@ std::string find_program(const std::string& copy) {
   return out + fmt::format("if {0} --version >/dev/null; then program={0}; fi\n", shell_word(copy));
 }
 
-std::string node_command(const RemoteWork& work,
-                         const sim::EngineOptions& engine) {
-  return fmt::format("cd {}\n{}exec \"$program\"{} {} {} {} -j {}",
-                     shell_word(fs::current_path()), find_program(engine.program), planted_words(),
-                     work.command, shell_word(work.file.starts_with('-') ? "./" + work.file : work.file), work.flags, engine.cores);
+std::string node_command(const RemoteWork& work, const sim::EngineOptions& engine) {
+  return fmt::format("cd {}\n{}exec \"$program\"{} {} {} {} -j {}", shell_word(fs::current_path()),
+                     find_program(engine.program), planted_words(), work.command,
+                     shell_word(work.file.starts_with('-') ? "./" + work.file : work.file),
+                     work.flags, engine.cores);
 }
 
 bool runs_real_program(const sim::Scenario& scenario) {
@@ -120,7 +120,8 @@ tl::expected<Remote, std::string> open_remote(const FuzzCommand& command, const 
                       .scenario = job.scenario});
 }
 
-tl::expected<Remote, std::string> open_remote(const Spread& spread, const std::string& folder, const RemoteWork& work) {
+tl::expected<Remote, std::string> open_remote(const Spread& spread, const std::string& folder,
+                                              const RemoteWork& work) {
   const std::string saved = std::filesystem::canonical(folder);
   const std::string& mount = spread.engine.mount;
   for (const std::string& needed : {saved, std::filesystem::current_path().string()}) {
@@ -149,7 +150,7 @@ tl::expected<Remote, std::string> open_remote(const Spread& spread, const std::s
   }
   return Remote{.key = key,
                 .plan = {.origin = work.origin,
- .seeds = work.seeds,
+                         .seeds = work.seeds,
                          .size = spread.chunk_size,
                          .attempts = spread.attempts,
                          .restart = spread.restart,

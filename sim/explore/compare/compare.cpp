@@ -1,11 +1,11 @@
 #include "sim/explore/compare/compare.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <range/v3/view/cartesian_product.hpp>
 #include <range/v3/view/indices.hpp>
 #include <set>
 #include <utility>
-#include <algorithm>
 
 #include "model/check.hpp"
 #include "model/wire.hpp"
@@ -24,7 +24,8 @@ ComparedRun without_end(std::string why) {
   return out;
 }
 
-ComparedRun run_of(const Scenario& scenario, const CompareTask& task, const CompareOptions& options) {
+ComparedRun run_of(const Scenario& scenario, const CompareTask& task,
+                   const CompareOptions& options) {
   auto schedule = draw_runnable(scenario, Variation::of_seed(task.seed));
   if (!schedule) return without_end(schedule.error());
   schedule->preload.scale = task.is_full_size ? 1 : options.scale;
@@ -53,7 +54,8 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
   skipped.end = RunEnd::skipped;
   out.runs.clear();
   for (const auto& seeds : grid) {
-    for (std::size_t i = 0; i < out.seeds; ++i) out.runs.push_back(i < seeds.size() ? *seeds[i] : skipped);
+    for (std::size_t i = 0; i < out.seeds; ++i)
+      out.runs.push_back(i < seeds.size() ? *seeds[i] : skipped);
   }
 }
 
@@ -154,11 +156,13 @@ Compared compare(const std::vector<std::vector<Scenario>>& scenarios,
       return !out.interrupted;
     };
     if (!tasks.empty()) {
-      out.no_more_workers = !(options.elsewhere ? options.elsewhere(tasks, finished, goes_on)
-                                                : run_tasks(scenarios, tasks, options, finished, goes_on));
+      out.no_more_workers =
+          !(options.elsewhere ? options.elsewhere(tasks, finished, goes_on)
+                              : run_tasks(scenarios, tasks, options, finished, goes_on));
     }
     if (round == 1) {
-      const auto done = static_cast<std::size_t>(std::ranges::find_if_not(asked, is_finished) - asked.begin());
+      const auto done =
+          static_cast<std::size_t>(std::ranges::find_if_not(asked, is_finished) - asked.begin());
       asked.resize(done - done % (strategies * cells));
     }
     assemble(asked, finished, {strategies, cells}, out);

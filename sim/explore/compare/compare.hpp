@@ -14,9 +14,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
-#include <map>
 
 #include "model/records/comparison_record.hpp"
 #include "sim/explore/fuzz/campaign.hpp"

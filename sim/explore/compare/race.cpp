@@ -30,8 +30,11 @@ std::uint64_t seeds_wanted(const ComparisonRecord& record, const RankedCandidate
   const auto is_large = [&best](const reports::Paired& difference) {
     return std::abs(difference.value) > std::abs(best.cost.value_or(0)) / 100;
   };
-  const bool is_open = other.rank == Rank::tied &&
-                       std::ranges::any_of(reports::differences_of(costs(record, other), costs(record, best), record.seeds), is_large);
+  const bool is_open =
+      other.rank == Rank::tied &&
+      std::ranges::any_of(
+          reports::differences_of(costs(record, other), costs(record, best), record.seeds),
+          is_large);
   return is_open ? 2 * pairs : pairs;
 }
 
@@ -42,7 +45,8 @@ std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
   std::vector<CompareTask> out;
   const auto run_up_to = [&](const racing::RankedCandidate& candidate, std::uint64_t seeds) {
     for (std::uint64_t i = candidate.seeds; i < std::min(seeds, record.seeds_asked); ++i) {
-      out.push_back({.seed = record.first_seed + i, .cell = candidate.cell, .strategy = candidate.strategy});
+      out.push_back(
+          {.seed = record.first_seed + i, .cell = candidate.cell, .strategy = candidate.strategy});
     }
   };
   const reports::Analysis analysis = reports::analyse(record);
@@ -70,7 +74,10 @@ std::vector<CompareTask> next_confirmations(const ComparisonRecord& record) {
   for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
     const racing::RankedCandidate* const best = condition.best();
     if (best == nullptr || record.at_full_size(best->strategy, best->cell) != nullptr) continue;
-    out.push_back({.seed = record.first_seed, .cell = best->cell, .strategy = best->strategy, .is_full_size = true});
+    out.push_back({.seed = record.first_seed,
+                   .cell = best->cell,
+                   .strategy = best->strategy,
+                   .is_full_size = true});
   }
   std::ranges::reverse(out);
   return out;

@@ -33,8 +33,9 @@ wasm_library(rejoin_scenario sim/scenario *)
 wasm_library(rejoin_explore sim/explore shrink/* signature trial)
 wasm_library(rejoin_reports reports diagram metric terminal/page run/run_page run/transactions shell_word)
 wasm_library(rejoin_play sim/play *)
-# Small rather than fast: they take little of a replay.
-foreach(library IN ITEMS explore faults history invariants model play reports run scenario systems)
+# Small rather than fast, so that the page stays under 1.5 MB. Only the kernel is left out.
+foreach(library IN ITEMS explore faults history invariants model play protocols reports run scenario
+    systems)
   target_compile_options(rejoin_${library} PRIVATE -Oz)
 endforeach()
 set_source_files_properties(sim/scenario/yaml/yaml.cpp PROPERTIES COMPILE_OPTIONS -fexceptions)

@@ -5,13 +5,13 @@
 #include "model/check.hpp"
 #include "model/system.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/long_run.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/metrics.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/why.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/run/timeline/timeline.hpp"
-#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 
@@ -50,7 +50,7 @@ Recorder::Recorder(const RunView& run, const RunOptions& options, RunRecord& rec
       convergence_(schedule_),
       fewest_copies_(world_) {
   std::size_t operations = 0;
-  const bool is_long = is_long_run(schedule_);
+  const bool is_long = omits_history(schedule_);
   for (const Step& step : schedule_.timeline) {
     if (is_long && std::holds_alternative<action::Workload>(step.action)) streamed_[step.label];
     const auto* operate = std::get_if<action::Operate>(&step.action);
@@ -347,7 +347,7 @@ void Recorder::on_read(const Operation& read) {
       out.why = why_without_log(schedule_, world_, down->second.back(), read);
     if (events_ != nullptr) events_->on_stale(read, *missed, out.why);
     const bool shown = events_ != nullptr || read_steps_.contains(read.label);
-    if (out.why.empty() && shown && unexplained_ != nullptr) {
+    if (out.why.empty() && shown && unexplained_ != nullptr && !streamed_.contains(read.label)) {
       unexplained_->push_back({.read = read.id, .missed = missed->id, .key = read.key});
     }
     const bool gone = missed->kind == OperationKind::remove;
@@ -485,7 +485,8 @@ void Recorder::add_metrics() {
     set_metric(purpose + "_messages", traffic.messages_by_purpose[p]);
     set_metric(purpose + "_bytes", traffic.bytes_by_purpose[p]);
   }
-  for (const auto& [name, value] : std::move(figures_).finish(record_.history, given_up_, kernel_.now())) {
+  for (const auto& [name, value] :
+       std::move(figures_).finish(record_.history, given_up_, kernel_.now())) {
     record_.metrics[name] = value;
   }
   set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel_.now()).count()));

@@ -13,10 +13,10 @@
 
 #include "sim/run/metrics/convergence.hpp"
 #include "sim/run/metrics/fewest_copies.hpp"
+#include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/stale_time.hpp"
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/observers/why.hpp"
-#include "sim/run/metrics/figures.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim {
@@ -93,9 +93,9 @@ class Recorder final : public RunObserver {
     bool over = false;   // the next step has fired
   };
   std::map<std::size_t, LateRow> late_rows_;
-  MonotonicTime rows_due_ = kForever;                // of the first late row that is not over
-  FlatMap<std::size_t, RequestId> operations_;       // index into record_.history
-  std::map<RequestId, MonotonicTime> given_up_;      // operations that were abandoned
+  MonotonicTime rows_due_ = kForever;            // of the first late row that is not over
+  FlatMap<std::size_t, RequestId> operations_;   // index into record_.history
+  std::map<RequestId, MonotonicTime> given_up_;  // operations that were abandoned
   // By label. The operations of a long run's workloads are counted, and left out of the history.
   std::map<std::string_view, Answers> streamed_;
   ClientFigures figures_;

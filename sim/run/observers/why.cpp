@@ -59,6 +59,12 @@ bool is_long(const Span& down, const Operation& write) {
          *down.until - *write.returned >= 10s;
 }
 
+// No message ever carried it, so there is no chain of events to follow.
+Text of_preloaded(const Operation& write, NodeId node) {
+  return write.key + " was preloaded; " + (node.is_none() ? "its owners" : to_name(node)) +
+         " lost that data or gained the partition later, and no repair had brought the key yet";
+}
+
 Text sentence(Text text) {
   if (text.starts_with("the ") || text.starts_with("a ")) text.front() -= 'a' - 'A';
   return ". " + text;
@@ -468,6 +474,7 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
 }  // namespace why
 
 Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Operation& missed) {
+  if (missed.id.client.is_none()) return {.summary = why::of_preloaded(missed, read.served_by)};
   Diagnosis out{.summary = why::opening(missed) + "; "};
   if (!log.world().shows_stores() || log.read(read.id).returned.at != read.returned) {
     out.summary += why::kUnknown;
@@ -496,6 +503,7 @@ Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write, const Vio
   constexpr std::size_t kNodesMax = 5;
   Diagnosis out;
   if (!log.world().shows_stores() || !changes_key(write.kind)) return out;
+  if (write.id.client.is_none()) return {.summary = why::of_preloaded(write, violation.node)};
   const PartitionId partition = log.world().partition_of_key(write.key);
   const CausalLog::Instant now{violation.at, violation.event};
   const bool is_of_node =
@@ -524,6 +532,7 @@ std::string why_without_log(const Schedule& schedule, const World& world, const 
   const Operation& write = history.writes.front();
   const bool should_have_it =
       world.node(read.served_by).member && world.map().owns(read.served_by, history.partition);
+  if (write.id.client.is_none()) return {};
   if (history.writes.size() != 1 || !should_have_it || !why::is_long(down, write)) return {};
   return why::opening(write) + "; " + why::never_reached(read.served_by, down, write) + ", and " +
          why::kNothingSince;
@@ -552,8 +561,13 @@ void explain(const Schedule& schedule, const RunOptions& options,
   }
   std::map<RequestId, std::string> texts;
   for (const WrongRead& each : wrong) {
+    // The history has no preloaded writes, and that of a long run none of a workload.
+    const Operation* const missed = operations.contains(each.missed)
+                                        ? operations.at(each.missed)
+                                        : log.world().find_write(each.missed);
+    if (missed == nullptr) continue;
     const std::string& text = texts[each.read] =
-        why_read_missed(log, *operations.at(each.read), *operations.at(each.missed)).summary;
+        why_read_missed(log, *operations.at(each.read), *missed).summary;
     if (options.events != nullptr) options.events->stale_reads.at(each.read).why = text;
   }
   for (ReadRecord& read : record.reads) {

@@ -8,16 +8,16 @@
 #include "protocols/node/node.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
+#include "protocols/store/preloaded_disk.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/versions/conflict.hpp"
+#include "sim/run/long_run.hpp"
+#include "sim/run/scaling.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/layout.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/cluster_problems.hpp"
 #include "sim/run/validate/doubts.hpp"
-#include "sim/run/long_run.hpp"
-#include "sim/run/scaling.hpp"
-#include "protocols/store/preloaded_disk.hpp"
 
 namespace rejoin::sim {
 
@@ -95,7 +95,8 @@ class BuiltinNode final : public System {
       if (n > founders.size()) continue;
       const auto log = schedule_.cluster.initial_logs.find(NodeId(n));
       const bool has_log = log != schedule_.cluster.initial_logs.end();
-      for (const DiskFile& file : founding.files_of(NodeId(n), has_log ? &log->second : nullptr, data ? &*data : nullptr)) {
+      for (const DiskFile& file : founding.files_of(NodeId(n), has_log ? &log->second : nullptr,
+                                                    data ? &*data : nullptr)) {
         kernel.provision(node_address(NodeId(n)), file.name, file.content);
       }
     }
@@ -110,11 +111,12 @@ class BuiltinNode final : public System {
   }
   [[nodiscard]] ClusterShape shape() const override {
     ClusterShape out{.nodes = schedule_.cluster.nodes,
-            .partitions = options_.partitioning.partitions,
-            .copies = options_.partitioning.replication};
+                     .partitions = options_.partitioning.partitions,
+                     .copies = options_.partitioning.replication};
     if (!is_long_run(schedule_)) return out;
     out.preload = schedule_.preload;
-    if (!out.preload.empty()) out.preloaded_on = std::make_shared<PartitionMap>(first_map(schedule_));
+    if (!out.preload.empty())
+      out.preloaded_on = std::make_shared<PartitionMap>(first_map(schedule_));
     out.forgets_after = std::min<Duration>(schedule_.client.timeout, kNoCap / 4) * 2 + 1min;
     out.disks_may_lie = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
@@ -232,16 +234,20 @@ class BuiltinNode final : public System {
       for (std::string& what : cluster_problems(schedule_)) complain(std::move(what));
     }
     if (!schedule_.preload.empty()) {
-      if (merges) complain("`preload` has plain values, which " + options_.store.conflict + " cannot merge");
+      if (merges)
+        complain("`preload` has plain values, which " + options_.store.conflict + " cannot merge");
       if (!partitioning.founded_with_map) {
-        complain("`preload` needs the first map to know the owners", "cluster.founded-with-map: true");
+        complain("`preload` needs the first map to know the owners",
+                 "cluster.founded-with-map: true");
       }
-      if (schedule_.disk.capacity_bytes != 0 || std::ranges::any_of(schedule_.timeline, fills_disk)) {
+      if (schedule_.disk.capacity_bytes != 0 ||
+          std::ranges::any_of(schedule_.timeline, fills_disk)) {
         complain("with `preload`, a disk cannot be full: its capacity does not count sized values",
                  "remove disk.capacity and disk-full, or write the data with a step");
       }
       const std::uint32_t scale = schedule_.preload.scale;
-      if (auto wrong = scale > 1 ? scaling_problem(schedule_, scale) : std::nullopt) out.push_back(*wrong);
+      if (auto wrong = scale > 1 ? scaling_problem(schedule_, scale) : std::nullopt)
+        out.push_back(*wrong);
     }
     if (schedule_.client.write == Consistency::first) out.push_back(no_first_writes({}));
     if (auto wrong = level_problem("client.write", schedule_.client.write)) out.push_back(*wrong);
@@ -286,12 +292,12 @@ class BuiltinNode final : public System {
                                  const std::shared_ptr<Commons>& commons,
                                  const Layout& layout) const {
     NodeConfig config{.node = node,
-                            .seeds = seeds_of(node),
-                            .options = options_,
-                            .commons = commons,
-                            .layout = layout,
-                            .first_cluster = may_found_cluster_ ? cluster : ClusterId{},
-                            .is_first_seed = node == NodeId(1)};
+                      .seeds = seeds_of(node),
+                      .options = options_,
+                      .commons = commons,
+                      .layout = layout,
+                      .first_cluster = may_found_cluster_ ? cluster : ClusterId{},
+                      .is_first_seed = node == NodeId(1)};
     config.options.store.is_preloaded = !schedule_.preload.empty();
     return {.address = node_address(node),
             .name = to_name(node),

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <map>
 
+#include "model/partition_map.hpp"
 #include "model/schedule.hpp"
 #include "protocols/partitioning/layout.hpp"
-#include "model/partition_map.hpp"
 
 namespace rejoin::sim {
 

@@ -11,12 +11,12 @@
 
 #include "model/options.hpp"
 #include "model/schedule.hpp"
+#include "protocols/store/storage_use.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/cluster_state.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/validate/check.hpp"
-#include "protocols/store/storage_use.hpp"
 
 namespace rejoin::sim {
 

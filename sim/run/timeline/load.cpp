@@ -9,8 +9,8 @@
 #include "model/math.hpp"
 #include "model/params.hpp"
 #include "model/random.hpp"
-#include "sim/run/timeline/workload.hpp"
 #include "sim/run/long_run.hpp"
+#include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
 
@@ -55,7 +55,8 @@ std::vector<std::uint64_t> zipf_heads(std::size_t keys, std::uint32_t exponent_p
 }
 
 std::size_t key_count(const action::Workload& workload) {
-  return workload.keys.empty() ? static_cast<std::size_t>(workload.preloaded.count) : workload.keys.size();
+  return workload.keys.empty() ? static_cast<std::size_t>(workload.preloaded.count)
+                               : workload.keys.size();
 }
 
 // Of `keys` keys, at least one and at most all.
@@ -150,7 +151,8 @@ OperationRequest Load::request(ClientId client, std::uint64_t number) const {
       const auto& size = workload_.value_size;
       const std::uint64_t bytes =
           size.min + below(draw_of(client, number, kSize), size.max - size.min + 1);
-      out.value = workload_.preloaded.count != 0 ? sized_value("", bytes) : Value(static_cast<std::size_t>(bytes), '.');
+      out.value = workload_.preloaded.count != 0 ? sized_value("", bytes)
+                                                 : Value(static_cast<std::size_t>(bytes), '.');
       break;
     }
     case OperationKind::read:

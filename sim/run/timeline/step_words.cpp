@@ -99,7 +99,8 @@ std::string says(const action::Workload& workload) {
   std::string out = workload.model + (workload.model.empty() ? "" : " ") + "workload of ";
   out += workload.operations ? std::to_string(*workload.operations) + " operations"
                              : to_text(workload.lasts.value_or(Duration{}));
-  if (workload.model.empty()) out += " on " + (workload.keys.empty() ? workload.preloaded.text() : list_keys(workload.keys));
+  if (workload.model.empty())
+    out += " on " + (workload.keys.empty() ? workload.preloaded.text() : list_keys(workload.keys));
   if (workload.keep) out += ", selected operations only";
   return out;
 }

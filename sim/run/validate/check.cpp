@@ -8,13 +8,13 @@
 #include "model/text/listing.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/run/long_run.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/timeline/workload.hpp"
 #include "sim/run/validate/contradictions.hpp"
 #include "sim/run/validate/step_times.hpp"
 #include "sim/run/validate/value_memory.hpp"
-#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 namespace {
@@ -128,7 +128,8 @@ class Checker {
     } else if (const auto* workload = std::get_if<action::Workload>(&step.action)) {
       if (auto problem = problem_of(*workload)) complain(step, *std::move(problem));
       const std::uint64_t operations = expected_operations(*workload);
-      if (operations > kOperationsMax && workload->model.empty() && !schedule_.cluster.system.name.empty()) {
+      if (operations > kOperationsMax && workload->model.empty() &&
+          !schedule_.cluster.system.name.empty()) {
         complain(step, "more than " + std::to_string(kOperationsMax) + " operations",
                  "only the built-in node runs longer workloads");
       }
@@ -271,7 +272,8 @@ class Checker {
 
 Complaint too_long(const Schedule& schedule, const RunEstimate& needs, std::uint64_t nodes_bytes,
                    const MemoryLimit& limit) {
-  const std::uint64_t parts = (needs.bytes() - 1) / std::max<std::uint64_t>(limit.bytes - nodes_bytes, 1) + 1;
+  const std::uint64_t parts =
+      (needs.bytes() - 1) / std::max<std::uint64_t>(limit.bytes - nodes_bytes, 1) + 1;
   const std::string share = "1/" + grouped(parts);
   return {.where = {},
           .what = "this scenario needs about " + memory_text(nodes_bytes + needs.bytes()) +

@@ -5,8 +5,8 @@
 #include <variant>
 #include <vector>
 
-#include "sim/run/timeline/workload.hpp"
 #include "sim/run/long_run.hpp"
+#include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
 

@@ -73,7 +73,10 @@ const Form<Schedule> ScheduleReader::kFile = {
     {"sync", "sync", "Repair mechanisms by which a node gets data that it missed (default: none)",
      by<&Self::read_sync>},
     {"preload", "preload", "Data that the built-in nodes start with; workloads use it by default",
-     nullptr, [](const Schedule& schedule) { return schedule.preload.empty() ? Tree() : write_form(kPreload, schedule.preload); }},
+     nullptr,
+     [](const Schedule& schedule) {
+       return schedule.preload.empty() ? Tree() : write_form(kPreload, schedule.preload);
+     }},
     {"timeline", "steps", "The steps of the scenario, in order", by<&Self::read_timeline>},
     {"nemesis", "nemesis", "Random faults, generated from the seed"},  // read last
     {"check", "check", "Invariants to check in addition to the guarantees of the mechanisms",

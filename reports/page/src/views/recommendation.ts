@@ -21,7 +21,13 @@ export function recommendation(question: Question): HTMLElement {
     h('p', {}, question.goal),
     h('p', { class: 'finding calm' }, h('b', {}, question.answer)),
     table.element,
-    question.scale > 1 ? h('p', { class: 'note' }, `${question.costs} So are all other values and charts on this page.`) : '',
+    question.scale > 1
+      ? h(
+          'p',
+          { class: 'note' },
+          `${question.costs} So are all other values and charts on this page.`,
+        )
+      : '',
     ...question.losers.map((sentence) => h('p', { class: 'note' }, sentence)),
   );
 }

@@ -1,0 +1,54 @@
+// The question of scenarios/compare/production.yaml: one run at full size, runs with a tenth of its
+// keys or of its length, and the whole comparison.
+#include <benchmark/benchmark.h>
+#include <fcntl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <string>
+#include <vector>
+
+namespace rejoin::production_bench {
+namespace {
+
+using Words = std::vector<std::string>;
+
+// The peak memory is that of its largest process.
+void production(benchmark::State& state, Words words) {
+  words.insert(words.begin(), REJOIN_BINARY_DIR "/rejoin");
+  words.emplace_back("compare/production");
+  std::vector<char*> arguments;
+  for (std::string& word : words) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  for ([[maybe_unused]] auto _ : state) {
+    const ::pid_t child = ::fork();
+    if (child == 0) {
+      ::dup2(::open("/dev/null", O_WRONLY), STDOUT_FILENO);
+      ::execv(arguments.front(), arguments.data());
+      ::_exit(127);
+    }
+    int status = 0;
+    ::rusage used{};
+    if (::wait4(child, &status, 0, &used) != child || status != 0) state.SkipWithError("it failed");
+    state.counters["peak_MiB"] = static_cast<double>(used.ru_maxrss) / 1'024;
+  }
+}
+
+void once(benchmark::internal::Benchmark* row) {
+  row->Iterations(1)->UseRealTime()->Unit(benchmark::kSecond);
+}
+
+BENCHMARK_CAPTURE(production, full_size, Words{"run"})->Apply(once);
+BENCHMARK_CAPTURE(production, tenth_of_keys,
+                  Words{"run", "--set", "preload.keys=key-1..key-100000"})
+    ->Apply(once);
+BENCHMARK_CAPTURE(production, tenth_of_length,
+                  Words{"run", "--set", "timeline.steady.workload.for=366s", "--set",
+                        "timeline.outage.workload.for=36m", "--set",
+                        "timeline.repair.workload.for=30s"})
+    ->Apply(once);
+BENCHMARK_CAPTURE(production, question, Words{"compare"})->Apply(once);
+
+}  // namespace
+}  // namespace rejoin::production_bench

@@ -1,0 +1,95 @@
+"""`rejoin compare` spends runs where they matter, confirms scaled winners, and resumes."""
+
+import json
+import signal
+import subprocess
+import time
+import unittest
+
+from support import REJOIN, Case
+
+QUESTION = """
+cluster: { nodes: 3, clients: 2, partitions: 8, replication: 3 }
+membership: { remove-after: never }
+raft: { heartbeat: 500ms, election: 1s..2s }
+versions: timestamp
+client: { write: quorum, read: quorum }
+preload: { keys: key-1..key-2000, value-size: 1KiB }
+timeline:
+  - { label: down, at: 5s, crash: node-3 }
+  - { label: outage, workload: { for: 10s, rate: 20/s, clients: 2 } }
+  - { label: back, restart: node-3 }
+  - { label: end, after: 15s, wait: true }
+"""
+
+
+class Racing(Case):
+    def start(self, path, *words):
+        return subprocess.Popen([REJOIN, "compare", path, *words], cwd=path.parent, text=True,
+                                stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+
+    def output(self, path, *words):
+        with self.start(path, *words) as process:
+            out, errors = process.communicate()
+        self.assertEqual(process.returncode, 0, out + errors)
+        return out, errors
+
+    def candidates(self, text, *words):
+        document = json.loads(self.output(self.file(QUESTION + text), *words, "--out", "json=-")[0])
+        return {each["name"]: each for each in document["recommendations"][0]["candidates"]}
+
+    def test_losers_run_fewer_seeds(self):
+        found = self.candidates("candidates: { nothing: none, copy: rejoin-sync, hints: hinted-handoff }")
+        self.assertEqual({name: (each["rank"], each["seeds"]) for name, each in found.items()},
+                         {"nothing": ("disqualified", 1), "copy": ("beaten", 3), "hints": ("best", 6)})
+
+    def test_explicit_seeds_are_all_run(self):
+        found = self.candidates("candidates: { nothing: none, hints: hinted-handoff }", "--seeds", "4")
+        self.assertEqual([each["seeds"] for each in found.values()], [4, 4])
+
+    def test_a_close_race_gets_more_seeds_unless_the_costs_are_equal(self):
+        equal = self.candidates("candidates: { a: hinted-handoff, b: hinted-handoff }")
+        self.assertEqual([(each["rank"], each["seeds"]) for each in equal.values()], [("best", 6), ("tied", 6)])
+        # Another number of clients changes the draws, but not what they cost on average.
+        close = self.candidates("""
+candidates: { a: hinted-handoff, b: { sync: hinted-handoff, timeline.outage.workload.clients: 1 } }""")
+        self.assertGreater(min(each["seeds"] for each in close.values()), 6)
+
+    def test_the_winner_of_scaled_runs_is_confirmed(self):
+        text = "candidates: { copy: rejoin-sync, hints: hinted-handoff }"
+        found = self.candidates(text, "--set", "preload.scale=2")
+        self.assertTrue(found["hints"]["is_estimate"])
+        self.assertIsNone(found["copy"]["full_size_cost"])
+        self.assertAlmostEqual(found["hints"]["cost"], found["hints"]["full_size_cost"], delta=30_000)
+        out, _ = self.output(self.file(QUESTION + text), "--set", "preload.scale=2")
+        self.assertIn("estimated at 1/2 scale", out)
+        self.assertIn("full size (error)", out)
+
+    def test_a_winner_that_fails_at_full_size_gives_way(self):
+        # One hint for each node is kept at any scale, so the estimate of stored hints is too high.
+        found = self.candidates("""
+candidates: { capped: { sync: hinted-handoff+merkle, sync.hinted-handoff.cap: 1 }, hints: hinted-handoff+rejoin-sync }
+goal: { require: { hints-stored: { at-least: 3 } } }""", "--set", "preload.scale=4")
+        self.assertEqual((found["capped"]["rank"], found["hints"]["rank"]), ("disqualified", "best"))
+        self.assertIn("at full size", found["capped"]["why"])
+        self.assertIsNotNone(found["hints"]["full_size_cost"])
+
+    def test_an_interrupted_comparison_resumes(self):
+        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
+        words = ["-j", "1", "--out", "json=-"]
+        pause = 0.5
+        while not list(path.parent.glob("results/unfinished/*/runs")):
+            with self.start(path, *words, "--seeds", "100000") as process:
+                time.sleep(pause)
+                process.send_signal(signal.SIGINT)
+                process.communicate()
+            pause *= 2
+            self.assertLess(pause, 200)
+        resumed, errors = self.output(path, *words, "--seeds", "3")
+        self.assertIn("resuming with", errors)
+        self.assertFalse((path.parent / "results").exists())
+        self.assertEqual(resumed, self.output(path, *words, "--seeds", "3")[0])
+
+
+if __name__ == "__main__":
+    unittest.main()
