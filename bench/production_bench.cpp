@@ -35,20 +35,26 @@ void production(benchmark::State& state, Words words) {
   }
 }
 
-void once(benchmark::internal::Benchmark* row) {
-  row->Iterations(1)->UseRealTime()->Unit(benchmark::kSecond);
-}
-
-BENCHMARK_CAPTURE(production, full_size, Words{"run"})->Apply(once);
+BENCHMARK_CAPTURE(production, full_size, Words{"run"})
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
 BENCHMARK_CAPTURE(production, tenth_of_keys,
                   Words{"run", "--set", "preload.keys=key-1..key-100000"})
-    ->Apply(once);
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
 BENCHMARK_CAPTURE(production, tenth_of_length,
                   Words{"run", "--set", "timeline.steady.workload.for=366s", "--set",
                         "timeline.outage.workload.for=36m", "--set",
                         "timeline.repair.workload.for=30s"})
-    ->Apply(once);
-BENCHMARK_CAPTURE(production, question, Words{"compare"})->Apply(once);
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
+BENCHMARK_CAPTURE(production, question, Words{"compare"})
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
 
 }  // namespace
 }  // namespace rejoin::production_bench

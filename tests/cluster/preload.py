@@ -2,7 +2,7 @@
 
 import unittest
 
-from support import Case
+from support import Case, rejoin
 
 CLUSTER = """
 cluster: { nodes: 3, clients: 4, partitions: 4, replication: 3 }
@@ -109,6 +109,11 @@ class Preload(Case):
         report = self.report(WIPE, "sync=hinted-handoff")
         self.assertEqual({each["invariant"] for each in report["violations"]}, {"replicas-converge", "no-stale-read"})
         self.assertEqual(report["metrics"]["missing_keys"], 2000)
+
+    def test_a_missing_preloaded_key_is_explained(self):
+        path = self.file(WIPE)
+        self.assertIn("key-1 was preloaded; node-3 lost that data", rejoin("run", path).stdout)
+        self.assertNotIn("recorded the run died", rejoin("explain", path, "--reseeds", 1).stdout)
 
     def test_data_that_no_client_touched_can_be_lost(self):
         gone = CLUSTER + PRELOAD + """

@@ -55,7 +55,8 @@ const Violation* Recording::violation(const std::string& name) const {
 
 const Operation* Recording::operation(RequestId id) const {
   const auto found = std::ranges::find(record.history, id, &Operation::id);
-  return found == record.history.end() ? nullptr : &*found;
+  // The history has no preloaded writes, and that of a long run none of a workload.
+  return found == record.history.end() ? log->world().find_write(id) : &*found;
 }
 
 Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime until) {

@@ -60,9 +60,13 @@ bool is_long(const Span& down, const Operation& write) {
 }
 
 // No message ever carried it, so there is no chain of events to follow.
-Text of_preloaded(const Operation& write, NodeId node) {
-  return write.key + " was preloaded; " + (node.is_none() ? "its owners" : to_name(node)) +
-         " lost that data or gained the partition later, and no repair had brought the key yet";
+Text of_preloaded(const World& world, const Operation& write, NodeId node) {
+  const Text start =
+      write.key + " was preloaded; " + (node.is_none() ? "its owners" : to_name(node));
+  if (!node.is_none() && !world.map().owns(node, world.partition_of_key(write.key))) {
+    return start + " is not an owner of its partition";
+  }
+  return start + " lost that data or gained the partition later, and no repair had brought the key";
 }
 
 Text sentence(Text text) {
@@ -474,7 +478,8 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
 }  // namespace why
 
 Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Operation& missed) {
-  if (missed.id.client.is_none()) return {.summary = why::of_preloaded(missed, read.served_by)};
+  if (missed.id.client.is_none())
+    return {.summary = why::of_preloaded(log.world(), missed, read.served_by)};
   Diagnosis out{.summary = why::opening(missed) + "; "};
   if (!log.world().shows_stores() || log.read(read.id).returned.at != read.returned) {
     out.summary += why::kUnknown;
@@ -503,7 +508,8 @@ Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write, const Vio
   constexpr std::size_t kNodesMax = 5;
   Diagnosis out;
   if (!log.world().shows_stores() || !changes_key(write.kind)) return out;
-  if (write.id.client.is_none()) return {.summary = why::of_preloaded(write, violation.node)};
+  if (write.id.client.is_none())
+    return {.summary = why::of_preloaded(log.world(), write, violation.node)};
   const PartitionId partition = log.world().partition_of_key(write.key);
   const CausalLog::Instant now{violation.at, violation.event};
   const bool is_of_node =
