@@ -11,7 +11,7 @@ topology:
 membership: { remove-after: never }
 raft: { heartbeat: 1s, election: 3s..6s }
 versions: timestamp
-sync: { merkle: { period: 1h } }
+sync: merkle
 client: { write: quorum, read: quorum, cached-map: true, map-refresh: 10m }
 preload: { keys: key-1..key-1000000, value-size: 1KiB }
 timeline:
@@ -23,6 +23,6 @@ timeline:
 check: [acknowledged-writes-survive, replicas-converge, no-stale-read]
 candidates:
   { full-copy: rejoin-sync, hints: hinted-handoff, merkle-10m: merkle, delta-log: { sync: delta-log, sync.delta-log.period: 10m },
-    merkle-1h: { sync: merkle, sync.merkle.period: 1h }, redis: redis }
+    merkle-1h: { sync: merkle, sync.merkle.period: 1h }, kafka: kafka, redis: redis }
 conditions: { timeline.outage.workload.for: [5m, 1h, 6h] }
 goal: { minimize: outage-day-bytes, require: { redundant-after: 5m } }

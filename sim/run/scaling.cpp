@@ -62,10 +62,15 @@ void slow_down_repairs(Schedule& schedule, std::uint32_t scale) {
   latency.floor += more;
   if (latency.cap != kNoCap) latency.cap += more;
   given = std::move(latency);
-  for (Duration* const wait :
-       {&schedule.node.sync.fetch_timeout, &schedule.node.sync.retry_backoff}) {
-    *wait = std::min(*wait, kNoCap / scale) * scale;
+  SyncOptions& sync = schedule.node.sync;
+  Duration timeout = std::min(sync.fetch_timeout, kNoCap / scale) * scale;
+  // A probe for a hint must time out before the next, or its owner would seem to be back.
+  for (const SyncOptions::Mechanism& each : sync.mechanisms) {
+    if (each.params.has("retry"))
+      timeout = std::min(timeout, each.params.get<Duration>("retry") / 2);
   }
+  sync.fetch_timeout = std::max(sync.fetch_timeout, timeout);
+  sync.retry_backoff = std::min(sync.retry_backoff, kNoCap / scale) * scale;
 }
 
 std::vector<std::uint64_t> replicas_by_node(const Schedule& schedule) {
