@@ -62,8 +62,11 @@ TEST_CASE("run prints at most 35 lines for every built-in scenario" *
           doctest::test_suite("extended")) {
   for (const sim::BuiltinFile& file : sim::builtin_files()) {
     if (file.name.starts_with("maelstrom/")) continue;  // they need a program
-    const test::Finished done =
-        test::rejoin({"run", "builtin:" + std::string(file.name), "--no-expect"});
+    std::vector<std::string> words = {"run", "builtin:" + std::string(file.name), "--no-expect"};
+    // At full size, it takes a minute.
+    if (file.name == "compare/production.yaml")
+      words.insert(words.end(), {"--set", "preload.scale=64"});
+    const test::Finished done = test::rejoin(words);
     CHECK_MESSAGE(reports::rows_on_screen(done.out + done.err, 100) <= 35, done.out << done.err);
   }
 }

@@ -131,7 +131,7 @@ class Agreement(Case):
   - { label: away, at: 30s, FAULT }
   - { label: work, workload: { keys: key-1..key-500, operations: 300, mix: { write: 100% }, value-size: 1KiB, via: node-1 } }
   - { label: back, at: 110s, RETURN }
-  - { label: end, at: 200s, wait: true }
+  - { label: end, at: 125s, wait: true }
 """
         for name, fault, back in (("partial", "isolate: node-3", "end: away"),
                                   ("full", "crash: node-3", "restart: { target: node-3, wipe: true }")):

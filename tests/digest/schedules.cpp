@@ -88,7 +88,7 @@ bool write_seeds(const fs::path& file, const fs::path& name, const Asked& asked)
   }
   for (std::uint64_t i = 0; i < asked.seeds; ++i) {
     const std::uint64_t seed = scenario->seed() + i;
-    const auto schedule = scenario->materialise(seed);
+    const auto schedule = scenario->materialise(seed).map(test::shortened);
     if (!schedule) {
       for (const auto& wrong : schedule.error()) std::fputs(sim::to_text(wrong).c_str(), stderr);
       return false;

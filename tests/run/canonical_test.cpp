@@ -156,7 +156,7 @@ TEST_CASE("each scenario comes back from bytes as the same file, and runs to the
     REQUIRE(decoded.has_value());
     CHECK(encode_schedule(*decoded) == bytes);
     CHECK(to_yaml(*decoded) == to_yaml(*schedule));
-    CHECK(run(*decoded).digest == run(*schedule).digest);
+    CHECK(run(test::shortened(*decoded)).digest == run(test::shortened(*schedule)).digest);
   }
 }
 

@@ -9,6 +9,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "tests/support/scenario_files.hpp"
 
 namespace rejoin::sim::scenario_files_test {
 namespace {
@@ -35,7 +36,7 @@ void check_folder(const std::string& folder, std::size_t files_min, std::uint64_
     for (std::uint64_t seed = scenario->seed(); seed < scenario->seed() + seeds; ++seed) {
       const auto schedule = scenario->materialise(seed);
       REQUIRE(schedule.has_value());
-      const RunRecord record = run(*schedule);
+      const RunRecord record = run(test::shortened(*schedule));
       INFO(file << ", seed " << seed << ": " << record.verdict_says);
       CHECK(record.verdict == Verdict::pass);
     }

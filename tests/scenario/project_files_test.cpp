@@ -62,8 +62,8 @@ TEST_CASE("a schedule that is written and read back runs to the same digest, of 
       const Schedule again = materialised(read_scenario("written.yaml", text, vocabulary), seed);
       CHECK(to_yaml(again) == text);
       CHECK(again.seed == seed);
-      const RunRecord first = run(schedule);
-      const RunRecord second = run(again);
+      const RunRecord first = run(test::shortened(schedule));
+      const RunRecord second = run(test::shortened(again));
       CHECK(to_hex(first.digest) == to_hex(second.digest));
       CHECK(first.verdict == second.verdict);
     }

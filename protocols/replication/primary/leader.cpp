@@ -248,7 +248,9 @@ void Leader::on_position(const LogFetch& fetch, const Position& position) {
   follower.serial = fetch.serial;
   follower.asked = position.end;
   follower.copied = position.copied;
-  follower.is_repair = fetch.is_repair;
+  // A follower that was cut off does not know yet that it is behind.
+  const bool was_silent = follower.end && now - follower.fetched > 3 * kTick;
+  follower.is_repair = fetch.is_repair || was_silent;
   follower.is_waiting = false;
 
   const Offset offset = position.end.offset;
