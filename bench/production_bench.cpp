@@ -15,8 +15,9 @@ namespace {
 using Words = std::vector<std::string>;
 
 // The peak memory is that of its largest process.
-void production(benchmark::State& state, Words words) {
-  words.insert(words.begin(), REJOIN_BINARY_DIR "/rejoin");
+void production(benchmark::State& state, const Words& command) {
+  Words words = {REJOIN_BINARY_DIR "/rejoin"};
+  words.insert(words.end(), command.begin(), command.end());
   words.emplace_back("compare/production");
   std::vector<char*> arguments;
   for (std::string& word : words) arguments.push_back(word.data());

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "model/params.hpp"
 #include "reports/comparison/words.hpp"
@@ -129,8 +130,8 @@ std::string advice_sentence(const Goal& goal, const Recommendations& all) {
   const Recommendation& only = all.conditions.front();
   const RankedCandidate* const best = only.best();
   if (best == nullptr) return "No candidate qualifies.";
-  return fmt::format("Best: {}, at {}.", advice::winner_words(only),
-                     cost_text(goal.minimize, best->cost));
+  return fmt::format("Best: {}, at {}{}.", advice::winner_words(only),
+                     all.scale > 1 ? "an estimated " : "", cost_text(goal.minimize, best->cost));
 }
 
 Table advice_table(const Goal& goal, const Recommendations& all) {
@@ -170,8 +171,16 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
 
 std::string costs_sentence(const Recommendations& all) {
   if (all.scale == 1) return "Costs are medians.";
-  return fmt::format("Estimates are medians of runs with 1 in {} partitions, scaled up.",
-                     all.scale);
+  const auto is_refuted = [](const Recommendation& condition) {
+    const RankedCandidate* const best = condition.best();
+    if (best == nullptr || !best->cost || !best->full_size_cost) return false;
+    return std::abs(*best->cost - *best->full_size_cost) > std::abs(*best->full_size_cost) / 4;
+  };
+  return fmt::format(
+      "Estimates are medians of runs with 1 in {} partitions, scaled up.{}", all.scale,
+      std::ranges::any_of(all.conditions, is_refuted)
+          ? " One is off by over 25%, so the ranking may be wrong; lower preload.scale."
+          : "");
 }
 
 std::vector<std::string> loser_sentences(const Recommendations& all) {

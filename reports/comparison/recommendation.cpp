@@ -39,6 +39,10 @@ std::string candidate_name(const ComparisonRecord& record, std::size_t strategy,
 // Empty if every seed meets it. `sorted` has a value for each seed, or none.
 std::string why_unmet(const Requirement& wanted, const std::vector<std::int64_t>& sorted) {
   const std::string words = metric_words(wanted.metric);
+  const bool needs_upkeep =
+      wanted.metric.starts_with("outage_") || wanted.metric == "steady_day_bytes";
+  if (sorted.empty() && needs_upkeep)
+    return "cannot be priced, because the first fault comes before its first pass";
   if (sorted.empty()) return wanted.is_default ? "" : "does not measure " + words;
   const auto seeds_where = [&sorted](const auto& is_bad) {
     const auto bad = static_cast<std::size_t>(std::ranges::count_if(sorted, is_bad));

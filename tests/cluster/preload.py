@@ -83,6 +83,9 @@ class Preload(Case):
         self.assert_within(5, often["outage_bytes"], seldom["outage_bytes"])
         self.assertEqual(often["outage_day_bytes"], often["steady_day_bytes"] + often["outage_bytes"])
 
+    def test_upkeep_has_no_price_before_its_first_pass(self):
+        self.assertNotIn("outage_day_bytes", self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m"))
+
     def test_a_repair_that_fills_a_link_delays_clients(self):
         busy = OUTAGE.replace("label: end, after: 10s, wait: true", "label: end, workload: { for: 30s, rate: 20/s }")
         fast, slow = (self.metrics(busy, "sync=rejoin-sync", f"network.bandwidth={rate}")["repair_latency_p99_ns"]

@@ -65,6 +65,11 @@ candidates: { a: hinted-handoff, b: { sync: hinted-handoff, timeline.outage.work
         self.assertIn("estimated at 1/2 scale", out)
         self.assertIn("full size (error)", out)
 
+    def test_an_estimate_that_the_full_size_refutes_is_flagged(self):
+        out, _ = self.output(self.file(QUESTION + "candidates: { hints: hinted-handoff }\ngoal: { minimize: hints-stored }"),
+                             "--set", "preload.scale=8", "--set", "sync.hinted-handoff.cap=1", "--set", "goal.require.converged-after=any")
+        self.assertIn("the ranking may be wrong", " ".join(out.split()))
+
     def test_a_winner_that_fails_at_full_size_gives_way(self):
         # One hint for each node is kept at any scale, so the estimate of stored hints is too high.
         found = self.candidates("""

@@ -45,21 +45,25 @@ std::string rough_time(Duration time) {
 std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPlan& plan) {
   ComparisonRecord& record = plan.record;
   plan.jobs = plan.full_size_jobs = command.jobs;
-  std::vector<Schedule> schedules;
+  std::vector<Schedule> schedules;  // of the long runs
+  bool has_short_runs = false;
   for (const auto& cells : plan.scenarios) {
     for (const sim::Scenario& each : cells) {
-      // Short runs need no estimate, and there may be thousands of scenarios.
-      if (!schedules.empty() && !sim::is_long_run(schedules.front())) return std::nullopt;
-      if (auto schedule = each.materialise(each.seed())) schedules.push_back(*std::move(schedule));
+      auto schedule = each.materialise(each.seed());
+      const bool is_long = schedule && sim::is_long_run(*schedule);
+      has_short_runs = has_short_runs || !is_long;
+      if (is_long) schedules.push_back(*std::move(schedule));
     }
   }
   if (schedules.empty()) return std::nullopt;
   const std::uint32_t given = schedules.front().preload.scale;
-  if (std::ranges::any_of(schedules, [given](auto& each) { return each.preload.scale != given; })) {
+  if ((has_short_runs && given > 1) ||
+      std::ranges::any_of(schedules, [given](auto& each) { return each.preload.scale != given; })) {
     return error_text("preload.scale differs between the runs of this comparison",
                       "give it once, in the file or with --set");
   }
-  const bool may_scale = record.goal.is_asked && !plan.scenarios.front().front().has("nemesis");
+  const bool may_scale =
+      record.goal.is_asked && !has_short_runs && !plan.scenarios.front().front().has("nemesis");
   record.scale = given != 0 ? given : may_scale ? best_scale(schedules) : 1;
   for (std::string& flags : record.flags) {
     if (given == 0 && record.scale > 1)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "protocols/replication/replication.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/metrics.hpp"
 
@@ -132,9 +133,17 @@ void Costs::add_to(RunRecord& record, const StorageUse& storage) const {
   const std::uint64_t before = first_fault_ ? steady_bytes_ : all;
   const std::uint64_t upkeep = prorated(before, steady, kernel.now().time_since_epoch());
   const std::uint64_t outage = all - std::min(all, upkeep);
-  set("steady_day_bytes", prorated(before, steady, 24h));
-  set("outage_bytes", outage);
-  set("outage_day_bytes", prorated(before, steady, 24h) + outage);
+  // Without a single pass in the steady state, its upkeep would seem to be free.
+  const auto has_passed = [steady](const SyncOptions::Mechanism& each) {
+    if (!each.params.has("period") || !each.params.has("jitter")) return true;
+    return each.params.get<Duration>("period") + each.params.get<Duration>("jitter") < steady;
+  };
+  if (replication_of(run_.schedule.node).has_leader ||
+      std::ranges::all_of(run_.schedule.node.sync.mechanisms, has_passed)) {
+    set("steady_day_bytes", prorated(before, steady, 24h));
+    set("outage_bytes", outage);
+    set("outage_day_bytes", prorated(before, steady, 24h) + outage);
+  }
 
   record.metrics["redundant_after_ns"] =
       is_fully_redundant() ? std::optional(std::max(0ns, caught_up_ - outage_ended_).count())

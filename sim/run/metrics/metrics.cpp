@@ -131,7 +131,9 @@ const std::vector<MetricSpec>& metric_specs() {
       {"stale_reads", "reads answered with a value older than one that had been acknowledged"},
       {"staleness_max_ns", "the longest time that an answer lagged behind an acknowledged write"},
       {"staleness_versions_max", "the most acknowledged versions that an answer lagged behind"},
-      {"steady_day_bytes", "repair bytes per day, at the rate before the first fault",
+      {"steady_day_bytes",
+       "repair bytes per day, at the rate before the first fault; like the outage metrics, absent "
+       "if that comes before the first periodic pass",
        MetricOf::cost},
       {"tombstones_collected", "tombstone copies that nodes garbage-collected", MetricOf::builtin},
       {"transfers_max", "the most replicas that were moving at one moment", MetricOf::builtin},
