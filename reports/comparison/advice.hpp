@@ -16,7 +16,7 @@ namespace rejoin::reports {
 [[nodiscard]] std::string advice_sentence(const Goal& goal, const Recommendations& all);
 // A row for each condition: the best candidate, its cost and interval, and the runner-up.
 [[nodiscard]] Table advice_table(const Goal& goal, const Recommendations& all);
-// What the costs in that table are: medians, or estimates and how they were made.
+// Says whether the costs in that table are medians or scaled estimates.
 [[nodiscard]] std::string costs_sentence(const Recommendations& all);
 // Why the other candidates lose: a sentence for each condition in which one does.
 [[nodiscard]] std::vector<std::string> loser_sentences(const Recommendations& all);

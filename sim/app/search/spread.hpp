@@ -18,7 +18,7 @@ struct Remote {
   std::unique_ptr<sim::BatchEngine> engine;
 };
 
-// What the nodes are to run.
+// The command and the seeds that the nodes run.
 struct RemoteWork {
   sim::ChunkOrigin origin;
   sim::SeedRange seeds;

@@ -1,8 +1,8 @@
 // Decides which runs a comparison makes next, so that it spends them where they matter.
 //
-// 1. Every candidate runs one seed. One that is disqualified runs no more.
+// 1. Every candidate runs one seed. A disqualified candidate gets no further runs.
 // 2. The others run three. One whose cheapest run costs a quarter more than the dearest run of the
-//    best has clearly lost, and runs no more for as long as that holds.
+//    best has clearly lost, and gets no further runs while that holds.
 // 3. The rest run six, which an interval needs. While one is tied with the best, both double their
 //    seeds, unless their costs are within 1% in every seed.
 // 4. After scaled runs, each winner runs once at full size. If that disqualifies it, the race goes
@@ -15,7 +15,7 @@
 
 namespace rejoin::sim {
 
-// Steps 2 and 3. Empty when they have no more runs to make.
+// Steps 2 and 3. Empty if no candidate needs another seed.
 [[nodiscard]] std::vector<CompareTask> next_seeds(const ComparisonRecord& record);
 // Step 4, with the last condition first, because that is usually the longest.
 [[nodiscard]] std::vector<CompareTask> next_confirmations(const ComparisonRecord& record);
