@@ -4,8 +4,11 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <functional>
 #include <iterator>
 #include <utility>
+
+#include "model/fields.hpp"
 
 namespace rejoin {
 
@@ -42,8 +45,10 @@ void fit(Bytes& page, std::size_t bytes) {
   page = std::move(fitting);
 }
 
+using Prefix = std::pair<std::uint64_t, std::uint64_t>;
+
 // The 8 bytes from `at` on as a big-endian number, with zeros in place of all but `count`.
-std::uint64_t leading_bytes(const std::uint8_t* at, std::size_t count) {
+REJOIN_INLINE inline std::uint64_t leading_bytes(const std::uint8_t* at, std::size_t count) {
   std::uint64_t word = 0;
   std::memcpy(&word, at, sizeof word);
   if constexpr (std::endian::native == std::endian::little) word = __builtin_bswap64(word);
@@ -51,70 +56,119 @@ std::uint64_t leading_bytes(const std::uint8_t* at, std::size_t count) {
 }
 
 // 16 bytes must be readable.
-std::pair<std::uint64_t, std::uint64_t> prefix_at(const std::uint8_t* key, std::size_t size) {
+REJOIN_INLINE inline Prefix prefix_at(const std::uint8_t* key, std::size_t size) {
   return {leading_bytes(key, size), size > 8 ? leading_bytes(key + 8, size - 8) : 0};
+}
+
+Prefix prefix_of(std::string_view key) {
+  std::array<std::uint8_t, sizeof(Prefix)> padded{};
+  std::copy_n(key.begin(), std::min(key.size(), padded.size()), padded.begin());
+  return prefix_at(padded.data(), key.size());
+}
+
+// A search would fetch one cache line after the other.
+template <class T>
+REJOIN_INLINE inline void prefetch(const std::vector<T>& items) {
+  constexpr std::size_t kLineBytes = 64;
+  const std::size_t bytes = std::min(items.size() * sizeof(T), PackedMap::kPageBytes);
+  for (std::size_t line = 0; line < bytes; line += kLineBytes) {
+    __builtin_prefetch(reinterpret_cast<const char*>(items.data()) + line);
+  }
+}
+
+template <class T>
+auto iterator_at(std::vector<T>& items, std::size_t index) {
+  return items.begin() + static_cast<std::ptrdiff_t>(index);
 }
 
 }  // namespace
 
-PackedMap::Probe::Probe(std::string_view text) : key(text) {
-  std::array<std::uint8_t, sizeof(Prefix)> padded{};
-  std::copy_n(text.begin(), std::min(text.size(), padded.size()), padded.begin());
-  prefix = prefix_at(padded.data(), text.size());
-}
-
 std::optional<ByteView> PackedMap::find(std::string_view key) const {
-  if (pages_.empty()) return std::nullopt;
-  const Bytes& page = page_of(key)->second;
-  const Place place = seek(page, key);
+  if (empty()) return std::nullopt;
+  const Place place = place_of(key);
   if (!place.found) return std::nullopt;
-  return entry_at(page, place.at).value;
+  return entry_at(groups_[place.group].content[place.page].content, place.at).value;
 }
 
 bool PackedMap::put(std::string_view key, ByteView value) {
-  if (pages_.empty()) pages_.emplace(Bound(""), Bytes());
-  const auto page = page_of(key);
-  const Place place = seek(page->second, key);
-  const std::size_t end = place.found ? entry_at(page->second, place.at).end : place.at;
-  replace(page->second, place.at, end, key, value);
+  const Place place = empty() ? Place{} : place_of(key);
+  if (empty()) groups_.emplace_back().content.emplace_back();
+  Bytes& page = groups_[place.group].content[place.page].content;
+  replace(page, place.at, place.found ? entry_at(page, place.at).end : place.at, key, value);
   if (!place.found) ++size_;
-  if (page->second.size() > kPageBytes) split(page);
+  if (!place.found && place.at == 0) note_first_key(place);
+  if (page.size() > kPageBytes) split(place);
   return !place.found;
 }
 
 bool PackedMap::erase(std::string_view key) {
-  if (pages_.empty()) return false;
-  const auto page = page_of(key);
-  Bytes& content = page->second;
-  const Place place = seek(content, key);
+  Place place = empty() ? Place{} : place_of(key);
   if (!place.found) return false;
-  const auto begin = content.begin();
-  content.erase(begin + static_cast<std::ptrdiff_t>(place.at),
-                begin + static_cast<std::ptrdiff_t>(entry_at(content, place.at).end));
+  Group& group = groups_[place.group].content;
+  Bytes& page = group[place.page].content;
+  page.erase(iterator_at(page, place.at), iterator_at(page, entry_at(page, place.at).end));
   --size_;
-  if (!content.empty()) {
-    fit(content, content.size());
-  } else if (page == pages_.begin() && pages_.size() > 1) {
-    // The empty bound stays. With another one, a split of the first page could meet it again.
-    content = std::move(std::next(page)->second);
-    pages_.erase(std::next(page));
+  if (page.empty()) {
+    group.erase(iterator_at(group, place.page));
+    place.page = 0;
   } else {
-    pages_.erase(page);
+    fit(page, page.size());
+  }
+  if (group.empty()) {
+    groups_.erase(iterator_at(groups_, place.group));
+  } else if (place.at == 0) {
+    note_first_key(place);
   }
   return true;
 }
 
 void PackedMap::clear() {
-  pages_.clear();
-  size_ = 0;
+  *this = {};
 }
 
-PackedMap::Pages::const_iterator PackedMap::page_of(std::string_view key) const {
-  return std::prev(pages_.upper_bound(Probe(key)));
+void PackedMap::note_first_key(const Place& place) {
+  Child<Group>& group = groups_[place.group];
+  Child<Bytes>& page = group.content[place.page];
+  page.first = prefix_of(entry_at(page.content, 0).key);
+  group.first = group.content.front().first;
 }
 
-PackedMap::Pages::iterator PackedMap::page_of(std::string_view key) {
-  return std::prev(pages_.upper_bound(Probe(key)));
+[[gnu::flatten]] PackedMap::Place PackedMap::place_of(std::string_view key) const {
+  const Prefix wanted = prefix_of(key);
+  // The last child that begins at or below the key, or else the first.
+  const auto child_of = [&](const auto& children, const auto& first_page) {
+    prefetch(children);
+    const auto after =
+        std::partition_point(children.begin() + 1, children.end(), [&](const auto& child) {
+          if (child.first != wanted) return child.first < wanted;
+          return entry_at(first_page(child.content), 0).key <= key;
+        });
+    return static_cast<std::size_t>(after - children.begin() - 1);
+  };
+  Place out;
+  out.group = child_of(groups_, [](const Group& its) -> auto& { return its.front().content; });
+  const Group& group = groups_[out.group].content;
+  out.page = child_of(group, std::identity{});
+  const Bytes& page = group[out.page].content;
+  prefetch(page);
+  const std::size_t size = page.size();
+  std::size_t at = 0;
+  while (at < size) {
+    const std::uint8_t* const head = page.data() + at;
+    const bool is_short = at + 2 + sizeof(Prefix) <= size && (head[0] | head[1]) < 0x80;
+    if (is_short && prefix_at(head + 2, head[0]) < wanted) {
+      at += std::size_t{2} + head[0] + head[1];
+      continue;
+    }
+    const Entry entry = entry_at(page, at);
+    if (const int order = entry.key.compare(key); order >= 0) {
+      out.found = order == 0;
+      break;
+    }
+    at = entry.end;
+  }
+  out.at = at;
+  return out;
 }
 
 PackedMap::Entry PackedMap::entry_at(const Bytes& page, std::size_t at) {
@@ -125,29 +179,6 @@ PackedMap::Entry PackedMap::entry_at(const Bytes& page, std::size_t at) {
   return {.key = as_text({from, key_size}),
           .value = value,
           .end = static_cast<std::size_t>(value.data() + value_size - page.data())};
-}
-
-PackedMap::Place PackedMap::seek(const Bytes& page, std::string_view key) {
-  // Each entry says where the next begins, so the processor would fetch one line after the other.
-  constexpr std::size_t kLineBytes = 64;
-  for (std::size_t line = 0; line < std::min(page.size(), kPageBytes); line += kLineBytes) {
-    __builtin_prefetch(page.data() + line);
-  }
-  const Prefix wanted = Probe(key).prefix;
-  std::size_t at = 0;
-  while (at < page.size()) {
-    const std::uint8_t* const head = page.data() + at;
-    const bool is_short = at + 2 + sizeof(Prefix) <= page.size() && (head[0] | head[1]) < 0x80;
-    if (is_short && prefix_at(head + 2, head[0]) < wanted) {
-      at += std::size_t{2} + head[0] + head[1];
-      continue;
-    }
-    const Entry entry = entry_at(page, at);
-    const int order = entry.key.compare(key);
-    if (order >= 0) return {.at = at, .found = order == 0};
-    at = entry.end;
-  }
-  return {.at = at, .found = false};
 }
 
 // Puts an entry in the place of the bytes from `from` up to `to`.
@@ -173,8 +204,9 @@ void PackedMap::replace(Bytes& page, std::size_t from, std::size_t to, std::stri
 }
 
 // Leaves the first half of the bytes in the page, and at least one entry in each.
-void PackedMap::split(Pages::iterator page) {
-  Bytes& low = page->second;
+void PackedMap::split(const Place& place) {
+  Group& group = groups_[place.group].content;
+  Bytes& low = group[place.page].content;
   Entry entry = entry_at(low, 0);
   if (entry.end == low.size()) return;
   std::size_t at = entry.end;
@@ -187,10 +219,17 @@ void PackedMap::split(Pages::iterator page) {
   Bytes high;
   fit(high, low.size() - at);
   high.assign(middle, low.end());
-  Bound bound(entry_at(low, at).key);
+  const Prefix first = prefix_of(entry_at(low, at).key);
   low.erase(middle, low.end());
   fit(low, low.size());
-  pages_.emplace_hint(std::next(page), std::move(bound), std::move(high));
+  group.insert(iterator_at(group, place.page + 1), {first, std::move(high)});
+  if (group.size() < kGroupPages) return;
+  const auto half = iterator_at(group, kGroupPages / 2);
+  Child<Group> added{half->first,
+                     {std::make_move_iterator(half), std::make_move_iterator(group.end())}};
+  group.erase(half, group.end());
+  group.shrink_to_fit();
+  groups_.insert(iterator_at(groups_, place.group + 1), std::move(added));
 }
 
 }  // namespace rejoin

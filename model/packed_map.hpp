@@ -1,9 +1,9 @@
 // An ordered map from byte strings to byte strings that costs some ten bytes an entry besides the
 // two: for tables with millions of small entries, where a std::map of strings takes 150.
 //
-// Entries lie one behind the other, in order of their keys, in pages of at most kPageBytes, and a
-// std::map finds the page. That is the bottom level of a B+ tree (Comer 1979) with a finished map
-// for its upper ones.
+// Entries lie one behind the other, in order of their keys, in pages of at most kPageBytes, and
+// pages lie in groups. That is a B+ tree (Comer 1979) of three levels whose root never splits. Each
+// level is one array, so a search waits for memory three times.
 //
 // Invariants:
 // 1. Keys ascend strictly as bytes, within a page and from page to page. A page has an entry, and
@@ -17,11 +17,10 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "model/bytes.hpp"
 
@@ -29,9 +28,10 @@ namespace rejoin {
 
 class PackedMap {
  public:
-  // Larger pages are searched longer, smaller ones are more: 128 bytes for each.
+  // Larger pages are searched longer, smaller ones are more: 64 bytes for each.
   static constexpr std::size_t kPageBytes = 2048;
   static constexpr std::size_t kSlackBytes = 128;
+  static constexpr std::size_t kGroupPages = 32;
 
   [[nodiscard]] std::optional<ByteView> find(std::string_view key) const;
   // True when the key is new. `value` is not of this map.
@@ -43,14 +43,15 @@ class PackedMap {
   // says false.
   template <class Visit>
   void visit(std::string_view first, Visit visit) const {
-    if (pages_.empty()) return;
-    auto page = page_of(first);
-    std::size_t at = seek(page->second, first).at;
-    for (; page != pages_.end(); ++page, at = 0) {
-      while (at < page->second.size()) {
-        const Entry entry = entry_at(page->second, at);
-        if (!visit(entry.key, entry.value)) return;
-        at = entry.end;
+    if (empty()) return;
+    for (Place to = place_of(first); to.group < groups_.size(); ++to.group, to.page = 0) {
+      for (const Group& group = groups_[to.group].content; to.page < group.size(); ++to.page) {
+        const Bytes& page = group[to.page].content;
+        for (std::size_t at = std::exchange(to.at, 0); at < page.size();) {
+          const Entry entry = entry_at(page, at);
+          if (!visit(entry.key, entry.value)) return;
+          at = entry.end;
+        }
       }
     }
   }
@@ -61,45 +62,33 @@ class PackedMap {
  private:
   // The first 16 bytes of a key as numbers, which compare without a call or another cache miss.
   using Prefix = std::pair<std::uint64_t, std::uint64_t>;
-  struct Probe {
-    explicit Probe(std::string_view text);
-    Prefix prefix;
-    std::string_view key;
+  template <class Content>
+  struct Child {
+    Prefix first;  // of its first key
+    Content content;
   };
-  struct Bound {
-    explicit Bound(std::string_view text) : prefix(Probe(text).prefix), key(text) {}
-    Prefix prefix;
-    std::string key;
-  };
-  struct Less {
-    using is_transparent = void;
-    template <class A, class B>
-    bool operator()(const A& a, const B& b) const {
-      return a.prefix != b.prefix ? a.prefix < b.prefix : std::string_view(a.key) < b.key;
-    }
-  };
-  // By a bound that is at most its first key, and above those of the page before it. That of the
-  // first page is empty.
-  using Pages = std::map<Bound, Bytes, Less>;
+  using Group = std::vector<Child<Bytes>>;
   struct Entry {
     std::string_view key;
     ByteView value;
     std::size_t end = 0;  // the next one begins here
   };
+  // Of the first entry of the key's page that is not below the key, or of the end of that page.
   struct Place {
-    std::size_t at = 0;  // of the first entry that is not below the key
-    bool found = false;  // it is that of the key
+    std::size_t group = 0;
+    std::size_t page = 0;
+    std::size_t at = 0;
+    bool found = false;  // the entry has that key
   };
 
-  [[nodiscard]] Pages::const_iterator page_of(std::string_view key) const;
-  [[nodiscard]] Pages::iterator page_of(std::string_view key);
+  [[nodiscard]] Place place_of(std::string_view key) const;  // the map is not empty
   [[nodiscard]] static Entry entry_at(const Bytes& page, std::size_t at);
-  [[nodiscard]] static Place seek(const Bytes& page, std::string_view key);
   static void replace(Bytes& page, std::size_t from, std::size_t to, std::string_view key,
                       ByteView value);
-  void split(Pages::iterator page);
+  void note_first_key(const Place& place);
+  void split(const Place& place);
 
-  Pages pages_;
+  std::vector<Child<Group>> groups_;
   std::size_t size_ = 0;
 };
 

@@ -1,7 +1,7 @@
 #include "model/sized_value.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include <cstring>
 
 namespace rejoin {
 
@@ -20,15 +20,19 @@ std::string sized_value(std::string_view name, std::uint64_t bytes) {
 }
 
 std::uint64_t full_size(ByteView bytes) {
-  const std::string_view text(reinterpret_cast<const char*>(bytes.data()), bytes.size());
-  const char* const end = text.data() + text.size();
-  std::uint64_t size = text.size();
-  for (std::size_t at = text.find("[+"); at != text.npos; at = text.find("[+", at + 2)) {
-    std::uint32_t omitted = 0;
-    const auto [rest, error] = std::from_chars(text.data() + at + 2, end, omitted);
-    if (error == std::errc{} && end - rest >= 2 && rest[0] == 'B' && rest[1] == ']') {
-      size += omitted;
+  constexpr std::ptrdiff_t kMarkBytesMin = 5;
+  const std::uint8_t* at = bytes.data();
+  const std::uint8_t* const end = at + bytes.size();
+  std::uint64_t size = bytes.size();
+  while (end - at >= kMarkBytesMin) {
+    at = static_cast<const std::uint8_t*>(std::memchr(at, '[', static_cast<std::size_t>(end - at)));
+    if (at == nullptr) break;
+    if (++at == end || *at != '+') continue;
+    std::uint64_t omitted = 0;
+    for (++at; at != end && *at >= '0' && *at <= '9' && omitted <= UINT32_MAX; ++at) {
+      omitted = omitted * 10 + (*at - unsigned{'0'});
     }
+    if (omitted <= UINT32_MAX && end - at >= 2 && at[0] == 'B' && at[1] == ']') size += omitted;
   }
   return size;
 }

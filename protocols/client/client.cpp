@@ -465,6 +465,7 @@ void Client::Impl::prefer_owners() {
   const std::vector<NodeId>& owners = map.owners_of(open->operation.key);
   if (owners.empty() || open->operation.kind == OperationKind::configure) return;
   const std::uint64_t first = below(env.random("owner", open->request.id.n, 1), owners.size());
+  open->first.reserve(owners.size());
   for (std::size_t i = 0; i < owners.size(); ++i) {
     const NodeId owner = owners[(first + i) % owners.size()];
     const auto at = std::find_if(nodes.begin(), nodes.end(),

@@ -14,6 +14,8 @@ void Coordinator::Impl::start_read(Request& request) {
   request.candidates.clear();
   request.refused.clear();
   request.answers.clear();
+  request.answers.reserve(request.needed);
+  request.candidates.reserve(request.owners.size());
   forget_repair(request.message.id);
   const PartitionId partition = replica.partition_of_key(request.message.key);
   for (const NodeId owner : request.owners) {
@@ -96,7 +98,8 @@ std::optional<Record> Coordinator::Impl::choose(const Request& request) const {
         continue;
       }
       any = true;
-      if (reply.record) found = merge(rules, found ? &*found : nullptr, *reply.record).record;
+      if (!reply.record || found == reply.record) continue;
+      found = merge(rules, found ? &*found : nullptr, *reply.record).record;
     }
   }
   CHECK_THAT(any);

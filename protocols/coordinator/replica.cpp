@@ -80,7 +80,7 @@ void ReplicaServer::answer_read(Address asker, const Question& message) {
   }
   reply.accepted = true;
   reply.record = store_.get(partition, message.key);
-  answer(asker, store_.sequence_of(partition, message.key), std::move(reply));
+  answer(asker, awaited_sequence(partition, message.key), std::move(reply));
 }
 
 // A fenced partition takes it, too: what is merged is no older for it.
@@ -137,7 +137,7 @@ void ReplicaServer::direct_read(Address client, const ClientRequest& request) {
   }
   const std::optional<Record> record = store_.get(partition, request.key);
   show(record ? &*record : nullptr, reply);
-  answer(client, store_.sequence_of(partition, request.key), std::move(reply));
+  answer(client, awaited_sequence(partition, request.key), std::move(reply));
 }
 
 // Each try goes to another of the other owners: the first may be fenced, too.
@@ -183,6 +183,12 @@ void ReplicaServer::on_durable() {
 
 std::vector<ReplicaServer::LocalReply> ReplicaServer::take_local() {
   return std::exchange(local_, {});
+}
+
+// Usually everything is durable, which saves looking the key up again.
+std::uint64_t ReplicaServer::awaited_sequence(PartitionId partition, const Key& key) const {
+  if (store_.last_sequence() <= store_.durable_sequence()) return 0;
+  return store_.sequence_of(partition, key);
 }
 
 bool ReplicaServer::may_serve(PartitionId partition, Epoch asker_epoch) const {

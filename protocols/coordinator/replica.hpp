@@ -65,6 +65,7 @@ class ReplicaServer {
     Reply reply;
   };
 
+  [[nodiscard]] std::uint64_t awaited_sequence(PartitionId partition, const Key& key) const;
   [[nodiscard]] bool may_serve(PartitionId partition, Epoch asker_epoch) const;
   template <class Answer, class Question>
   void answer_read(Address asker, const Question& message);

@@ -50,6 +50,10 @@ void MerkleTree::update(std::string_view key, const std::optional<Fingerprint>& 
                         const std::optional<Fingerprint>& after) {
   if (before == after) return;
   const Hash128 key_hash = hash128(as_bytes(key));
+  const std::uint32_t leaf = leaf_of(key_hash);
+  for (std::uint32_t level = 1; level <= shape_.depth; ++level) {
+    __builtin_prefetch(slots_.data() + home_of(id_of({level, ancestor(leaf, level)})));
+  }
   Change change;
   if (after) {
     change.plus.add(item_hash(key_hash, *after, shape_.salt));
@@ -60,7 +64,6 @@ void MerkleTree::update(std::string_view key, const std::optional<Fingerprint>& 
     --change.items;
   }
   change.apply_to(root_);
-  const std::uint32_t leaf = leaf_of(key_hash);
   for (std::uint32_t level = 1; level <= shape_.depth; ++level) {
     apply(id_of({level, ancestor(leaf, level)}), change);
   }

@@ -7,10 +7,19 @@
 // 2. Memory of small blocks is used again for blocks of its size, and never given back.
 // 3. With MALLOC_PERTURB_ set, as in the second process of `--verify`, all blocks are malloc's,
 //    which fills them. Builds with sanitizers are without this file.
+// 4. A heap of over kHugeHeapBytes asks for huge pages. A run with a million keys otherwise spends
+//    much of its time on page table walks.
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <new>
+
+#ifdef __GLIBC__
+#include <malloc.h>
+#include <sys/mman.h>
+#include <unistd.h>
+#endif
 
 namespace {
 
@@ -29,8 +38,30 @@ std::size_t& list_of(void* block) {
   return static_cast<std::size_t*>(block)[-1];
 }
 
+// The advice covers the heap as it is, so the heap grows in large steps and is advised again.
+void advise_huge_pages([[maybe_unused]] std::size_t allocated) {
+#ifdef __GLIBC__
+  constexpr std::size_t kCheckEveryBytes = 1U << 20U;
+  constexpr std::uintptr_t kHugeHeapBytes = 128U << 20U;
+  constexpr std::uintptr_t kHugePageBytes = 2U << 20U;
+  constexpr int kGrowthBytes = 32 << 20;
+  thread_local std::size_t unchecked = 0;
+  if ((unchecked += allocated) < kCheckEveryBytes) return;
+  unchecked = 0;
+  char* const end = static_cast<char*>(::sbrk(0));
+  thread_local char* const begin = end - reinterpret_cast<std::uintptr_t>(end) % kHugePageBytes;
+  thread_local char* advised = end;
+  if (end == advised || end - begin < std::ptrdiff_t{kHugeHeapBytes}) return;
+  advised = end;
+  ::mallopt(M_TOP_PAD, kGrowthBytes);
+  ::madvise(begin + kHugePageBytes, static_cast<std::size_t>(end - begin) - kHugePageBytes,
+            MADV_HUGEPAGE);
+#endif
+}
+
 // With room for a word before it.
 [[gnu::noinline]] char* from_malloc(std::size_t bytes) {
+  advise_huge_pages(bytes);
   void* const memory = bytes + kStep < bytes ? nullptr : std::malloc(bytes + kStep);
   if (memory == nullptr) throw std::bad_alloc();
   char* const block = static_cast<char*>(memory) + kStep;

@@ -120,6 +120,7 @@ const ShadowNode& World::node(NodeId node) const {
 }
 
 ShadowKey* World::find_key(const Key& key) const {
+  if (const auto index = preloaded_index(key)) return preloaded_->shadows[*index].get();
   const auto* const found = stored_.find(key);
   return found == nullptr ? nullptr : found->get();
 }
@@ -130,9 +131,10 @@ ShadowKey& World::shadow(const Key& key) {
   added->key = key;
   added->partition = partition_of(key, partitions_);
   added->holders.reserve(copies_);
-  auto& place = stored_[added->key];
+  const std::optional<std::uint32_t> index = preloaded_index(key);
+  auto& place = index ? preloaded_->shadows[*index] : stored_[added->key];
   place = std::move(added);
-  if (preloaded_ != nullptr) add_preloaded_write(*place);
+  if (index) add_preloaded_write(*place, *index);
   return *place;
 }
 

@@ -348,7 +348,7 @@ class World {
     NumberedKeys keys;
     std::shared_ptr<const PartitionMap> map;
     std::vector<std::vector<std::uint32_t>> unshadowed;  // by partition: indexes that may be so
-    std::vector<KeyHistory*> shadows;                    // by index
+    std::vector<std::unique_ptr<ShadowKey>> shadows;     // by index; they are not in stored_
     std::uint64_t untouched = 0;
     Operation write;  // of the untouched key that was last asked for
   };
@@ -361,7 +361,7 @@ class World {
   void begin_preload(const ClusterShape& shape);
   void shadow_affected(const FactSource& source, const Fact& fact);
   void shadow_preloaded(PartitionId partition);
-  void add_preloaded_write(ShadowKey& key);
+  void add_preloaded_write(ShadowKey& key, std::uint32_t index);
   [[nodiscard]] bool is_preloaded(RequestId id) const {
     return id.client.is_none() && preloaded_ != nullptr;
   }
@@ -377,6 +377,9 @@ class World {
   ShadowNode& shadow(NodeId node);
   [[nodiscard]] ShadowKey* find_key(const Key& key) const;
   ShadowKey& shadow(const Key& key);
+  [[nodiscard]] std::optional<std::uint32_t> preloaded_index(const Key& key) const {
+    return preloaded_ == nullptr ? std::nullopt : preloaded_->keys.index_of(key);
+  }
   // Of a write in that history; none of anything else.
   [[nodiscard]] std::optional<std::size_t> position_of(RequestId id,
                                                        const KeyHistory& history) const;
@@ -385,6 +388,7 @@ class World {
   [[nodiscard]] NodeSnapshot without_copies(const ShadowNode& node) const;
   void lead(ShadowNode& node, bool leads);
   void close(RequestId id);
+  [[nodiscard]] const Call* find_call(RequestId id) const;
   void absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact);
   void absorb_client(MonotonicTime at, const Fact& fact);
   void absorb_record(ShadowNode& node, const fact::RecordWritten& written);
@@ -441,6 +445,7 @@ class World {
   std::vector<const KeyHistory*> histories_;
   FlatMap<std::unique_ptr<ShadowKey>, std::string_view> stored_;
   FlatMap<Call, RequestId> calls_;
+  FlatMap<Call, RequestId> reads_;  // if they are forgotten: apart, so that they stay in the cache
   struct Return {
     MonotonicTime at{};
     std::uint64_t order = 0;

@@ -34,14 +34,20 @@ KeyHistory& World::begin_history(ShadowKey& key) {
 
 // Checkers are still to see the operation that has ended.
 void World::forget_before(MonotonicTime time, const Operation& ended) {
-  if (ended.kind == OperationKind::read) calls_.erase(std::exchange(last_read_, ended.id));
+  if (ended.kind == OperationKind::read) reads_.erase(std::exchange(last_read_, ended.id));
   // Half at a time, so that it costs O(1) amortised.
   const auto middle = returns_.begin() + std::ssize(returns_) / 2;
   if (middle->at < time) returns_.erase(returns_.begin(), middle);
 }
 
+REJOIN_INLINE inline const World::Call* World::find_call(RequestId id) const {
+  const Call* const read = reads_.find(id);
+  return read != nullptr ? read : calls_.find(id);
+}
+
 void World::invoke(MonotonicTime at, const Operation& operation) {
-  Call& call = calls_[operation.id];
+  const bool is_forgotten = forgets_after_ && operation.kind == OperationKind::read;
+  Call& call = (is_forgotten ? reads_ : calls_)[operation.id];
   if (!std::exchange(call.open, true)) ++open_;
   if (call.order != KeyHistory::kNever || operation.kind == OperationKind::configure) return;
   const std::uint64_t order = call.order = order_of_call(at, operation);
@@ -62,7 +68,8 @@ void World::invoke(MonotonicTime at, const Operation& operation) {
 }
 
 void World::close(RequestId id) {
-  Call* const call = calls_.find(id);
+  Call* call = reads_.find(id);
+  if (call == nullptr) call = calls_.find(id);
   if (call != nullptr && std::exchange(call->open, false)) --open_;
 }
 
@@ -290,12 +297,12 @@ const Operation* World::missed_write(const Key& key, const std::vector<RequestId
 
 // A read whose invocation nobody saw counts as invoked now.
 std::uint64_t World::invocation(const Operation& operation) const {
-  const Call* const call = calls_.find(operation.id);
+  const Call* const call = find_call(operation.id);
   return call == nullptr ? KeyHistory::kNever : call->order;
 }
 
 std::optional<MonotonicTime> World::invoked_at(RequestId id) const {
-  const Call* const call = calls_.find(id);
+  const Call* const call = find_call(id);
   if (call == nullptr || call->order == KeyHistory::kNever) return std::nullopt;
   return call->invoked;
 }
@@ -330,7 +337,7 @@ const Operation* World::promise_broken_by(const Operation& read) const {
 
 bool World::promises_freshness(const Operation& read) const {
   const std::optional<Cut> cut = promised(read);
-  return cut && (preloaded_write(read.key) != nullptr || !newest(read.key, *cut).empty());
+  return cut && (preloaded_index(read.key) || !newest(read.key, *cut).empty());
 }
 
 // ---- How far behind a read was ---------------------------------------------------------------

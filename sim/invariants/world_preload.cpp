@@ -1,6 +1,7 @@
 // The preloaded keys of a World. A key gets shadow state only when something happens to it; until
 // then it is known to be durable on its first owners, and nowhere else.
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 #include "sim/invariants/world.hpp"
@@ -30,36 +31,40 @@ void World::begin_preload(const ClusterShape& shape) {
 }
 
 const Operation* World::preloaded_write(const Key& key) const {
-  const auto index = preloaded_ == nullptr ? std::nullopt : preloaded_->keys.index_of(key);
-  return index ? preloaded_write(preload_origin(*index)) : nullptr;
+  const auto index = preloaded_index(key);
+  if (!index) return nullptr;
+  if (const auto& known = preloaded_->shadows[*index]) return &known->history->writes.front();
+  preloaded_->write.id = preload_origin(*index);
+  preloaded_->write.key = key;
+  return &preloaded_->write;
 }
 
 const Operation* World::preloaded_write(RequestId id) const {
   if (id.is_none() || id.n > preloaded_->keys.count) return nullptr;
   if (const KeyHistory* const history = preloaded_history(id)) return &history->writes.front();
-  preloaded_->write.id = id;
-  preloaded_->write.key = preloaded_->keys.at(id.n - 1);
+  if (std::exchange(preloaded_->write.id, id) != id) {
+    preloaded_->write.key = preloaded_->keys.at(id.n - 1);
+  }
   return &preloaded_->write;
 }
 
 KeyHistory* World::preloaded_history(RequestId id) const {
-  const bool is_known = !id.is_none() && id.n <= preloaded_->keys.count;
-  return is_known ? preloaded_->shadows[static_cast<std::size_t>(id.n - 1)] : nullptr;
+  if (id.is_none() || id.n > preloaded_->keys.count) return nullptr;
+  const auto& key = preloaded_->shadows[static_cast<std::size_t>(id.n - 1)];
+  return key == nullptr ? nullptr : key->history;
 }
 
 // `key` is new.
-void World::add_preloaded_write(ShadowKey& key) {
-  const std::optional<std::uint32_t> index = preloaded_->keys.index_of(key.key);
-  if (!index) return;
+void World::add_preloaded_write(ShadowKey& key, std::uint32_t index) {
+  const Operation& write = *preloaded_write(preload_origin(index));
   KeyHistory& history = begin_history(key);
   history.writes.reserve(2);
-  history.writes.push_back(*preloaded_write(preload_origin(*index)));
+  history.writes.push_back(write);
   history.orders.push_back({.invoked = 0, .acknowledged = 0, .superseding = 0});
   history.acknowledged = history.newest = {0};
   history.replicas_max = copies_;
-  preloaded_->shadows[*index] = &history;
   --preloaded_->untouched;
-  const ShadowRecord record{.origin = preload_origin(*index), .seq = 1};
+  const ShadowRecord record{.origin = write.id, .seq = 1};
   for (const NodeId owner : preloaded_->map->owners_of(key.partition)) {
     ShadowNode& node = shadow(owner);
     const ShadowNode::Place place{.of = &key, .holder = key.holders.size()};

@@ -126,6 +126,26 @@ TEST_CASE("a packed map is a std::map of strings, whatever is done to it") {
   }));
 }
 
+TEST_CASE("keys that differ only after 16 bytes fill many groups, and empty them again") {
+  PackedMap map;
+  std::map<std::string, std::string> model;
+  const auto key_of = [](int n) { return "a-long-common-prefix-" + std::to_string(n % 3'001); };
+  for (int n = 0; n < 3'001; ++n) {
+    const std::string value(400, static_cast<char>('a' + n % 26));
+    map.put(key_of(n * 7), as_bytes(value));
+    model[key_of(n * 7)] = value;
+  }
+  for (int n = 0; n < 3'001; ++n) {
+    const std::string key = key_of(n * 13);
+    if (n % 100 == 0) REQUIRE(contents_from(map, key) == contents_from(model, key));
+    REQUIRE(map.find(key).has_value());
+    REQUIRE(map.erase(key));
+    REQUIRE_FALSE(map.find(key).has_value());
+    model.erase(key);
+  }
+  CHECK(contents_from(map, "").empty());
+}
+
 TEST_CASE("thousands of keys in a random order come back in theirs") {
   PackedMap map;
   std::map<std::string, std::string> model;

@@ -182,7 +182,14 @@ struct Topology::Impl {
     [[nodiscard]] bool has(const Edge& edge) const { return despite_cuts || edge.cuts == 0; }
   };
 
+  struct Path {
+    Address from;
+    Address to;
+    const std::vector<Hop>* hops = nullptr;
+  };
+
   void forget(Ways& ways) {
+    last_path.reset();
     ways.found.clear();
     ways.between.clear();
     ways.costs_to.assign(options.sites.size(), {});
@@ -261,6 +268,7 @@ struct Topology::Impl {
   std::vector<std::vector<std::uint32_t>> touching;            // edges by site
   std::vector<std::uint32_t> link_cuts;
   std::vector<std::uint32_t> site_cuts;
+  std::optional<Path> last_path;
   Ways now;
   Ways whole;  // as if nothing were cut
   const std::vector<Hop> nothing;
@@ -270,6 +278,7 @@ Topology::Topology(const TopologyOptions& options) : impl_(std::make_unique<Impl
 Topology::~Topology() = default;
 
 void Topology::place(Address host, Address beside) {
+  impl_->last_path.reset();
   const std::uint32_t site = impl_->site_of_host(beside);
   if (site == kNowhere) {
     impl_->site_of.erase(host.value);
@@ -278,7 +287,14 @@ void Topology::place(Address host, Address beside) {
   }
 }
 
+// Several parts of the network ask for the path of each message.
 const std::vector<Hop>* Topology::path(Address from, Address to) {
+  std::optional<Impl::Path>& last = impl_->last_path;
+  if (!last || last->from != from || last->to != to) last = {from, to, find_path(from, to)};
+  return last->hops;
+}
+
+const std::vector<Hop>* Topology::find_path(Address from, Address to) {
   Impl& impl = *impl_;
   const std::uint32_t a = impl.site_of_host(from);
   const std::uint32_t b = impl.site_of_host(to);

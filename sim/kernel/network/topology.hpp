@@ -79,6 +79,8 @@ class Topology {
   [[nodiscard]] std::vector<Address> hosts_of(std::string_view site) const;
 
  private:
+  [[nodiscard]] const std::vector<Hop>* find_path(Address from, Address to);
+
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
