@@ -172,9 +172,9 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
 std::string costs_sentence(const Recommendations& all) {
   if (all.scale == 1) return "Costs are medians.";
   const auto is_refuted = [](const Recommendation& condition) {
-    const RankedCandidate* const best = condition.best();
-    if (best == nullptr || !best->cost || !best->full_size_cost) return false;
-    return std::abs(*best->cost - *best->full_size_cost) > std::abs(*best->full_size_cost) / 4;
+    return std::ranges::any_of(condition.candidates, [](const RankedCandidate& each) {
+      return each.rank != Rank::disqualified && each.is_refuted();
+    });
   };
   return fmt::format(
       "Estimates are medians of runs with 1 in {} partitions, scaled up.{}", all.scale,

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 
 #include "model/params.hpp"
@@ -67,15 +68,29 @@ std::string why_unmet(const Requirement& wanted, const std::vector<std::int64_t>
   return {};
 }
 
+// The limits, moved outwards by `percent`.
+Requirement widened(Requirement wanted, std::int64_t percent) {
+  const auto margin = [percent](std::int64_t limit) {
+    return static_cast<std::int64_t>(std::abs(static_cast<double>(limit)) / 100 *
+                                     static_cast<double>(percent));
+  };
+  if (wanted.at_most)
+    *wanted.at_most += std::min(margin(*wanted.at_most), kNever - *wanted.at_most);
+  if (wanted.at_least) *wanted.at_least -= margin(*wanted.at_least);
+  return wanted;
+}
+
+// The runs of the sweep may miss the limits by `percent`.
 std::string why_disqualified(const ComparisonRecord& record, const Outcome& outcome,
-                             const RankedCandidate& candidate) {
+                             const RankedCandidate& candidate, std::int64_t percent) {
   if (!outcome.failed.empty()) return "has invalid runs";
   if (!outcome.kept_its_word()) return "violates " + broken_promises(outcome);
   std::vector<Requirement> all = record.goal.require;
   all.push_back({.metric = record.goal.minimize});
   for (const Requirement& wanted : all) {
-    std::string why = why_unmet(
-        wanted, sorted_of(values_of(record, candidate.strategy, wanted.metric, candidate.cell)));
+    std::string why =
+        why_unmet(widened(wanted, percent),
+                  sorted_of(values_of(record, candidate.strategy, wanted.metric, candidate.cell)));
     if (!why.empty()) return why;
   }
   const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell);
@@ -95,12 +110,15 @@ MetricValues costs_of(const ComparisonRecord& record, const RankedCandidate& can
 RankedCandidate assess(const ComparisonRecord& record, const Analysis& analysis,
                        RankedCandidate candidate) {
   const Outcome& outcome = analysis.strategies[candidate.strategy].in(candidate.cell);
-  candidate.why = why_disqualified(record, outcome, candidate);
+  const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell);
+  candidate.why =
+      why_disqualified(record, outcome, candidate, full == nullptr ? 0 : kEstimateErrorPercent);
+  candidate.is_near_limit =
+      record.scale > 1 && !candidate.why.empty() &&
+      why_disqualified(record, outcome, candidate, kEstimateErrorPercent).empty();
   candidate.rank = candidate.why.empty() ? Rank::beaten : Rank::disqualified;
   candidate.seeds = outcome.runs;
-  if (const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell)) {
-    candidate.full_size_cost = metric_of(*full, record.goal.minimize);
-  }
+  if (full != nullptr) candidate.full_size_cost = metric_of(*full, record.goal.minimize);
   const std::vector<std::int64_t> sorted = sorted_of(costs_of(record, candidate));
   if (sorted.empty()) return candidate;
   candidate.cost = nearest_rank(sorted, 50);
@@ -122,7 +140,7 @@ std::string why_beaten(const std::string& metric, std::int64_t cost, std::int64_
 
 void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {
   const auto merit = [](const RankedCandidate& each) {
-    return std::pair(each.rank, each.cost.value_or(kNever));
+    return std::pair(each.rank, each.ranked_cost().value_or(kNever));
   };
   std::ranges::stable_sort(candidates, {}, merit);
   RankedCandidate& best = candidates.front();
@@ -130,6 +148,17 @@ void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidat
   best.rank = Rank::best;
   for (RankedCandidate& other : candidates) {
     if (other.rank != Rank::beaten) continue;
+    if (best.is_refuted() || other.is_refuted()) {
+      const std::int64_t cost = other.ranked_cost().value_or(0);
+      const std::int64_t least = best.ranked_cost().value_or(0);
+      if (cost == least) {
+        other.rank = Rank::tied;
+      } else {
+        other.why = why_beaten(record.goal.minimize, cost, least) +
+                    (other.is_refuted() ? " at full size" : "");
+      }
+      continue;
+    }
     const auto more = differences_of(costs_of(record, other), costs_of(record, best), record.seeds);
     if (sign_of(more) != '>') {
       other.rank = Rank::tied;
@@ -179,6 +208,12 @@ std::string_view to_name(Rank rank) {
       return "disqualified";
   }
   return {};
+}
+
+bool RankedCandidate::is_refuted() const {
+  return cost && full_size_cost &&
+         std::abs(*cost - *full_size_cost) >
+             std::abs(*full_size_cost) / (100 / kEstimateErrorPercent);
 }
 
 const RankedCandidate* Recommendation::qualifying(std::size_t place) const {

@@ -6,10 +6,11 @@
 // Invariants:
 // 1. Conditions are never pooled.
 // 2. A candidate qualifies only if all its runs are valid, keep its guarantees and meet every
-//    requirement. One bad seed disqualifies it.
-//    So does its run at full size, if it has one.
+//    requirement. One bad seed disqualifies it. If it has a run at full size, that run must be
+//    valid too, and it alone decides whether the limits are met.
 // 3. The qualifying candidate with the least median cost is the best. Another one is tied with it
 //    unless the sign test over their paired seeds says that it costs more.
+// 4. If the estimate of a candidate is refuted, its cost at full size ranks it instead.
 #pragma once
 
 #include <cstddef>
@@ -22,6 +23,8 @@
 #include "reports/statistics.hpp"
 
 namespace rejoin::reports {
+
+inline constexpr std::int64_t kEstimateErrorPercent = 25;  // the most that scaling should cause
 
 // In order of merit.
 enum class Rank : std::uint8_t { best, tied, beaten, disqualified };
@@ -37,6 +40,14 @@ struct RankedCandidate {
   std::string why{};                             // it loses: `costs 3.2 times as much`
   std::uint64_t seeds = 0;                       // that it ran
   std::optional<std::int64_t> full_size_cost{};  // of a winner of scaled runs
+  // Only estimates disqualify it, and they are within kEstimateErrorPercent of the limits.
+  bool is_near_limit = false;
+
+  // Whether the run at full size differs from the estimate by more than kEstimateErrorPercent.
+  [[nodiscard]] bool is_refuted() const;
+  [[nodiscard]] std::optional<std::int64_t> ranked_cost() const {
+    return is_refuted() ? full_size_cost : cost;
+  }
 };
 
 struct Recommendation {

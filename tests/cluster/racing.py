@@ -79,6 +79,31 @@ goal: { require: { hints-stored: { at-least: 3 } } }""", "--set", "preload.scale
         self.assertIn("at full size", found["capped"]["why"])
         self.assertIsNotNone(found["hints"]["full_size_cost"])
 
+    def test_tied_winners_are_all_confirmed(self):
+        found = self.candidates("candidates: { a: hinted-handoff, b: hinted-handoff }", "--set", "preload.scale=2")
+        self.assertEqual([each["rank"] for each in found.values()], ["best", "tied"])
+        self.assertNotIn(None, [each["full_size_cost"] for each in found.values()])
+
+    def test_the_full_size_decides_when_an_estimate_just_misses_a_limit(self):
+        text = "candidates: { hints: hinted-handoff }\ngoal: { minimize: hints-stored, require: { hints-stored: %d } }"
+
+        # A cap is the same at any scale, so the estimate is four times too high.
+        def hints(limit):
+            return self.candidates(text % limit, "--set", "preload.scale=4", "--set", "sync.hinted-handoff.cap=1",
+                                   "--set", "goal.require.converged-after=any")["hints"]
+        estimate = hints(1_000)["cost"]
+        near, far = hints(estimate - 1), hints(estimate // 2)
+        self.assertEqual(near["rank"], "best")
+        self.assertLess(near["full_size_cost"], estimate)
+        self.assertEqual((far["rank"], far["full_size_cost"]), ("disqualified", None))
+
+    def test_a_refuted_estimate_gives_way_to_the_cost_at_full_size(self):
+        found = self.candidates("""
+candidates: { capped: { sync: hinted-handoff+rejoin-sync, sync.hinted-handoff.cap: 1 }, hints: hinted-handoff }
+goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
+        ratio = found["hints"]["cost"] / found["capped"]["full_size_cost"]
+        self.assertEqual(found["hints"]["why"], f"costs {ratio:.0f} times as much")
+
     def test_an_interrupted_comparison_resumes(self):
         path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
         words = ["-j", "1", "--out", "json=-"]

@@ -90,6 +90,9 @@ std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPl
   plan.full_size_jobs = jobs_that_fit(full_bytes, command.jobs);
   const auto seeds =
       static_cast<std::int64_t>(record.is_raced ? reports::kPairsForInterval : record.seeds_asked);
+  const std::uint64_t bytes_of_run = plan.confirms ? full_bytes : bytes;
+  const Duration total_time =
+      seed_time * seeds + (plan.confirms ? full_time / std::ssize(record.strategies) : 0ns);
   Duration time = seed_time * seeds / plan.jobs;
   bytes *= plan.jobs;
   if (plan.confirms) {
@@ -97,9 +100,15 @@ std::optional<std::string> plan_size(const CompareCommand& command, ComparisonPl
         std::max(plan.longest_run, full_time / std::ssize(record.strategies) / plan.full_size_jobs);
     bytes = std::max(bytes, full_bytes * plan.full_size_jobs);
   }
-  if (time < 5s || command.spread) return std::nullopt;
-  plan.forecast = fmt::format("note: this should take about {} and up to {} of memory",
-                              rough_time(time), sim::memory_text(bytes));
+  if (time < 5s) return std::nullopt;
+  plan.forecast =
+      command.spread
+          ? fmt::format(
+                "note: this should take about {} of processor time, and each run up to {} "
+                "of memory",
+                rough_time(total_time), sim::memory_text(bytes_of_run))
+          : fmt::format("note: this should take about {} and up to {} of memory", rough_time(time),
+                        sim::memory_text(bytes));
   if (record.scale > 1) plan.forecast += fmt::format(", with sweeps at 1/{} scale", record.scale);
   plan.forecast += "\n";
   return std::nullopt;

@@ -73,11 +73,16 @@ std::vector<CompareTask> next_confirmations(const ComparisonRecord& record) {
   const reports::Analysis analysis = reports::analyse(record);
   for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
     const racing::RankedCandidate* const best = condition.best();
-    if (best == nullptr || record.at_full_size(best->strategy, best->cell) != nullptr) continue;
-    out.push_back({.seed = record.first_seed,
-                   .cell = best->cell,
-                   .strategy = best->strategy,
-                   .is_full_size = true});
+    for (const racing::RankedCandidate& each : condition.candidates) {
+      const bool may_win =
+          each.rank <= racing::Rank::tied ||
+          (each.is_near_limit && (best == nullptr || each.cost < best->ranked_cost()));
+      if (!may_win || record.at_full_size(each.strategy, each.cell) != nullptr) continue;
+      out.push_back({.seed = record.first_seed,
+                     .cell = each.cell,
+                     .strategy = each.strategy,
+                     .is_full_size = true});
+    }
   }
   std::ranges::reverse(out);
   return out;

@@ -5,8 +5,8 @@
 //    best has clearly lost, and gets no further runs while that holds.
 // 3. The rest run six, which an interval needs. While one is tied with the best, both double their
 //    seeds, unless their costs are within 1% in every seed.
-// 4. After scaled runs, each winner runs once at full size. If that disqualifies it, the race goes
-//    on without it.
+// 4. After scaled runs, the best and those tied with it run once at full size. So does a cheaper
+//    candidate whose estimate just misses a limit. If that changes the ranking, the race goes on.
 #pragma once
 
 #include <vector>
