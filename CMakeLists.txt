@@ -229,13 +229,22 @@ if(NOT REJOIN_CORE_ONLY)
   list(FILTER templates EXCLUDE REGEX "/(target|node_modules|__pycache__|results)/")  # of a trial
   list(TRANSFORM templates REPLACE "^.+$" "REJOIN_TEMPLATE(\"\\0\", \"sim/app/templates/\\0\")\n"
     OUTPUT_VARIABLE lines)
-  string(JOIN "" lines ${lines}
+  # The example clusters, without what their install commands put beside them.
+  foreach(system IN ITEMS kafka mongodb patroni raft-store redis-cluster)
+    file(GLOB files CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${PROJECT_SOURCE_DIR}/scenarios
+      ${PROJECT_SOURCE_DIR}/scenarios/real/${system}/*.*)
+    list(APPEND examples ${files})
+  endforeach()
+  list(TRANSFORM examples REPLACE "^.+$" "REJOIN_TEMPLATE(\"\\0\", \"scenarios/\\0\")\n"
+    OUTPUT_VARIABLE example_lines)
+  list(TRANSFORM examples PREPEND ${PROJECT_SOURCE_DIR}/scenarios/)
+  string(JOIN "" lines ${lines} ${example_lines}
     "REJOIN_TEMPLATE(\"c/rejoin_system.h\", \"sim/hosting/rejoin_system.h\")\n")
   file(CONFIGURE OUTPUT builtin/init_files.inc CONTENT "${lines}" @ONLY)
   list(TRANSFORM templates PREPEND ${PROJECT_SOURCE_DIR}/sim/app/templates/)
   set_source_files_properties(sim/app/scaffold/init_data.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
     INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/builtin COMPILE_OPTIONS "-Wa,-I,${PROJECT_SOURCE_DIR}"
-    OBJECT_DEPENDS "${templates};${PROJECT_SOURCE_DIR}/sim/hosting/rejoin_system.h")
+    OBJECT_DEPENDS "${templates};${examples};${PROJECT_SOURCE_DIR}/sim/hosting/rejoin_system.h")
   # The functions of libc that the guard replaces are its own in every program, called or not.
   add_library(rejoin_guard OBJECT sim/app/guard.cpp)
   target_link_libraries(rejoin_guard PUBLIC rejoin_flags ${fmt})

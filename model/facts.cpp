@@ -30,7 +30,7 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "Claimed",           "LeadingShown",       "Logged",
     "ProgramFailed",     "ReplayMayDiffer",    "HealthChanged",
     "ClusterFounded",    "DiskBackedUp",       "DiskRestored",
-    "BecamePrimary",     "RecordRemoved"};
+    "BecamePrimary",     "RecordRemoved",      "Asserted"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list

@@ -454,6 +454,17 @@ struct ReplayMayDiffer {
   std::string why;
   REJOIN_FIELDS(why)
 };
+// A program has declared or evaluated an assertion of an Antithesis SDK.
+struct Asserted {
+  std::string kind;  // always, sometimes, reachable or unreachable
+  std::string message;
+  bool must_be_hit = false;
+  bool is_hit = false;  // false: it is only declared
+  bool holds = false;
+  std::string where{};    // `main.go:12`
+  std::string details{};  // JSON. In no digest: it may hold addresses and times.
+  REJOIN_FIELDS(kind, message, must_be_hit, is_hit, holds)
+};
 
 }  // namespace fact
 
@@ -472,7 +483,7 @@ using Fact = std::variant<
     fact::HintStored, fact::HintsDurable, fact::HintEnded, fact::Claimed, fact::LeadingShown,
     fact::Logged, fact::ProgramFailed, fact::ReplayMayDiffer, fact::HealthChanged,
     fact::ClusterFounded, fact::DiskBackedUp, fact::DiskRestored, fact::BecamePrimary,
-    fact::RecordRemoved>;
+    fact::RecordRemoved, fact::Asserted>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "model/schedule.hpp"
 #include "model/system.hpp"
 
 namespace rejoin {
@@ -12,7 +13,15 @@ constexpr std::uint32_t kNodeMax = 1'000'000;
 
 std::string to_name(NodeId node) {
   if (node == kServices) return "services";
+  if (node == kViaLeader) return "leader";
+  if (is_client_machine(node)) return to_name(Address(node.value));
   return node.is_none() ? "none" : "node-" + std::to_string(node.value);
+}
+std::string ip_address_of(NodeId node) {
+  const std::uint32_t bits = ip_bits_of(node);
+  std::string out = "10";
+  for (const unsigned shift : {16U, 8U, 0U}) out += '.' + std::to_string(bits >> shift & 0xffU);
+  return out;
 }
 std::string to_name(ClientId client) {
   return client.is_none() ? "preload" : "client-" + std::to_string(client.value);

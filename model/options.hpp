@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "model/deployment.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
@@ -213,6 +214,9 @@ struct SystemOptions {
   std::string name{};
   Params params{};  // complete
   std::map<std::string, std::string> settings{};
+  std::string role{};                                  // of this node; empty without roles
+  std::map<std::string, std::vector<NodeId>> roles{};  // the initial members of each
+  Deployment deployment{};                             // of unmodified programs
 };
 
 struct ReplicationOptions {

@@ -161,7 +161,15 @@ struct RunRecord {
   std::vector<std::vector<std::int64_t>> samples{};
   // On the first trial of a scenario with measurements: their statistics over all its trials.
   std::shared_ptr<const MeasuredTable> measured{};
+  // How long the setup of the cluster took. `at` of steps counts from then on.
+  Duration setup_time{};
 };
+
+// Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which
+// some run of a search has to satisfy.
+[[nodiscard]] inline bool is_search_goal(const std::string& name) {
+  return name.ends_with('"');
+}
 
 // `no write was acknowledged`, for each kind of RunRecord::served that is 0. Empty if none is.
 [[nodiscard]] std::string never_served(const std::map<std::string, std::uint64_t>& served);

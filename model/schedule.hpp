@@ -44,7 +44,7 @@ struct After {
 // `upgraded`: it runs software of another version than when the waiting began.
 // `committed_index`: some server knows that entry `count` of the cluster group is committed.
 // `committed_count`: that so many more are than when the waiting began. `logged`: a program of
-// others has written a line that contains `text`.
+// others has written a line that contains `text`; with a `count`, so many lines with that pattern.
 struct When {
   enum class What : std::uint8_t {
     removed,
@@ -87,6 +87,9 @@ using Trigger =
     std::variant<trigger::Next, trigger::At, trigger::After, trigger::When, trigger::Quiet>;
 
 // ---- What a step does ----------------------------------------------------------------------
+
+// As `via`: the node that leads when the operations are submitted, if any does.
+inline constexpr NodeId kViaLeader{1'000'002};
 
 namespace action {
 // Operations on each of `keys`, in order: all by `client`, or shared out among client-1 to client-N
@@ -235,16 +238,28 @@ struct Limits {
   Duration patience = 10min;
 };
 
+// A group of nodes that run the same system (roles.hpp).
+struct Role {
+  std::string name{};
+  std::uint32_t nodes = 1;
+  std::uint32_t founders = 0;  // as of the cluster
+  bool holds_data = true;      // its nodes count as replicas
+  bool serves = true;          // clients choose among its nodes
+  SystemOptions system{};
+};
+
 struct ClusterOptions {
   std::uint32_t nodes = 3;
   // Nodes 1..founders found the cluster; the others have empty disks and are down until a step
   // starts them. 0: all of them.
   std::uint32_t founders = 0;
   std::uint32_t clients = 1;
-  SystemOptions system{};
+  SystemOptions system{};  // with roles: that of the first one that serves
   // Each node's share of the data, relative to the others. Absent: 1. With 0 it stores none.
   std::map<NodeId, std::uint32_t> capacities{};
   std::map<NodeId, InitialLog> initial_logs{};
+  std::vector<Role> roles{};
+  std::vector<action::Inject> setup{};  // commands (the fault `run`), before the timeline
 };
 
 struct Schedule {

@@ -13,7 +13,8 @@ using Kind = Selector::Kind;
 
 constexpr std::string_view kWanted =
     "a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), "
-    "owner(KEY), owners(KEY), primary(KEY), zone(SITE), twin(NODE), followers, members, nodes, "
+    "owner(KEY), owners(KEY), primary(KEY), zone(SITE), role(ROLE), random(ROLE), twin(NODE), "
+    "followers, members, nodes, "
     "clients, all or "
     "others";
 
@@ -33,12 +34,15 @@ constexpr std::array<std::pair<std::string_view, Kind>, 12> kWords = {
      {"others", Kind::others}}};
 
 // Those that take an argument.
-constexpr std::array<std::pair<std::string_view, Kind>, 6> kCalls = {{{"random", Kind::random},
-                                                                      {"owner", Kind::owner},
-                                                                      {"owners", Kind::owners},
-                                                                      {"primary", Kind::primary},
-                                                                      {"zone", Kind::zone},
-                                                                      {"twin", Kind::twin}}};
+constexpr std::array<std::pair<std::string_view, Kind>, 8> kCalls = {
+    {{"random", Kind::random},
+     {"owner", Kind::owner},
+     {"owners", Kind::owners},
+     {"primary", Kind::primary},
+     {"zone", Kind::zone},
+     {"twin", Kind::twin},
+     {"role", Kind::role},
+     {"random", Kind::random_in_role}}};
 
 std::optional<Selector> parse_call(std::string_view text) {
   const std::size_t open = text.find('(');
@@ -46,6 +50,7 @@ std::optional<Selector> parse_call(std::string_view text) {
   const std::string_view argument = text.substr(open + 1, text.size() - open - 2);
   for (const auto& [name, kind] : kCalls) {
     if (name != text.substr(0, open) || argument.empty()) continue;
+    if (kind == Kind::random && argument.front() >= 'a' && argument.front() <= 'z') continue;
     Selector out{.kind = kind};
     if (kind == Kind::twin) {
       out.node = node_from_name(argument);

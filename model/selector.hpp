@@ -11,6 +11,7 @@
 //   owner(key-7)         the first owner of the key's partition
 //   owners(key-7)        all of them
 //   zone(a)              every node in that site of the topology, whatever its kind
+//   role(db)  random(db) every node of that role; one of them, by a keyed draw
 //   nodes  clients  all  every node, client, host
 //   others               every node that the other sets of the same parameter do not name
 //   twin(node-3)         the second machines with the id of that node (the fault `twin`)
@@ -53,11 +54,13 @@ struct Selector {
     others,
     twin,
     primary,
+    role,
+    random_in_role,
   };
   Kind kind{};
   NodeId node{};            // of node and twin
   ClientId client{};        // of client
-  std::string argument{};   // key of owner, owners and primary, site of zone
+  std::string argument{};   // key of owner, owners and primary, site of zone, role
   std::uint32_t count = 1;  // of random
   friend bool operator==(const Selector&, const Selector&) = default;
 };

@@ -39,6 +39,10 @@ struct SystemRequest {
   bool direct = false;  // a read of this replica's own copy, whatever it holds
   // SystemAnswer::redirect of the answer that sent the client here. Empty: none did.
   std::string redirect{};
+  // Only for a driver, which runs on the client's machine.
+  NodeId target{};
+  bool is_pinned = false;  // the scenario names the target; else it is only a suggestion
+  std::string level{};     // empty: the scenario names none
 };
 
 struct SystemAnswer {
@@ -52,6 +56,23 @@ struct SystemAnswer {
 // A host that nodes can send to, beside one another: see SystemSpec::make_services.
 inline constexpr NodeId kServices{1'000'001};
 
+// The registered system that runs unmodified programs.
+inline constexpr std::string_view kProgramSystem = "program";
+
+// What the machine of a client is called where it runs a driver.
+[[nodiscard]] inline NodeId client_machine(ClientId client) {
+  return NodeId(client_address(client).value);
+}
+[[nodiscard]] inline bool is_client_machine(NodeId machine) {
+  return is_client(Address(machine.value));
+}
+// node-3 has 10.0.0.3, and the machine of client-3 has 10.2.0.3.
+[[nodiscard]] inline std::uint32_t ip_bits_of(NodeId machine) {
+  return is_client_machine(machine) ? 0x0a02'0000U + (machine.value - kFirstClientAddress)
+                                    : 0x0a00'0000U | machine.value;
+}
+[[nodiscard]] std::string ip_address_of(NodeId machine);
+
 // A line of Machine::log that begins so is a warning in the report, too.
 inline constexpr std::string_view kWarningLine = "rejoin: warning: ";
 // A line that begins so names what may be a mistake in the scenario. If the run then reads a key
@@ -59,6 +80,8 @@ inline constexpr std::string_view kWarningLine = "rejoin: warning: ";
 inline constexpr std::string_view kSuspectLine = "rejoin: possible input error: ";
 // Violation::code and Signature::what of such an error.
 inline constexpr std::string_view kInputError = "input-error";
+// Begins what such a violation says if the cluster could not be set up.
+inline constexpr std::string_view kSetupError = "setup error: ";
 
 class Machine {
  public:
@@ -167,6 +190,8 @@ struct SystemSpec {
   // it can. Called if `operations` has OperationKind::transaction.
   std::string (*model_problem)(const SystemOptions& options, std::string_view model,
                                const Params& params) = nullptr;
+  // If settings are placeholders: all of its commands and files, in which they are used.
+  std::string (*templates)(const SystemOptions& options) = nullptr;
 };
 
 using Systems = Registry<SystemSpec>;

@@ -8,6 +8,7 @@ namespace rejoin::unmet {
 
 inline constexpr Phrase kNeverFired{"step-never-fired", "step {cause} never fired{}"};
 inline constexpr Phrase kStepResult{"step-result", "step {cause} expected {}, but {}"};
+inline constexpr Phrase kOperatorStep{"operator-step", "operator step {cause} expected {}"};
 inline constexpr Phrase kMetric{"metric", "metric {cause} is {}, expected {}"};
 inline constexpr Phrase kHeld{"invariant-held", "expected a violation of {cause}, but it held"};
 
@@ -20,7 +21,7 @@ inline constexpr Phrase kCoreUnrepaired{
     "core-not-repaired",
     "{}, of the core, has not repaired all that it owns {} after all faults have ended"};
 
-inline constexpr Phrase kAll[] = {kNeverFired, kStepResult,  kMetric,        kHeld,
-                                  kCoreDown,   kCoreRemoved, kCoreUnrepaired};
+inline constexpr Phrase kAll[] = {kNeverFired, kStepResult,  kMetric,         kHeld,
+                                  kCoreDown,   kCoreRemoved, kCoreUnrepaired, kOperatorStep};
 
 }  // namespace rejoin::unmet

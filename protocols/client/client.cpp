@@ -88,7 +88,12 @@ struct Client::Impl {
         self(id),
         options(std::move(options_to_use)),
         conflict(Conflicts::find(options.conflict)),
-        nodes(std::move(known)) {}
+        nodes(std::move(known)) {
+    for (const NodeAddress& each : nodes) {
+      if (each.is_only_named) only_named.push_back(each);
+    }
+    std::erase_if(nodes, [](const NodeAddress& each) { return each.is_only_named; });
+  }
 
   void begin_next();
   void invoke();
@@ -126,6 +131,7 @@ struct Client::Impl {
   std::map<Key, Value> changes;  // the last state that each key's changes made
   Version newest;                // that it has met
   std::vector<NodeAddress> nodes;
+  std::vector<NodeAddress> only_named;
   std::deque<OperationRequest> queue;
   std::optional<Open> open;
   bool started = false;
@@ -244,10 +250,11 @@ std::optional<Address> Client::Impl::next_target() {
     }
     return take_turn();
   }
-  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const NodeAddress& known) {
-    return known.node == open->request.via;
-  });
-  return at == nodes.end() ? std::nullopt : std::optional(at->address);
+  for (const auto* const known : {&nodes, &only_named}) {
+    const auto at = std::ranges::find(*known, open->request.via, &NodeAddress::node);
+    if (at != known->end()) return at->address;
+  }
+  return std::nullopt;
 }
 
 void Client::Impl::send_try(std::optional<Address> target) {

@@ -32,6 +32,7 @@ namespace rejoin {
 struct NodeAddress {
   NodeId node;
   Address address;
+  bool is_only_named = false;  // it is asked only by requests that name it
 };
 
 struct OperationRequest {

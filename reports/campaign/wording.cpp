@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/shell_word.hpp"
 #include "reports/terminal/page.hpp"
@@ -12,6 +13,7 @@
 namespace rejoin::reports {
 
 std::string never_judged_text(const CampaignRecord& record, const std::string& invariant) {
+  if (is_search_goal(invariant)) return "no seed satisfied the assertion " + invariant;
   const auto why = record.unjudged.find(invariant);
   const bool is_known = why != record.unjudged.end() && !why->second.empty();
   return invariant + " had nothing to check in any seed" +

@@ -98,6 +98,11 @@ Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options)
   Trial out = run_trial(*schedule, options);
   out.seed = task.seed;
   out.variation = std::move(task.variation);
+  // The nemesis counts time from the end of the setup.
+  for (MonotonicTime& at : seen.first_seen) at = std::max(at - out.setup_time, MonotonicTime{});
+  for (std::vector<Reliance>& all : seen.reliances) {
+    for (Reliance& each : all) each.at -= out.setup_time;
+  }
   out.leads.aims = sample_aims(seen, windows, task.seed);
   out.leads.features = std::move(seen.features);
   MonotonicTime last_strike{};
@@ -207,15 +212,21 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
             .served = std::move(record.served),
             .missed = std::move(record.missed),
             .warnings = std::move(record.warnings),
-            .hashes = code.hashes()};
+            .hashes = code.hashes(),
+            .setup_time = record.setup_time};
+  if (!record.violations.empty()) {
+    out.first_violation =
+        std::ranges::min(record.violations, {}, &Violation::at).at - record.setup_time;
+  }
   // What is promised besides may have nothing to judge; what was asked for may not.
   std::erase_if(out.judged, [asked = required_invariants(schedule)](const auto& each) {
-    return each.second == 0 && std::find(asked.begin(), asked.end(), each.first) == asked.end();
+    return each.second == 0 && !is_search_goal(each.first) &&
+           std::find(asked.begin(), asked.end(), each.first) == asked.end();
   });
   std::erase_if(out.unjudged,
                 [&out](const auto& each) { return !out.judged.contains(each.first); });
   for (const Transition& transition : record.transitions) {
-    out.began[transition.label] = transition.at;
+    out.began[transition.label] = transition.at - record.setup_time;
   }
   for (const Signature& each : out.signatures) out.broke.push_back(sentence_of(each, record));
   return out;

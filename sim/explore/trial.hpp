@@ -69,6 +69,8 @@ struct Trial {
   std::map<std::string, std::uint64_t> missed{};
   std::vector<std::string> warnings{};
   os::CodeHashes hashes{};  // of the real programs and libraries that it ran
+  Duration setup_time{};    // `began` and `first_violation` count from its end
+  std::optional<MonotonicTime> first_violation{};
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   // Whether it has warned that a replay may differ.
@@ -81,7 +83,8 @@ struct Trial {
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
-                variation, mutation, leads, served, missed, warnings, hashes)
+                variation, mutation, leads, served, missed, warnings, hashes, setup_time,
+                first_violation)
 };
 
 // Whether it is the warning that a replay may differ.

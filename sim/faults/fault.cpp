@@ -20,6 +20,8 @@ std::string_view to_name(FaultClass fault_class) {
       return "disk";
     case FaultClass::clock:
       return "clock";
+    case FaultClass::operation:
+      return "operator";
     case FaultClass::member:
       return "member";
   }
@@ -70,6 +72,10 @@ std::string says_host(const Selector& selector) {
       return "everyone";
     case Kind::others:
       return "the others" + found;
+    case Kind::role:
+      return "the nodes of " + selector.argument;
+    case Kind::random_in_role:
+      return "a node of " + selector.argument;
     case Kind::twin:
       return "the twin of " + to_name(selector.node);
   }

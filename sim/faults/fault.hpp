@@ -26,7 +26,7 @@
 namespace rejoin::sim {
 
 // What swarms switch on and off as one.
-enum class FaultClass : std::uint8_t { host, network, disk, clock, member };
+enum class FaultClass : std::uint8_t { host, network, disk, clock, member, operation };
 [[nodiscard]] std::string_view to_name(FaultClass fault_class);
 
 // For what a fault does later (a crash loop): in control events of its own. What a fault that does
@@ -39,6 +39,9 @@ class Agenda {
   // fact::ProcessHalted and fact::ClusterFounded. The watcher must not act on the kernel.
   using Watcher = std::function<void(const FactSource& source, const Fact& fact)>;
   virtual void watch_reports(const Watcher& /*watcher*/) {}
+  // The step does not complete until it is released. `unmet` completes "expected ...", or is empty.
+  virtual void hold_step() {}
+  virtual void release_step(const std::string& /*unmet*/) {}
 };
 
 // Where and with what a fault strikes. Kernel and agenda outlive the injection; the site does not.

@@ -23,7 +23,7 @@ std::string says(const Params& params) {
      .kind = FaultClass::member,
      .params = {param_spec(
          "target", ParamType::hosts, "",
-         "the hosts; only those beyond `cluster.initial-members` that have never "
+         "the hosts; only those beyond `initial-members` of the cluster or a role that have never "
          "run, and those that have exited after `leave` or `remove`, are started")},
      .of_nodes = true,
      .of_builtin_node = true,

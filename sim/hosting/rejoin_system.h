@@ -141,6 +141,10 @@ struct rejoin_machine {
   /* Reports that a transaction took effect, with one output for each micro-operation. */
   void (*answer_outputs)(rejoin_machine *machine, const rejoin_request *request,
                          const rejoin_datum *outputs, size_t count);
+
+  /* The name of the role of `node`, or "" if it has none. Of other nodes, only initial members are
+   * known. The text lives as long as the machine. */
+  const char *(*role)(rejoin_machine *machine, uint32_t node);
 };
 
 typedef struct rejoin_replica_functions {

@@ -92,6 +92,8 @@ class Invariant {
   [[nodiscard]] std::uint64_t judged() const { return judged_; }
   // Of one that never judged: what the run lacked, as a clause (`no leader lost a majority`).
   [[nodiscard]] virtual std::string why_vacuous() const { return {}; }
+  // What some run of a search has to reach, and how often this one did: see is_search_goal.
+  [[nodiscard]] virtual std::map<std::string, std::uint64_t> search_goals() const { return {}; }
   // Whether only a leader can bring about what at_end checks. It is then not called if the voters
   // have lost their majority for good.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
@@ -120,6 +122,11 @@ class Invariant {
   // True when nothing was reported for (node, key) yet: ask before gathering evidence.
   [[nodiscard]] bool is_new(NodeId node, const Key& key) const {
     return !reported_.contains({node, key});
+  }
+  // Even if something was reported for its node and key.
+  void report_another(const FactEvent& event, Finding finding) {
+    reported_.erase({finding.node, finding.key});
+    report(event.at, event.event, std::move(finding));
   }
   void report(MonotonicTime at, std::uint64_t event, Finding finding) {
     if (!reported_.insert({finding.node, finding.key}).second) return;

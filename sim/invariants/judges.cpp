@@ -152,7 +152,10 @@ std::vector<Violation> Judges::violations() const {
 
 std::map<std::string, std::uint64_t> Judges::judged() const {
   std::map<std::string, std::uint64_t> out;
-  for (const Judge& judge : judges_) out[judge.name] += judge.invariant->judged();
+  for (const Judge& judge : judges_) {
+    out[judge.name] += judge.invariant->judged();
+    out.merge(judge.invariant->search_goals());
+  }
   // A workload without a result is not made up for by another checker of the same name.
   for (const Judge& judge : std::span(judges_).last(workloads_.size())) {
     if (judge.invariant->judged() == 0) out[judge.name] = 0;

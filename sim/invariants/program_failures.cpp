@@ -11,6 +11,7 @@ namespace {
 constexpr Phrase kProgramFailures[] = {
     {"exited", "it ended (exit status {status}){}"},
     {"killed", "it ended (signal {signal}, {cause}){}"},
+    {"process-ended", "its process `{cause}` ended ({ending}){}"},
     {"client-ended", "the client program ended ({ending}){}"},
     {"closed-output", "it closed its standard output{}"},
     {kCodeNoAnswer, "it did not answer within {seconds} s of real time{}"},

@@ -74,10 +74,10 @@ class ProgramsBehave final : public Invariant {
     if (const auto* const rejected = std::get_if<fact::MessageRejected>(&event.fact)) {
       return on_rejected(event, *rejected);
     }
-    if (event.source.node.is_none()) return;
+    const bool is_of_node = !event.source.node.is_none();
     const auto* const failed = std::get_if<fact::ProgramFailed>(&event.fact);
-    if (failed == nullptr) return count_judgement();
-    const std::string node = to_name(event.source.node);
+    if (failed == nullptr) return count_judgement(is_of_node ? 1 : 0);
+    const std::string node = is_of_node ? to_name(event.source.node) : to_name(event.source.client);
     Evidence evidence;
     std::string_view rest = failed->last_words;
     while (!rest.empty()) {

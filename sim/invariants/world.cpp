@@ -87,6 +87,7 @@ World::World(const ClusterShape& shape)
       is_fixed_(shape.is_fixed),
       shows_stores_(!shape.is_fixed),
       keeps_changes_(shape.disks_may_lie),
+      leading_(shape.leaders),
       forgets_after_(shape.forgets_after) {
   CHECK_THAT(shape.partitions >= 1);
   CHECK_THAT(shape.copies >= 1);
@@ -99,7 +100,7 @@ World::World(const ClusterShape& shape)
       node.member = true;
       all.push_back(id);
     }
-    map->owners.assign(shape.partitions, all);
+    map->owners.assign(shape.partitions, shape.replicas.empty() ? all : shape.replicas);
   }
   map_ = std::move(map);
   if (!shape.preload.empty()) begin_preload(shape);
@@ -220,6 +221,10 @@ void World::absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact) {
   } else if (const auto* lost = std::get_if<fact::LostLeadership>(&fact)) {
     if (lost->group == kClusterGroup) lead(node, false);
   } else if (const auto* shown = std::get_if<fact::LeadingShown>(&fact)) {
+    if (shown->leads && leading_ != ClusterShape::Leaders::all) node.leader_term = Term(order_);
+    if (shown->leads && leading_ == ClusterShape::Leaders::only_newest) {
+      for (auto& [id, other] : nodes_) lead(other, false);
+    }
     lead(node, shown->leads);
   } else if (const auto* members = std::get_if<fact::MembersApplied>(&fact)) {
     absorb_members(at, node, *members);

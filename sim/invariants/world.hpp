@@ -193,7 +193,12 @@ struct ClusterShape {
   // If set, no operation takes this long, and reads are forgotten once they have been checked.
   // Writes are kept, because a hint or a backup can bring back any of them.
   std::optional<Duration> forgets_after{};
-  bool disks_may_lie = true;  // otherwise durable changes need not be kept for a rollback
+  bool disks_may_lie = true;       // otherwise durable changes need not be kept for a rollback
+  std::vector<NodeId> replicas{};  // of a fixed cluster, if not all nodes hold data
+  // Of several nodes that say that they lead: all do; the last to say so is the leader; or it
+  // ends the leadership of the others.
+  enum class Leaders : std::uint8_t { all, newest, only_newest };
+  Leaders leaders = Leaders::all;
 };
 
 class World {
@@ -429,6 +434,7 @@ class World {
   bool is_fixed_;
   bool shows_stores_;
   bool keeps_changes_;
+  ClusterShape::Leaders leading_;
   std::optional<Duration> forgets_after_;
   RequestId last_read_;                   // that ended, and is forgotten next
   std::unique_ptr<Preloaded> preloaded_;  // null without preloaded keys

@@ -2,7 +2,10 @@
 // protocol in which any node may reply. The system under test cannot see it.
 #pragma once
 
+#include <map>
 #include <memory>
+#include <string>
+#include <utility>
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
@@ -25,6 +28,8 @@ class ClusterState {
 struct ClusterSlot {
   const Schedule* schedule = nullptr;
   std::unique_ptr<ClusterState> state{};  // made by the first node that needs it
+  // The commands that upgrades have installed, by node and process. They outlive its machine.
+  std::map<std::pair<NodeId, std::string>, std::string> installed{};
 };
 
 // Implemented by the Machine that a run gives to a registered system.

@@ -97,6 +97,7 @@ class Host final : public Env, public Observer, public Hardware {
   [[nodiscard]] bool refuses() const { return process_ == nullptr && is_on_; }
   [[nodiscard]] const Installed& installed() const { return installed_; }
   [[nodiscard]] Process* process() const { return is_up() ? process_.get() : nullptr; }
+  [[nodiscard]] Resident* resident() const { return is_up() ? resident_ : nullptr; }
   [[nodiscard]] const Disk& disk() const { return disk_; }
   // An event that was scheduled for this host still counts.
   [[nodiscard]] bool expects(const EventRecord& record) const;

@@ -423,6 +423,11 @@ Process* Kernel::process(Address host) {
   return found == nullptr ? nullptr : found->process();
 }
 
+Operable* Kernel::operable(Address host) {
+  const Host* const found = impl_->find(host);
+  return found == nullptr || found->resident() == nullptr ? nullptr : found->resident()->operable();
+}
+
 Network& Kernel::network() {
   return impl_->engine.network;
 }

@@ -29,6 +29,7 @@
 #include "model/options.hpp"
 #include "model/time.hpp"
 #include "sim/kernel/boundary.hpp"
+#include "sim/kernel/operable.hpp"
 
 namespace rejoin::sim {
 
@@ -261,6 +262,8 @@ class Kernel {
   [[nodiscard]] std::uint64_t done_by(EffectId effect) const;
   // The running program, null when down. For the composition root alone: it knows the type.
   [[nodiscard]] Process* process(Address host);
+  // Null unless the host is up, and runs real programs.
+  [[nodiscard]] Operable* operable(Address host);
   [[nodiscard]] Network& network();
   // Publishes a fact of the world (FaultInjected and the like).
   void publish(const FactSource& source, const Fact& fact);

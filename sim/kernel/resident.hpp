@@ -12,11 +12,13 @@
 #include <string_view>
 
 #include "model/env.hpp"
+#include "model/facts.hpp"
 #include "model/system.hpp"
 
 namespace rejoin::sim {
 
 class Disk;
+class Operable;
 
 // What the device did with the data of a flush. The flush's status says what it reported.
 enum class Flushed : std::uint8_t { written, dropped, only_cached, misdirected };
@@ -31,6 +33,8 @@ class Resident {
   virtual void on_power_off(bool is_clean) = 0;
   // Resets its ends of the TCP connections to that node, and returns their number.
   virtual std::uint64_t reset_connections(NodeId peer) = 0;
+  // Null if an operator can do nothing there.
+  [[nodiscard]] virtual Operable* operable() { return nullptr; }
 
  protected:
   ~Resident() = default;
@@ -61,6 +65,7 @@ class Hardware {
 class SimulatedMachine : public Machine {
  public:
   [[nodiscard]] virtual Hardware& hardware() = 0;
+  virtual void show_assertion(const fact::Asserted& assertion) = 0;
 };
 
 }  // namespace rejoin::sim

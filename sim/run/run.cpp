@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "model/roles.hpp"
+#include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/judges.hpp"
@@ -18,6 +20,7 @@
 #include "sim/run/scaling.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
+#include "sim/run/timeline/setup.hpp"
 #include "sim/run/timeline/timeline.hpp"
 #include "sim/run/verdict.hpp"
 
@@ -73,6 +76,7 @@ class Runner final : public KernelListener {
                  .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr,
                  .has_sized_values = !schedule.preload.empty()},
                 *this, add_observers()),
+        setup_(schedule, kernel_, judges_.world()),
         timeline_(schedule, kernel_, judges_.world(), observers_),
         last_phase_(schedule, kernel_, judges_.world(), timeline_) {
     observers_.add(last_phase_);
@@ -97,8 +101,11 @@ class Runner final : public KernelListener {
     if (sampler_) sampler_->begin();
     // Clients start at the first instant, in whatever order; steps ask something of them.
     while (!clients_are_up() && kernel_.step()) {}
-    timeline_.begin();
-    End end = play();
+    End end = has_setup_phase(schedule_.cluster) ? set_up() : End::settled;
+    if (end == End::settled) {
+      timeline_.begin(record_.setup_time);
+      end = play();
+    }
     if (end == End::settled) end = settle();
     finish(end);
     return std::move(record_);
@@ -113,10 +120,13 @@ class Runner final : public KernelListener {
     timeline_.on_fact(at, source, fact);
     if (std::holds_alternative<fact::ProgramFailed>(fact)) {
       const ClusterState* const state = system_->cluster_state();
-      is_aborted_ = state != nullptr && state->ends_run();
+      is_aborted_ = is_aborted_ || (state != nullptr && state->ends_run()) ||
+                    setup_.is_under_way() || source.node.is_none();
     }
   }
-  void on_control(std::uint64_t id) override { timeline_.on_control(id); }
+  void on_control(std::uint64_t id) override {
+    setup_.is_under_way() ? setup_.on_control(id) : timeline_.on_control(id);
+  }
 
  private:
   // Returns the trace that they need from the kernel, which does not exist yet.
@@ -164,6 +174,21 @@ class Runner final : public KernelListener {
 
   [[nodiscard]] End bound() const {
     return kernel_.events() < schedule_.limits.events ? End::out_of_time : End::out_of_events;
+  }
+
+  End set_up() {
+    setup_.begin();
+    while (setup_.is_under_way() && !is_aborted_) {
+      if (!within_bounds() || !kernel_.step()) return bound();
+    }
+    if (is_aborted_ || !setup_.error().empty()) return End::aborted;
+    record_.setup_time = kernel_.now().time_since_epoch();
+    record_.transitions.push_back({.at = kernel_.now(),
+                                   .completed = kernel_.now(),
+                                   .label = "set up",  // no step has it: labels have no spaces
+                                   .what = "the cluster is ready, and the timeline starts",
+                                   .nodes = judges_.world().snapshots()});
+    return End::settled;
   }
 
   // Until the timeline is done, or waits in vain.
@@ -227,6 +252,7 @@ class Runner final : public KernelListener {
   }
 
   void finish(End end) {
+    if (options_.expectations) record_.unmet = timeline_.unmet();
     note_unfired();
     last_phase_.finish(record_);
     activity_.finish();
@@ -241,6 +267,13 @@ class Runner final : public KernelListener {
       scale_up(schedule_.preload.scale, system_->storage_use()->probe_bytes, record_);
     }
     record_.violations = judges_.violations();
+    if (!setup_.error().empty()) {
+      Violation& error = record_.violations.emplace_back();
+      error.invariant = "programs-behave";
+      error.at = kernel_.now();
+      error.says = std::string(kSetupError) + setup_.error();
+      error.code = kInputError;
+    }
     // That a program failed explains what came after it.
     if (std::ranges::count(record_.violations, "programs-behave", &Violation::invariant) != 0) {
       std::ranges::stable_sort(record_.violations, {}, &Violation::at);
@@ -309,6 +342,7 @@ class Runner final : public KernelListener {
   std::optional<Sampler> sampler_;
   Observers observers_;
   Kernel kernel_;
+  Setup setup_;
   Timeline timeline_;
   LastPhase last_phase_;
   Aftermath aftermath_;

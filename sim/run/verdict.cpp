@@ -181,7 +181,7 @@ bool blame_input(RunRecord& record) {
   const Violation* const found = input_error_of(record);
   if (found == nullptr) return false;
   record.verdict = Verdict::fail;
-  record.verdict_says = "input error: " + found->says;
+  record.verdict_says = (found->says.starts_with(kSetupError) ? "" : "input error: ") + found->says;
   std::erase_if(record.violations,
                 [](const Violation& each) { return each.invariant != "programs-behave"; });
   return true;

@@ -24,7 +24,7 @@ action::Operate write_of(const std::vector<Key>& keys, std::uint32_t clients = 1
 
 TEST_CASE("workload: clients take turns, and each numbers its requests from 1 on") {
   const ClientOptions options;
-  Workload workload(options, 3);
+  Workload workload(options, {NodeId(1), NodeId(2), NodeId(3)});
   const Step step = test::step("load", trigger::Next{}, write_of({"a", "b", "c"}, 2));
   const auto first = workload.begin(step, std::get<action::Operate>(step.action));
   REQUIRE(first.size() == 2);
@@ -41,7 +41,7 @@ TEST_CASE("workload: clients take turns, and each numbers its requests from 1 on
 
 TEST_CASE("workload: the client that a step names does all of it, in the session that it has") {
   const ClientOptions options;
-  Workload workload(options, 3);
+  Workload workload(options, {NodeId(1), NodeId(2), NodeId(3)});
   const Step shared = test::step("load", trigger::Next{}, write_of({"a", "b"}, 2));
   (void)workload.begin(shared, std::get<action::Operate>(shared.action));
   action::Operate write = write_of({"a", "b"});

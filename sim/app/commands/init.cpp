@@ -13,6 +13,7 @@
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/scaffold/init_program.hpp"
+#include "sim/app/scaffold/init_system.hpp"
 #include "sim/app/scaffold/new_files.hpp"
 #include "sim/scenario/builtin.hpp"
 
@@ -25,8 +26,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view kJsonManual =
     "Its events and actions are described in rejoin's `sim/manual/reference/handler.md`.";
 
-// By path in the new folder.
-using Files = std::map<std::string, std::string>;
+using Files = StarterFiles;
 
 std::string program_of(const Language& language) {
   return language.name == "c++" ? "build/store" : program_words();
@@ -198,14 +198,13 @@ const Language* find_language(std::string_view name) {
 namespace init_command {
 namespace {
 
-ExitStatus write_store(const Language& language, const std::string& directory) {
+ExitStatus write_files(const Files& files, const std::string& directory) {
   const fs::path folder = directory;
   std::error_code error;
   if (fs::is_directory(folder, error) && !is_vacant(folder)) {
     return fail_with(error_text("the directory `" + directory + "` is not empty",
                                 "choose a directory that is new or empty"));
   }
-  const Files files = files_of(language);
   NewFiles writing;
   fs::path path = folder;
   error = writing.make_folder(folder);
@@ -217,8 +216,30 @@ ExitStatus write_store(const Language& language, const std::string& directory) {
     return fail_with(error_text("cannot write `" + path.string() + "`: " + error.message()));
   }
   writing.keep();
-  print_next(language, directory, files);
   return ExitStatus::as_expected;
+}
+
+ExitStatus write_store(const Language& language, const std::string& directory) {
+  const Files files = files_of(language);
+  const ExitStatus status = write_files(files, directory);
+  if (status == ExitStatus::as_expected) print_next(language, directory, files);
+  return status;
+}
+
+ExitStatus write_example(const std::string& name, const std::string& directory) {
+  const ExitStatus status = write_files(example_system_files(name), directory);
+  if (status == ExitStatus::as_expected) print_example_next(name, directory);
+  return status;
+}
+
+Action read_system_flag(Args& args) {
+  const std::string name = args.text("--system");
+  const std::vector<std::string> known = example_system_names();
+  args.forbid({"--lang", "--program"}, "cannot be combined with --system, which copies an example");
+  if (std::ranges::count(known, name) == 0) {
+    args.fail("--system: there is no example `" + name + "`", hint_of(name, known, "systems"));
+  }
+  return std::bind_front(write_example, name, args.text("DIR").empty() ? name : args.text("DIR"));
 }
 
 Flags declare_flags() {
@@ -229,10 +250,15 @@ Flags declare_flags() {
               .with_choices(language_names()),
           Flag{"--program", "PROGRAM",
                "Write only a scenario, for an existing server such as \"./server --port 8080\""}
-              .completed_by(complete_files)};
+              .completed_by(complete_files),
+          Flag{"--system", "NAME",
+               "Copy an example cluster into DIR (default: NAME), and say what it needs: " +
+                   join_words(example_system_names(), "or")}
+              .with_choices(example_system_names())};
 }
 
 Action read_flags(Args& args) {
+  if (args.has("--system")) return read_system_flag(args);
   const std::string name = args.text("--lang");
   const Language* const language = find_language(name);
   if (language == nullptr) {
@@ -263,7 +289,8 @@ const bool kRegistered = Commands::add(
                   {"init --lang rust my-store",
                    "Create it in Rust; `fuzz scenario.yaml` finds its bug."},
                   {"init --program \"./server --port 8080\"",
-                   "Write scenario.yaml for an unmodified server."}},
+                   "Write scenario.yaml for an unmodified server."},
+                  {"init --system redis-cluster", "Start from the example of Redis Cluster."}},
      .exits = {{ExitStatus::as_expected, "The files were written."},
                {ExitStatus::bad_input,
                 "Invalid input, the program is not a server, or the directory is not writable; "

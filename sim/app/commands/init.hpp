@@ -6,11 +6,15 @@
 // instead; a line in which that is empty is left out.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace rejoin::app {
+
+// Contents, by path in the new directory.
+using StarterFiles = std::map<std::string, std::string>;
 
 struct Language {
   std::string_view name;  // as `--lang` takes it, and people say it in lower case

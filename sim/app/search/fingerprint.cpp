@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "model/hash.hpp"
+#include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "sim/app/outputs/results_folder.hpp"
 #include "sim/os/file.hpp"
@@ -40,7 +41,15 @@ std::string short_hash(std::string_view bytes) {
 
 std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
   std::map<std::string, std::string> out;
-  add_named_files(schedule.cluster.system.params, out);
+  for (const SystemOptions* const system : systems_in(schedule.cluster)) {
+    const Deployment& deployment = system->deployment;
+    std::string words = deployment.driver;
+    for (const auto& [name, command] : deployment.processes) words += ' ' + command;
+    for (const auto& [path, file] : deployment.files) words += " \"" + file.source + '"';
+    Params params = system->params;
+    params.set("deployment", words);
+    add_named_files(params, out);
+  }
   for (const auto& [name, params] : schedule.check_params) add_named_files(params, out);
   return out;
 }

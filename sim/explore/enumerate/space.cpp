@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "model/check.hpp"
+#include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
 
@@ -141,6 +142,11 @@ SpaceRefusal too_large(const SpaceBounds& bounds, std::uint32_t faults_that_fit,
 tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
                                                   const SpaceBounds& bounds,
                                                   const FuzzOptions& options) {
+  if (has_setup_phase(schedule.cluster)) {
+    return tl::unexpected(
+        SpaceRefusal{"faults cannot be enumerated in a cluster with a setup phase",
+                     "search it with `rejoin fuzz`"});
+  }
   for (const NodeId node : bounds.nodes) {
     if (node.value <= schedule.cluster.nodes) continue;
     return tl::unexpected(

@@ -47,7 +47,9 @@ struct Summary {
   std::uint64_t events = 0;
   std::string verdict_says{};
   std::string digest{};  // empty: the run took its process along
-  REJOIN_FIELDS(failures, unjudged, fired, unfired, pinned, end, events, verdict_says, digest)
+  Duration setup_time{};
+  REJOIN_FIELDS(failures, unjudged, fired, unfired, pinned, end, events, verdict_says, digest,
+                setup_time)
 
   [[nodiscard]] const Explanation::Failure* find(const std::string& name) const;
 };

@@ -31,6 +31,9 @@ void name_folders_from(const std::string& folder, Schedule& schedule) {
   if (const SystemSpec* const system = spec_of(schedule.cluster.system)) {
     name_from(from, system->params, schedule.cluster.system.params);
   }
+  for (Role& role : schedule.cluster.roles) {
+    name_from(from, spec_of(role.system)->params, role.system.params);
+  }
   for (auto& [name, params] : schedule.check_params) {
     if (const InvariantSpec* const invariant = Invariants::find(name)) {
       name_from(from, invariant->params, params);

@@ -96,6 +96,7 @@ Values values_of(const Schedule& schedule) {
   Tree structures = make_map({});
   add_network(schedule, structures);
   add_nodes_settings(schedule, structures);
+  add_deployments(schedule, structures);
   add_leaves("", structures, out);
   return out;
 }
@@ -127,7 +128,8 @@ bool matters(const std::string& path, const Signature& failure) {
 
 // Whether the shrinker may have given the setting the value that it has (reductions.hpp).
 bool may_be_shrunk(const std::string& path, const std::string& value, const Schedule& schedule) {
-  if (is_below(path, {kSystem, "sync", "check", "profile"})) return false;
+  if (is_below(path, {kSystem, "cluster.roles", "cluster.setup", "sync", "check", "profile"}))
+    return false;
   if (is_below(path, {"cluster.nodes", "cluster.founders"})) return true;
   const auto field = std::ranges::find(fields(), path, path_of);
   if (field == fields().end()) return true;  // latencies, links and sites

@@ -57,6 +57,26 @@ std::optional<Schedule> drop_steps(const Schedule& schedule, std::size_t from, s
   return without_steps(schedule, marked);
 }
 
+std::vector<std::size_t> fault_steps(const Schedule& schedule) {
+  std::vector<std::size_t> out;
+  for (const bool is_drawn : {false, true}) {
+    for (std::size_t i = 0; i < schedule.timeline.size(); ++i) {
+      const auto* const inject = std::get_if<action::Inject>(&schedule.timeline[i].action);
+      if (inject != nullptr && inject->may_miss == is_drawn) out.push_back(i);
+    }
+  }
+  return out;
+}
+std::size_t fault_count(const Schedule& schedule) {
+  return fault_steps(schedule).size();
+}
+std::optional<Schedule> drop_faults(const Schedule& schedule, std::size_t from, std::size_t count) {
+  const std::vector<std::size_t> faults = fault_steps(schedule);
+  std::vector<bool> marked(schedule.timeline.size());
+  for (std::size_t i = from; i < from + count; ++i) marked[faults[i]] = true;
+  return without_steps(schedule, marked);
+}
+
 // ---- Nodes ---------------------------------------------------------------------------------
 
 std::size_t node_count(const Schedule& schedule) {
@@ -341,6 +361,31 @@ const std::vector<Removal>& removals() {
       {"checks", check_count, drop_checks},
   };
   return all;
+}
+
+const Removal& removal_of_faults() {
+  static const Removal faults{"faults", fault_count, drop_faults};
+  return faults;
+}
+
+std::optional<Schedule> cut_after(const Schedule& schedule,
+                                  const std::map<std::string, MonotonicTime>& began,
+                                  MonotonicTime end) {
+  Schedule out = schedule;
+  std::vector<bool> is_late;
+  bool is_shorter = false;
+  for (Step& step : out.timeline) {
+    const auto at = began.find(step.label);
+    is_late.push_back(at != began.end() && at->second > end);
+    is_shorter = is_shorter || is_late.back();
+    auto* const workload = std::get_if<action::Workload>(&step.action);
+    if (at == began.end() || is_late.back() || workload == nullptr || !workload->lasts) continue;
+    const Duration needed = (end - at->second) / 1s * 1s + 1s;
+    if (needed >= *workload->lasts || workload->keep) continue;
+    workload->lasts = needed;
+    is_shorter = true;
+  }
+  return is_shorter ? std::optional(without_steps(out, is_late)) : std::nullopt;
 }
 
 std::string to_text(const ScheduleSize& size) {

@@ -36,6 +36,12 @@ struct Removal {
 
 // In the order in which they pay: what removes most comes first.
 [[nodiscard]] const std::vector<Removal>& removals();
+// Of the steps, only the faults. Those of a nemesis come last, so that they are tried first.
+[[nodiscard]] const Removal& removal_of_faults();
+// Without what began after that time. None: nothing did.
+[[nodiscard]] std::optional<Schedule> cut_after(const Schedule& schedule,
+                                                const std::map<std::string, MonotonicTime>& began,
+                                                MonotonicTime end);
 
 // Schedules that are one step plainer than this one, plainest first: shorter times, fewer clients,
 // defaults for what has one.

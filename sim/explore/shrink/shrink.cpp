@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/run.hpp"
@@ -278,6 +279,7 @@ class Shrinker {
     recovery_ = recovery_time(schedule_, confirmed_->trial.began);
     events_max_ = confirmed_->trial.events * kEventsFactor + kEventsFree;
     if (options_.sound != nullptr && fails_soundly(schedule_)) options_.sound = nullptr;
+    if (runs_programs(schedule_)) shrink_frugally();
     // In times that people read, if that does.
     for (const Duration unit : {Duration(1s), Duration(100ms), Duration(10ms), Duration(1ms)}) {
       if (take_if_it_shows(in_time(schedule_, confirmed_->trial.began, unit))) break;
@@ -306,6 +308,20 @@ class Shrinker {
   }
 
  private:
+  // A run of real programs takes seconds, so this first tries only what usually succeeds: the end
+  // of the timeline, then faults, then other steps, and nothing to make up for any of them.
+  void shrink_frugally() {
+    const Trial& trial = confirmed_->trial;
+    if (trial.first_violation) {
+      take_if_it_shows(cut_after(schedule_, trial.began, *trial.first_violation));
+    }
+    is_frugal_ = true;
+    remove(removal_of_faults());
+    remove(removals().front());
+    is_frugal_ = false;
+    if (!confirm()) schedule_ = confirmed_->schedule;
+  }
+
   [[nodiscard]] bool is_confirmed() const {
     return confirmed_ && encode_schedule(confirmed_->schedule) == encode_schedule(schedule_);
   }
@@ -374,7 +390,7 @@ class Shrinker {
         const std::size_t from = at > chunk ? at - chunk : 0;
         if (auto candidate = removal.without(schedule_, from, at - from)) {
           std::vector<Schedule> instead;
-          if (chunk == 1) instead = made_up_for(*candidate, confirmed_->trial.began);
+          if (chunk == 1 && !is_frugal_) instead = made_up_for(*candidate, confirmed_->trial.began);
           instead.insert(instead.begin(), *std::move(candidate));
           for (Schedule& each : instead) {
             candidates.push_back(std::move(each));
@@ -449,16 +465,28 @@ class Shrinker {
     return out;
   }
 
+  // Empty if no process can be made.
+  std::vector<Trial> run_at_once(const Schedule& schedule, std::size_t times) {
+    std::vector<Trial> out(workers_.failed() ? 0 : std::min(times, batch()));
+    for (std::size_t i = 0; i < out.size(); ++i) workers_.submit(i, task_of_schedule(schedule));
+    while (workers_.open() != 0 && !workers_.failed()) {
+      const std::optional<Workers::Answer> answer = workers_.next(std::chrono::seconds(1));
+      if (answer) out.at(static_cast<std::size_t>(answer->task)) = trial_of(schedule.seed, *answer);
+    }
+    return workers_.failed() ? std::vector<Trial>() : out;
+  }
+
   std::optional<Trial> shows_twice(const Schedule& schedule) {
     // A real program can be inexact without a warning, for example by executing rdrand.
     const bool is_external = !schedule.cluster.system.name.empty();
     int shown = 0;
     std::string digest;
+    std::vector<Trial> trials;
     for (int run = 0; run < (is_inexact_ ? kInexactConfirmations : 2); ++run) {
-      const auto answer =
-          workers_.failed() ? std::nullopt : ask(workers_, task_of_schedule(schedule));
-      if (!answer) return std::nullopt;
-      const Trial trial = trial_of(schedule.seed, *answer);
+      if (trials.empty()) trials = run_at_once(schedule, runs_programs(schedule) ? 2 : 1);
+      if (trials.empty()) return std::nullopt;
+      const Trial trial = std::move(trials.back());
+      trials.pop_back();
       const bool differs = std::exchange(digest, trial.digest) != trial.digest && run != 0;
       is_inexact_ = is_inexact_ || trial.may_differ() || (is_external && differs);
       if (!trial.shows(signature_)) {
@@ -485,7 +513,8 @@ class Shrinker {
   std::uint64_t runs_ = 0;
   std::uint64_t events_max_ = 0;
   std::optional<Duration> recovery_;  // of the original schedule
-  bool is_inexact_ = false;           // runs of one schedule can differ
+  bool is_frugal_ = false;
+  bool is_inexact_ = false;  // runs of one schedule can differ
 };
 
 // The parts that decide what a run does; where a step was written does not.

@@ -17,7 +17,7 @@ struct Renumbering {
 
   // 0 for a node that is removed, and for none.
   [[nodiscard]] std::uint32_t number(std::uint32_t old) const {
-    if (old <= from) return old;
+    if (old <= from || old == kViaLeader.value) return old;
     return old <= from + count || old > nodes ? 0 : old - count;
   }
   [[nodiscard]] NodeId of(NodeId node) const { return NodeId(number(node.value)); }
@@ -82,7 +82,9 @@ bool apply(const Renumbering& numbers, Step& step) {
 std::optional<Schedule> without_nodes(const Schedule& schedule, std::size_t from,
                                       std::size_t count) {
   const std::uint32_t nodes = schedule.cluster.nodes;
-  if (count >= nodes) return std::nullopt;
+  // The commands of a role or a setup may rely on any node.
+  if (count >= nodes || !schedule.cluster.roles.empty() || !schedule.cluster.setup.empty())
+    return std::nullopt;
   const Renumbering numbers{nodes, static_cast<std::uint32_t>(from),
                             static_cast<std::uint32_t>(count)};
   Schedule out = schedule;

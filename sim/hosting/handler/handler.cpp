@@ -19,11 +19,24 @@ namespace {
 // Numbers of a double are exact up to here: those who write in JavaScript have no others.
 constexpr unsigned kExactBits = 53;
 
+// The members of the start event that say who has which role. Empty without roles.
+std::string roles_json(const SystemOptions& options) {
+  if (options.role.empty()) return {};
+  const auto number = [](NodeId node) { return std::to_string(node.value); };
+  return ",\"role\":" + json_text(options.role) + ",\"roles\":{" +
+         join(options.roles, ",",
+              [&number](const auto& role) {
+                return json_text(role.first) + ":[" + join(role.second, ",", number) + "]";
+              }) +
+         "}";
+}
+
 class Handler final : public Replica {
  public:
   Handler(Machine& machine, const SystemOptions& options)
       : machine_(machine),
         settings_(options.settings),
+        roles_(roles_json(options)),
         program_(take_program(ProgramOptions::from(options.params))) {}
   ~Handler() override {
     if (is_reusable_ && program_) keep_program(std::move(program_));
@@ -38,7 +51,7 @@ class Handler final : public Replica {
       return json_text(each.first) + ":" + json_scalar(each.second);
     });
     tell("start", ",\"node\":" + std::to_string(machine_.node().value) + ",\"nodes\":[" + nodes +
-                      "],\"settings\":{" + settings + "}");
+                      "],\"settings\":{" + settings + "}" + roles_);
   }
   void on_message(NodeId from, std::string_view kind, std::string_view body) override {
     tell("message", ",\"from\":" + std::to_string(from.value) + ",\"kind\":" + json_text(kind) +
@@ -89,6 +102,7 @@ class Handler final : public Replica {
 
   Machine& machine_;
   const std::map<std::string, std::string> settings_;
+  const std::string roles_;
   std::unique_ptr<Program> program_;
   JsonNames names_;
   std::string line_;

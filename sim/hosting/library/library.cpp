@@ -46,6 +46,7 @@ struct CMachine {
   Machine* machine = nullptr;
   std::vector<std::uint32_t> nodes{};
   std::map<std::string, std::string, std::less<>> settings{};
+  std::map<NodeId, std::string> roles{};
   bool has_transactions = false;
 };
 CMachine& whole(rejoin_machine* calls) {
@@ -121,6 +122,11 @@ void fill(CMachine& out, Machine& machine) {
     const auto& settings = whole(self).settings;
     const auto at = settings.find(name_of(self, "setting", name));
     return at == settings.end() ? otherwise : at->second.c_str();
+  };
+  calls.role = [](rejoin_machine* self, std::uint32_t node) {
+    const auto& roles = whole(self).roles;
+    const auto at = roles.find(NodeId(node));
+    return at == roles.end() ? "" : at->second.c_str();
   };
   calls.send = [](rejoin_machine* self, std::uint32_t to, const char* kind, rejoin_text body) {
     of(self).send(NodeId(to), name_of(self, "send", kind), std::string(view_of(body)));
@@ -253,6 +259,10 @@ class Library final : public Replica {
     fill(machine_, machine);
     machine_.has_transactions = loaded_.on_transaction != nullptr;
     machine_.settings.insert(options.settings.begin(), options.settings.end());
+    machine_.roles[machine.node()] = options.role;
+    for (const auto& [role, nodes] : options.roles) {
+      for (const NodeId node : nodes) machine_.roles[node] = role;
+    }
     if (loaded_.functions == nullptr) return;
     listen_for_crashes();
     note("its start");

@@ -5,6 +5,8 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -15,32 +17,21 @@
 #include "sim/hosting/real/filesystem/file_system.hpp"
 #include "sim/hosting/real/filesystem/storage/storage.hpp"
 #include "sim/hosting/real/kernel/linux.hpp"
+#include "sim/hosting/real/machine_settings.hpp"
 #include "sim/hosting/real/network/network.hpp"
+#include "sim/kernel/cluster_state.hpp"
 #include "sim/kernel/resident.hpp"
 
 namespace rejoin::sim::real {
 
-// Of a text that a file need not say: empty where it does not.
-[[nodiscard]] std::string text_param(const SystemOptions& options, std::string_view name);
-[[nodiscard]] ParamSpec optional_text(std::string_view name, std::string_view help);
-// What each system of real programs can be told of its machines: folder, environment, processors,
-// memory, calls.
-[[nodiscard]] std::vector<ParamSpec> machine_params();
-// Where a program without a path is found: by PATH of the scenario's `environment`, or else by
-// ours. Empty: there is none.
-[[nodiscard]] std::string folder_of_program(const std::string& name, const SystemOptions& options);
-// What is wrong with that, and with these commands: a sentence; empty: nothing.
-[[nodiscard]] std::string problem_of_machine(const SystemOptions& options,
-                                             const std::vector<std::string_view>& commands);
-// Why the program that this parameter starts cannot be started; empty: it can, or there is none.
-[[nodiscard]] std::string problem_of_executable(const SystemOptions& options,
-                                                std::string_view command);
+// `exit status 1`, of a status as from waitpid(2).
+[[nodiscard]] std::string ending_of(int status);
 
 class GuestNode : public Replica, public Resident, public LinuxListener {
  public:
-  // `commands`: parameters that name programs.
+  // `commands`: all that it may start.
   GuestNode(Machine& machine, const SystemOptions& options,
-            const std::vector<std::string_view>& commands);
+            const std::vector<std::string>& commands);
   ~GuestNode() override;
   GuestNode(const GuestNode&) = delete;
   GuestNode& operator=(const GuestNode&) = delete;
@@ -61,11 +52,29 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
 
   // ---- LinuxListener ----
   void on_line(std::string_view line) final;
-  void on_exit(const GuestProcess& process, int status) final;
+  void on_exit(const GuestProcess& process, int status) override;
   void on_crash(const GuestProcess& process, int signal) final;
   void on_failure(std::string_view what) final;
   void on_code_file(const std::string& path, int host_file) final;
+  void on_reported(std::string_view line) final;
   void on_inexact(std::string_view why) final;
+
+  // ---- For what runs its programs ----
+  [[nodiscard]] Machine& machine() const { return machine_; }
+  [[nodiscard]] const SystemOptions& options() const { return options_; }
+  [[nodiscard]] ClusterSlot& cluster() const { return cluster_; }
+  [[nodiscard]] Linux& os() { return *os_; }
+  // False from the moment that a crash or the end of the run starts to destroy them.
+  [[nodiscard]] bool has_programs() const { return has_programs_; }
+  [[nodiscard]] Nanoseconds now() const { return machine_.now().time_since_epoch().count(); }
+  // `is_of_operator`: as for command_words.
+  [[nodiscard]] Command command_of(const std::string& text, bool is_of_operator = false) const;
+  // In an event of the node, unless its programs are killed first.
+  void after(Duration delay, std::function<void()> act);
+  // As sync(2). `done` is called like the action of `after`.
+  void sync_disk(std::function<void(bool is_ok)> done);
+  // A server has ended that should have stayed. `who` is the subject of a sentence.
+  void on_server_exit(const std::string& who, int status);
 
  protected:
   // What its machine had kept is there: its programs start.
@@ -81,15 +90,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   virtual void on_own_timer() {}
   virtual void hear(std::string_view /*line*/) {}  // that a program has written
 
-  [[nodiscard]] Machine& machine() const { return machine_; }
-  [[nodiscard]] const SystemOptions& options() const { return options_; }
-  [[nodiscard]] Linux& os() { return *os_; }
-  // False from the moment that a crash or the end of the run starts to destroy them.
-  [[nodiscard]] bool has_programs() const { return has_programs_; }
   [[nodiscard]] Network& network() { return network_; }
   [[nodiscard]] const Network& network() const { return network_; }
-  [[nodiscard]] Nanoseconds now() const { return machine_.now().time_since_epoch().count(); }
-  [[nodiscard]] Command command_of(const std::string& text) const;
   // Before anything that they speak to is gone: for destructors.
   void end_programs();
   // on_own_timer(), once.
@@ -101,16 +103,19 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
 
  private:
   void check_host_limits();
-  [[nodiscard]] std::vector<std::string> filled(const std::string& text) const;
 
   Machine& machine_;
   const SystemOptions options_;
   Hardware& hardware_;
+  ClusterSlot& cluster_;
   const FileSystem::Options file_options_;
   Storage storage_;
   FileSystem files_;
   Network network_;
   std::unique_ptr<Linux> os_;
+  std::map<std::uint64_t, std::function<void()>> actions_;  // by timer
+  std::uint64_t last_timer_;
+  std::uint64_t kills_ = 0;
   std::deque<std::string> last_lines_;
   std::set<std::string> crashes_;  // that have been reported
   bool has_programs_ = false;

@@ -3,18 +3,22 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
-#include "model/check.hpp"
 #include "model/input_error.hpp"
 #include "model/system.hpp"
 #include "sim/hosting/real/clients/caller.hpp"
 #include "sim/hosting/real/clients/client_program.hpp"
+#include "sim/hosting/real/clients/driver_machine.hpp"
 #include "sim/hosting/real/clients/scenario_forms.hpp"
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/hosting/real/network/tcp/tcp.hpp"
+#include "sim/hosting/real/supervisor/config_files.hpp"
+#include "sim/hosting/real/supervisor/leader_watch.hpp"
 #include "sim/hosting/transactions.hpp"
 
 namespace rejoin::sim::real::program {
@@ -23,35 +27,59 @@ namespace {
 
 constexpr Duration kAskReadyEvery = 100ms;
 
+const std::vector<std::string_view> kCommandParams = {"command", "first", "others", "client"};
+
+// All that a node may start, so that the programs can be made visible to it.
+std::vector<std::string> commands_of(Machine& machine, const SystemOptions& options) {
+  std::vector<std::string> out = {text_param(options, "command"), text_param(options, "client"),
+                                  options.deployment.leader.command};
+  for (const auto& [name, command] : options.deployment.processes) out.push_back(command);
+  out.insert(out.end(), options.deployment.first_start.begin(),
+             options.deployment.first_start.end());
+  const Schedule& schedule = *dynamic_cast<ClusterMember&>(machine).cluster().schedule;
+  std::vector<action::Inject> steps = schedule.cluster.setup;
+  for (const Step& step : schedule.timeline) {
+    if (const auto* const inject = std::get_if<action::Inject>(&step.action))
+      steps.push_back(*inject);
+  }
+  for (const action::Inject& step : steps) {
+    if (step.fault == "run") out.push_back(step.params.get<std::string>("command"));
+    if (step.fault == "upgrade-program") out.push_back(step.params.get<std::string>("program"));
+  }
+  return out;
+}
+
 class ProgramNode final : public GuestNode {
  public:
   ProgramNode(Machine& machine, const SystemOptions& options)
-      : GuestNode(machine, options, {"command", "client"}),
+      : GuestNode(machine, options, commands_of(machine, options)),
         tried_(text_param(options, "tried")),
-        caller_(machine, network(), [this] { return has_programs(); }) {
-    auto requests = ScenarioForms::of(options);
-    CHECK_THAT(requests.has_value());  // problem() has accepted them
-    requests_ = *std::move(requests);
-  }
+        requests_(ScenarioForms::of(options).value()),  // problem() has accepted them
+        caller_(machine, network(), [this] { return has_programs(); }),
+        supervisor_(*this, [this] { return readiness(); }),
+        leader_watch_(*this, supervisor_, caller_, requests_.leader.get()) {}
   ~ProgramNode() override { end_programs(); }
   ProgramNode(const ProgramNode&) = delete;
   ProgramNode& operator=(const ProgramNode&) = delete;
 
+  [[nodiscard]] Operable* operable() override { return &supervisor_; }
+  void on_exit(const GuestProcess& process, int status) override {
+    if (!supervisor_.on_exit(process, status)) GuestNode::on_exit(process, status);
+  }
+
  private:
   void launch() override {
-    const bool is_first = machine().node() == machine().nodes().front();
-    std::string text = text_param(options(), "command");
-    const std::string more = text_param(options(), is_first ? "first" : "others");
-    if (!more.empty()) text += ' ' + more;
-    std::string problem = os().start(command_of(text));
+    supervisor_.launch([this] { on_launched(); });
+  }
+  void on_launched() {
     const std::string client = text_param(options(), "client");
-    if (problem.empty() && !client.empty()) {
+    if (!client.empty()) {
       client_ =
           std::make_unique<ClientProgram>([this](const std::string& what) { on_failure(what); });
-      problem = client_->start(os(), command_of(client));
-      if (!problem.empty()) problem = "the client program: " + problem;
+      const std::string problem = client_->start(os(), command_of(client));
+      if (!problem.empty()) return on_failure("the client program: " + problem);
     }
-    if (!problem.empty()) return on_failure(problem);
+    leader_watch_.start();
     if (requests_.dollars_disagree()) {
       machine().log(std::string(kSuspectLine) + requests_.dollar_notes().front());
     }
@@ -60,10 +88,15 @@ class ProgramNode final : public GuestNode {
   }
   void forget_programs() override {
     client_.reset();
+    supervisor_.forget();
     has_listened_ = is_asking_ = is_ready_ = false;
   }
   void on_own_timer() override { ask_ready(); }
   [[nodiscard]] bool is_ready() const override { return is_ready_; }
+  [[nodiscard]] Operable::Stage readiness() const {
+    using Stage = Operable::Stage;
+    return is_ready_ ? Stage::ready : has_listened_ ? Stage::listening : Stage::starting;
+  }
   void ask(const SystemRequest& request) override {
     if (request.kind == OperationKind::transaction) {
       const std::vector<Invocation> invocations = requests_.functions.invocations_of(request);
@@ -84,8 +117,13 @@ class ProgramNode final : public GuestNode {
     }
   }
 
-  // `Version: 2.9.10` is compared with the first line that names a version in these words.
   void hear(std::string_view line) override {
+    leader_watch_.hear(line);
+    compare_version(line);
+  }
+
+  // `Version: 2.9.10` is compared with the first line that names a version in these words.
+  void compare_version(std::string_view line) {
     constexpr std::string_view kNumber = "0123456789.";
     if (tried_.empty()) return;
     const std::size_t number = tried_.find_last_not_of(kNumber) + 1;
@@ -125,6 +163,7 @@ class ProgramNode final : public GuestNode {
     }
     if (is_ready_) return;
     const Duration within = options().params.get<Duration>("listens_within");
+    if (supervisor_.is_interfered_with()) launched_ = now();
     if (!has_listened_ && now() - launched_ > within.count()) {
       return on_failure("nobody listens on port " + std::to_string(port) + " after " +
                         rejoin::to_text(within) + " (`listens-within`); open are " +
@@ -138,15 +177,18 @@ class ProgramNode final : public GuestNode {
     if (is_asking_ && now() - asked_ < kAnswerWithin) return;
     asked_ = now();
     is_asking_ = true;
-    caller_.probe(*requests_.probe, [this](bool is_ready) {
-      is_asking_ = false;
-      is_ready_ = is_ready_ || is_ready;
-    });
+    caller_.probe(*requests_.probe, Intent::probe,
+                  [this](bool is_ready, std::string_view /*value*/) {
+                    is_asking_ = false;
+                    is_ready_ = is_ready_ || is_ready;
+                  });
   }
 
   std::string tried_;  // the version; empty: it has been compared, or need not be
   ScenarioForms requests_;
   Caller caller_;
+  Supervisor supervisor_;
+  LeaderWatch leader_watch_;
   std::unique_ptr<ClientProgram> client_;
   std::uint16_t ready_port_ = 0;
   Nanoseconds launched_ = 0;
@@ -162,7 +204,8 @@ std::string problem_of_needs(const SystemOptions& options) {
   const std::string name = needs.substr(0, needs.find(','));
   if (name.empty()) return {};
   const bool is_path = name.find('/') != std::string::npos;
-  const std::string path = name.front() == '/' ? name : text_param(options, "folder") + '/' + name;
+  const std::string path = name.front() == '/' ? host_path_of(name, options)
+                                               : text_param(options, "folder") + '/' + name;
   if (is_path ? ::access(path.c_str(), F_OK) == 0 : !folder_of_program(name, options).empty()) {
     return {};
   }
@@ -170,13 +213,40 @@ std::string problem_of_needs(const SystemOptions& options) {
          (name.size() == needs.size() ? "" : ": it is" + needs.substr(name.size() + 1));
 }
 
+// `first-start` may install the other programs, so they are looked for only without it.
+std::string problem_of_deployment(const SystemOptions& options) {
+  const Deployment& deployment = options.deployment;
+  std::map<std::string, std::string> commands = {{"client", text_param(options, "client")},
+                                                 {"driver", deployment.driver}};
+  if (deployment.first_start.empty()) {
+    commands.insert(deployment.processes.begin(), deployment.processes.end());
+    commands.emplace("leader", deployment.leader.command);
+  } else {
+    commands.emplace("first-start", deployment.first_start.front());
+  }
+  for (const auto& [name, command] : commands) {
+    const std::string wrong = problem_of_executable(options, command);
+    if (!wrong.empty()) return fmt::format("for `{}`, {}", name, wrong);
+  }
+  for (const std::string_view name : {"first", "others"}) {
+    if (text_param(options, name).empty() || !text_param(options, "command").empty()) continue;
+    return fmt::format("`{}` adds arguments to `program`, and there are only `processes`", name);
+  }
+  for (const std::string_view name : {"client", "read", "write", "remove", "functions"}) {
+    if (deployment.driver.empty() || text_param(options, name).empty()) continue;
+    return fmt::format("the `driver` gets all requests, so `{}` would have no effect", name);
+  }
+  return {};
+}
+
+bool has_client_program(const SystemOptions& options) {
+  return !text_param(options, "client").empty() || !options.deployment.driver.empty();
+}
+
 std::string problem(const SystemOptions& options) {
   if (std::string needed = problem_of_needs(options); !needed.empty()) return needed;
-  std::string wrong = problem_of_machine(options, {"command", "first", "others", "client"});
-  if (wrong.empty()) {
-    wrong = problem_of_executable(options, "client");
-    if (!wrong.empty()) return "for `client`, " + wrong;
-  }
+  std::string wrong = problem_of_machine(options, kCommandParams);
+  if (wrong.empty()) wrong = problem_of_deployment(options);
   if (!wrong.empty()) return wrong;
   const auto requests = ScenarioForms::of(options);
   return requests ? "" : requests.error();
@@ -195,7 +265,7 @@ std::vector<std::string> doubts(const SystemOptions& options) {
 
 // What a scenario has to say before clients can do this.
 std::string lacks(const SystemOptions& options, OperationKind kind) {
-  if (!text_param(options, "client").empty()) return {};
+  if (has_client_program(options)) return {};
   const std::string name(form_param(kind));
   if (name.empty() || !text_param(options, name).empty()) return {};
   return '`' + name + "`, how clients ask for it: " + name +
@@ -207,7 +277,7 @@ std::string model_problem(const SystemOptions& options, std::string_view model,
   const auto requests = ScenarioForms::of(options);
   const history::Workload* const workload = history::Workloads::find(model);
   if (!requests || workload == nullptr) return {};  // reported elsewhere
-  return requests->functions.problem(*workload, params, !text_param(options, "client").empty());
+  return requests->functions.problem(*workload, params, has_client_program(options));
 }
 
 std::vector<ParamSpec> params() {
@@ -219,7 +289,7 @@ std::vector<ParamSpec> params() {
        .help =
            "command that starts the server: ./server --listen {address}:8080 --peers {others:8080}",
        .choices = {}},
-      optional_text("first", "additional arguments for node-1"),
+      optional_text("first", "additional arguments for node-1, or the first node of the role"),
       optional_text("others", "additional arguments for the other nodes"),
       optional_text("ready",
                     "readiness probe; requests fail until it succeeds: GET :8080/ready, or :8080"),
@@ -253,7 +323,7 @@ std::vector<ParamSpec> params() {
 }
 
 [[maybe_unused]] const bool registered = Systems::add(
-    {.name = "program",
+    {.name = kProgramSystem,
      .help = "an unmodified server with sockets, threads and files, in virtual time",
      .params = params(),
      .operations = {OperationKind::remove, OperationKind::transaction},
@@ -263,10 +333,13 @@ std::vector<ParamSpec> params() {
      .problem = problem,
      .lacks = lacks,
      .make = [](Machine& machine, const SystemOptions& options) -> std::unique_ptr<Replica> {
+       if (is_client_machine(machine.node())) return make_driver_machine(machine, options);
        return std::make_unique<ProgramNode>(machine, options);
      },
      .doubts = doubts,
-     .model_problem = model_problem});
+     .model_problem = model_problem,
+     .templates =
+         [](const SystemOptions& options) { return templates_of(options, kCommandParams); }});
 
 }  // namespace
 

@@ -126,7 +126,7 @@ void Activity::finish() {
     if (outcomes.failed >= kEnoughAttempts) note_served(name, outcomes, Excuse::none);
   }
 
-  // Programs cannot show a leader, which System::doubts says before they run.
+  // Whether programs can show a leader, System::doubts says before they run.
   const SystemSpec* const spec = spec_of(schedule_.cluster.system);
   if (spec == nullptr || spec->is_program || shows_leader_) return;
   if (const Step* const step = first_step_at_leader(schedule_)) {

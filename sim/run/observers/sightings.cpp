@@ -42,6 +42,9 @@ class FeatureObserver final : public RunObserver {
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override {
     if (source.twin) return;
     ++facts_[fact.index()];
+    if (const auto* const assertion = std::get_if<fact::Asserted>(&fact)) {
+      if (assertion->is_hit) see(asserted, hash64(assertion->message), assertion->holds ? 1 : 0);
+    }
     if (!kTurningPoints.contains(fact.index())) return;
     const auto cluster = mix(std::min(phases_.nodes_down(), 3U), std::min(phases_.leaders(), 2U));
     see(state, fact.index(), mix(phases_.phases_of(source.node, at), cluster));
@@ -88,7 +91,16 @@ class FeatureObserver final : public RunObserver {
   }
 
  private:
-  enum Family : std::uint8_t { state = 1, count, strike, overlap, interrupted, sequence, message };
+  enum Family : std::uint8_t {
+    state = 1,
+    count,
+    strike,
+    overlap,
+    interrupted,
+    sequence,
+    message,
+    asserted
+  };
 
   // Counts in powers of two, so that ten elections differ from two but not from eleven.
   static std::uint64_t magnitude(std::uint64_t number) {

@@ -1,6 +1,8 @@
 #include "sim/run/systems/cluster.hpp"
 
 #include "model/check.hpp"
+#include "model/roles.hpp"
+#include "sim/run/systems/driven_client.hpp"
 
 namespace rejoin::sim {
 
@@ -33,16 +35,27 @@ std::vector<NodeAddress> nodes_of(const Schedule& schedule) {
   return nodes;
 }
 
+std::vector<NodeAddress> targets_of_clients(const Schedule& schedule) {
+  std::vector<NodeAddress> out = nodes_of(schedule);
+  for (NodeAddress& each : out) {
+    const Role* const role = role_of(schedule.cluster, each.node);
+    each.is_only_named = role != nullptr && !role->serves;
+  }
+  return out;
+}
+
 void build_cluster(Kernel& kernel, const System& system, const Schedule& schedule,
                    bool* dispatching) {
   system.add_nodes(kernel, dispatching);
-  for (std::uint32_t n = 1; n <= founder_count(schedule); ++n) {
-    kernel.start(node_address(NodeId(n)));
+  for (NodeId node(1); node.value <= schedule.cluster.nodes; node = node.next()) {
+    if (is_initial_member(schedule.cluster, node)) kernel.start(node_address(node));
   }
   const ClientOptions options = system.client_options();
-  const std::vector<NodeAddress> nodes = nodes_of(schedule);
+  const std::vector<NodeAddress> nodes = targets_of_clients(schedule);
   for (std::uint32_t c = 1; c <= schedule.cluster.clients; ++c) {
-    kernel.add_host(client_host(ClientId(c), options, nodes));
+    HostSpec host = client_host(ClientId(c), options, nodes);
+    system.equip_client(host, dispatching);
+    kernel.add_host(std::move(host));
     kernel.start(client_address(ClientId(c)));
   }
 }
@@ -50,7 +63,8 @@ void build_cluster(Kernel& kernel, const System& system, const Schedule& schedul
 Client& client_program(Kernel& kernel, ClientId client) {
   Process* const process = kernel.process(client_address(client));
   CHECK_THAT(process != nullptr);
-  return static_cast<Client&>(*process);
+  if (kernel.operable(client_address(client)) == nullptr) return static_cast<Client&>(*process);
+  return static_cast<DrivenClient&>(*process).client();
 }
 
 }  // namespace rejoin::sim

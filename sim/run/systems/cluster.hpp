@@ -18,6 +18,8 @@ void build_cluster(Kernel& kernel, const System& system, const Schedule& schedul
 
 // Where each node is at first, in order.
 [[nodiscard]] std::vector<NodeAddress> nodes_of(const Schedule& schedule);
+// Those among which clients choose, and those that a step names.
+[[nodiscard]] std::vector<NodeAddress> targets_of_clients(const Schedule& schedule);
 
 // The running client program. Clients are never crashed, so it is there from the first event on.
 [[nodiscard]] Client& client_program(Kernel& kernel, ClientId client);

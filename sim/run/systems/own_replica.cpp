@@ -9,6 +9,7 @@
 #include "model/hash.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
+#include "model/roles.hpp"
 #include "model/system.hpp"
 #include "model/text/printable.hpp"
 #include "model/value_name.hpp"
@@ -101,7 +102,7 @@ using Calls = std::vector<std::string>;
 
 // To check determinism, a second OwnReplica, the shadow, gets the same events. Its calls are
 // recorded for comparison, and have no effect.
-class OwnReplica final : public Process, public SimulatedMachine, public ClusterMember {
+class OwnReplica final : public OwnProcess, public SimulatedMachine, public ClusterMember {
  public:
   OwnReplica(Env& env, Observer& observer, OwnReplicaOptions options, bool is_shadow = false)
       : env_(env),
@@ -128,7 +129,7 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
   // ---- Process ----
   void start() override {
     // It shows what it has read back, and nothing counts that it had shown before.
-    publish(fact::StoreRecovered{});
+    if (!is_client_machine(options_.self)) publish(fact::StoreRecovered{});
     tell([] { return std::string("its start"); }, [](Replica& replica) { replica.start(); });
   }
   void on_message(Address from, ByteView bytes) override {
@@ -142,6 +143,11 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
   void on_io(const IoDone& done) override {
     tell([&done] { return "the end of file operation " + std::to_string(done.token.value); },
          [&done](Replica& replica) { replica.on_io(done.token.value, done.status, done.data); });
+  }
+
+  void ask(const SystemRequest& request) override {
+    tell([&request] { return "request " + to_name(request.id); },
+         [&request](Replica& replica) { replica.on_request(request); });
   }
 
   void on_refused(Address by, MessageKind /*kind*/) override {
@@ -215,7 +221,9 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
                       .served_by = options_.self,
                       .leader = address_of(answer.instead)};
     if (const auto writer = writer_of(answer.value)) reply.observed = {*writer};
-    send_for_request(env_, client_address(request.id.client), reply);
+    if (!options_.answer) return send_for_request(env_, client_address(request.id.client), reply);
+    reply.served_by = request.direct ? request.target : NodeId();
+    options_.answer(reply);
   }
   void halt(std::string_view reason) override {
     if (!note("halt", reason)) return;
@@ -230,7 +238,8 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
     publish(fact::ProgramFailed{
         .how = with_excerpts(what.substr(0, end)),
         .last_words = std::string(what.substr(std::min(end + 1, what.size())))});
-    env_.halt(what.substr(0, end));
+    // The run ends instead, because a client has to stay.
+    if (!is_client_machine(options_.self)) env_.halt(what.substr(0, end));
   }
 
   void claim(std::string_view what, std::string_view value) override {
@@ -250,6 +259,7 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
   void log(std::string_view text) override {
     if (note("log", text)) publish(fact::Logged{std::string(text)});
   }
+  void show_assertion(const fact::Asserted& assertion) override { publish(assertion); }
   void doubt(std::string_view why) override {
     if (note("doubt", why)) publish(fact::ReplayMayDiffer{std::string(why)});
   }
@@ -325,12 +335,23 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
   template <class F>
   void publish(F fact) {
     if (options_.self == kServices) return;  // what it does is nobody's state
-    observer_.on_fact({.node = options_.self, .client = {}, .incarnation = Incarnation{1}},
-                      Fact(std::move(fact)));
+    FactSource source{.node = options_.self, .client = {}, .incarnation = Incarnation{1}};
+    if (is_client_machine(options_.self)) {
+      source = {.node = {},
+                .client = ClientId(options_.self.value - kFirstClientAddress),
+                .incarnation = {}};
+    }
+    observer_.on_fact(source, Fact(std::move(fact)));
+  }
+
+  [[nodiscard]] bool has_drivers() const {
+    const ClusterSlot* const cluster = options_.cluster;
+    return cluster != nullptr && system_with_driver(cluster->schedule->cluster) != nullptr;
   }
 
   [[nodiscard]] Address address_of(NodeId node) const {
     if (node == kServices && has_services_) return Address(kServices.value);
+    if (is_client_machine(node) && has_drivers()) return Address(node.value);
     const auto at = std::ranges::find(options_.nodes, node, &NodeAddress::node);
     return at == options_.nodes.end() ? Address{} : at->address;
   }
@@ -349,7 +370,7 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
   bool take(Address from, const Frame& frame) {
     if (frame.kind == SystemMessage::kind) {
       const auto message = decode<SystemMessage>(frame.body);
-      if (!message || is_client(from)) return false;
+      if (!message || (is_client(from) && !has_drivers())) return false;
       tell(
           [&message] {
             return "the message `" + message->name + "` from " + to_name(message->from);
@@ -364,15 +385,9 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
       if (!request) return false;
       const Redirects& redirects = *options_.redirects;
       const auto redirect = redirects.find({request->id, request->attempt, options_.self});
-      const SystemRequest asked{.id = request->id,
-                                .attempt = request->attempt,
-                                .kind = request->operation,
-                                .key = request->key,
-                                .value = request->value,
-                                .direct = request->direct,
-                                .redirect = redirect == redirects.end() ? "" : redirect->second};
-      tell([&asked] { return "request " + to_name(asked.id); },
-           [&asked](Replica& replica) { replica.on_request(asked); });
+      SystemRequest asked = system_request_of(*request);
+      if (redirect != redirects.end()) asked.redirect = redirect->second;
+      ask(asked);
       return true;
     }
     // Nodes do not move here, and nobody has to know where they are.
@@ -401,7 +416,17 @@ class OwnReplica final : public Process, public SimulatedMachine, public Cluster
 
 }  // namespace
 
-std::unique_ptr<Process> make_own_replica(Env& env, Observer& observer, OwnReplicaOptions options) {
+SystemRequest system_request_of(const ClientRequest& request) {
+  return {.id = request.id,
+          .attempt = request.attempt,
+          .kind = request.operation,
+          .key = request.key,
+          .value = request.value,
+          .direct = request.direct};
+}
+
+std::unique_ptr<OwnProcess> make_own_replica(Env& env, Observer& observer,
+                                             OwnReplicaOptions options) {
   return std::make_unique<OwnReplica>(env, observer, std::move(options));
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -12,7 +13,9 @@
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/options.hpp"
+#include "model/system.hpp"
 #include "protocols/client/client.hpp"
+#include "protocols/client/messages.hpp"
 #include "sim/kernel/cluster_state.hpp"
 
 namespace rejoin::sim {
@@ -32,10 +35,20 @@ struct OwnReplicaOptions {
   bool* dispatching = nullptr;
   std::shared_ptr<Redirects> redirects = std::make_shared<Redirects>();  // shared by all nodes
   ClusterSlot* cluster = nullptr;  // likewise; it outlives the process
+  // On the machine of a client: takes the answers, in place of the network.
+  std::function<void(const ClientReply&)> answer{};
 };
 
+class OwnProcess : public Process {
+ public:
+  // As if the request had come over the network.
+  virtual void ask(const SystemRequest& request) = 0;
+};
+
+[[nodiscard]] SystemRequest system_request_of(const ClientRequest& request);
+
 // One life of a process.
-[[nodiscard]] std::unique_ptr<Process> make_own_replica(Env& env, Observer& observer,
-                                                        OwnReplicaOptions options);
+[[nodiscard]] std::unique_ptr<OwnProcess> make_own_replica(Env& env, Observer& observer,
+                                                           OwnReplicaOptions options);
 
 }  // namespace rejoin::sim

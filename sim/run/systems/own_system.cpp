@@ -4,12 +4,14 @@
 #include <memory>
 
 #include "model/check.hpp"
+#include "model/roles.hpp"
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "protocols/client/client.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/systems/cluster.hpp"
+#include "sim/run/systems/driven_client.hpp"
 #include "sim/run/systems/own_replica.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/timeline/targets.hpp"
@@ -39,8 +41,7 @@ constexpr std::array<std::string_view, 4> kOfSeveralValues = {
 
 bool is_of_builtin(const Selector& selector) {
   using Kind = Selector::Kind;
-  return selector.kind == Kind::member || selector.kind == Kind::members ||
-         selector.kind == Kind::owner || selector.kind == Kind::owners ||
+  return selector.kind == Kind::owner || selector.kind == Kind::owners ||
          selector.kind == Kind::primary;
 }
 
@@ -89,7 +90,7 @@ class OwnSystem final : public System {
     const bool is_checked = schedule_.seed % kCheckedEvery == 1 && !spec_->is_program;
     const auto redirects = std::make_shared<Redirects>();
     for (const NodeAddress& each : nodes_of(schedule_)) {
-      OwnReplicaOptions options{.system = options_,
+      OwnReplicaOptions options{.system = system_on(schedule_.cluster, each.node),
                                 .self = each.node,
                                 .nodes = nodes_of(schedule_),
                                 .is_checked = is_checked,
@@ -109,6 +110,22 @@ class OwnSystem final : public System {
     if (spec_->make_services != nullptr) add_services(kernel, dispatching);
   }
 
+  void equip_client(HostSpec& host, bool* dispatching) const override {
+    if (system_with_driver(schedule_.cluster) == nullptr) return;
+    const OwnReplicaOptions driver{.system = options_,
+                                   .self = client_machine(host.client),
+                                   .nodes = nodes_of(schedule_),
+                                   .life = 1,
+                                   .dispatching = dispatching,
+                                   .cluster = &cluster_};
+    host.diskless = false;
+    host.make = [this, driver, client = host.client](Env& env, Observer& observer,
+                                                     const Installed& /*none*/) {
+      return std::make_unique<DrivenClient>(env, observer, client, client_options(),
+                                            targets_of_clients(schedule_), driver);
+    };
+  }
+
   [[nodiscard]] ClientOptions client_options() const override {
     ClientOptions options = schedule_.client;
     if (!recognises_retries()) options.tries = 1;
@@ -126,10 +143,21 @@ class OwnSystem final : public System {
   }
   [[nodiscard]] const ClusterState* cluster_state() const override { return cluster_.state.get(); }
   [[nodiscard]] ClusterShape shape() const override {
-    const std::uint32_t nodes = schedule_.cluster.nodes;
-    return {.nodes = nodes, .partitions = 1, .copies = nodes, .is_fixed = true};
+    ClusterShape out{.nodes = schedule_.cluster.nodes, .partitions = 1, .is_fixed = true};
+    out.replicas = nodes_that(schedule_.cluster, &Role::holds_data);
+    out.copies = static_cast<std::uint32_t>(out.replicas.size());
+    for (const SystemOptions* const system : systems_in(schedule_.cluster)) {
+      const LeaderProbe& probe = system->deployment.leader;
+      if (probe.empty()) continue;
+      const bool never_ends = !probe.logged.empty() && probe.until.empty();
+      out.leaders = never_ends ? ClusterShape::Leaders::only_newest : ClusterShape::Leaders::newest;
+    }
+    return out;
   }
-  [[nodiscard]] FactSet publishes() const override { return kOfMachines | kOfReplicas; }
+  [[nodiscard]] FactSet publishes() const override {
+    const FactSet facts = kOfMachines | kOfReplicas;
+    return spec_ != nullptr && spec_->is_program ? facts | fact_set<fact::Asserted>() : facts;
+  }
 
   [[nodiscard]] std::vector<std::string> always_checked() const override {
     return {"programs-behave"};
@@ -150,10 +178,12 @@ class OwnSystem final : public System {
       out.emplace_back(
           "`network.mtu` is below 1500B, so full TCP segments of programs are dropped");
     }
-    if (const Step* const step = spec_->is_program ? first_step_at_leader(schedule_) : nullptr) {
+    const bool hides_leader = spec_->is_program && !has_leader_probe(schedule_.cluster);
+    if (const Step* const step = hides_leader ? first_step_at_leader(schedule_) : nullptr) {
       out.push_back(
           "step " + step->label +
-          " targets `leader`, which matches no node: rejoin cannot tell which program leads");
+          " targets `leader`, which matches no node: rejoin cannot tell which program leads" +
+          (spec_->name == kProgramSystem ? " without `cluster.system.leader`" : ""));
     }
     return out;
   }
@@ -173,9 +203,11 @@ class OwnSystem final : public System {
                  std::string(param.help));
       }
     }
-    if (out.empty() && spec_->problem != nullptr) {
-      if (std::string wrong = spec_->problem(options_); !wrong.empty()) {
-        complain(options_.name + ": " + wrong, "");
+    for (const SystemOptions* const system : systems_in(schedule_.cluster)) {
+      const SystemSpec* const spec = spec_of(*system);
+      if (!out.empty() || spec == nullptr || spec->problem == nullptr) continue;
+      if (std::string wrong = spec->problem(*system); !wrong.empty()) {
+        complain(system->name + ": " + wrong, "");
       }
     }
     if (!schedule_.node.sync.mechanisms.empty()) {
@@ -204,20 +236,25 @@ class OwnSystem final : public System {
     };
     if (spec_ == nullptr) return out;
     const auto* const when = std::get_if<trigger::When>(&step.trigger);
-    if (when != nullptr && !is_shown(when->what)) {
+    const bool awaits_upgrade = when != nullptr && when->what == trigger::When::What::upgraded &&
+                                spec_->name == kProgramSystem;
+    if (when != nullptr && !is_shown(when->what) && !awaits_upgrade) {
       complain(
           "step " + step.label + " waits for an event that only the built-in node reports",
           "leader, logged, started, ended, crashed, halted, sync-requested, sync-completed, quiet");
     }
     if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
       const FaultSpec* const fault = Faults::find(inject->fault);
-      if (fault != nullptr && fault->of_builtin_node) {
-        complain(inject->fault + " is for the built-in node", "another fault");
+      // No preset draws `join` here, but any system can have a node that starts later.
+      if (fault != nullptr && fault->of_builtin_node && fault->name != "join") {
+        const bool has_counterpart = fault->name == "upgrade" && spec_->name == kProgramSystem;
+        complain(inject->fault + " is for the built-in node",
+                 has_counterpart ? "upgrade-program" : "another fault");
       }
       for (const auto& [name, value] : inject->params.all()) {
         const auto* const whom = std::get_if<Selectors>(&value);
         if (whom == nullptr || std::none_of(whom->begin(), whom->end(), is_of_builtin)) continue;
-        complain("only the built-in node has members and owners",
+        complain("only the built-in node has owners and primaries",
                  "nodes, random, leader, node-1, or other names of hosts");
       }
       const auto wipe = inject->params.all().find("wipe");
@@ -251,7 +288,10 @@ class OwnSystem final : public System {
         if (!lacks.empty()) complain("`system` does not say " + lacks, "");
       }
     }
-    if (has_level) complain("only the built-in node has consistency levels", "remove the level");
+    if (has_level && system_with_driver(schedule_.cluster) == nullptr) {
+      complain("only the built-in node has consistency levels",
+               "remove the level, or let a `driver` interpret it");
+    }
     return out;
   }
 
@@ -328,6 +368,9 @@ std::string words_of(const SystemOptions& options) {
     } else if (text != param.fallback) {
       append_item(more, std::string(param.name) + ": " + text);
     }
+  }
+  for (const auto& [name, command] : options.deployment.processes) {
+    out = out == "none" ? name : out + " + " + name;
   }
   for (const auto& [name, value] : options.settings) append_item(more, name + ": " + value);
   return more.empty() ? out : out + " (" + more + ")";

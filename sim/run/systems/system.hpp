@@ -47,6 +47,8 @@ class System {
   // outlive the kernel. `dispatching`: as KernelOptions has it.
   virtual void add_nodes(Kernel& kernel, bool* dispatching) const = 0;
   [[nodiscard]] virtual ClientOptions client_options() const = 0;
+  // Replaces the plain process of a client, if it needs more.
+  virtual void equip_client(HostSpec& /*host*/, bool* /*dispatching*/) const {}
   [[nodiscard]] virtual NetworkOptions network(NetworkOptions given) const { return given; }
   // The state that the hosting code of its nodes shares. Null if there is none.
   [[nodiscard]] virtual const ClusterState* cluster_state() const { return nullptr; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/text/pattern.hpp"
 #include "sim/run/timeline/targets.hpp"
 
 namespace rejoin::sim {
@@ -94,7 +95,9 @@ bool Events::matches(const Wait& wait, const trigger::When& when, const FactSour
       return upgraded_ && of_node;
     case What::logged: {
       const auto* f = std::get_if<fact::Logged>(&fact);
-      return f != nullptr && f->text.find(when.text) != std::string::npos;
+      if (f == nullptr) return false;
+      if (when.count == 0) return f->text.find(when.text) != std::string::npos;
+      return of_node && has_pattern(f->text, when.text) && ++wait.lines >= when.count;
     }
     case What::committed_index:
       return committed_.value >= when.count;

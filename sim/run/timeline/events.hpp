@@ -26,6 +26,7 @@ class Events {
   struct Wait {
     std::vector<Awaited> awaits{};  // empty: any node
     LogIndex committed{};
+    mutable std::uint64_t lines = 0;  // that have matched
   };
 
   Events(const Schedule& schedule, const Kernel& kernel, const World& world)

@@ -24,14 +24,15 @@ std::optional<OperationRequest> ModelLoad::request(const std::string& label,
     return out;
   }
   FinalProgress& progress = finals_[{label, turn.client}];
-  const std::uint32_t nodes = workload.via.is_none() ? nodes_ : 1;
+  const std::uint32_t nodes =
+      workload.via.is_none() ? static_cast<std::uint32_t>(nodes_.size()) : 1;
   for (;; progress = {.nodes_done = progress.nodes_done + 1}) {
     const std::uint32_t index = turn.client.value - 1 + progress.nodes_done * workload.clients;
     if (index >= std::max(nodes, workload.clients)) return std::nullopt;
     if (progress.failures == kFailuresMax || progress.done == kFinalOperationsMax) continue;
     const std::vector<history::MicroOp> micro_ops = generator->next_final(turn, progress.done);
     if (micro_ops.empty()) continue;
-    if (workload.via.is_none()) out.via = NodeId(index % nodes + 1);
+    if (workload.via.is_none()) out.via = nodes_[index % nodes];
     out.value = history::encode_request(micro_ops);
     return out;
   }

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "model/schedule.hpp"
 #include "protocols/client/client.hpp"
@@ -20,7 +21,7 @@ namespace rejoin::sim {
 
 class ModelLoad {
  public:
-  explicit ModelLoad(std::uint32_t nodes) : nodes_(nodes) {}
+  explicit ModelLoad(std::vector<NodeId> nodes) : nodes_(std::move(nodes)) {}
 
   // Without its id and level. None: the client has finished a final step.
   [[nodiscard]] std::optional<OperationRequest> request(const std::string& label,
@@ -41,7 +42,7 @@ class ModelLoad {
     std::uint32_t failures = 0;
   };
 
-  std::uint32_t nodes_;
+  std::vector<NodeId> nodes_;
   std::map<std::string, std::unique_ptr<history::Generator>, std::less<>> generators_;
   std::map<std::pair<std::string, ClientId>, FinalProgress> finals_;  // by label and client
 };

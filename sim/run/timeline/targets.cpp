@@ -6,6 +6,7 @@
 
 #include "model/hash.hpp"
 #include "model/random.hpp"
+#include "model/roles.hpp"
 #include "model/text/listing.hpp"
 
 namespace rejoin::sim {
@@ -22,7 +23,7 @@ std::vector<NodeId> all_nodes(const Moment& moment) {
 std::vector<NodeId> members(const Moment& moment, bool and_leader) {
   std::vector<NodeId> out;
   const NodeId leader = moment.world.leader();
-  if (moment.world.is_fixed()) out = all_nodes(moment);
+  if (moment.world.is_fixed()) out = nodes_that(moment.schedule.cluster, &Role::holds_data);
   for (const fact::MemberInfo& member : moment.world.members()) out.push_back(member.node);
   if (!and_leader) std::erase(out, leader);
   return out;
@@ -114,6 +115,10 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
     }
     case Who::zone:
       return nodes_in_site(moment.schedule, selector.argument);
+    case Who::role:
+      return nodes_in_role(moment.schedule.cluster, selector.argument);
+    case Who::random_in_role:
+      return draw_from(nodes_in_role(moment.schedule.cluster, selector.argument), 1, name, moment);
     case Who::nodes:
     case Who::all:
       return nodes;
@@ -300,6 +305,10 @@ const Step* first_step_at_leader(const Schedule& schedule) {
     return std::ranges::count(set, Who::leader, &Selector::kind) != 0;
   };
   for (const Step& step : schedule.timeline) {
+    const auto* const operate = std::get_if<action::Operate>(&step.action);
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    if (operate != nullptr && operate->via == kViaLeader) return &step;
+    if (workload != nullptr && workload->via == kViaLeader) return &step;
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     if (inject == nullptr) continue;
     for (const auto& [name, value] : inject->params.all()) {

@@ -6,6 +6,8 @@
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/random.hpp"
+#include "model/roles.hpp"
+#include "model/unmet.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/system.hpp"
@@ -20,18 +22,19 @@ Timeline::Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
       world_(world),
       observers_(observers),
       events_(schedule, kernel, world),
-      workload_(system_of(schedule)->client_options(), schedule.cluster.nodes),
+      workload_(system_of(schedule)->client_options(), nodes_that(schedule.cluster, &Role::serves),
+                system_with_driver(schedule.cluster) != nullptr),
       steps_(schedule.timeline.size()) {
   for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
     by_label_[schedule.timeline[s].label] = s;
   }
 }
 
-void Timeline::begin() {
+void Timeline::begin(Duration setup_time) {
   for (std::size_t s = 0; s < steps_.size(); ++s) {
     if (const auto* at = std::get_if<trigger::At>(&schedule_.timeline[s].trigger)) {
       steps_[s].phase = Phase::scheduled;
-      control_at(at->time, s, 0, 0);
+      control_at(at->time + std::min(setup_time, kForever - at->time), s, 0, 0);
     }
   }
   if (!steps_.empty()) reach(0);
@@ -132,7 +135,7 @@ void Timeline::fire(std::size_t step) {
   }
   if (const auto* inject = std::get_if<action::Inject>(&what.action)) {
     strike(step, *inject);
-    complete(step);
+    if (!steps_[step].is_held) complete(step);
   } else if (const auto* end = std::get_if<action::End>(&what.action)) {
     const std::size_t ended = by_label_.at(end->label);
     // What waits for its occasion has missed it.
@@ -222,6 +225,19 @@ void Timeline::after(Duration delay, std::function<void()> act) {
        steps_[acting_].acts.size() + 1);
 }
 
+void Timeline::release_step(const std::string& unmet) {
+  const Step& step = schedule_.timeline[acting_];
+  if (!unmet.empty() && !std::get<action::Inject>(step.action).may_miss) {
+    unmet_.push_back(unmet::kOperatorStep.text({step.label, unmet}));
+  }
+  after(0ns, [this, held = acting_] { complete(held); });
+}
+
+void Timeline::submit(ClientId client, OperationRequest request) {
+  if (request.via == kViaLeader) request.via = world_.leader();
+  client_program(kernel_, client).submit(std::move(request));
+}
+
 void Timeline::plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t key) {
   steps_[step].acts.push_back(std::move(act));
   control_at(at, step, steps_[step].acts.size(), key);
@@ -232,8 +248,7 @@ void Timeline::operate(std::size_t step, const action::Operate& operate) {
   for (const auto& [client, its] : requests) steps_[step].operations_left += its.size();
   operations_open_ += steps_[step].operations_left;
   for (const auto& [client, its] : requests) {
-    Client& program = client_program(kernel_, client);
-    for (const OperationRequest& request : its) program.submit(request);
+    for (const OperationRequest& request : its) submit(client, request);
   }
   if (operate.background || requests.empty()) complete(step);
 }
@@ -264,7 +279,7 @@ void Timeline::arrive(std::size_t step, ClientId client, const Load::Next& next)
   if (next.kept) {
     std::optional<OperationRequest> request = workload_.begin(load, workload, client, next.number);
     if (!request) return count_down(step);
-    client_program(kernel_, client).submit(*std::move(request));
+    submit(client, *std::move(request));
   } else {
     workload_.skip(load, workload, client, next.number);
   }

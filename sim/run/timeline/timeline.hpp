@@ -2,7 +2,8 @@
 //
 // Steps form a chain: a step is reached when the step before it in the list has completed, and
 // fires by its trigger from then on. `at` steps fire at their time whatever went before; the step
-// after one of them still waits for it. A step that injects or waits completes as it fires; one
+// after one of them still waits for it. A step that injects or waits completes as it fires,
+// unless its fault holds it; one
 // that operates, or is a workload, completes when its last operation has returned or was abandoned
 // (at once, when it runs in the background).
 //
@@ -41,7 +42,8 @@ class Timeline final : public Agenda {
   Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
            const Observers& observers);
 
-  void begin();  // reaches the first step
+  // Reaches the first step. `at` counts from the end of the setup.
+  void begin(Duration setup_time = {});
   void on_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
     const bool is_followed = is_any<fact::Committed, fact::ProcessStarted, fact::OperationReturned,
                                     fact::OperationAbandoned>(fact);
@@ -51,6 +53,10 @@ class Timeline final : public Agenda {
   // Agenda: in a control event, that much later.
   void after(Duration delay, std::function<void()> act) override;
   void watch_reports(const Watcher& watcher) override { watchers_.push_back(watcher); }
+  void hold_step() override { steps_[acting_].is_held = true; }
+  void release_step(const std::string& unmet) override;
+  // The expectations of operator steps that were missed.
+  [[nodiscard]] const std::vector<std::string>& unmet() const { return unmet_; }
   // Ends every fault that is in force and can be taken back.
   void take_back_all();
 
@@ -84,6 +90,7 @@ class Timeline final : public Agenda {
     Injection injection{};            // `end` is empty when it is not in force
     bool lasts = false;               // until its duration is over
     bool taken_back = false;
+    bool is_held = false;  // by its fault
     // What its fault does later. The n-th is the control event step + (n + 1) * steps. A deque: an
     // act may add another.
     std::deque<Act> acts{};
@@ -106,6 +113,7 @@ class Timeline final : public Agenda {
   // is by the label: another step moves nothing.
   void control_at(MonotonicTime at, std::size_t step, std::size_t act, std::uint64_t key);
   void complete(std::size_t step);
+  void submit(ClientId client, OperationRequest request);
   void count_down(const Operation& operation);
   void count_down(std::size_t step);
   void watch(MonotonicTime at, const FactSource& source, const Fact& fact);
@@ -127,6 +135,7 @@ class Timeline final : public Agenda {
   std::size_t completed_ = 0;
   std::size_t spare_ = 0;  // steps that wait, and that nobody waits for
   std::uint64_t operations_open_ = 0;
+  std::vector<std::string> unmet_;
 };
 
 }  // namespace rejoin::sim

@@ -6,8 +6,9 @@ namespace rejoin::sim {
 
 namespace {
 
-Consistency level_of(const action::Operate& operate, const ClientOptions& options) {
-  if (operate.level && options.read != kUnstatedConsistency) return *operate.level;
+Consistency level_of(const action::Operate& operate, const ClientOptions& options,
+                     bool takes_levels) {
+  if (operate.level && takes_levels) return *operate.level;
   return operate.kind == OperationKind::read ? options.read : options.write;
 }
 
@@ -32,7 +33,7 @@ std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& st
                    .kind = operate.kind,
                    .key = key,
                    .value = value.empty() ? std::move(otherwise) : Value(value),
-                   .level = level_of(operate, options_),
+                   .level = level_of(operate, options_, takes_levels_),
                    .direct = operate.direct,
                    .via = operate.via,
                    .pause = operate.every,
@@ -53,12 +54,12 @@ std::optional<OperationRequest> Workload::begin(const Load& load, const action::
                              : models_.request(load.label(), workload, load.turn(client, number));
   if (!drawn) return drawn;
   OperationRequest& out = *drawn;
-  if (workload.sticky && out.via.is_none()) out.via = NodeId((client.value - 1) % nodes_ + 1);
+  if (workload.sticky && out.via.is_none()) out.via = nodes_[(client.value - 1) % nodes_.size()];
   out.id = next_id(client, out.kind);
   const bool reads = out.kind == OperationKind::read;
   out.level = reads ? workload.read_level.value_or(options_.read)
                     : workload.write_level.value_or(options_.write);
-  if (options_.read == kUnstatedConsistency) out.level = kUnstatedConsistency;
+  if (!takes_levels_) out.level = kUnstatedConsistency;
   // Padded to its size behind its name, which stays unique, for no name has a point in it.
   if (out.kind == OperationKind::write) {
     const std::string name = to_name(out.id);

@@ -85,8 +85,12 @@ inline constexpr std::uint32_t kExponentMaxPpm = 10'000'000;
 
 class Workload {
  public:
-  Workload(ClientOptions options, std::uint32_t nodes)
-      : options_(std::move(options)), nodes_(nodes), models_(nodes) {}
+  // `nodes`: those that serve clients. `has_driver`: a driver is told the levels that steps name.
+  Workload(ClientOptions options, const std::vector<NodeId>& nodes, bool has_driver = false)
+      : options_(std::move(options)),
+        nodes_(nodes),
+        takes_levels_(has_driver || options_.read != kUnstatedConsistency),
+        models_(nodes) {}
 
   // For each client what it is to do for that step, which fires now.
   [[nodiscard]] std::map<ClientId, std::vector<OperationRequest>> begin(
@@ -105,7 +109,8 @@ class Workload {
   [[nodiscard]] RequestId next_id(ClientId client, OperationKind kind);
 
   const ClientOptions options_;
-  const std::uint32_t nodes_;
+  const std::vector<NodeId> nodes_;
+  const bool takes_levels_;
   ModelLoad models_;
   std::map<ClientId, std::uint64_t> last_n_;
 };

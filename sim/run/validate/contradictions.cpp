@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/roles.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/targets.hpp"
@@ -180,6 +181,11 @@ class Search {
       case Kind::zone:
         out.sites.push_back(&nodes_in(host.argument));
         return;
+      case Kind::role:
+        for (const NodeId node : nodes_in_role(schedule_.cluster, host.argument)) {
+          out.some.insert(Address(node.value));
+        }
+        return;
       case Kind::nodes:
         out.nodes = true;
         return;
@@ -201,6 +207,7 @@ class Search {
       case Kind::owners:
       case Kind::primary:
       case Kind::others:
+      case Kind::random_in_role:
       case Kind::twin:  // no name of a host that is there before the run
         out.roving = true;
         return;

@@ -56,7 +56,8 @@ const Form<Operate> ScheduleReader::kOperate = {
     {"key", "keys", "Same as `keys`", into<&Operate::keys>},
     member<&Operate::keys>("keys", "keys", "key-1, key-1..key-100, or a list", kAlways),
     member<&Operate::level>("level", "level", "Consistency level (default: the client's)"),
-    member<&Operate::via>("via", "node", "Coordinator, or the node to read directly"),
+    {"via", "via", "Coordinator, or the node to read directly; `leader` when the step starts",
+     via<Operate>, from<&Operate::via>},
     member<&Operate::direct>("direct", "flag", "Read the local store of `via` only"),
     {"client", "client", "The client that performs all operations", into<&Operate::client>},
     {"clients", "integer", "Divide the keys among client-1 to client-N", by<&Self::read_clients>,
@@ -72,7 +73,7 @@ const Form<Operate> ScheduleReader::kOperateOptions = {
     {"client", "client", "The client that performs the operations (default: client-1)",
      by<&Self::read_step_client>, from<&Operate::client>},
     member<&Operate::background>("background", "flag", "The next step does not wait for this one"),
-    {"expect", "result", "Expected result of every operation of the step",
+    {"expect", "result", "Expected result of every operation of the step, or of `run`",
      by<&Self::read_step_expect>, from<&Operate::expect>},
 };
 

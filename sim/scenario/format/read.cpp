@@ -110,6 +110,7 @@ Schedule ScheduleReader::read(const Tree& file) {
       cluster != nullptr && cluster->find("capacity") != nullptr) {
     read_capacities(*cluster->find("capacity"));
   }
+  if (const Tree* const cluster = file.find("cluster")) read_systems(*cluster);
   if (const Tree* const preload = file.find("preload")) read_preload(*preload);
   read_section(file, "", kFile);
   if (const Tree* const membership = file.find("membership")) follow_detector(*membership);

@@ -64,6 +64,10 @@ class ScheduleReader {
   // The maps of a file. Each is defined beside the functions that read its keys.
   static const Form<Schedule> kFile;
   static const Form<Schedule> kCluster;
+  static const Form<Role> kRole;
+  static const Form<Deployment> kDeployment;
+  static const Form<ConfigFile> kConfigFile;
+  static const Form<LeaderProbe> kLeaderProbe;
   static const Form<Schedule> kRaft;
   static const Form<InitialLog> kInitialLog;
   static const Form<Measurement> kMeasurement;
@@ -85,11 +89,13 @@ class ScheduleReader {
   static const Form<Step> kStep;
   static const Form<trigger::When> kNthSync;
   static const Form<trigger::When> kCommitted;
+  static const Form<trigger::When> kLogged;
   static const Form<action::Operate> kOperate;
   // Keys next to the action of a step.
   static const Form<action::Operate> kOperateOptions;
   static const Form<action::Workload> kWorkloadOptions;
   static const Form<action::Inject> kFaultOptions;
+  static const Form<action::Inject> kRunOptions;
   static const Form<Nemesis> kNemesis;
   static constexpr std::uint32_t kCountMax = 1'000'000;
 
@@ -215,6 +221,22 @@ class ScheduleReader {
   [[nodiscard]] std::string folder_at(const Mark& mark, const std::string& given) const;
   void check_system(const Tree& file);
 
+  // ---- deployment/roles.cpp ----
+  void read_systems(const Tree& cluster);
+  [[nodiscard]] std::vector<Tree> read_role_sizes(const Tree& roles, const Tree& shared);
+  void read_roles(const Tree& cluster, const Tree& roles);
+  void check_roles(const Tree& roles, const std::vector<Tree>& systems);
+  void check_role(const Mark& mark, const std::string& name);
+  void read_setup(const Tree& list);
+
+  // ---- deployment/deployment.cpp ----
+  [[nodiscard]] std::string read_command(const Tree& value, std::string_view name);
+  void read_processes(const Tree& map, Deployment& out);
+  void read_files(const Tree& map, Deployment& out);
+  void read_mounts(const Tree& value, Deployment& out);
+  void read_leader(const Tree& value, Deployment& deployment);
+  void check_settings(const Tree& file);
+
   // ---- network.cpp ----
   void read_latencies(const Entry& entry, Schedule& out);
   void read_links(const Tree& list);
@@ -245,9 +267,19 @@ class ScheduleReader {
   [[nodiscard]] Trigger read_when(const Tree& when);
   [[nodiscard]] std::string read_label(const Tree& value, std::string_view name);
   void read_nth(const Entry& entry, trigger::When& when);
+  void read_logged(const Entry& entry, trigger::When& when);
   void read_committed(const Entry& entry, trigger::When& when);
   void read_who(const Entry& entry, trigger::When& when);
   [[nodiscard]] Action read_action(const Entry& entry);
+  [[nodiscard]] Entry with_step_options(const Entry& action, const Tree& step);
+  template <class T>
+  static void via(Self& self, const Entry& entry, T& out) {
+    if (entry.value.is_scalar() && entry.value.text == "leader") {
+      out.via = kViaLeader;
+    } else {
+      self.read_into(entry, out.via);
+    }
+  }
   [[nodiscard]] bool is_known_action(std::string_view key) const;
   void unknown_action(const Entry& entry, const Tree& step);
   [[nodiscard]] action::Operate read_operate(const Entry& entry, OperationKind kind);
@@ -345,7 +377,8 @@ class ScheduleReader {
     Mark mark;
     std::string name;
   };
-  std::vector<Use> sites_;  // zone(SITE)
+  std::map<std::string, Mark> settings_;  // of systems
+  std::vector<Use> sites_;                // zone(SITE)
   std::map<Address, std::string> site_of_;
   std::vector<Use> ends_;   // `end: LABEL` and `when: { ended: LABEL }`
   std::vector<Use> waits_;  // the latter

@@ -36,7 +36,13 @@ Tree by_node_ranges(const std::map<NodeId, T>& values, Write write) {
 }  // namespace
 
 const Form<Schedule> ScheduleReader::kCluster = {
-    {"system", "system", "System under test (default: the built-in node)", by<&Self::read_system>},
+    {"system", "system", "System under test (default: the built-in node)", nullptr},
+    {"roles", "roles",
+     "Groups of nodes by name. Each also takes the keys of `system`, and inherits those that it "
+     "lacks from `cluster.system`"},
+    {"setup", "setup",
+     "Commands for real programs, written like `run` steps. They run in order once all nodes "
+     "listen, and the timeline starts when all are ready and one leads"},
     {"capacity", "capacities",
      "Share of the data by node or range, such as { node-1..node-4: 2 } (default: 1; 0: no data)",
      nullptr},  // read last

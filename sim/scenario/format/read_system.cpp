@@ -1,6 +1,7 @@
 // `cluster.system`: what runs on the nodes, and what else a file may say of it.
 #include <algorithm>
 
+#include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/read.hpp"
@@ -75,7 +76,16 @@ Tree as_function_lines(const Tree& value, Problems& problems) {
 }  // namespace
 
 void ScheduleReader::read_system(const Tree& value) {
-  const Tree system = flat_system(value, vocabulary_);
+  Tree system = flat_system(value, vocabulary_);
+  if (const Tree* const processes = system.find("processes")) {
+    // They need no command beside them, nor the name of their system.
+    const Tree none = make_scalar("none", processes->mark);
+    if (system.find(kProgramSystem) == nullptr) system.set(kProgramSystem, Tree());
+    system = flat_system(system, vocabulary_);
+    if (system.entries.front().value.kind == Tree::Kind::null && !system.find("command")) {
+      system.entries.front() = {std::string(kProgramSystem), none.mark, none};
+    }
+  }
   const std::vector<std::string> known = names_of(vocabulary_.systems);
   if (!system.is_map() || system.entries.empty() || is_pick(system)) {
     if (system.is_scalar()) {
@@ -94,6 +104,7 @@ void ScheduleReader::read_system(const Tree& value) {
   }
   Tree params = make_map({}, system.mark);
   const Tree* settings = nullptr;
+  Tree deployment = make_map({}, system.mark);
   if (named.value.kind != Tree::Kind::null) {
     if (plugin->params.empty()) {
       wrong(named.value, plugin->name, "no parameters");
@@ -106,6 +117,8 @@ void ScheduleReader::read_system(const Tree& value) {
     if (&entry == &named) continue;
     if (plugin->takes_settings && normal_name(entry.key) == "settings") {
       settings = &entry.value;
+    } else if (plugin->name == kProgramSystem && find_named(kDeployment, entry.key) != nullptr) {
+      deployment.entries.push_back(entry);
     } else if (plugin->name == "program" && same_name(entry.key, "functions")) {
       params.entries.push_back({entry.key, entry.mark, as_function_lines(entry.value, problems_)});
     } else if (takes_lines(plugin->name, entry.key)) {
@@ -122,9 +135,11 @@ void ScheduleReader::read_system(const Tree& value) {
       if (is_ignored(entry.key)) continue;
       if (const auto text = read_as<std::string>(entry.value, entry.key, ParamType::text)) {
         out.settings.insert_or_assign(entry.key, *text);
+        settings_.emplace(entry.key, entry.mark);
       }
     }
   }
+  read_entries(deployment, "`program`", kDeployment, out.deployment);
   if (!problems_.empty() || !plugin->problem) return;
   if (const auto problem = plugin->problem(out.params, schedule_)) {
     problems_.add(named.mark, "`" + plugin->name + "`: " + problem->says);
@@ -146,6 +161,7 @@ std::string ScheduleReader::folder_at(const Mark& mark, const std::string& given
 // What is about the built-in node, where another system runs in its place: nobody would hear of it.
 void ScheduleReader::check_system(const Tree& file) {
   if (schedule_.cluster.system.name.empty()) return;
+  check_settings(file);
   const auto typed = [](const Entry& entry) {
     return entry.value.alias.empty() ? entry.key : std::string(entry.value.alias);
   };

@@ -282,6 +282,9 @@ void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamTyp
       return asked_for_.push_back({mark, {host.argument}});
     case Kind::zone:
       return sites_.push_back({mark, host.argument});
+    case Kind::role:
+    case Kind::random_in_role:
+      return check_role(mark, host.argument);
     case Kind::others:
       if (type == ParamType::host_sets) return;
       return problems_.add(mark, "`others` is only allowed in a list of sets",
@@ -399,6 +402,7 @@ Params ScheduleReader::read_params(const Tree& value, const Vocabulary::Plugin& 
       std::vector<std::string> known;
       for (const ParamSpec& each : plugin.params) known.push_back(written_name(each.name));
       if (plugin.takes_settings) known.emplace_back("settings");
+      if (plugin.name == "program") known = known_keys(kDeployment, std::move(known));
       unknown_key(entry, "`" + plugin.name + "`", known);
     }
   } else if (!nothing) {

@@ -20,6 +20,8 @@ const std::vector<SelectorForm>& selector_forms() {
       {"primary(key-7)", "key",
        "the newest primary or Raft leader of the key's partition; none with `quorum`"},
       {"zone(a)", "site", "every node in that region, zone or rack of the topology"},
+      {"role(db)", "role", "every node of that role"},
+      {"random(db)", "role", "a random node of that role"},
       {"twin(node-3)", "node",
        "the second processes that the fault `twin` started with that node's id"},
       {"nodes", "", "every node"},

@@ -56,6 +56,35 @@ const Form<action::Inject> ScheduleReader::kFaultOptions = {
         "Skip the fault if the current voters need the target's log for a majority"),
 };
 
+// They are parameters of the fault, which with_step_options() hands to it.
+const Form<action::Inject> ScheduleReader::kRunOptions = {
+    {"on", "hosts", "With `run`: the nodes (default: node-1)"},
+    {"output", "string", "With `run`: a pattern that the output must contain"},
+    {"retries", "integer", "With `run`: further attempts, a second apart"},
+    {"timeout", "duration", "With `run`: the limit of each attempt"},
+};
+
+// The action with the keys beside it that are its parameters. `crash` of one process is a `signal`.
+Entry ScheduleReader::with_step_options(const Entry& action, const Tree& step) {
+  Entry out = action;
+  if (same_name(action.key, "crash") &&
+      (action.value.find("process") != nullptr || action.value.find("signal") != nullptr)) {
+    out.key = "signal";
+  }
+  if (!same_name(action.key, "run")) return out;
+  if (!out.value.is_map() || is_pick(out.value)) {
+    out.value = make_map("command", action.value.mark, action.value);
+  }
+  for (const Entry& entry : step.entries) {
+    if (!same_name(entry.key, "expect") && find_named(kRunOptions, entry.key) == nullptr) continue;
+    if (out.value.find(entry.key) != nullptr) {
+      problems_.add(entry.mark, "`" + entry.key + "` is both in `run` and beside it");
+    }
+    out.value.set(entry.key, entry.value);
+  }
+  return out;
+}
+
 void ScheduleReader::read_timeline(const Tree& timeline) {
   if (!timeline.is_list()) return wrong(timeline, "timeline", "a list of steps");
   if (timeline.items.size() > kStepsMax) {
@@ -123,7 +152,7 @@ std::optional<Step> ScheduleReader::read_step(const Tree& tree) {
                   "write an action, or `at`, `after` or `when`");
     return std::nullopt;
   }
-  step.action = action != nullptr ? read_action(*action) : action::Wait{};
+  step.action = action != nullptr ? read_action(with_step_options(*action, tree)) : action::Wait{};
   for (const Entry& entry : tree.entries) {
     if (is_option(entry.key)) read_step_option(entry, step);
   }
@@ -137,6 +166,13 @@ void ScheduleReader::read_step_option(const Entry& entry, Step& step) {
     if (key != nullptr) key->read(*this, entry, *action);
     return key != nullptr;
   };
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  const bool is_of_run = find_named(kRunOptions, entry.key) != nullptr;
+  if (inject != nullptr && inject->fault == "run" &&
+      (is_of_run || same_name(entry.key, "expect"))) {
+    return;
+  }
+  if (is_of_run) return problems_.add(entry.mark, "`" + entry.key + "` applies only to `run`");
   if (read_with(kOperateOptions) || read_with(kWorkloadOptions) || read_with(kFaultOptions)) return;
   std::string hint;
   if (same_name(entry.key, "client"))
@@ -185,7 +221,7 @@ const std::vector<FactKey> kFactKeys = {
     {"hook-fired", "who", Awaited::hook_fired, "A partition change hook has run on the node"},
     {"upgraded", "who", Awaited::upgraded, "The node has started with another software version"},
     {"committed", "committed", Awaited::committed_index, "Raft has committed log entries"},
-    {"logged", "string", Awaited::logged, "A program has logged a line that contains this text"},
+    {"logged", "logged", Awaited::logged, "A program has logged a line that contains this text"},
     {"sync-requested", "nth-sync", Awaited::sync_requested, "A node requests its n-th disk sync"},
     {"sync-completed", "nth-sync", Awaited::sync_completed, "A node completes its n-th disk sync"},
     {"started", "string", Awaited::started, "The step with this label starts"},
@@ -196,6 +232,15 @@ const Form<trigger::When> ScheduleReader::kNthSync = {
     {"node", "who", "The node, or `any`", by<&Self::read_who>, who_tree, kRequired},
     {"count", "positive", "Number of the sync in the run, from 1", by<&Self::read_nth>,
      from<&trigger::When::count>, kRequired},
+};
+
+const Form<trigger::When> ScheduleReader::kLogged = {
+    member<&trigger::When::text>(
+        "pattern", "string",
+        "What the line contains: `*` is any text, and `|` separates alternatives", kRequired),
+    {"node", "who", "The nodes whose lines count, or `any`", by<&Self::read_who>, who_tree},
+    {"count", "positive", "This many such lines (default: 1)", by<&Self::read_nth>,
+     from<&trigger::When::count>},
 };
 
 const Form<trigger::When> ScheduleReader::kCommitted = {
@@ -221,6 +266,9 @@ void add_trigger(const Trigger& trigger, Tree& step) {
   Tree value = who_tree(*when);
   if (fact->takes == "any") value = make_scalar("any");
   if (fact->takes == "string") value = make_scalar(when->text);
+  if (fact->takes == "logged") {
+    value = when->count == 0 ? make_scalar(when->text) : write_form(ScheduleReader::kLogged, *when);
+  }
   if (fact->takes == "committed")
     value = map_of({{counts ? "count" : "index", member_tree(when->count)}});
   if (fact->takes == "nth-sync") value = write_form(ScheduleReader::kNthSync, *when);
@@ -269,7 +317,7 @@ Trigger ScheduleReader::read_when(const Tree& when) {
   } else if (fact->takes == "any") {
     if (!same_name(entry.value.text, "any")) wrong(entry.value, entry.key, "any");
   } else if (out.what == Awaited::logged) {
-    read_into(entry, out.text);
+    read_logged(entry, out);
   } else {
     out.text = read_label(entry.value, entry.key);
   }
@@ -294,6 +342,12 @@ std::string ScheduleReader::read_label(const Tree& value, std::string_view name)
 void ScheduleReader::read_nth(const Entry& entry, trigger::When& when) {
   read_into(entry, when.count);
   if (when.count == 0) wrong(entry.value, normal_name(entry.key), "a number from 1");
+}
+
+void ScheduleReader::read_logged(const Entry& entry, trigger::When& when) {
+  if (!entry.value.is_map() || is_pick(entry.value)) return read_into(entry, when.text);
+  when.count = 1;
+  read_form(entry.value, "`logged`", kLogged, when, &entry.mark);
 }
 
 // `{ index: 40 }`, or `{ count: 10 }` more than by then.

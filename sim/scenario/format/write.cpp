@@ -215,6 +215,7 @@ Tree tree_with(const Schedule& schedule, const Vocabulary* vocabulary) {
     if (file.find("cluster") == nullptr) file.set("cluster", make_map({}));
     file.find("cluster")->set("system", system_tree(system, vocabulary));
   }
+  add_deployments(schedule, file, vocabulary);
   add_network(schedule, file);
   if (schedule.cluster.system.name.empty()) file.set("sync", sync_tree(schedule, vocabulary));
   Tree timeline = make_list({});

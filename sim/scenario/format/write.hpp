@@ -31,6 +31,8 @@ namespace rejoin::sim {
 void add_trigger(const Trigger& trigger, Tree& step);
 // Adds `cluster.capacity` and `raft.initial`.
 void add_nodes_settings(const Schedule& schedule, Tree& file);
+// Adds `cluster.roles` and `cluster.setup`, and replaces a `cluster.system` that has a deployment.
+void add_deployments(const Schedule& schedule, Tree& file, const Vocabulary* vocabulary = nullptr);
 // Adds `topology`, and the keys of `network` that are not scalar fields.
 void add_network(const Schedule& schedule, Tree& file);
 

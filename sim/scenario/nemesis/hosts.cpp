@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/roles.hpp"
 #include "model/selector.hpp"
 
 namespace rejoin::sim {
@@ -49,6 +50,7 @@ void add(const Selector& selector, const Schedule& schedule, Group& out) {
     case Kind::member:
     case Kind::owner:
     case Kind::primary:
+    case Kind::random_in_role:
       ++out.roving;
       return;
     case Kind::random:
@@ -57,6 +59,11 @@ void add(const Selector& selector, const Schedule& schedule, Group& out) {
       return;
     case Kind::zone:
       return add_site(selector.argument, schedule, out.nodes);
+    case Kind::role:
+      for (const NodeId node : nodes_in_role(schedule.cluster, selector.argument)) {
+        out.nodes.insert(node);
+      }
+      return;
     case Kind::others:
       out.others = true;
       return;

@@ -8,6 +8,7 @@
 
 #include "model/distribution.hpp"
 #include "model/params.hpp"
+#include "model/roles.hpp"
 #include "model/system.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
@@ -15,8 +16,8 @@
 
 namespace rejoin::sim {
 
-const std::vector<std::string> kNemesisPresets = {"all",     "clocks", "disks",  "hosts",
-                                                  "members", "mild",   "network"};
+const std::vector<std::string> kNemesisPresets = {"all",     "clocks", "disks",   "hosts",
+                                                  "members", "mild",   "network", "operators"};
 
 namespace {
 
@@ -57,6 +58,7 @@ bool names_leader(const Tree& tree) {
 bool preset_has(const std::string& preset, const Vocabulary::Plugin& fault) {
   // An operator's changes of the members are no failures, and have to be asked for.
   if (fault.fault_class == "member") return preset == "members";
+  if (fault.fault_class == "operator") return preset == "operators";
   if (preset == "all") return true;
   if (preset == "mild") {
     const NemesisSpec& spec = fault.nemesis;
@@ -142,10 +144,9 @@ class Reader {
   }
 
   [[nodiscard]] bool is_own() const { return !schedule_.cluster.system.name.empty(); }
-  // Nothing tells which program leads.
-  [[nodiscard]] bool is_program() const {
+  [[nodiscard]] bool hides_leader() const {
     const SystemSpec* const spec = spec_of(schedule_.cluster.system);
-    return spec != nullptr && spec->is_program;
+    return spec != nullptr && spec->is_program && !has_leader_probe(schedule_.cluster);
   }
 
   static bool takes_out(const Vocabulary::Plugin& plugin) {
@@ -171,7 +172,8 @@ class Reader {
           is_own() && !value.of_others.empty() ? value.of_others : value.draw;
       auto tree = parse_override({std::string(value.param), std::string(draw)}, problems_);
       if (!tree) return false;
-      if (is_pick(*tree) && is_program()) std::erase_if(tree->entries[0].value.items, names_leader);
+      if (is_pick(*tree) && hides_leader())
+        std::erase_if(tree->entries[0].value.items, names_leader);
       remark(*tree, fault.mark);
       set_value(fault, std::string(value.param), *tree);
     }
@@ -200,7 +202,10 @@ class Reader {
 
   void read_fault(const Entry& entry) {
     const Tree* const other = entry.value.find("fault");
-    const std::string wanted = other != nullptr && other->is_scalar() ? other->text : entry.key;
+    std::string wanted = other != nullptr && other->is_scalar() ? other->text : entry.key;
+    if (wanted == "crash" && (entry.value.find("process") || entry.value.find("signal"))) {
+      wanted = "signal";
+    }
     const Vocabulary::Plugin* const plugin = find_plugin(vocabulary_.faults, wanted);
     if (plugin == nullptr) {
       return complain(other != nullptr ? other->mark : entry.mark, "unknown fault `" + wanted + "`",
@@ -220,6 +225,9 @@ class Reader {
     }
     NemesisFault fault{.name = name, .mark = entry.mark, .plugin = plugin};
     const bool known = declared(fault);
+    if (wanted == "signal" && (other != nullptr ? other->text : entry.key) == "crash") {
+      set_value(fault, "signal", make_scalar("KILL", entry.mark));
+    }
     const bool plain = entry.value.kind == Tree::Kind::null ||
                        (entry.value.is_scalar() && entry.value.text == "true");
     if (!plain && (!entry.value.is_map() || is_pick(entry.value))) {
@@ -477,7 +485,12 @@ std::uint32_t expendable(const Schedule& schedule) {
       schedule.cluster.founders == 0 ? nodes : std::min(schedule.cluster.founders, nodes);
   const std::uint32_t owners = std::min(founders, schedule.node.partitioning.replication);
   const std::uint32_t voters = std::min(founders, schedule.node.raft.voters_max);
-  const std::uint32_t least = std::min(owners, voters);
+  std::uint32_t least = std::min(owners, voters);
+  // Smaller roles have no majority to keep.
+  for (const Role& role : schedule.cluster.roles) {
+    const std::uint32_t members = role.founders == 0 ? role.nodes : role.founders;
+    if (members >= 3) least = std::min(least, members);
+  }
   return least == 0 ? 0 : (least - 1) / 2;
 }
 

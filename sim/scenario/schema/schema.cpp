@@ -113,9 +113,11 @@ Types plain_types() {
       {"signed", {{"type", {"integer", "string"}}, {"pattern", "^-?[0-9]+$"}}},
       {"figure", any_of({{{"type", "integer"}}, ref("duration"), ref("size")})},
       {"level", enum_type<Consistency>()},
-      {"result", one_of({"ok", "value", "not-found", "unavailable"})},
+      {"result", one_of({"ok", "value", "not-found", "unavailable", "failure", "any"})},
   };
   for (const auto& [name, definition] : schema::definitions()) types[name] = schema::ref(name);
+  types["count-or-pick"] = any_of({types.at("count"), ref("pick")});
+  types["via"] = any_of({ref("node"), {{"const", "leader"}}});
   for (const char* const name : {"latency", "when"}) types[name] = schema::ref(name);
   return types;
 }
@@ -211,7 +213,7 @@ Json sync(const Vocabulary& vocabulary) {
 
 // Its name, or a map of it to its first parameter, or to all; further parameters may stand beside
 // it.
-Json system(const Vocabulary& vocabulary) {
+Json system_map(const Vocabulary& vocabulary, const Types& types) {
   Properties keys;
   for (const auto& plugin : vocabulary.systems) {
     Json params = schema::of_params(plugin.params, false);
@@ -224,10 +226,26 @@ Json system(const Vocabulary& vocabulary) {
     if (!plugin.params.empty()) ways.push_back(schema::of(plugin.params.front()));
     keys.emplace_back(plugin.name, described(any_of(std::move(ways)), plugin.help));
   }
-  Json map = schema::map_of(std::move(keys));
+  Json map = schema::map_of(with_rows(ScheduleReader::kDeployment, types, std::move(keys)));
   map["additionalProperties"] = true;
   map["minProperties"] = 1;
-  return any_of({one_of(names_of(vocabulary.systems)), std::move(map)});
+  return map;
+}
+
+Json named(Json value) {
+  return {{"type", "object"}, {"additionalProperties", std::move(value)}};
+}
+
+void add_system_types(const Vocabulary& vocabulary, Types& types) {
+  types["named-texts"] = named(string_type());
+  types["files"] = named(of_form(ScheduleReader::kConfigFile, types));
+  types["mounts"] = any_of({types.at("strings"), types.at("named-texts")});
+  types["leader-probe"] = any_of({string_type(), of_form(ScheduleReader::kLeaderProbe, types)});
+  types["system"] = any_of({one_of(names_of(vocabulary.systems)), system_map(vocabulary, types)});
+  Json role = of_form(ScheduleReader::kRole, types);
+  role["additionalProperties"] = true;
+  types["roles"] = named(std::move(role));
+  types["setup"] = one_or_list(any_of({string_type(), {{"type", "object"}}}));
 }
 
 // Names of invariants, or of one with its parameters.
@@ -263,10 +281,6 @@ Json thresholds(const Vocabulary& vocabulary, Types& types) {
   types["metric"] = one_of(std::move(metrics));
   types["statistic"] = one_of({"min", "p10", "median", "p90", "p99", "max"});
   return list_of(of_form(ScheduleReader::kThreshold, types));
-}
-
-Json named(Json value) {
-  return {{"type", "object"}, {"additionalProperties", std::move(value)}};
 }
 
 void add_question_types(const Vocabulary& vocabulary, Types& types) {
@@ -314,6 +328,7 @@ void add_measurement_types(Types& types) {
 Json when(Types& types) {
   types["who"] = any_of({ref("hosts"), types.at("any")});
   types["nth-sync"] = of_form(ScheduleReader::kNthSync, types);
+  types["logged"] = any_of({string_type(), of_form(ScheduleReader::kLogged, types)});
   types["committed"] = with_one_key(of_form(ScheduleReader::kCommitted, types));
   Properties keys = with_rows(kFactKeys, types);
   keys.emplace_back("quiet", described(ref("duration"),
@@ -342,7 +357,6 @@ Json workload(const Vocabulary& vocabulary, Types& types) {
                       {"hot", described(hot, "The first keys get most operations")}});
   types["mix"] = schema::map_of(std::move(mix));
   types["popularity"] = any_of({{{"const", "uniform"}}, with_one_key(skewed)});
-  types["count-or-pick"] = any_of({types.at("count"), ref("pick")});
   types["sizes"] = matching_or_pick("^[0-9.]+[kKMGT]?i?B([.][.][0-9.]+[kKMGT]?i?B)?$");
   types["frequency"] = matching_or_pick("^[1-9][0-9]*/[smh]$");
   Properties models;
@@ -361,7 +375,12 @@ Json workload(const Vocabulary& vocabulary, Types& types) {
 Json of_fault(const Vocabulary::Plugin& fault) {
   const Json alone = fault.params.empty() ? nothing() : schema::of(fault.params.front());
   // An extending file or an override may give some of them alone.
-  const Json by_name = schema::of_params(fault.params, false);
+  Json by_name = schema::of_params(fault.params, false);
+  if (fault.name == "crash") {
+    by_name["properties"]["process"] =
+        described(ref("text"), "Only this process, as with `signal`");
+    by_name["properties"]["signal"] = described(ref("text"), "With this signal, as with `signal`");
+  }
   std::string help = fault.help;
   if (fault.ends) help += " (lasts until `for` expires, an `end` step, or the recovery phase)";
   return described(any_of({alone, by_name}), help);
@@ -372,6 +391,7 @@ Json step(const Vocabulary& vocabulary, Types& types) {
   Properties keys = with_rows(ScheduleReader::kStep, types);
   keys = with_rows(ScheduleReader::kOperateOptions, types, std::move(keys));
   keys = with_rows(ScheduleReader::kFaultOptions, types, std::move(keys));
+  keys = with_rows(ScheduleReader::kRunOptions, types, std::move(keys));
   std::vector<std::string> actions;
   for (const auto& [name, kind, help] : kOperationKeys) {
     keys.emplace_back(name, described(operation(kind, types), help));
@@ -406,6 +426,13 @@ Json step(const Vocabulary& vocabulary, Types& types) {
   exclude(ScheduleReader::kOperateOptions, not_operations);
   exclude(ScheduleReader::kWorkloadOptions, not_asking);
   exclude(ScheduleReader::kFaultOptions, not_faults);
+  for (const auto& key : ScheduleReader::kRunOptions) {
+    std::vector<std::string> others = actions;
+    std::erase(others, "run");
+    out["dependencies"][std::string(key.name)] = {{"not", required_any(others)}};
+  }
+  std::erase(not_operations, "run");
+  out["dependencies"]["expect"] = {{"not", required_any(not_operations)}};
   out["dependencies"]["for"] = {{"not", required_any(not_lasting)}};
   return out;
 }
@@ -464,7 +491,7 @@ Json nemesis(const Vocabulary& vocabulary, Types& types) {
 
 std::string json_schema(const Vocabulary& vocabulary) {
   Types types = plain_types();
-  types["system"] = system(vocabulary);
+  add_system_types(vocabulary, types);
   add_network_types(types);
   types["topology"] = topology(types);
   types["sync"] = sync(vocabulary);

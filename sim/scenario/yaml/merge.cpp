@@ -251,7 +251,8 @@ bool removes_step(const Tree& step) {
 
 bool is_option(std::string_view key) {
   return find_named(ScheduleReader::kOperateOptions, key) != nullptr ||
-         find_named(ScheduleReader::kFaultOptions, key) != nullptr;
+         find_named(ScheduleReader::kFaultOptions, key) != nullptr ||
+         find_named(ScheduleReader::kRunOptions, key) != nullptr;
 }
 
 Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Problems& problems) {

@@ -107,16 +107,18 @@ void Caller::refuse(const SystemRequest& request, const std::string& why) {
   conclude(request, Reply::of(ResultKind::unavailable, why));
 }
 
-void Caller::probe(const RequestForm& form, const std::function<void(bool)>& done) {
+void Caller::probe(const RequestForm& form, Intent intent, const Probed& done) {
   SystemRequest request;
   request.id = {ClientId(1), 0};
-  send({.begin = [&form,
-                  request](const Route& to) { return form.begin(Intent::probe, request, to); },
+  send({.begin = [&form, intent,
+                  request](const Route& to) { return form.begin(intent, request, to); },
         .request = request,
         .route = {.host = to_name(machine_.node()), .port = form.port()},
         .done =
             [done](const Reply& reply) {
-              done(reply.answer && reply.answer->result == ResultKind::ok);
+              const SystemAnswer answer = reply.answer.value_or(SystemAnswer{});
+              done(answer.result == ResultKind::ok || answer.result == ResultKind::value,
+                   answer.value);
             }});
 }
 
@@ -202,7 +204,8 @@ NodeId Caller::node_named(const std::string& host) const {
     if (host == to_name(node)) return node;
   }
   const std::optional<IpAddress> address = parse_ip_address(host);
-  return address ? network_.node_at(*address) : NodeId{};
+  const NodeId node = address ? network_.node_at(*address) : NodeId{};
+  return is_client_machine(node) ? NodeId{} : node;
 }
 
 void Caller::note(const std::string& line) {

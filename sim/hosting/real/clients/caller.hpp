@@ -31,7 +31,9 @@ class Caller {
   void ask(const std::vector<Invocation>& invocations, const SystemRequest& request);
   // Answers a request that was not sent to the program.
   void refuse(const SystemRequest& request, const std::string& why);
-  void probe(const RequestForm& form, const std::function<void(bool is_ready)>& done);
+  // With Intent::read, a success has a value.
+  using Probed = std::function<void(bool has_succeeded, std::string_view value)>;
+  void probe(const RequestForm& form, Intent intent, const Probed& done);
 
  private:
   using Done = std::function<void(const Reply&)>;

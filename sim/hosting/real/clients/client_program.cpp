@@ -46,7 +46,8 @@ std::optional<SystemAnswer> transaction_answer_of(const nlohmann::json& line, st
 std::string ClientProgram::start(Linux& os, const Command& command) {
   input_ = std::make_shared<Feed>(os);
   const auto output = std::make_shared<Lines>(os, [this](std::string_view line) { read(line); });
-  return os.start(command, {.input = input_, .output = output});
+  const auto started = os.spawn(command, {.input = input_, .output = output});
+  return started ? "" : started.error();
 }
 
 void ClientProgram::ask(const SystemRequest& request, Answer answer) {
@@ -56,6 +57,12 @@ void ClientProgram::ask(const SystemRequest& request, Answer answer) {
                          .micro_ops = is_transaction ? hosting::micro_ops_of(request).size() : 0});
   std::string line = "{\"id\":" + std::to_string(id) + hosting::json_members_of(request);
   if (request.direct) line += ",\"direct\":true";
+  if (!request.target.is_none()) {
+    line += ",\"node\":" + json_text(to_name(request.target)) +
+            ",\"address\":" + json_text(ip_address_of(request.target));
+  }
+  if (request.is_pinned) line += ",\"pinned\":true";
+  if (!request.level.empty()) line += ",\"level\":" + json_text(request.level);
   input_->push(line + "}\n");
 }
 

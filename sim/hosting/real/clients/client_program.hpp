@@ -1,5 +1,6 @@
 // A program of the user's that speaks to the servers for the clients of a scenario, in whatever
-// protocol: it runs beside the server, is told a request in a line of JSON, and answers with one.
+// protocol: it runs beside the server or on a client's machine, is told a request in a line of
+// JSON, and answers with one.
 //
 //   {"id":7,"op":"write","key":"key-1","value":"client-1/3"}
 //   {"id":7,"result":"ok"}    or value (with "value"), not-found, refused; no answer: nobody knows

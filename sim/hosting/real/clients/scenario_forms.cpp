@@ -60,6 +60,7 @@ std::string unused_http_param(const SystemOptions& options, const ScenarioForms&
   }
   for (const ParamSpec& param : http_params()) {
     if (param.name == "headers" && all.probe && all.probe->is_http()) continue;
+    if (param.name == "headers" && all.leader && all.leader->is_http()) continue;
     if (options.params.get<std::string>(param.name) == param.fallback) continue;
     return as_written(param.name) + " is for HTTP, which none of the requests uses";
   }
@@ -101,6 +102,11 @@ tl::expected<ScenarioForms, std::string> ScenarioForms::of(const SystemOptions& 
       return tl::unexpected(
           std::string("`ready` is a port, `:8080`, or a request, `GET :8080/ready`"));
     }
+  }
+  if (const std::string& request = options.deployment.leader.request; !request.empty()) {
+    auto probe = RequestForm::parse(request, {.headers = shared->headers});
+    if (!probe) return tl::unexpected("for `leader`, " + probe.error());
+    out.leader = *std::move(probe);
   }
   auto functions = FunctionForms::parse(text_param(options, "functions"), *shared);
   if (!functions) return tl::unexpected(functions.error());

@@ -41,7 +41,7 @@ void Lines::end_line() {
 
 // A last line without a newline is reported when the program that the node started closes the file.
 void Lines::leave(const GuestProcess& process) {
-  if (process.parent_id == kInitProcess && !line_.empty() && !reader_) end_line();
+  if (process.parent_id == kInitProcess && !line_.empty() && reports_last_line_) end_line();
 }
 
 Outcome Lines::write(GuestThread& thread, const Buffers& from, int /*flags*/) {

@@ -44,6 +44,9 @@ class Lines final : public StandardStream {
   explicit Lines(Linux& os, Reader reader = {})
       : StandardStream(os, O_WRONLY), reader_(std::move(reader)) {}
 
+  // The reader, too, gets a last line that has no newline.
+  void report_last_line() { reports_last_line_ = true; }
+
   void leave(const GuestProcess& process) override;
   [[nodiscard]] std::uint32_t readiness() override { return kWritable; }
   Outcome write(GuestThread& thread, const Buffers& from, int flags) override;
@@ -52,6 +55,7 @@ class Lines final : public StandardStream {
   void end_line();
 
   const Reader reader_;
+  bool reports_last_line_ = !reader_;
   std::string line_;
 };
 

@@ -55,6 +55,7 @@ struct Inode {
   int executions = 0;        // programs that run from it
   int writers = 0;           // open files that may write it
   bool is_linkable = false;  // O_TMPFILE without O_EXCL, until it has a name
+  bool is_reported = false;  // what is written goes to LinuxListener::on_reported instead
 
   // Of a directory. A null entry hides the host's. The host's are added when they are looked up.
   std::map<std::string, DentryPtr, std::less<>> entries{};

@@ -201,6 +201,15 @@ Outcome RegularFile::read_at(GuestThread& thread, const Buffers& to, std::int64_
 
 Outcome RegularFile::write_at(GuestThread& thread, const Buffers& from, std::int64_t offset,
                               int options) {
+  if (dentry->inode->is_reported) {
+    std::string data;
+    if (!copy_in(thread, from, data)) return -EFAULT;
+    for (const char c : data) {
+      c == '\n' ? os_.listener().on_reported(std::exchange(unreported_, {}))
+                : unreported_.push_back(c);
+    }
+    return static_cast<long>(data.size());
+  }
   drop_privileges(os_, dentry);
   return ContentFile::write_at(thread, from, offset, options);
 }

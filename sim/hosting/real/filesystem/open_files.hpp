@@ -25,6 +25,9 @@ class RegularFile final : public ContentFile {
                    int options) override;
   [[nodiscard]] FileStatus status() const override { return dentry->inode->status(); }
   [[nodiscard]] std::string link_target() const override { return dentry->link_target(); }
+
+ private:
+  std::string unreported_;  // the beginning of a line
 };
 
 class DirectoryFile final : public OpenFile {

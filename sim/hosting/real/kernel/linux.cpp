@@ -55,27 +55,37 @@ void prepare_self() {
 }  // namespace
 
 std::string Linux::start(const Command& command, const StandardFiles& standard) {
+  const bool is_main = living_ == 0;
+  const auto id = spawn(command, standard);
+  if (!id) return id.error();
+  find_process(*id)->is_main = is_main;
+  return {};
+}
+
+tl::expected<int, std::string> Linux::spawn(const Command& command, const StandardFiles& standard) {
   prepare_self();
+  std::erase_if(guests_, [this](const std::unique_ptr<Guest>& guest) {
+    return std::ranges::none_of(
+        processes_, [&](const auto& each) { return each.second->guest == guest.get(); });
+  });
   const auto program = find_program(*this, nullptr,
                                     {.path = command.program,
                                      .arguments = command.arguments,
                                      .environment = command.environment});
-  if (!program) return "it cannot be started: " + program.error().why;
+  if (!program) return tl::unexpected("it cannot be started: " + program.error().why);
   auto guest = Guest::launch({.program = program->image,
                               .memory_bytes = options_.memory_bytes,
                               .entropy = {random(), random()}},
                              clock_);
-  if (!guest) return guest.error();
+  if (!guest) return tl::unexpected(guest.error());
   Guest& launched = *guests_.emplace_back(std::move(*guest));
   if (!launched.has_fixed_addresses()) {
     listener_.on_inexact(
         "this place lays out memory anew for each run, and a program may notice: a container "
         "needs --security-opt seccomp=unconfined");
   }
-  const bool is_main = living_ == 0;
   GuestProcess& process = make_process(find_process(kInitProcess), launched.first());
   process.group = process.session = process.id;
-  process.is_main = is_main;
   process.is_started_program = true;
   process.environment = command.environment;
   process.name = command.program.substr(command.program.rfind('/') + 1, 15);
@@ -87,7 +97,7 @@ std::string Linux::start(const Command& command, const StandardFiles& standard) 
   process.files = std::make_shared<Descriptors>();
   open_standard_files(*this, *process.files, standard);
   ready_.push_back(&make_thread(process, launched.first()));
-  return {};
+  return process.id;
 }
 
 // ---- Time ----------------------------------------------------------------------------------

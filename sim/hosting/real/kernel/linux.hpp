@@ -45,6 +45,7 @@ struct LinuxOptions {
 struct StandardFiles {
   std::shared_ptr<OpenFile> input{};
   std::shared_ptr<OpenFile> output{};
+  std::shared_ptr<OpenFile> errors{};
 };
 
 struct Command {
@@ -68,6 +69,8 @@ class LinuxListener {
   virtual void on_failure(std::string_view what) = 0;
   // A program runs code of this file: an executable, a script or a library. `host_file` is open.
   virtual void on_code_file(const std::string& path, int host_file) = 0;
+  // A program has written the line to a file that is Inode::is_reported.
+  virtual void on_reported(std::string_view /*line*/) {}
   // From now on a replay may differ.
   virtual void on_inexact(std::string_view why) = 0;
 };
@@ -85,6 +88,11 @@ class Linux {
   // ---- For its machine ----
   // The error says what does not let the program start.
   [[nodiscard]] std::string start(const Command& command, const StandardFiles& standard = {});
+  // The same for a program that is never the main one. Returns its process id.
+  [[nodiscard]] tl::expected<int, std::string> spawn(const Command& command,
+                                                     const StandardFiles& standard = {});
+  // No thread runs again before kill_all, as after the end of the main program.
+  void freeze() { is_over_ = true; }
   // Ends all processes as SIGKILL would, without telling the listener. `start` may follow.
   void kill_all();
   // It is this time now.

@@ -61,7 +61,7 @@ history::Datum exact_body(std::string_view line, const Json& body) {
 class MaelstromNode final : public GuestNode {
  public:
   MaelstromNode(Machine& machine, const SystemOptions& options)
-      : GuestNode(machine, options, {"command"}),
+      : GuestNode(machine, options, {text_param(options, "command")}),
         cluster_(Cluster::of(machine)),
         name_(cluster_.name_of(machine.node())),
         workload_(options.params.get<std::string>("workload")) {}

@@ -1,4 +1,5 @@
 #include "sim/hosting/real/network/address.hpp"
+#include "model/system.hpp"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -41,7 +42,7 @@ bool IpAddress::covers(const IpAddress& destination, bool is_v6_only) const {
 }
 
 IpAddress host_of(NodeId node) {
-  return IpAddress::v4(0x0a00'0000U | node.value);
+  return IpAddress::v4(ip_bits_of(node));
 }
 
 IpAddress host_of(ClientId client) {
@@ -50,6 +51,7 @@ IpAddress host_of(ClientId client) {
 
 IpAddress six_of(NodeId node) {
   IpAddress out{{0xfd}};
+  out.bytes[13] = is_client_machine(node) ? 2 : 0;
   out.bytes[14] = static_cast<std::uint8_t>(node.value >> 8U);
   out.bytes[15] = static_cast<std::uint8_t>(node.value);
   return out;

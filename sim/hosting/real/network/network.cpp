@@ -45,6 +45,10 @@ NodeId Network::node_at(const IpAddress& host) const {
   for (const NodeId node : machine_.nodes()) {
     if (host_of(node) == host || six_of(node) == host) return node;
   }
+  for (ClientId client(1); client.value <= client_machines_; client = client.next()) {
+    const NodeId machine = client_machine(client);
+    if (host_of(machine) == host || six_of(machine) == host) return machine;
+  }
   return {};
 }
 

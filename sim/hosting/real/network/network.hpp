@@ -49,6 +49,8 @@ class Network {
 
   // Creates the protocols: `Tcp(Linux&, Network&, std::uint64_t entropy)` and the others.
   void attach(Linux& os);
+  // The machines of client-1 to client-N can be reached, too.
+  void add_client_machines(std::uint32_t count) { client_machines_ = count; }
   // The machine has lost power. Its Linux may be destroyed from now on, before this object.
   void silence() { is_silent_ = true; }
   [[nodiscard]] bool is_silent() const { return is_silent_; }
@@ -94,6 +96,7 @@ class Network {
 
   Machine& machine_;
   const std::uint64_t entropy_;
+  std::uint32_t client_machines_ = 0;
   Linux* os_ = nullptr;
   bool is_silent_ = false;
   bool is_delivering_ = false;

@@ -361,7 +361,7 @@ void open_standard_files(Linux& os, Descriptors& files, const StandardFiles& ins
   };
   files.put(0, {instead.input ? instead.input : empty_input(), false});
   files.put(1, {instead.output ? instead.output : std::make_shared<Lines>(os), false});
-  files.put(2, {std::make_shared<Lines>(os), false});
+  files.put(2, {instead.errors ? instead.errors : std::make_shared<Lines>(os), false});
 }
 
 }  // namespace rejoin::sim::real

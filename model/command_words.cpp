@@ -1,0 +1,242 @@
+#include "model/command_words.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "model/system.hpp"
+#include "model/text/listing.hpp"
+
+namespace rejoin {
+
+namespace placeholders {
+namespace {
+
+using Filled = tl::expected<std::string, std::string>;
+constexpr std::size_t kNowhere = std::string_view::npos;
+
+bool is_digit(char c) {
+  return c >= '0' && c <= '9';
+}
+
+bool is_name(std::string_view text) {
+  return !text.empty() && std::ranges::all_of(text, [](char c) {
+    return (c >= 'a' && c <= 'z') || c == '_' || c == '-';
+  });
+}
+
+// The first `wanted` outside of nested braces.
+std::size_t find_outside(std::string_view text, char wanted) {
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (depth == 0 && text[at] == wanted) return at;
+    depth += text[at] == '{' ? 1 : text[at] == '}' ? -1 : 0;
+  }
+  return kNowhere;
+}
+
+// The size of the `{name|...}` with which the text begins. 0: it begins with something else.
+std::size_t formatted_list_size(std::string_view text) {
+  const std::size_t bar = text.find('|');
+  if (!text.starts_with('{') || bar == kNowhere || !is_name(text.substr(1, bar - 1))) return 0;
+  const std::size_t end = find_outside(text.substr(1), '}');
+  return end == kNowhere ? 0 : end + 2;
+}
+
+std::optional<std::vector<NodeId>> list_named(const std::string& name,
+                                              const PlaceholderScope& scope) {
+  const auto& roles = scope.system.roles;
+  const bool is_own = name == "peers" || name == "others";
+  const auto role = roles.find(is_own ? scope.system.role : name);
+  if (role == roles.end() && !is_own) return std::nullopt;
+  std::vector<NodeId> out = role == roles.end() ? scope.nodes : role->second;
+  if (name == "others") std::erase(out, scope.self);
+  return out;
+}
+
+// The last role that begins at or before the node. Nodes that join later are in no list.
+std::pair<std::string, NodeId> role_and_first(const PlaceholderScope& scope) {
+  std::pair<std::string, NodeId> out{"", NodeId(1)};
+  for (const auto& [name, nodes] : scope.system.roles) {
+    if (nodes.front() <= scope.self && nodes.front() >= out.second) out = {name, nodes.front()};
+  }
+  return out;
+}
+
+std::string unknown(std::string_view whole, const PlaceholderScope& scope) {
+  std::string known;
+  if (!scope.system.roles.empty()) known = ", {role}, {index}";
+  for (const auto& [role, nodes] : scope.system.roles) known += ", {" + role + ":8080}";
+  for (const auto& [each, value] : scope.system.settings) known += ", {" + each + '}';
+  return "nothing is known as {" + std::string(whole) +
+         "}: {node}, {number}, {address}, {data}, {peers:8080}, {others:8080}" + known +
+         (scope.system.settings.empty() ? ", or one of `settings`" : "");
+}
+
+// `whole` is without the outer braces.
+Filled formatted_list(std::string_view whole, const PlaceholderScope& scope, bool is_file) {
+  const std::string name(whole.substr(0, whole.find('|')));
+  const auto nodes = list_named(name, scope);
+  if (!nodes) return tl::unexpected(unknown(name, scope));
+  const std::string_view rest = whole.substr(name.size() + 1);
+  const std::size_t bar = find_outside(rest, '|');
+  std::string separator(bar == kNowhere ? "," : rest.substr(bar + 1));
+  for (std::size_t at = 0; (at = separator.find("\\n")) != kNowhere;) separator.replace(at, 2, "\n");
+  // A mistake is found even if the list is empty.
+  Filled each = fill_in(rest.substr(0, bar), scope, is_file);
+  std::string out;
+  for (std::size_t i = 0; each && i < nodes->size(); ++i) {
+    each = fill_in(rest.substr(0, bar), {(*nodes)[i], scope.nodes, scope.system}, is_file);
+    out += (i == 0 ? "" : separator) + each.value_or("");
+  }
+  return each ? out : each;
+}
+
+Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
+  const std::string name(whole.substr(0, whole.find(':')));
+  const std::string port(whole.substr(std::min(whole.size(), name.size() + 1)));
+  if (!std::ranges::all_of(port, is_digit)) {
+    return tl::unexpected("{" + std::string(whole) + "} needs a port as a number");
+  }
+  if (name == "node") return to_name(scope.self);
+  if (name == "number") return std::to_string(scope.self.value & 0xffffU);
+  if (name == "address") return ip_address_of(scope.self);
+  if (name == "data") return "/data";
+  if (const auto nodes = list_named(name, scope)) {
+    return join(*nodes, ",", [&](NodeId node) {
+      return ip_address_of(node) + (port.empty() ? "" : ':' + port);
+    });
+  }
+  const auto setting = scope.system.settings.find(std::string(whole));
+  if (setting != scope.system.settings.end()) return setting->second;
+  const auto [role, first] = role_and_first(scope);
+  if (whole == "role" && !role.empty()) return role;
+  if (whole == "index") return std::to_string((scope.self.value - first.value + 1) & 0xffffU);
+  return tl::unexpected(unknown(whole, scope));
+}
+
+// What separates the arguments that the word stands for. 0: it is one argument.
+char separator_of(std::string_view word, const PlaceholderScope& scope, bool spreads_plain_list) {
+  if (formatted_list_size(word) == word.size()) return word.ends_with("| }") ? ' ' : '\0';
+  if (!spreads_plain_list || !word.starts_with('{') || word.find('}') != word.size() - 1) return 0;
+  return list_named(std::string(word.substr(1, word.find_first_of(":}") - 1)), scope) ? ',' : '\0';
+}
+
+}  // namespace
+}  // namespace placeholders
+
+tl::expected<std::vector<std::string>, std::string> split_words(std::string_view text) {
+  std::vector<std::string> out;
+  bool is_word = false;
+  char quote = 0;
+  std::string word;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    const std::size_t list = c == '{' ? placeholders::formatted_list_size(text.substr(at)) : 0;
+    if (list != 0) {
+      word += text.substr(at, list);
+      at += list - 1;
+      is_word = true;
+    } else if (quote != 0) {
+      if (c == quote) {
+        quote = 0;
+      } else {
+        word += c;
+      }
+    } else if (c == '\'' || c == '"') {
+      quote = c;
+      is_word = true;
+    } else if (c == '\\' && at + 1 < text.size()) {
+      word += text[++at];
+      is_word = true;
+    } else if (c == ' ' || c == '\t' || c == '\n') {
+      if (is_word) out.push_back(std::exchange(word, {}));
+      is_word = false;
+    } else {
+      word += c;
+      is_word = true;
+    }
+  }
+  if (quote != 0) return tl::unexpected(std::string("it has a quote that is never closed"));
+  if (is_word) out.push_back(std::move(word));
+  return out;
+}
+
+tl::expected<std::string, std::string> fill_in(std::string_view text, const PlaceholderScope& scope,
+                                               bool is_file) {
+  using namespace placeholders;
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::string_view rest = text.substr(at);
+    const std::size_t end = rest.front() == '{' ? rest.find('}') : kNowhere;
+    if (end == kNowhere) {
+      out += rest.front();
+      continue;
+    }
+    const std::string_view whole = rest.substr(1, end - 1);
+    if (is_file && whole.starts_with('{') && rest.substr(end).starts_with("}}")) {
+      out.append(whole).push_back('}');
+      at += end + 1;
+      continue;
+    }
+    const std::size_t list = formatted_list_size(rest);
+    if (list == 0 && !is_name(whole.substr(0, whole.find(':')))) {  // JSON, for example
+      out += '{';
+      continue;
+    }
+    const Filled value = list != 0 ? formatted_list(rest.substr(1, list - 2), scope, is_file)
+                                   : value_of(whole, scope);
+    if (!value && is_file && out.ends_with('$')) {
+      out += '{';
+      continue;
+    }
+    if (!value) return value;
+    out += *value;
+    at += list != 0 ? list - 1 : end;
+  }
+  return out;
+}
+
+tl::expected<std::vector<std::string>, std::string> command_words(std::string_view command,
+                                                                  const PlaceholderScope& scope,
+                                                                  bool is_of_operator) {
+  const auto words = split_words(command);
+  if (!words) return words;
+  std::vector<std::string> out;
+  for (const std::string& word : *words) {
+    const auto& settings = scope.system.settings;
+    const auto setting = std::ranges::find_if(
+        settings, [&word](const auto& each) { return word == '{' + each.first + '}'; });
+    std::vector<std::string> parts = {word};
+    if (setting != settings.end()) parts = split_words(setting->second).value_or(parts);
+    for (const std::string& part : parts) {
+      const auto filled = fill_in(part, scope);
+      if (!filled && setting == settings.end()) return tl::unexpected(filled.error());
+      const bool follows_option = !out.empty() && out.back().starts_with('-');
+      const char separator =
+          placeholders::separator_of(part, scope, is_of_operator && !follows_option);
+      std::string rest = filled.value_or(part);
+      for (std::size_t at = 0;
+           separator != 0 && (at = rest.find(separator)) != std::string::npos;) {
+        out.push_back(rest.substr(0, at));
+        rest.erase(0, at + 1);
+      }
+      if (separator == 0 || !rest.empty()) out.push_back(std::move(rest));
+    }
+  }
+  return out;
+}
+
+std::string problem_of_words(std::string_view command, const SystemOptions& system) {
+  const std::vector<NodeId> nodes = {NodeId(1)};
+  const auto words = command_words(command, {nodes.front(), nodes, system});
+  return !words ? words.error() : words->empty() ? "the command is empty" : "";
+}
+
+bool is_builtin_placeholder(std::string_view name) {
+  constexpr std::string_view kNames[] = {"address", "data",   "index", "node",
+                                         "number",  "others", "peers", "role"};
+  return std::ranges::count(kNames, name) != 0;
+}
+
+}  // namespace rejoin

@@ -1,0 +1,70 @@
+#include "model/roles.hpp"
+
+#include <algorithm>
+
+#include "model/system.hpp"
+
+namespace rejoin {
+
+const Role* role_of(const ClusterOptions& cluster, NodeId node) {
+  std::uint32_t last = 0;
+  for (const Role& role : cluster.roles) {
+    if (node.value <= (last += role.nodes)) return &role;
+  }
+  return nullptr;
+}
+
+const SystemOptions& system_on(const ClusterOptions& cluster, NodeId node) {
+  const Role* const role = role_of(cluster, node);
+  return role == nullptr ? cluster.system : role->system;
+}
+
+std::vector<const SystemOptions*> systems_in(const ClusterOptions& cluster) {
+  if (cluster.roles.empty()) return {&cluster.system};
+  std::vector<const SystemOptions*> out;
+  out.reserve(cluster.roles.size());
+  for (const Role& role : cluster.roles) out.push_back(&role.system);
+  return out;
+}
+
+const SystemOptions* system_with_driver(const ClusterOptions& cluster) {
+  return cluster.system.deployment.driver.empty() ? nullptr : &cluster.system;
+}
+
+std::vector<NodeId> nodes_in_role(const ClusterOptions& cluster, std::string_view role) {
+  std::vector<NodeId> out;
+  for (NodeId node(1); node.value <= cluster.nodes; node = node.next()) {
+    const Role* const its = role_of(cluster, node);
+    if (its != nullptr && its->name == role) out.push_back(node);
+  }
+  return out;
+}
+
+std::vector<NodeId> nodes_that(const ClusterOptions& cluster, bool Role::*flag) {
+  std::vector<NodeId> out;
+  for (NodeId node(1); node.value <= cluster.nodes; node = node.next()) {
+    const Role* const role = role_of(cluster, node);
+    if (role == nullptr || role->*flag) out.push_back(node);
+  }
+  return out;
+}
+
+bool is_initial_member(const ClusterOptions& cluster, NodeId node) {
+  const Role* const role = role_of(cluster, node);
+  if (role == nullptr) return cluster.founders == 0 || node.value <= cluster.founders;
+  return std::ranges::count(role->system.roles.at(role->name), node) != 0;
+}
+
+bool has_leader_probe(const ClusterOptions& cluster) {
+  return std::ranges::any_of(systems_in(cluster), [](const SystemOptions* system) {
+    return !system->deployment.leader.empty();
+  });
+}
+
+bool has_setup_phase(const ClusterOptions& cluster) {
+  return cluster.system.name == kProgramSystem &&
+         (!cluster.roles.empty() || !cluster.setup.empty() ||
+          cluster.system.deployment != Deployment{});
+}
+
+}  // namespace rejoin

@@ -1,0 +1,5 @@
+# yaml-language-server: $schema=../../schema.json
+# The same search while the store acknowledges only committed writes.
+format: 1
+extends: unsafe.yaml
+cluster: { system: { settings: { ack: committed } } }

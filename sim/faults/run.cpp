@@ -1,0 +1,122 @@
+// Runs an operator's command on hosts, one after the other. The step completes when it has.
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "model/text/pattern.hpp"
+#include "sim/faults/operating.hpp"
+
+namespace rejoin::sim::faults::run {
+namespace {
+
+constexpr Duration kRetryAfter = 1s;
+
+struct Job {
+  Kernel& kernel;
+  Agenda& agenda;
+  Params params;
+  std::vector<Address> left;  // last first
+  std::int64_t failures = 0;  // on the last of them
+};
+
+// `to succeed, but ...`. Empty if the outcome is the expected one.
+std::string unmet(const Params& params, const Errand& errand, bool has_ended) {
+  const auto& expect = params.get<std::string>("expect");
+  const auto& pattern = params.get<std::string>("output");
+  if (expect == "any" && pattern.empty()) return {};
+  const std::string wanted = expect == "failure" ? "to fail, but " : "to succeed, but ";
+  if (!has_ended) return wanted + errand.failure;
+  if (expect == "ok" && !errand.failure.empty()) return wanted + "it ended with " + errand.failure;
+  if (expect == "failure" && errand.failure.empty()) return wanted + "it succeeded";
+  return has_pattern(errand.output, pattern) ? "" : "to print `" + pattern + "`, but it did not";
+}
+
+void attempt(const std::shared_ptr<Job>& job);
+
+void conclude(const std::shared_ptr<Job>& job, const Errand& errand, bool has_ended) {
+  Params params = job->params;
+  if (params.get<std::string>("output") == "anything") params.set("output", std::string());
+  const std::string why = unmet(params, errand, has_ended);
+  if (why.empty()) {
+    job->left.pop_back();
+    job->failures = 0;
+    return job->left.empty() ? job->agenda.release_step({}) : attempt(job);
+  }
+  if (++job->failures <= params.get<std::int64_t>("retries")) {
+    return job->agenda.after(kRetryAfter, [job] { attempt(job); });
+  }
+  job->agenda.release_step('`' + errand.command + "` on " + to_name(job->left.back()) + ' ' + why +
+                           (errand.output.empty() ? "" : "; its output:\n" + errand.output));
+}
+
+void attempt(const std::shared_ptr<Job>& job) {
+  const Address host = job->left.back();
+  const auto errand = std::make_shared<Errand>();
+  errand->command = job->params.get<std::string>("command");
+  Operable* const machine = job->kernel.operable(host);
+  if (machine == nullptr) {
+    errand->failure = "the node is down";
+    return conclude(job, *errand, false);
+  }
+  machine->run(errand);
+  const Duration timeout = job->params.get<Duration>("timeout");
+  await(
+      job->kernel, job->agenda, timeout, [errand] { return errand->is_over; },
+      [job, host, errand, timeout](bool has_ended) {
+        Errand outcome = *errand;
+        if (!has_ended) {
+          if (Operable* const still = job->kernel.operable(host)) still->abort(errand);
+          outcome.failure = "it did not end within " + to_text(timeout);
+        }
+        conclude(job, outcome, has_ended);
+      });
+}
+
+Injection inject(FaultSite& site) {
+  const std::vector<Address>& hosts = site.hosts.at("on");
+  if (hosts.empty()) return {};
+  site.agenda.hold_step();
+  attempt(std::make_shared<Job>(Job{.kernel = site.kernel,
+                                    .agenda = site.agenda,
+                                    .params = site.params,
+                                    .left = {hosts.rbegin(), hosts.rend()}}));
+  return {.touched = hosts.size()};
+}
+
+std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
+  if (params.get<Duration>("timeout") <= 0ns) {
+    return ValueProblem("`timeout` must be above zero", "timeout");
+  }
+  return operating_problem(params, schedule, "on", "command");
+}
+
+std::string says(const Params& params) {
+  return says_hosts(params, "on") + verb(params, "on", " runs `", " run `") +
+         params.get<std::string>("command") + '`';
+}
+
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "run",
+     .help = "run a command on nodes of real programs, one by one, and wait for it",
+     .kind = FaultClass::operation,
+     .params = {param_spec("command", ParamType::text, "",
+                           "the command, with placeholders and without a shell; the other "
+                           "parameters may stand beside `run` in the step"),
+                param_spec("on", ParamType::hosts, "node-1", "the nodes"),
+                param_spec("expect", ParamType::choice, "ok", "its exit status: 0, not 0, or any",
+                           {"ok", "failure", "any"}),
+                param_spec("output", ParamType::text, "anything",
+                           "a pattern that its output must contain: `*` is any text, and `|` "
+                           "separates alternatives"),
+                param_spec("retries", ParamType::integer, "0",
+                           "further attempts, a second apart, until the result is as expected"),
+                param_spec("timeout", ParamType::duration, "30s",
+                           "an attempt is killed after this long")},
+     .of_nodes = true,
+     .problem = problem,
+     .inject = inject,
+     .says = says,
+     .nemesis = {.exempt = "only the scenario knows what to run"}});
+
+}  // namespace
+}  // namespace rejoin::sim::faults::run

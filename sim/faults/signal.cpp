@@ -1,0 +1,55 @@
+// Sends a signal to a named process of a real program. The node stays up.
+#include "sim/faults/operating.hpp"
+
+namespace rejoin::sim::faults::signal {
+namespace {
+
+Injection inject(FaultSite& site) {
+  const std::string process = process_of(site.params);
+  const auto& name = site.params.get<std::string>("signal");
+  std::vector<Address> hosts = site.hosts.at("target");
+  std::erase_if(hosts, [&](Address host) {
+    Operable* const machine = site.kernel.operable(host);
+    return machine == nullptr || !machine->signal(process, name);
+  });
+  return {.touched = hosts.size(), .end = [&kernel = site.kernel, hosts, process, name] {
+            for (const Address host : hosts) {
+              Operable* const machine = kernel.operable(host);
+              if (machine == nullptr) continue;
+              if (name == "STOP") (void)machine->signal(process, "CONT");
+              machine->revive(process);
+            }
+          }};
+}
+
+std::string says(const Params& params) {
+  const std::string process = process_of(params);
+  return (process.empty() ? "every process" : process) + " on " + says_hosts(params, "target") +
+         " gets SIG" + params.get<std::string>("signal");
+}
+
+[[maybe_unused]] const bool registered = Faults::add(
+    {.name = "signal",
+     .help =
+         "signal a process of a real program; when the fault ends, it is continued or restarted",
+     .kind = FaultClass::operation,
+     .params = {param_spec("target", ParamType::hosts, "", "the nodes"),
+                process_param("a name from `processes`, or `main` for that of `program`"),
+                signal_param("KILL",
+                             "`crash` with `process` or `signal` is the same as this fault")},
+     .ends = true,
+     .stays = true,
+     .of_nodes = true,
+     .problem =
+         [](const Params& params, const Schedule& schedule) {
+           return operating_problem(params, schedule, "target");
+         },
+     .inject = inject,
+     .says = says,
+     .nemesis = {.every = "6s..20s",
+                 .lasts = "500ms..8s",
+                 .values = {{"target", "random"}, {"signal", "{ pick: [KILL, TERM, STOP] }"}},
+                 .out = "target"}});
+
+}  // namespace
+}  // namespace rejoin::sim::faults::signal

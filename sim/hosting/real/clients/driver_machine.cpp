@@ -1,0 +1,46 @@
+#include "sim/hosting/real/clients/driver_machine.hpp"
+
+#include "sim/hosting/real/clients/client_program.hpp"
+#include "sim/hosting/real/supervisor/supervisor.hpp"
+
+namespace rejoin::sim::real {
+
+namespace driver_machine {
+namespace {
+
+class DriverMachine final : public GuestNode {
+ public:
+  DriverMachine(Machine& machine, const SystemOptions& options)
+      : GuestNode(machine, options, {options.deployment.driver}) {}
+  ~DriverMachine() override { end_programs(); }
+  DriverMachine(const DriverMachine&) = delete;
+  DriverMachine& operator=(const DriverMachine&) = delete;
+
+  [[nodiscard]] Operable* operable() override { return &supervisor_; }
+
+ private:
+  void launch() override {
+    const std::string problem = driver_.start(os(), command_of(options().deployment.driver));
+    if (!problem.empty()) on_failure("the client program: " + problem);
+  }
+  void forget_programs() override {}  // clients never crash
+  [[nodiscard]] bool is_ready() const override { return has_programs(); }
+  void ask(const SystemRequest& request) override {
+    driver_.ask(request,
+                [this, request](const SystemAnswer& answer) { machine().answer(request, answer); });
+  }
+
+  ClientProgram driver_{[this](const std::string& what) { on_failure(what); }};
+  // It has no named processes: it only tells the setup when the driver runs.
+  Supervisor supervisor_{
+      *this, [this] { return is_ready() ? Operable::Stage::ready : Operable::Stage::starting; }};
+};
+
+}  // namespace
+}  // namespace driver_machine
+
+std::unique_ptr<Replica> make_driver_machine(Machine& machine, const SystemOptions& options) {
+  return std::make_unique<driver_machine::DriverMachine>(machine, options);
+}
+
+}  // namespace rejoin::sim::real

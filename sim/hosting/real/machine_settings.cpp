@@ -1,0 +1,308 @@
+#include "sim/hosting/real/machine_settings.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+#include <sstream>
+
+#include "model/roles.hpp"
+#include "sim/hosting/handler/program.hpp"
+#include "sim/hosting/real/host_substitutes.hpp"
+#include "sim/hosting/real/supervisor/assertions.hpp"
+#include "sim/hosting/real/supervisor/config_files.hpp"
+
+namespace rejoin::sim::real {
+
+namespace {
+
+constexpr std::string_view kPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+constexpr std::string_view kNone = "none";  // what a file need not say
+
+// Where programs lie that are named by a whole path: guests see those folders.
+std::vector<std::string> folders_of(const SystemOptions& options,
+                                    const std::vector<std::string>& programs) {
+  std::vector<std::string> out;
+  for (const std::string& path : programs) {
+    if (!path.starts_with('/') || host_path_of(path, options) != path) continue;
+    out.push_back(path.substr(0, path.rfind('/')));
+  }
+  return out;
+}
+
+// Of a program without a path. A PATH that the scenario gives is taken as it is.
+ProgramDirectory guest_directory_of(const std::string& name, const SystemOptions& options) {
+  const std::string directory = folder_of_program(name, options);
+  const auto variables = split_words(text_param(options, "environment"));
+  const auto is_path = [](const std::string& each) { return each.starts_with("PATH="); };
+  if (directory.empty() || (variables && std::ranges::any_of(*variables, is_path))) {
+    return {.path = directory};
+  }
+  return locate_for_guests(name, directory, text_param(options, "folder"));
+}
+
+// The program that `needs` names, if it has no path.
+std::string needed_program(const SystemOptions& options) {
+  const std::string needs = options.params.has("needs") ? text_param(options, "needs") : "";
+  const std::string name = needs.substr(0, needs.find(','));
+  return name.find('/') == std::string::npos ? name : "";
+}
+
+std::map<std::string, std::string> mounts_of(const SystemOptions& options,
+                                             std::vector<std::string> names) {
+  names.insert(names.begin(), needed_program(options));
+  std::map<std::string, std::string> out;
+  for (const std::string& name : names) {
+    if (name.empty() || name.find('/') != std::string::npos) continue;
+    const ProgramDirectory directory = guest_directory_of(name, options);
+    if (!directory.mount.empty()) out[directory.mount] = directory.tree;
+  }
+  return out;
+}
+
+// Names that all nodes know, and no others: nothing outside of the cluster is asked.
+std::map<std::string, std::string> texts_for(const PlaceholderScope& scope,
+                                             std::uint32_t client_machines) {
+  std::string hosts = "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
+  std::vector<NodeId> machines = scope.nodes;
+  for (std::uint32_t c = 1; c <= client_machines; ++c)
+    machines.push_back(client_machine(ClientId(c)));
+  for (const NodeId node : machines) {
+    hosts += to_text(host_of(node)) + ' ' + to_name(node) + '\n';
+  }
+  const std::string user = std::to_string(kGuestUser);
+  std::map<std::string, std::string> out = {
+      {"/etc/hosts", hosts},
+      {"/etc/hostname", to_name(scope.self) + '\n'},
+      {"/etc/resolv.conf", "options timeout:1 attempts:1\n"},
+      {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"},
+      {"/etc/passwd",
+       "root:x:0:0:root:/root:/bin/sh\nnode:x:" + user + ':' + user + ":node:/data:/bin/sh\n"},
+      {"/etc/group", "root:x:0:\nnode:x:" + user + ":\n"},
+      {"/etc/machine-id", "7e301d00000040008000000000000000\n"}};
+  add_substitute_files(out);
+  return out;
+}
+
+}  // namespace
+
+std::string text_param(const SystemOptions& options, std::string_view name) {
+  const auto& text = options.params.get<std::string>(name);
+  return text == kNone ? std::string() : text;
+}
+
+std::string folder_of_program(const std::string& name, const SystemOptions& options) {
+  constexpr std::string_view kName = "PATH=";
+  const char* const own = std::getenv("PATH");
+  std::string path = own == nullptr ? "" : std::string(own) + ':';
+  path += kPath;  // servers lie in sbin, which only root has in its PATH
+  const auto variables = split_words(text_param(options, "environment"));
+  for (const std::string& each : variables.value_or(std::vector<std::string>{})) {
+    if (each.starts_with(kName)) path = each.substr(kName.size());
+  }
+  std::istringstream places(path);
+  for (std::string place; std::getline(places, place, ':');) {
+    if (::access(host_path_of(place + '/' + name, options).c_str(), X_OK) == 0) return place;
+  }
+  return {};
+}
+
+ParamSpec optional_text(std::string_view name, std::string_view help) {
+  return {.name = name,
+          .type = ParamType::text,
+          .unit = "",
+          .fallback = kNone,
+          .help = help,
+          .choices = {}};
+}
+
+std::vector<ParamSpec> machine_params() {
+  return {{.name = "folder",
+           .type = ParamType::folder,
+           .unit = "",
+           .fallback = ".",
+           .help = "working directory, relative to the scenario file; the program sees it as /app",
+           .choices = {}},
+          optional_text("environment", "additional environment variables: GOMAXPROCS=1 MODE=fast"),
+          {.name = "processors",
+           .type = ParamType::integer,
+           .unit = "",
+           .fallback = "1",
+           .help = "number of processors that the program sees",
+           .choices = {}},
+          {.name = "memory",
+           .type = ParamType::size,
+           .unit = "",
+           .fallback = "2GiB",
+           .help = "memory limit of each process, and the size of memory that the program sees",
+           .choices = {}},
+          {.name = "patience",
+           .type = ParamType::duration,
+           .unit = "",
+           .fallback = "30s",
+           .help = "real processor time without a system call after which a thread counts as hung",
+           .choices = {}},
+          param_spec("start_within", ParamType::duration, "20ms",
+                     "each program starts after a random delay of up to this"),
+          {.name = "calls",
+           .type = ParamType::flag,
+           .unit = "",
+           .fallback = "false",
+           .help = "log every system call",
+           .choices = {}}};
+}
+
+std::string problem_of_machine(const SystemOptions& options,
+                               const std::vector<std::string_view>& commands) {
+#if !defined(__x86_64__)
+  return "real programs run on x86-64 alone so far";
+#endif
+  const std::string folder = text_param(options, "folder");
+  if (std::string wrong = problem_of_folder(folder); !wrong.empty()) return wrong;
+  std::vector<std::string_view> texts = commands;
+  texts.push_back("environment");
+  for (const std::string_view each : texts) {
+    const auto words = split_words(text_param(options, each));
+    if (!words) return words.error();
+    const bool is_needed = each == commands.front() && options.deployment.processes.empty();
+    if (words->empty() && !is_needed) continue;
+    std::string wrong = problem_of_words(text_param(options, each), options);
+    if (!wrong.empty() && (is_needed || wrong != "the command is empty")) return wrong;
+  }
+  const auto variables = split_words(text_param(options, "environment"));
+  for (const std::string& each : *variables) {
+    const std::size_t equals = each.find('=');
+    if (equals == 0 || equals == std::string::npos) {
+      return "`environment` has `" + each + "`, and no value for it: " + each + "=...";
+    }
+  }
+  constexpr std::int64_t kProcessorsMax = 64;
+  const auto processors = options.params.get<std::int64_t>("processors");
+  if (processors < 1 || processors > kProcessorsMax) return "`processors` are 1 to 64";
+  if (options.params.get<Duration>("patience") < 3s) return "`patience` is 3s or more";
+  for (const auto& [setting, value] : options.settings) {
+    if (const auto words = split_words(value); !words) return setting + ": " + words.error();
+  }
+  if (std::string wrong = problem_of_files(options); !wrong.empty()) return wrong;
+  return problem_of_executable(options, text_param(options, commands.front()));
+}
+
+std::string problem_of_executable(const SystemOptions& options, const std::string& command) {
+  const std::string folder = text_param(options, "folder");
+  const std::vector<NodeId> nodes = {NodeId(1)};
+  const auto words = command_words(command, {nodes.front(), nodes, options});
+  if (!words || words->empty()) return {};
+  const std::string& name = words->front();
+  if (name.find('/') == std::string::npos) {
+    return folder_of_program(name, options).empty()
+               ? "there is no program `" + name + "`; one beside the scenario is `./" + name + "`"
+               : "";
+  }
+  const std::string path =
+      name.front() == '/' ? host_path_of(name, options)
+                          : std::filesystem::path(folder + '/' + name).lexically_normal().string();
+  if (name.front() != '/' &&
+      std::filesystem::path(name).lexically_normal().string().starts_with("..")) {
+    return '`' + name +
+           "` is outside of the folder that it is started in, and would not see itself: " +
+           "name it by its whole path, or say which folder: `folder: ..`";
+  }
+  if (::access(path.c_str(), F_OK) != 0) return "there is no " + path;
+  if (::access(path.c_str(), X_OK) != 0) return path + " is not executable: chmod +x";
+  return {};
+}
+
+std::string templates_of(const SystemOptions& options,
+                         const std::vector<std::string_view>& commands) {
+  const Deployment& deployment = options.deployment;
+  std::string out = text_param(options, "environment") + config_templates(options) +
+                    deployment.driver + deployment.leader.command;
+  for (const std::string_view each : commands) out += text_param(options, each);
+  for (const auto& [name, command] : deployment.processes) out += command;
+  for (const std::string& command : deployment.first_start) out += command;
+  // A setting may name another one.
+  for (const auto& [name, value] : options.settings) out += value;
+  return out;
+}
+
+std::uint32_t client_machines_in(const Schedule& schedule) {
+  return system_with_driver(schedule.cluster) == nullptr ? 0 : schedule.cluster.clients;
+}
+
+bool checks_assertions(const Schedule& schedule) {
+  return std::ranges::count(schedule.check, "assertions-hold") != 0;
+}
+
+FileSystem::Options file_options_of(const PlaceholderScope& scope, const Schedule& schedule,
+                                    const std::vector<std::string>& commands, std::uint64_t seed) {
+  std::vector<std::string> programs;
+  for (const std::string& command : commands) {
+    const auto words = command_words(command, scope);
+    if (words && !words->empty()) programs.push_back(words->front());
+  }
+  FileSystem::Options out{.app_folder = text_param(scope.system, "folder"),
+                          .texts = config_files(scope),
+                          .shown = folders_of(scope.system, programs),
+                          .mounts = mounted_directories(scope.system),
+                          .seed = seed};
+  out.texts.merge(texts_for(scope, client_machines_in(schedule)));
+  out.mounts.merge(mounts_of(scope.system, programs));
+  if (checks_assertions(schedule)) out.texts.emplace(kAssertionFile, "");
+  return out;
+}
+
+Command guest_command(const std::string& text, const PlaceholderScope& scope,
+                      const Schedule& schedule, bool is_of_operator) {
+  const SystemOptions& options = scope.system;
+  using Words = std::vector<std::string>;
+  // A command for any role has been checked for all of them.
+  Command out{
+      .arguments = command_words(text, scope, is_of_operator).value_or(Words{text}),
+      .environment = command_words(text_param(options, "environment"), scope).value_or(Words{}),
+      .folder = std::string(kAppFolder)};
+  std::string path(kPath);
+  const auto add_place = [&path](const std::string& place) {
+    if (!place.empty() && (':' + path + ':').find(':' + place + ':') == std::string::npos)
+      path = place + ':' + path;
+  };
+  // A script finds them, too.
+  if (const std::string name = needed_program(options); !name.empty()) {
+    add_place(guest_directory_of(name, options).path);
+  }
+  out.program = out.arguments.front();
+  if (out.program.find('/') == std::string::npos) {
+    const std::string place = guest_directory_of(out.program, options).path;
+    add_place(place);
+    out.program = place + '/' + out.program;
+  } else if (out.program.front() != '/') {
+    out.program =
+        std::string(kAppFolder) + '/' + out.program.substr(out.program.starts_with("./") ? 2 : 0);
+  }
+  // Python would keep what it prints until a block is full, or for ever when it is killed.
+  // It does not sync its bytecode caches, and fails on one that a power failure has cut short.
+  std::vector<std::string> usual = {"HOME=/data",
+                                    "USER=node",
+                                    "LANG=C.UTF-8",
+                                    "TZ=UTC",
+                                    "PYTHONUNBUFFERED=1",
+                                    "PYTHONDONTWRITEBYTECODE=1",
+                                    "HOSTNAME=" + to_name(scope.self),
+                                    "PATH=" + path};
+  if (checks_assertions(schedule)) {
+    usual.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + std::string(kAssertionFile));
+    usual.push_back("ANTITHESIS_OUTPUT_DIR=" + std::string(kAssertionFolder));
+  }
+  const std::vector<std::string> given = out.environment;
+  for (const std::string& each : usual) {
+    const std::string name = each.substr(0, each.find('=') + 1);
+    const bool is_given = std::any_of(
+        given.begin(), given.end(), [&](const std::string& own) { return own.starts_with(name); });
+    if (!is_given) out.environment.push_back(each);
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,96 @@
+#include "sim/hosting/real/supervisor/config_files.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include "model/text/listing.hpp"
+#include "sim/hosting/real/filesystem/host_view.hpp"
+#include "sim/os/code_witness.hpp"
+#include "sim/os/file.hpp"
+
+namespace rejoin::sim::real {
+
+namespace config {
+namespace {
+
+std::string beside(const SystemOptions& options, const std::string& path) {
+  return (std::filesystem::path(options.params.get<std::string>("folder")) / path)
+      .lexically_normal()
+      .string();
+}
+
+std::string template_of(const ConfigFile& file, const SystemOptions& options) {
+  if (file.source.empty()) return file.text;
+  std::string text = os::read_or_empty(beside(options, file.source));
+  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);  // an editor's byte order mark
+  return text;
+}
+
+}  // namespace
+}  // namespace config
+
+std::map<std::string, std::string> config_files(const PlaceholderScope& scope) {
+  std::map<std::string, std::string> out;
+  for (const auto& [path, file] : scope.system.deployment.files) {
+    const std::string text = config::template_of(file, scope.system);
+    if (!file.source.empty()) os::CodeWitness::note_text(file.source, text);
+    out[path] = fill_in(text, scope, true).value_or("");
+  }
+  return out;
+}
+
+std::string config_templates(const SystemOptions& options) {
+  std::string out;
+  for (const auto& [path, file] : options.deployment.files) {
+    out += config::template_of(file, options);
+  }
+  return out;
+}
+
+std::map<std::string, std::string> mounted_directories(const SystemOptions& options) {
+  std::map<std::string, std::string> out;
+  for (const auto& [path, host] : options.deployment.mounts) {
+    out[path] = canonical_host_path(config::beside(options, host));
+  }
+  return out;
+}
+
+std::string host_path_of(const std::string& path, const SystemOptions& options) {
+  for (const auto& [mount, host] : mounted_directories(options)) {
+    if (is_at_or_below(path, mount)) return host + path.substr(mount.size());
+  }
+  if (!is_at_or_below(path, kAppFolder)) return path;
+  return options.params.get<std::string>("folder") + path.substr(kAppFolder.size());
+}
+
+std::string problem_of_files(const SystemOptions& options) {
+  std::error_code error;
+  for (const auto& [path, host] : mounted_directories(options)) {
+    if (!std::filesystem::is_directory(host, error))
+      return "`mounts`: there is no directory " + host;
+  }
+  const std::vector<NodeId> nodes = {NodeId(1)};
+  const PlaceholderScope scope{nodes.front(), nodes, options};
+  for (const auto& [path, file] : options.deployment.files) {
+    if (file.source.empty()) continue;
+    const std::string source = config::beside(options, file.source);
+    if (!std::filesystem::is_regular_file(source, error)) return "there is no template " + source;
+    const std::string text = config::template_of(file, options);
+    const auto filled = fill_in(text, scope, true);
+    if (filled) continue;
+    // The error begins to quote the placeholder at its first brace.
+    const std::string_view quoted =
+        std::string_view(filled.error()).substr(filled.error().find('{'));
+    const std::string_view before =
+        std::string_view(text).substr(0, text.find(quoted.substr(0, quoted.find('}'))));
+    return fmt::format("{}:{}:{}: {}; `{{{{name}}}}` stands for `{{name}}` itself", file.source,
+                       std::ranges::count(before, '\n') + 1,
+                       before.size() - (before.rfind('\n') + 1) + 1, filled.error());
+  }
+  return {};
+}
+
+}  // namespace rejoin::sim::real

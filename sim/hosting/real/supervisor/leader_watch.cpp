@@ -1,0 +1,48 @@
+#include "sim/hosting/real/supervisor/leader_watch.hpp"
+
+#include <utility>
+
+#include "model/text/pattern.hpp"
+
+namespace rejoin::sim::real {
+
+void LeaderWatch::start() {
+  is_answered_ = true;
+  if (!probe_.empty() && probe_.logged.empty()) node_.after(probe_.every, [this] { ask(); });
+}
+
+void LeaderWatch::hear(std::string_view line) {
+  if (probe_.logged.empty()) return;
+  const bool leads = has_pattern(line, probe_.logged);
+  if (!leads && (probe_.until.empty() || !has_pattern(line, probe_.until))) return;
+  // Another node may have led in between, which makes this one the newest leader again.
+  node_.machine().show_leading(false);
+  if (leads) node_.machine().show_leading(true);
+}
+
+void LeaderWatch::ask() {
+  node_.after(probe_.every, [this] { ask(); });
+  if (!std::exchange(is_answered_, false)) {
+    node_.machine().show_leading(false);
+    if (errand_ != nullptr) supervisor_.abort(errand_);
+  }
+  const std::uint64_t round = ++round_;
+  if (request_ != nullptr) {
+    return caller_.probe(*request_, probe_.matches.empty() ? Intent::probe : Intent::read,
+                         [this, round](bool has_succeeded, std::string_view value) {
+                           conclude(round, has_succeeded, value);
+                         });
+  }
+  errand_ = std::make_shared<Errand>(Errand{.command = probe_.command, .is_quiet = true});
+  supervisor_.run_now(errand_, [this, round, errand = errand_] {
+    conclude(round, errand->failure.empty(), errand->output);
+  });
+}
+
+void LeaderWatch::conclude(std::uint64_t round, bool has_succeeded, std::string_view output) {
+  if (round != round_ || !node_.has_programs()) return;
+  is_answered_ = true;
+  node_.machine().show_leading(has_succeeded && has_pattern(output, probe_.matches));
+}
+
+}  // namespace rejoin::sim::real

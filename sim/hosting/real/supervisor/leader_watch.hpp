@@ -1,0 +1,41 @@
+// Finds out whether the program on a node leads, as `leader` of the scenario says.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "sim/hosting/real/clients/caller.hpp"
+#include "sim/hosting/real/supervisor/supervisor.hpp"
+
+namespace rejoin::sim::real {
+
+class LeaderWatch {
+ public:
+  // `request`: that of the probe, if it has one.
+  LeaderWatch(GuestNode& node, Supervisor& supervisor, Caller& caller, const RequestForm* request)
+      : node_(node),
+        probe_(node.options().deployment.leader),
+        supervisor_(supervisor),
+        caller_(caller),
+        request_(request) {}
+
+  // The processes have been started.
+  void start();
+  void hear(std::string_view line);
+
+ private:
+  void ask();
+  void conclude(std::uint64_t round, bool has_succeeded, std::string_view output);
+
+  GuestNode& node_;
+  const LeaderProbe& probe_;
+  Supervisor& supervisor_;
+  Caller& caller_;
+  const RequestForm* const request_;
+  std::uint64_t round_ = 0;
+  bool is_answered_ = true;
+  std::shared_ptr<Errand> errand_;  // of this round
+};
+
+}  // namespace rejoin::sim::real

@@ -1,0 +1,84 @@
+// The service manager of a node: it prepares an empty disk, starts the named processes, and runs
+// what an operator asks for.
+//
+// Invariants:
+// 1. A named process that ends is a failure of the node, unless an operator's signal explains it.
+// 2. `first-start` is atomic: it counts as done only when all that it wrote is durable, and each
+//    attempt begins with an empty data directory.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "sim/hosting/real/guest_node.hpp"
+#include "sim/kernel/operable.hpp"
+
+namespace rejoin::sim::real {
+
+// The commands of the named processes on that node, before any upgrade.
+[[nodiscard]] std::map<std::string, std::string> process_commands(const SystemOptions& options,
+                                                                  bool is_first_node);
+
+class Supervisor final : public Operable {
+ public:
+  // `readiness`: the stage of the processes while nobody stops them.
+  Supervisor(GuestNode& node, std::function<Stage()> readiness)
+      : node_(node), readiness_(std::move(readiness)) {}
+  ~Supervisor() { forget(); }
+  Supervisor(const Supervisor&) = delete;
+  Supervisor& operator=(const Supervisor&) = delete;
+
+  // Calls `launched` once the processes have been started.
+  void launch(std::function<void()> launched);
+  // All processes have been killed.
+  void forget();
+  // False if the process is none of its own.
+  bool on_exit(const GuestProcess& process, int status);
+  // Whether an operator is keeping some process from working.
+  [[nodiscard]] bool is_interfered_with() const;
+  // Within an event of the node. `done` is not called if the errand is aborted.
+  void run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done = {});
+
+  [[nodiscard]] Stage stage() const override;
+  [[nodiscard]] std::string setup_problem() const override { return setup_problem_; }
+  void run(const std::shared_ptr<Errand>& errand) override;
+  void abort(const std::shared_ptr<Errand>& errand) override;
+  bool signal(const std::string& process, const std::string& signal) override;
+  void revive(const std::string& process) override;
+  void stop(const std::string& signal) override;
+  void install(const std::string& process, const std::string& program) override;
+
+ private:
+  struct Service {
+    int pid = 0;     // 0: it has ended
+    int signal = 0;  // the last that an operator has sent
+    bool is_asked_to_end = false;
+    bool revives = false;
+  };
+  struct Running {
+    std::shared_ptr<Errand> errand;
+    std::function<void()> done;
+  };
+
+  void prepare_disk(std::size_t command);
+  void finish_preparing();
+  void start_services();
+  [[nodiscard]] bool start(const std::string& name);
+  [[nodiscard]] std::map<std::string, std::string> commands() const;
+  void on_service_exit(const std::string& name, int status);
+
+  GuestNode& node_;
+  const std::function<Stage()> readiness_;
+  std::function<void()> launched_;
+  std::map<std::string, Service> services_;
+  std::map<int, Running> errands_;               // by process id
+  std::vector<std::shared_ptr<Errand>> queued_;  // not started yet
+  Nanoseconds preparing_since_ = 0;
+  std::string setup_problem_;
+  bool is_stopping_ = false;
+};
+
+}  // namespace rejoin::sim::real

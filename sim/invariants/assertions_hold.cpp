@@ -1,0 +1,77 @@
+#include <map>
+#include <set>
+#include <string>
+
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim::invariants::assertions_hold {
+
+namespace {
+
+// Failures are grouped by their code, so each assertion has its own.
+std::string code_of(const fact::Asserted& assertion) {
+  std::string out = assertion.kind + '-';
+  for (const char c : assertion.message) {
+    const char lower = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    if ((lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9')) {
+      out += lower;
+    } else if (!out.ends_with('-')) {
+      out += '-';
+    }
+  }
+  if (out.ends_with('-')) out.pop_back();
+  return out;
+}
+
+class AssertionsHold final : public Invariant {
+ public:
+  AssertionsHold() : Invariant(fact_set<fact::Asserted>()) {}
+
+  void after(const FactEvent& event, const World& /*world*/) override {
+    const auto& assertion = std::get<fact::Asserted>(event.fact);
+    const std::string name = assertion.kind + " \"" + assertion.message + '"';
+    const bool is_existential = assertion.kind == "sometimes" || assertion.kind == "reachable";
+    const bool counts = assertion.is_hit && (assertion.holds || !is_existential);
+    if (assertion.must_be_hit) goals_[name] += counts ? 1U : 0U;
+    if (!assertion.is_hit) return;
+    count_judgement();
+    if (assertion.holds || is_existential || !failed_.insert(name).second) return;
+    const FactSource& source = event.source;
+    const std::string host = source.node.is_none() ? to_name(source.client) : to_name(source.node);
+    Evidence evidence;
+    if (!assertion.details.empty()) evidence.add(event.at, host, "details: " + assertion.details);
+    report_another(
+        event,
+        {.node = source.node,
+         .says = "the assertion " + name + " failed on " + host +
+                 (assertion.where.empty() ? "" : ", at " + assertion.where),
+         .evidence = evidence.lines(),
+         .code = code_of(assertion),
+         .fields =
+             Details().add("message", assertion.message).add("where", assertion.where).take()});
+  }
+
+  [[nodiscard]] std::map<std::string, std::uint64_t> search_goals() const override {
+    return goals_;
+  }
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no program evaluated an assertion";
+  }
+
+ private:
+  std::map<std::string, std::uint64_t> goals_;
+  std::set<std::string> failed_;
+};
+
+[[maybe_unused]] const bool registered = register_invariant<AssertionsHold>(
+    "assertions-hold", "the Antithesis SDK assertions in real programs hold",
+    "With this check, every process gets ANTITHESIS_SDK_LOCAL_OUTPUT and ANTITHESIS_OUTPUT_DIR, "
+    "and "
+    "what it writes there is read at once. A false `always` or a reached `unreachable` is a "
+    "violation. Each `sometimes`, `reachable` and `always` must be satisfied in some seed of a "
+    "search, or the search fails, and guided search favours runs that satisfy new ones. An "
+    "assertion that is never reached is known only if the SDK declares it.");
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::assertions_hold

@@ -1,0 +1,47 @@
+// What an operator can do on a machine that runs real programs.
+//
+// Invariant: the calls come from outside the machine's events, so they take effect in its next one,
+// and not at all if it crashes first.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace rejoin::sim {
+
+// A command that is to run to its end. Whoever started it watches it.
+struct Errand {
+  std::string command{};
+  bool is_quiet = false;  // its output stays out of the node's log
+  bool is_over = false;
+  std::string failure{};  // `exit status 1`; empty: it succeeded
+  std::string output{};   // the end of it
+};
+
+class Operable {
+ public:
+  enum class Stage : std::uint8_t { starting, listening, ready, stopping, stopped };
+  [[nodiscard]] virtual Stage stage() const = 0;
+  // Why `first-start` has not succeeded in time, with its output. Empty: it has, or still may.
+  [[nodiscard]] virtual std::string setup_problem() const = 0;
+
+  // It is over at the latest when the machine's programs are killed.
+  virtual void run(const std::shared_ptr<Errand>& errand) = 0;
+  virtual void abort(const std::shared_ptr<Errand>& errand) = 0;
+
+  // An empty `process` means all named processes. Signals are named as for kill(1).
+  // False: no such process runs.
+  virtual bool signal(const std::string& process, const std::string& signal) = 0;
+  // Starts the processes that a signal has ended, or is about to end.
+  virtual void revive(const std::string& process) = 0;
+  // Signals all named processes. When they have ended, the stage is `stopped`.
+  virtual void stop(const std::string& signal) = 0;
+  // For all later starts: a single word replaces the executable, and several the whole command.
+  virtual void install(const std::string& process, const std::string& program) = 0;
+
+ protected:
+  ~Operable() = default;
+};
+
+}  // namespace rejoin::sim

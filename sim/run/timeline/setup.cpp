@@ -1,0 +1,99 @@
+#include "sim/run/timeline/setup.hpp"
+
+#include <utility>
+
+#include "model/roles.hpp"
+#include "sim/faults/operating.hpp"
+#include "sim/run/timeline/targets.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// For a leader, or for programs that listen to be ready.
+constexpr Duration kSetupPatience = 2min;
+
+}  // namespace
+
+void Setup::begin() {
+  is_under_way_ = true;
+  // `listens-within` usually ends this wait much sooner.
+  wait(
+      schedule_.limits.patience, [this] { return first_host_below(Operable::Stage::listening); },
+      [this] { run_next(); });
+}
+
+void Setup::on_control(std::uint64_t id) {
+  std::exchange(acts_[static_cast<std::size_t>(id)], {})();
+}
+
+void Setup::after(Duration delay, std::function<void()> act) {
+  kernel_.control_at(kernel_.now() + delay, acts_.size(), acts_.size());
+  acts_.push_back(std::move(act));
+}
+
+void Setup::wait(Duration timeout, const std::function<std::string()>& obstacle,
+                 const std::function<void()>& then) {
+  faults::await(
+      kernel_, *this, timeout, [this, obstacle] { return obstacle().empty() || !error_.empty(); },
+      [this, timeout, obstacle, then](bool in_time) {
+        if (!error_.empty()) return;
+        in_time ? then() : fail(obstacle() + " after " + to_text(timeout));
+      });
+}
+
+std::string Setup::first_host_below(Operable::Stage stage) {
+  std::string out;
+  for (const Address host : kernel_.hosts()) {
+    const Operable* const machine = kernel_.operable(host);
+    if (machine == nullptr || machine->stage() >= stage) continue;
+    if (const std::string problem = machine->setup_problem(); !problem.empty()) {
+      fail("`first-start` on " + to_name(host) + ": " + problem);
+    }
+    if (!out.empty()) continue;
+    out = to_name(host) +
+          (stage == Operable::Stage::ready ? " has not passed `ready`" : " does not listen");
+  }
+  return out;
+}
+
+void Setup::run_next() {
+  if (next_command_ == schedule_.cluster.setup.size()) return finish();
+  const action::Inject& command = schedule_.cluster.setup[next_command_++];
+  const auto hosts = [this, &command] {
+    return resolve(command.params.get<Selectors>("on"),
+                   {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = "setup"});
+  };
+  wait(
+      kSetupPatience, [hosts] { return hosts().empty() ? "`on` matches no node" : ""; },
+      [this, hosts, &command] {
+        FaultSite site{.kernel = kernel_,
+                       .params = command.params,
+                       .key = {},
+                       .agenda = *this,
+                       .hosts = {{"on", hosts()}}};
+        (void)Faults::find(command.fault)->inject(site);
+      });
+}
+
+void Setup::release_step(const std::string& unmet) {
+  unmet.empty() ? run_next() : fail("expected " + unmet);
+}
+
+void Setup::finish() {
+  const auto obstacle = [this] {
+    const bool lacks_leader = has_leader_probe(schedule_.cluster) && world_.leader().is_none();
+    const std::string unready = first_host_below(Operable::Stage::ready);
+    return unready.empty() && lacks_leader ? "`leader` has found no leader" : unready;
+  };
+  wait(kSetupPatience, obstacle, [this] {
+    after(1s - kernel_.now().time_since_epoch() % 1s, [this] { is_under_way_ = false; });
+  });
+}
+
+void Setup::fail(std::string error) {
+  if (error_.empty()) error_ = std::move(error);
+  is_under_way_ = false;
+}
+
+}  // namespace rejoin::sim

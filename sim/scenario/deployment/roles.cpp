@@ -1,0 +1,223 @@
+// Reads and writes `cluster.roles` and `cluster.setup`.
+#include "model/roles.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/command_words.hpp"
+#include "model/system.hpp"
+#include "sim/scenario/format/read.hpp"
+#include "sim/scenario/format/system_value.hpp"
+
+namespace rejoin::sim {
+
+namespace role_keys {
+namespace {
+
+constexpr std::uint32_t kRoleNodesMax = 10'000;
+
+bool is_role_name(std::string_view name) {
+  const auto is_letter = [](char c) { return c >= 'a' && c <= 'z'; };
+  return !name.empty() && is_letter(name.front()) && !is_builtin_placeholder(name) &&
+         std::ranges::all_of(name, [&](char c) { return is_letter(c) || c == '-' || c == '_'; });
+}
+
+bool has_requests(const Tree& system) {
+  constexpr std::string_view kKeys[] = {"read", "write", "remove", "functions", "client", "driver"};
+  return std::ranges::any_of(kKeys, [&system](std::string_view key) {
+    const Tree* const value = system.find(key);
+    return value != nullptr && value->text != "none";
+  });
+}
+
+// The role's own keys, and those of `cluster.system` that it lacks. Maps merge one level deep.
+Tree with_shared(Tree own, const Tree& shared) {
+  for (const Entry& entry : shared.entries) {
+    Tree* const value = own.find(entry.key);
+    if (value == nullptr) {
+      own.entries.push_back(entry);
+    } else if (value->kind == Tree::Kind::null) {
+      *value = entry.value;
+    } else if (value->is_map() && !is_pick(*value) && !is_pick(entry.value)) {
+      for (const Entry& part : entry.value.entries) {
+        if (value->find(part.key) == nullptr) value->entries.push_back(part);
+      }
+    }
+  }
+  return own;
+}
+
+}  // namespace
+}  // namespace role_keys
+
+// Besides the keys of `system`.
+const Form<Role> ScheduleReader::kRole = {
+    {"nodes", "count-or-pick", "Number of nodes; roles take node-1, node-2, ... in their order",
+     [](Self& self, const Entry& entry, Role& out) {
+       out.nodes = self.read_count(entry.value, "nodes", role_keys::kRoleNodesMax);
+     },
+     from<&Role::nodes>, kAlways},
+    {"initial-members", "count", "This many start with the run; `join` starts the others",
+     [](Self& self, const Entry& entry, Role& out) {
+       out.founders = self.read_count(entry.value, "initial-members");
+     },
+     [](const Role& role) { return role.founders == 0 ? Tree() : member_tree(role.founders); }},
+    member<&Role::holds_data>("data", "flag",
+                              "Its nodes are replicas; false for a proxy or a coordinator"),
+    {"serves", "flag",
+     "Clients choose among its nodes (default: if it has requests or a driver, or if no role has, "
+     "if it holds data)",
+     into<&Role::serves>, from<&Role::serves>, kAlways},
+};
+
+void ScheduleReader::read_systems(const Tree& cluster) {
+  const Tree* const system = cluster.find("system");
+  if (const Tree* const roles = cluster.find("roles")) {
+    read_roles(cluster, *roles);
+  } else if (system != nullptr) {
+    read_system(*system);
+  }
+  if (const Tree* const setup = cluster.find("setup")) read_setup(*setup);
+}
+
+// Returns the keys of each role that are about its system.
+std::vector<Tree> ScheduleReader::read_role_sizes(const Tree& roles, const Tree& shared) {
+  std::vector<Tree> systems;
+  for (const Entry& entry : roles.entries) {
+    if (is_ignored(entry.key) || !want_map(entry.value, entry.key)) continue;
+    if (!role_keys::is_role_name(entry.key)) {
+      problems_.add(entry.mark, "`" + entry.key + "` cannot be the name of a role",
+                    "use lower-case letters and `-`, and not the name of a placeholder");
+    }
+    Role& role = schedule_.cluster.roles.emplace_back(Role{.name = entry.key});
+    Tree system = make_map({}, entry.mark);
+    for (const Entry& each : entry.value.entries) {
+      const FormKey<Role>* const key = find_named(kRole, each.key);
+      key != nullptr ? key->read(*this, each, role) : system.entries.push_back(each);
+    }
+    if (role.founders > role.nodes) {
+      problems_.add(mark_of(entry.value, "initial-members", entry.mark),
+                    "the role has more initial members than nodes");
+      role.founders = 0;
+    }
+    systems.push_back(role_keys::with_shared(flat_system(system, vocabulary_), shared));
+  }
+  return systems;
+}
+
+void ScheduleReader::read_roles(const Tree& cluster, const Tree& roles) {
+  ClusterOptions& out = schedule_.cluster;
+  const Tree* const given = cluster.find("system");
+  const Tree shared = given == nullptr ? make_map({}) : flat_system(*given, vocabulary_);
+  const std::vector<Tree> systems = want_map(roles, "roles") && want_map(shared, "system")
+                                        ? read_role_sizes(roles, shared)
+                                        : std::vector<Tree>();
+  if (systems.empty()) {
+    if (problems_.empty()) wrong(roles, "roles", "at least one role");
+    cluster_known_ = false;
+    return;
+  }
+  std::map<std::string, std::vector<NodeId>> members;
+  std::uint32_t nodes = 0;
+  for (const Role& role : out.roles) {
+    for (std::uint32_t n = 1; n <= (role.founders == 0 ? role.nodes : role.founders); ++n) {
+      members[role.name].emplace_back(nodes + n);
+    }
+    nodes += role.nodes;
+  }
+  if (cluster.find("nodes") != nullptr && out.nodes != nodes) {
+    problems_.add(cluster.find("nodes")->mark, "the roles have " + std::to_string(nodes) + " nodes",
+                  "remove `cluster.nodes`, and set `nodes` of each role");
+  }
+  if (std::exchange(out.founders, 0) != 0) {
+    problems_.add(mark_of(cluster, "founders", cluster.mark),
+                  "with roles, `initial-members` belongs in each role");
+  }
+  out.nodes = nodes;
+  const bool has_requests = std::ranges::any_of(systems, role_keys::has_requests);
+  for (std::size_t i = 0; i < systems.size(); ++i) {
+    Role& role = out.roles[i];
+    if (roles.find(role.name)->find("serves") == nullptr) {
+      role.serves = has_requests ? role_keys::has_requests(systems[i]) : role.holds_data;
+    }
+    out.system = {.role = role.name, .roles = members};
+    read_system(systems[i]);
+    role.system = out.system;
+  }
+  check_roles(roles, systems);
+}
+
+void ScheduleReader::check_roles(const Tree& roles, const std::vector<Tree>& systems) {
+  ClusterOptions& out = schedule_.cluster;
+  const auto serving = std::ranges::find(out.roles, true, &Role::serves);
+  if (serving != out.roles.end()) out.system = serving->system;
+  if (!problems_.empty()) return;
+  if (serving == out.roles.end()) problems_.add(roles.mark, "no role serves clients");
+  if (std::ranges::none_of(out.roles, &Role::holds_data)) {
+    problems_.add(roles.mark, "no role holds data");
+  }
+  for (std::size_t i = 0; i < systems.size(); ++i) {
+    const SystemOptions& system = out.roles[i].system;
+    const SystemSpec* const spec = spec_of(system);
+    const std::string& driver = system.deployment.driver;
+    if (spec != nullptr && spec->make_services != nullptr) {
+      problems_.add(systems[i].mark, "`" + system.name + "` has no roles");
+    } else if ((system.name == kProgramSystem) != (out.system.name == kProgramSystem)) {
+      problems_.add(systems[i].mark, "either all roles run unmodified programs, or none does");
+    } else if (!driver.empty() && driver != out.system.deployment.driver) {
+      problems_.add(mark_of(systems[i], "driver", systems[i].mark), "clients have only one driver",
+                    "give it to the first role that serves");
+    } else if (system.settings.contains(system.role)) {
+      problems_.add(systems[i].mark, "`" + system.role + "` is both a role and a setting");
+    }
+  }
+}
+
+void ScheduleReader::check_role(const Mark& mark, const std::string& name) {
+  const std::vector<Role>& roles = schedule_.cluster.roles;
+  if (!cluster_known_ || std::ranges::count(roles, name, &Role::name) != 0) return;
+  problems_.add(mark, "there is no role `" + name + "`",
+                roles.empty() ? "the cluster has no `roles`" : known_hint(name, known_keys(roles)));
+}
+
+// Each item is a command, or a map like a step with `run`.
+void ScheduleReader::read_setup(const Tree& list) {
+  const Vocabulary::Plugin* const run = find_plugin(vocabulary_.faults, "run");
+  for (Tree item : one_or_many(list)) {
+    const bool is_flat = item.find("run") != nullptr && !item.find("run")->is_map();
+    for (Entry& entry : item.entries) {
+      if (is_flat && same_name(entry.key, "run")) entry.key = "command";
+    }
+    if (item.entries.size() == 1 && item.find("run") != nullptr) item = Tree(*item.find("run"));
+    const Params params = read_params(item, *run, item.mark, true);
+    faults_.push_back({item.mark, run, params, marks_of(item, *run)});
+    schedule_.cluster.setup.push_back({.fault = run->name, .params = params});
+  }
+}
+
+void add_deployments(const Schedule& schedule, Tree& file, const Vocabulary* vocabulary) {
+  const ClusterOptions& options = schedule.cluster;
+  if (options.roles.empty() && !has_setup_phase(options)) return;
+  if (file.find("cluster") == nullptr) file.set("cluster", make_map({}));
+  Tree& cluster = *file.find("cluster");
+  const auto with_system = [vocabulary](const SystemOptions& system, Tree out) {
+    const Tree named = system_tree(system, vocabulary);
+    out.set(system.name, named.is_scalar() ? make_map({}) : named.entries.front().value);
+    return write_form(ScheduleReader::kDeployment, system.deployment, std::move(out));
+  };
+  Tree roles = make_map({});
+  for (const Role& role : options.roles) {
+    roles.set(role.name, with_system(role.system, write_form(ScheduleReader::kRole, role)));
+  }
+  cluster.erase("system");
+  options.roles.empty() ? cluster.set("system", with_system(options.system, make_map({})))
+                        : cluster.set("roles", std::move(roles));
+  Tree setup = make_list({});
+  for (const action::Inject& each : options.setup) {
+    const auto* const faults = vocabulary == nullptr ? nullptr : &vocabulary->faults;
+    setup.items.push_back(plugin_tree(each.fault, each.params, faults));
+  }
+  if (!setup.items.empty()) cluster.set("setup", std::move(setup));
+}
+
+}  // namespace rejoin::sim
