@@ -23,6 +23,12 @@ cluster:
     read: "redis :6379 GET {key}"
     write: "redis :6379 SET {key} {value}"
 """
+SENTINEL = """\
+    processes: { sentinel: "redis-server {data}/sentinel.conf --sentinel" }
+    files:
+      /data/redis.conf: { template: redis.conf }
+      /data/sentinel.conf: { template: sentinel.conf }
+"""
 # The ring gives the partition to node-1 first if that has nearly all tokens.
 PRESET = """
 cluster: { nodes: 3, clients: 2, partitions: 1, placement: ring, capacity: { node-1: 1000 } }
@@ -33,15 +39,17 @@ sync: redis
 class Agreement(Case):
     def run_on(self, is_real, timeline, seed=1, has_sentinel=False, has_recovery=True):
         """The report, and the lines that the servers have logged."""
-        if is_real:
-            head = REAL.replace("PROGRAM", "sh with-sentinel.sh" if has_sentinel else SERVER)
+        if is_real and has_sentinel:
+            head = REAL.replace("PROGRAM", "redis-server {data}/redis.conf") + SENTINEL
+        elif is_real:
+            head = REAL.replace("PROGRAM", SERVER)
         else:
             # As sentinel.conf has it.
             head = PRESET + ("membership: { failures: 2 }\n" if has_sentinel else "")
         client = "client: { try-timeout: 50ms, timeout: 200ms }\n"
         limits = "" if has_recovery else "limits: { heal: false }\n"
         path = self.file(head + client + limits + "timeline:" + timeline)
-        for name in ("with-sentinel.sh", "redis.conf", "sentinel.conf"):
+        for name in ("redis.conf", "sentinel.conf"):
             shutil.copy(ROOT / "scenarios/real/redis" / name, path.parent)
         report = path.with_name("report.json")
         environment = os.environ.get("GUEST_ENVIRONMENT")

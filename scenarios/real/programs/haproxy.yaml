@@ -5,6 +5,8 @@ extends: answers.yaml
 cluster:
   nodes: 2
   system:
-    program: "sh -c 'python3 store.py & exec haproxy -db -f haproxy.cfg'"
+    processes:
+      store: "python3 store.py"
+      proxy: "haproxy -db -f haproxy.cfg"
     read: "GET :8081/{key}"
     write: "PUT :8081/{key} {value}"

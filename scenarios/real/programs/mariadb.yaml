@@ -5,6 +5,12 @@ extends: keeps.yaml
 cluster:
   nodes: 1
   system:
-    program: "sh mariadb.sh"
+    first-start:
+      - "mariadbd --no-defaults --datadir={data} --bootstrap"
+      # MariaDB treats each subdirectory as a database.
+      - "mkdir {data}/store"
+    program: >-
+      mariadbd --no-defaults --datadir={data} --socket={data}/socket --bind-address={address}
+      --skip-grant-tables
     client: "python3 ask-sql.py mariadb -h {address} -D store -Nse"
     ready: ":3306"

@@ -7,4 +7,4 @@ format: 1
 extends: cut.yaml
 cluster:
   system:
-    program: "sh with-sentinel.sh --min-replicas-to-write {replicas} --appendonly no"
+    program: "redis-server {data}/redis.conf --min-replicas-to-write {replicas} --appendonly no"

@@ -9,7 +9,12 @@ cluster:
   nodes: 3
   clients: 2
   system:
-    program: "sh with-sentinel.sh --min-replicas-to-write {replicas} --min-replicas-max-lag 2"
+    program: "redis-server {data}/redis.conf --min-replicas-to-write {replicas} --min-replicas-max-lag 2"
+    processes: { sentinel: "redis-server {data}/sentinel.conf --sentinel" }
+    # Both processes rewrite their configuration files, so these are on the node's disk.
+    files:
+      /data/redis.conf: { template: redis.conf }
+      /data/sentinel.conf: { template: sentinel.conf }
     settings: { replicas: 0 }
     others: "--replicaof 10.0.0.1 6379"
     ready: ":6379"
