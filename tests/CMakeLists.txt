@@ -150,6 +150,13 @@ if(REJOIN_REAL)
   rejoin_test("real: each program of the manual's table does what its row says" TIER extended
     TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node socat
     COMMAND ${here}/real/programs.sh ${rejoin})
+  foreach(subject Roles Setup Operators Leader Drivers Assertions BadInput Searches)
+    rejoin_test("real: deployment, ${subject}" TIER default TARGETS rejoin
+      COMMAND python3 -B ${here}/real/deployment.py ${rejoin} ${subject})
+  endforeach()
+  rejoin_test("real: Patroni, Redis Cluster and the Go store survive a failover" TIER extended
+    TARGETS rejoin PACKAGES ${go} patroni python3-etcd
+    COMMAND ${here}/real/clusters.sh ${rejoin} patroni redis-cluster raft-store)
   foreach(system etcd nats rabbitmq redis zookeeper)
     rejoin_test("real: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
       COMMAND ${here}/real/servers.sh ${rejoin} ${system})

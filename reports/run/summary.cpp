@@ -137,7 +137,13 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
     }
     if (!names.empty()) out.push_back(fmt::format("{}: {}", title, names));
   };
-  add_zeros("Invariants that had nothing to check", sums_of(trials).judged);
+  std::map<std::string, std::uint64_t> invariants;
+  std::map<std::string, std::uint64_t> goals;
+  for (const auto& [name, count] : sums_of(trials).judged) {
+    (is_search_goal(name) ? goals : invariants)[name] = count;
+  }
+  add_zeros("Invariants that had nothing to check", invariants);
+  add_zeros("Assertions left for other seeds to satisfy", goals);
   add_zeros("Faults that had no effect", effective);
   return out;
 }

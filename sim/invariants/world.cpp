@@ -492,8 +492,9 @@ Copy World::copy_of(const ShadowRecord* record, const KeyHistory& history) const
 }
 
 NodeSnapshot World::without_copies(const ShadowNode& of) const {
-  // Two who lead in one term are two leaders.
-  const bool leads = of.leader && of.leader_term == node(leader()).leader_term;
+  // Two who lead in one term are two leaders. Real programs have no terms, only an order.
+  const bool leads = of.leader && (leading_ != ClusterShape::Leaders::all ||
+                                   of.leader_term == node(leader()).leader_term);
   return {.node = of.node, .state = of.state(), .leader = leads, .keys = of.live_keys};
 }
 

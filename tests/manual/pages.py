@@ -19,7 +19,7 @@ def pages() -> list[Path]:
     """All Markdown files, except those of builds, results and installed packages."""
     found = []
     for directory, children, files in os.walk(ROOT):
-        ignored = {"node_modules", "target", ".git"}
+        ignored = {"node_modules", "target", ".git", "env", "py"}
         if Path(directory) != MANUAL:
             ignored |= {"build", "results"}
         children[:] = [

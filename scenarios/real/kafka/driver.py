@@ -73,6 +73,6 @@ def serve() -> None:
 
 if MODE == "create":
     admin = AdminClient(COMMON)
-    admin.create_topics([NewTopic(TOPIC, 1, replica_assignment=[[1, 2, 3]])])[TOPIC].result()
+    admin.create_topics([NewTopic(TOPIC, 1, replica_assignment=[[1, 3, 2]])])[TOPIC].result()
 else:
     serve()

@@ -2,6 +2,7 @@
 # Random partitions and killed brokers with acks=1. The producer documentation admits that a record
 # is then lost if the leader fails before it is replicated (https://kafka.apache.org/documentation/#producerconfigs_acks).
 format: 1
+name: kafka-unsafe
 extends: cluster.yaml
 cluster: { system: { settings: { acks: 1 } } }
 timeline:

@@ -2,6 +2,7 @@
 # Random partitions and crashes with w:1. MongoDB documents that such writes are rolled back if the
 # primary steps down before they replicate (https://www.mongodb.com/docs/manual/core/replica-set-rollbacks/).
 format: 1
+name: mongodb-unsafe
 extends: cluster.yaml
 cluster: { system: { settings: { w: 1 } } }
 timeline:

@@ -2,6 +2,7 @@
 # Random partitions and crashes with asynchronous replication. Patroni documents that a failover may
 # then lose committed transactions (https://patroni.readthedocs.io/en/latest/replication_modes.html).
 format: 1
+name: patroni-unsafe
 extends: cluster.yaml
 timeline:
   - { label: load, write: { keys: key-1..key-60, clients: 2, every: 1s }, background: true }

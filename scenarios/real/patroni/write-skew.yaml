@@ -8,5 +8,5 @@ cluster:
   clients: 4
   system: { settings: { isolation: repeatable-read } }
 timeline:
-  - { label: load, workload: { model: list-append, operations: 300, clients: 4 } }
-expect: { violates: [transactions-isolated] }
+  - { label: load, workload: { model: { list-append: { consistency-models: serializable } }, operations: 300, clients: 4 } }
+expect: { violates: [transactions-are-isolated] }

@@ -3,6 +3,7 @@
 # Apply. The library says that an entry may be lost until that future succeeds
 # (https://pkg.go.dev/github.com/hashicorp/raft#Raft.Apply).
 format: 1
+name: raft-store-unsafe
 extends: cluster.yaml
 cluster: { system: { settings: { ack: submitted } } }
 timeline:

@@ -3,6 +3,7 @@
 # that acknowledged writes can be lost, so there is no safe setting
 # (https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#write-safety).
 format: 1
+name: redis-cluster-unsafe
 extends: cluster.yaml
 timeline:
   - { label: load, write: { keys: key-1..key-200, clients: 2, every: 100ms }, background: true }

@@ -133,6 +133,13 @@ impl Machine {
         (self.raw().random)(self.0, c_string(purpose).as_ptr())
     }
 
+    /// The role of this node or of an initial member, or "" if it has none.
+    pub fn role(&self, node: u32) -> &str {
+        unsafe { CStr::from_ptr((self.raw().role)(self.0, node)) }
+            .to_str()
+            .expect("roles are text")
+    }
+
     /// Looks up `name` in the scenario's `settings`.
     pub fn setting(&self, name: &str) -> Option<&str> {
         let found = (self.raw().setting)(self.0, c_string(name).as_ptr(), std::ptr::null());
@@ -403,6 +410,7 @@ struct RawMachine {
     show_removed: extern "C" fn(Raw, Text),
     log: extern "C" fn(Raw, Name),
     answer_outputs: extern "C" fn(Raw, *const RawRequest, *const RawDatum, usize),
+    role: extern "C" fn(Raw, u32) -> Name,
 }
 
 /// The callbacks that a library exports: see `rejoin_system` in lib.rs.
