@@ -66,7 +66,7 @@ std::pair<std::string, NodeId> role_and_first(const PlaceholderScope& scope) {
 std::string unknown(std::string_view whole, const PlaceholderScope& scope) {
   std::string known;
   if (!scope.system.roles.empty()) known = ", {role}, {index}";
-  for (const auto& [role, nodes] : scope.system.roles) known += ", {" + role + ":8080}";
+  for (const auto& [role, nodes] : scope.system.roles) known += ", {" + role + '}';
   for (const auto& [each, value] : scope.system.settings) known += ", {" + each + '}';
   return "nothing is known as {" + std::string(whole) +
          "}: {node}, {number}, {address}, {data}, {peers:8080}, {others:8080}" + known +
@@ -81,7 +81,8 @@ Filled formatted_list(std::string_view whole, const PlaceholderScope& scope, boo
   const std::string_view rest = whole.substr(name.size() + 1);
   const std::size_t bar = find_outside(rest, '|');
   std::string separator(bar == kNowhere ? "," : rest.substr(bar + 1));
-  for (std::size_t at = 0; (at = separator.find("\\n")) != kNowhere;) separator.replace(at, 2, "\n");
+  for (std::size_t at = 0; (at = separator.find("\\n")) != kNowhere;)
+    separator.replace(at, 2, "\n");
   // A mistake is found even if the list is empty.
   Filled each = fill_in(rest.substr(0, bar), scope, is_file);
   std::string out;

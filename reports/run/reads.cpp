@@ -46,9 +46,14 @@ std::string answer(const Operation& read) {
   return {};
 }
 
+bool is_answer(ResultKind result) {
+  return result == ResultKind::value || result == ResultKind::not_found;
+}
+
 std::string whom(const Operation& read) {
   const NodeId node = read.served_by.is_none() ? read.via : read.served_by;
-  if (node.is_none()) return "no node";
+  // A driver does not say which node it has asked.
+  if (node.is_none()) return is_answer(read.result) ? "the cluster" : "no node";
   if (read.direct) return to_name(node) + ", read directly,";
   const std::string level = at_level(read);
   return to_name(node) + (level.empty() ? "" : ", coordinating a read" + level + ",");
@@ -108,7 +113,7 @@ void put_rest(Page& page, const std::vector<const ReadRecord*>& rest) {
   for (const ReadRecord* read : rest) {
     const Operation& op = read->operation;
     const NodeId node = op.served_by.is_none() ? op.via : op.served_by;
-    groups[{op.label, node.is_none() ? "no node" : to_name(node), op.result}].push_back(op.key);
+    groups[{op.label, node.is_none() ? whom(op) : to_name(node), op.result}].push_back(op.key);
   }
   for (const auto& [alike, keys] : groups) {
     const auto& [step, node, result] = alike;

@@ -25,6 +25,8 @@ class Operable {
   [[nodiscard]] virtual Stage stage() const = 0;
   // Why `first-start` has not succeeded in time, with its output. Empty: it has, or still may.
   [[nodiscard]] virtual std::string setup_problem() const = 0;
+  // The last outcome of the `leader` probe, such as `failed with the output: ...`. Empty: none.
+  [[nodiscard]] virtual std::string last_probe() const = 0;
 
   // It is over at the latest when the machine's programs are killed.
   virtual void run(const std::shared_ptr<Errand>& errand) = 0;

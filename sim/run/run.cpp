@@ -118,10 +118,10 @@ class Runner final : public KernelListener {
     const Fact& fact = judges_.on_fact(at, event, source, told);
     observers_.after_fact(at, source, fact);
     timeline_.on_fact(at, source, fact);
-    if (std::holds_alternative<fact::ProgramFailed>(fact)) {
+    if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) {
       const ClusterState* const state = system_->cluster_state();
-      is_aborted_ = is_aborted_ || (state != nullptr && state->ends_run()) ||
-                    setup_.is_under_way() || source.node.is_none();
+      is_aborted_ = is_aborted_ || (state != nullptr && state->ends_run()) || source.node.is_none();
+      if (setup_.is_under_way()) setup_.on_failure(source, *failed);
     }
   }
   void on_control(std::uint64_t id) override {

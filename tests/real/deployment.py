@@ -48,6 +48,13 @@ def seconds(report, text):
     return [each["at_ns"] / 1e9 for each in report["log"] if each["text"] == text]
 
 
+def assertion_line(kind, condition, must_hit):
+    """A condition of None only declares the assertion."""
+    return json.dumps({"antithesis_assert": {
+        "assert_type": kind, "message": "it works", "must_hit": must_hit, "hit": condition is not None,
+        "condition": bool(condition), "location": {"file": "/src/db.go", "begin_line": 7}}}) + "\n"
+
+
 class Deployed(Case):
     files = {}
 
@@ -154,6 +161,11 @@ class Setup(Deployed):
         self.rejected("no such table", one(cluster="setup: [\"sh -c 'echo no such table; exit 3'\"]") + WAIT)
         self.rejected("disk too small", one("listens-within: 3s, first-start: \"sh -c 'echo disk too small; exit 3'\"") + WAIT)
 
+    def test_a_program_or_a_probe_that_never_works_is_an_error_with_its_output(self):
+        self.rejected("no such flag", one("processes: { b: \"sh -c 'echo no such flag; exit 2'\" }") + WAIT)
+        self.rejected("probe on node-1 failed with the output: bad query",
+                      one("leader: { run: \"sh -c 'echo bad query; exit 1'\", every: 20s }") + WAIT)
+
 
 class Operators(Deployed):
     def test_run_checks_status_and_output(self):
@@ -236,6 +248,9 @@ class Drivers(Deployed):
         report = self.passing(self.CLUSTER + steps("partition: [[node-1, client-1], [node-2, node-3, client-2]]", *writes))
         self.assertEqual({text for _, text in logged(report, "stored")},
                          {"stored /c1n1 from 10.2.0.1", "stored /c2n2 from 10.2.0.2"})
+        self.assertNotIn("in no group", str(report["warnings"]))
+        forgotten = self.passing(self.CLUSTER + steps("partition: [[node-1, client-1], [others]]", writes[0]))
+        self.assertIn("puts client-2 in no group", str(forgotten["warnings"]))
 
     def test_a_lost_write_is_found_through_a_driver(self):
         self.assertEqual(self.broken(self.CLUSTER + steps(
@@ -247,11 +262,7 @@ class Assertions(Deployed):
     """clusters.sh does the same with the real Go SDK."""
 
     def asserting(self, kind, *conditions, must_hit=True):
-        """A condition of None only declares the assertion."""
-        self.files = {"lines": "".join(json.dumps({"antithesis_assert": {
-            "assert_type": kind, "message": "it works", "must_hit": must_hit, "hit": condition is not None,
-            "condition": bool(condition), "location": {"file": "/src/db.go", "begin_line": 7}}}) + "\n"
-            for condition in conditions)}
+        self.files = {"lines": "".join(assertion_line(kind, each, must_hit) for each in conditions)}
         return one() + steps("run: \"sh -c 'cat lines >> $ANTITHESIS_SDK_LOCAL_OUTPUT'\"") + "check: [assertions-hold]\n"
 
     def search(self, scenario):
@@ -296,27 +307,23 @@ class BadInput(Deployed):
 
 class Searches(Deployed):
     def test_a_saved_failure_keeps_the_deployment_and_shrinks_to_its_cause(self):
+        self.files = {"lines": assertion_line("always", False, True)}
         path = self.file("""
 cluster:
   roles:
     side: { nodes: 1, data: false, processes: { a: sh store.sh a }, files: { /etc/x: { text: "{node}" } } }
-    db:
-      nodes: 1
-      program: /usr/bin/python3 -S store.py
-      first-start: 'true'
-      driver: /usr/bin/python3 -S driver.py
-      ready: ":8080"
-      leader: { logged: I lead }
-  setup: [{ run: touch /tmp/leader, on: node-2 }, cat /etc/x]
-check: [linearizable]
-""" + steps("write: key-1", "signal: { target: role(side), signal: HUP }", "crash: leader, for: 1s",
-            "after: 3s, read: key-1", "stop: role(side)"))
+    db: { nodes: 1, program: sh store.sh db, first-start: 'true', leader: { logged: started db } }
+  setup: [{ run: touch /tmp/volatile, on: leader }, cat /etc/x]
+check: [assertions-hold]
+""" + steps("signal: { target: role(side), signal: HUP }", "restart: { target: leader, wipe: true }",
+            "run: \"sh -c 'test -e /tmp/volatile || cat lines >> $ANTITHESIS_SDK_LOCAL_OUTPUT'\", on: role(db)",
+            "stop: role(side)"))
         done = rejoin("fuzz", path, "--seeds", "1..1", "--save-dir", path.parent / "results")
         self.assertEqual(done.returncode, 1, done.stderr)
         shrunk, = path.parent.rglob("shrunk.yaml")
         report = json.loads(rejoin("run", shrunk, "--format", "json").stdout)
-        self.assertEqual(report["injected"], {"crash": 1})
-        self.assertEqual({each["invariant"] for each in report["violations"]}, {"linearizable"})
+        self.assertEqual(report["injected"], {"restart": 1, "run": 1})
+        self.assertEqual({each["invariant"] for each in report["violations"]}, {"assertions-hold"})
 
 
 if __name__ == "__main__":

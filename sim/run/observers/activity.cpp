@@ -19,6 +19,26 @@ constexpr Duration kRecoveryAfterFault = 5s;
 // One `cas` in five finds its value, so a correct register refuses this many once in 70,000 runs.
 constexpr std::uint64_t kEnoughAttempts = 50;
 
+// Of a partition that has `others` and places some of the drivers' machines. Empty if there is
+// none.
+std::string client_in_no_group(const Step& step, const ClusterOptions& cluster) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  if (inject == nullptr || inject->fault != "partition") return {};
+  Selectors hosts;
+  for (const Selectors& group : inject->params.get<std::vector<Selectors>>("groups")) {
+    hosts.insert(hosts.end(), group.begin(), group.end());
+  }
+  const auto has = [&](Selector::Kind kind) {
+    return std::ranges::count(hosts, kind, &Selector::kind) != 0;
+  };
+  const bool places_some = has(Selector::Kind::others) && has(Selector::Kind::client);
+  if (!places_some || cluster.system.deployment.driver.empty()) return {};
+  for (std::uint32_t n = 1; n <= cluster.clients; ++n) {
+    if (std::ranges::count(hosts, ClientId(n), &Selector::client) == 0) return to_name(ClientId(n));
+  }
+  return {};
+}
+
 // The file expects a violation, or says how many operations fail.
 bool expects_failures(const Expectation& expect) {
   return !expect.violates.empty() || std::ranges::any_of(expect.metrics, [](const auto& metric) {
@@ -124,6 +144,13 @@ void Activity::finish() {
   note_served("reads", reads_, Excuse::none);
   for (const auto& [name, outcomes] : functions_) {
     if (outcomes.failed >= kEnoughAttempts) note_served(name, outcomes, Excuse::none);
+  }
+
+  for (const Step& step : schedule_.timeline) {
+    const std::string bridge = client_in_no_group(step, schedule_.cluster);
+    if (bridge.empty()) continue;
+    record_.warnings.push_back("step " + step.label + " puts " + bridge +
+                               " in no group, so it reaches every node; `others` has only nodes");
   }
 
   // Whether programs can show a leader, System::doubts says before they run.

@@ -38,7 +38,7 @@ void Setup::wait(Duration timeout, const std::function<std::string()>& obstacle,
       kernel_, *this, timeout, [this, obstacle] { return obstacle().empty() || !error_.empty(); },
       [this, timeout, obstacle, then](bool in_time) {
         if (!error_.empty()) return;
-        in_time ? then() : fail(obstacle() + " after " + to_text(timeout));
+        in_time ? then() : fail(obstacle() + " after " + to_text(timeout) + probe_outcome());
       });
 }
 
@@ -57,6 +57,17 @@ std::string Setup::first_host_below(Operable::Stage stage) {
   return out;
 }
 
+// Empty if there is a leader.
+std::string Setup::probe_outcome() const {
+  if (!has_leader_probe(schedule_.cluster) || !world_.leader().is_none()) return {};
+  for (const Address host : kernel_.hosts()) {
+    const Operable* const machine = kernel_.operable(host);
+    const std::string outcome = machine == nullptr ? "" : machine->last_probe();
+    if (!outcome.empty()) return "; the last `leader` probe on " + to_name(host) + ' ' + outcome;
+  }
+  return "; no node has shown that it leads";
+}
+
 void Setup::run_next() {
   if (next_command_ == schedule_.cluster.setup.size()) return finish();
   const action::Inject& command = schedule_.cluster.setup[next_command_++];
@@ -64,8 +75,10 @@ void Setup::run_next() {
     return resolve(command.params.get<Selectors>("on"),
                    {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = "setup"});
   };
+  const std::string obstacle =
+      "`on` of `" + command.params.get<std::string>("command") + "` matches no node";
   wait(
-      kSetupPatience, [hosts] { return hosts().empty() ? "`on` matches no node" : ""; },
+      kSetupPatience, [hosts, obstacle] { return hosts().empty() ? obstacle : ""; },
       [this, hosts, &command] {
         FaultSite site{.kernel = kernel_,
                        .params = command.params,
@@ -89,6 +102,13 @@ void Setup::finish() {
   wait(kSetupPatience, obstacle, [this] {
     after(1s - kernel_.now().time_since_epoch() % 1s, [this] { is_under_way_ = false; });
   });
+}
+
+void Setup::on_failure(const FactSource& source, const fact::ProgramFailed& failure) {
+  const std::string& words = failure.last_words;
+  fail((source.node.is_none() ? to_name(source.client) : to_name(source.node)) + ": " +
+       failure.how +
+       (words.empty() ? "" : "; its output:\n" + words.substr(words.starts_with('\n') ? 1 : 0)));
 }
 
 void Setup::fail(std::string error) {

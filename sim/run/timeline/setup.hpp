@@ -23,6 +23,8 @@ class Setup final : public Agenda {
   // Until it is over, all control events are its own.
   void on_control(std::uint64_t id);
   [[nodiscard]] bool is_under_way() const { return is_under_way_; }
+  // No fault has been injected yet, so the scenario is the likely cause.
+  void on_failure(const FactSource& source, const fact::ProgramFailed& failure);
   // Empty unless it has failed.
   [[nodiscard]] const std::string& error() const { return error_; }
 
@@ -34,6 +36,7 @@ class Setup final : public Agenda {
   void wait(Duration timeout, const std::function<std::string()>& obstacle,
             const std::function<void()>& then);
   [[nodiscard]] std::string first_host_below(Operable::Stage stage);
+  [[nodiscard]] std::string probe_outcome() const;
   void run_next();
   void finish();
   void fail(std::string error);

@@ -24,6 +24,7 @@ void LeaderWatch::ask() {
   node_.after(probe_.every, [this] { ask(); });
   if (!std::exchange(is_answered_, false)) {
     node_.machine().show_leading(false);
+    supervisor_.note_probe("took longer than `every`");
     if (errand_ != nullptr) supervisor_.abort(errand_);
   }
   const std::uint64_t round = ++round_;
@@ -42,6 +43,8 @@ void LeaderWatch::ask() {
 void LeaderWatch::conclude(std::uint64_t round, bool has_succeeded, std::string_view output) {
   if (round != round_ || !node_.has_programs()) return;
   is_answered_ = true;
+  supervisor_.note_probe((has_succeeded ? "succeeded" : "failed") +
+                         (output.empty() ? "" : " with the output:\n" + std::string(output)));
   node_.machine().show_leading(has_succeeded && has_pattern(output, probe_.matches));
 }
 

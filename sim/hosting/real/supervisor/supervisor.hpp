@@ -41,9 +41,11 @@ class Supervisor final : public Operable {
   [[nodiscard]] bool is_interfered_with() const;
   // Within an event of the node. `done` is not called if the errand is aborted.
   void run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done = {});
+  void note_probe(std::string outcome) { last_probe_ = std::move(outcome); }
 
   [[nodiscard]] Stage stage() const override;
   [[nodiscard]] std::string setup_problem() const override { return setup_problem_; }
+  [[nodiscard]] std::string last_probe() const override { return last_probe_; }
   void run(const std::shared_ptr<Errand>& errand) override;
   void abort(const std::shared_ptr<Errand>& errand) override;
   bool signal(const std::string& process, const std::string& signal) override;
@@ -78,6 +80,7 @@ class Supervisor final : public Operable {
   std::vector<std::shared_ptr<Errand>> queued_;  // not started yet
   Nanoseconds preparing_since_ = 0;
   std::string setup_problem_;
+  std::string last_probe_;
   bool is_stopping_ = false;
 };
 
