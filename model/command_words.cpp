@@ -180,7 +180,10 @@ tl::expected<std::string, std::string> fill_in(std::string_view text, const Plac
       at += end + 1;
       continue;
     }
-    const std::size_t list = formatted_list_size(rest);
+    // `{a|b}` may be a regular expression, unless it names a list or has a placeholder.
+    const bool may_be_list = whole.find('{') != kNowhere ||
+                             list_named(std::string(whole.substr(0, whole.find('|'))), scope);
+    const std::size_t list = may_be_list ? formatted_list_size(rest) : 0;
     if (list == 0 && !is_name(whole.substr(0, whole.find(':')))) {  // JSON, for example
       out += '{';
       continue;

@@ -87,6 +87,12 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
     const std::string wrong =
         command.empty() ? "" : problem_of_words(params.get<std::string>(command), *system);
     if (!wrong.empty()) return ValueProblem(wrong, command);
+    if (const SystemSpec* const spec = spec_of(*system); spec != nullptr && params.has("program")) {
+      SystemOptions upgraded = *system;
+      upgraded.params.set("command", params.get<std::string>("program"));
+      const std::string missing = spec->problem == nullptr ? "" : spec->problem(upgraded);
+      if (!missing.empty() && spec->problem(*system).empty()) return ValueProblem(missing, command);
+    }
     if (system->params.get<std::string>("command") != "none") processes.emplace(kMainProcess);
     for (const auto& [name, text] : system->deployment.processes) processes.insert(name);
   }
@@ -95,8 +101,8 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
     return ValueProblem("`process` must say which program changes: " + rejoin::join(processes));
   }
   if (process.empty() || processes.contains(process)) return std::nullopt;
-  return ValueProblem("the target has no process `" + process + "`, only " + rejoin::join(processes),
-                      "process");
+  return ValueProblem(
+      "the target has no process `" + process + "`, only " + rejoin::join(processes), "process");
 }
 
 }  // namespace rejoin::sim::faults

@@ -17,6 +17,8 @@ struct Job {
   Params params;
   std::vector<Address> left;  // last first
   std::int64_t failures = 0;  // on the last of them
+  std::uint64_t successes = 0;
+  bool has_waited = false;
 };
 
 // `to succeed, but ...`. Empty if the outcome is the expected one.
@@ -28,6 +30,10 @@ std::string unmet(const Params& params, const Errand& errand, bool has_ended) {
   if (!has_ended) return wanted + errand.failure;
   if (expect == "ok" && !errand.failure.empty()) return wanted + "it ended with " + errand.failure;
   if (expect == "failure" && errand.failure.empty()) return wanted + "it succeeded";
+  // A command that never started, or died with its node, has not declined anything.
+  if (expect == "failure" && !errand.failure.starts_with("exit status")) {
+    return "to exit with an error, but it ended with " + errand.failure;
+  }
   return has_pattern(errand.output, pattern) ? "" : "to print `" + pattern + "`, but it did not";
 }
 
@@ -40,6 +46,7 @@ void conclude(const std::shared_ptr<Job>& job, const Errand& errand, bool has_en
   if (why.empty()) {
     job->left.pop_back();
     job->failures = 0;
+    ++job->successes;
     return job->left.empty() ? job->agenda.release_step({}) : attempt(job);
   }
   if (++job->failures <= params.get<std::int64_t>("retries")) {
@@ -54,6 +61,10 @@ void attempt(const std::shared_ptr<Job>& job) {
   const auto errand = std::make_shared<Errand>();
   errand->command = job->params.get<std::string>("command");
   Operable* const machine = job->kernel.operable(host);
+  if (machine == nullptr && !std::exchange(job->has_waited, true)) {
+    // The previous step may have restarted it in this very instant.
+    return job->agenda.after(1ms, [job] { attempt(job); });
+  }
   if (machine == nullptr) {
     errand->failure = "the node is down";
     return conclude(job, *errand, false);
@@ -73,14 +84,18 @@ void attempt(const std::shared_ptr<Job>& job) {
 }
 
 Injection inject(FaultSite& site) {
-  const std::vector<Address>& hosts = site.hosts.at("on");
+  std::vector<Address> hosts = site.hosts.at("on");
+  if (hosts.size() > 1) {
+    std::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
+  }
   if (hosts.empty()) return {};
   site.agenda.hold_step();
-  attempt(std::make_shared<Job>(Job{.kernel = site.kernel,
-                                    .agenda = site.agenda,
-                                    .params = site.params,
-                                    .left = {hosts.rbegin(), hosts.rend()}}));
-  return {.touched = hosts.size()};
+  const auto job = std::make_shared<Job>(Job{.kernel = site.kernel,
+                                             .agenda = site.agenda,
+                                             .params = site.params,
+                                             .left = {hosts.rbegin(), hosts.rend()}});
+  attempt(job);
+  return {.touched = hosts.size(), .did = [job] { return job->successes; }};
 }
 
 std::optional<ValueProblem> problem(const Params& params, const Schedule& schedule) {
@@ -113,6 +128,7 @@ std::string says(const Params& params) {
                 param_spec("timeout", ParamType::duration, "30s",
                            "an attempt is killed after this long")},
      .of_nodes = true,
+     .does = "command completed",
      .problem = problem,
      .inject = inject,
      .says = says,

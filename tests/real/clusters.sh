@@ -52,20 +52,25 @@ expect() { # STATUS PATTERN COMMAND...
   failed=1
 }
 
-failed=0
+failed=0 tested=0
 for system in "$@"; do
   mkdir "$work/$system" && cd "$work/$system" && "$rejoin" init --system "$system" > /dev/null || exit 1
   install "$system" || { echo "skipped: $system: $unavailable" && continue; }
+  tested=1
   for seed in "${seeds[@]}"; do expect 0 '^PASS' run_seed "$seed" failover.yaml; done
   if $searches; then
     search=(--seeds 1..20 --no-shrink --guide random)
     expect 1 '^FAIL' "$rejoin" fuzz unsafe.yaml "${search[@]}"
     [ ! -e safe.yaml ] || expect 0 '^PASS' "$rejoin" fuzz safe.yaml "${search[@]}"
   fi
-  if [ "$system" = raft-store ]; then
+  if [ "$system" = patroni ]; then
+    expect 1 'G2-item' run_seed 0 write-skew.yaml --no-expect
+    expect 0 '^PASS' run_seed 0 write-skew.yaml --no-expect --set cluster.system.settings.isolation=serializable
+  elif [ "$system" = raft-store ]; then
     # The real SDK reports an assertion that has been turned into its opposite.
     sed -i 's/assert\.Always(/&false \&\& /' main.go && go build -o server . || exit 1
     expect 1 'the assertion always .* failed' run_seed 0 failover.yaml
   fi
 done
+[ $tested -eq 1 ] || exit 77
 exit $failed

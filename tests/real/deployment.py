@@ -166,6 +166,11 @@ class Setup(Deployed):
         self.rejected("probe on node-1 failed with the output: bad query",
                       one("leader: { run: \"sh -c 'echo bad query; exit 1'\", every: 20s }") + WAIT)
 
+    def test_first_start_that_keeps_failing_later_is_a_warning(self):
+        report = self.passing(one("listens-within: 2s, first-start: \"sh -c 'test $(date +%S) -lt 3'\"") + steps(
+            "after: 5s, restart: { target: node-1, wipe: true }", "after: 5s, wait: true"))
+        self.assertIn("`first-start` keeps failing", str(report["warnings"]))
+
 
 class Operators(Deployed):
     def test_run_checks_status_and_output(self):
@@ -173,7 +178,26 @@ class Operators(Deployed):
         self.assertIn("to fail, but it succeeded", self.unmet(one() + steps("run: 'true', expect: failure")))
         self.assertIn("to print `a*c|x`", self.unmet(one() + steps("run: echo cba, output: a*c|x")))
         self.assertIn("did not end within 2s", self.unmet(one() + steps("run: sleep 9, timeout: 2s")))
-        self.passing(one() + steps("run: echo abc, output: x|a*c"))
+        self.assertIn("failure to start", self.unmet(one() + steps("run: ./no-such-tool, expect: failure")))
+        self.passing(one() + steps("run: echo abc, output: x|a*c", "run: \"echo {a|b}\", output: '{a'"))
+
+    def test_a_command_of_the_nemesis_that_never_works_is_reported(self):
+        done = rejoin("run", self.file(one() + steps("at: 9s, wait: true")
+                                       + "nemesis: { from: 1s, faults: { run: { every: 2s, command: ./no-such } } }\n"))
+        self.assertIn("no effect: run", done.stdout)
+
+    def test_a_signal_excuses_only_an_orderly_exit(self):
+        def report(status):
+            return self.report("cluster: { nodes: 1, system: { processes: { a: sh exits.sh } } }\n"
+                               + steps("after: 1s, stop: node-1"), f"cluster.system.processes.a=sh exits.sh {status}")
+
+        self.files = {"exits.sh": 'trap "exit $1" TERM; sleep 1000 & wait'}
+        self.assertEqual([report(status)["verdict"] for status in (0, 143, 1, 2)], ["pass", "pass", "pass", "fail"])
+        self.assertIn("exit status 1 after its signal", str(report(1)["warnings"]))
+
+    def test_nodes_that_have_not_joined_are_left_out(self):
+        report = self.passing(ROLES + steps("run: echo here, on: members", "run: echo here, on: role(db)"))
+        self.assertEqual([node for node, _ in logged(report, "here")], ["node-1", "node-2"] * 2)
 
     def test_run_is_retried(self):
         third_time = "run: \"sh -c 'echo >> /tmp/n; test $(wc -l < /tmp/n) = 3'\", retries: "
@@ -229,6 +253,12 @@ class Leader(Deployed):
             self.assertEqual([name for name, node in rows["moved"].items() if node["leader"]], ["node-3"], probe)
             self.assertEqual([name for name, node in rows["down"].items() if node["state"] != "alive"], ["node-3"], probe)
 
+    def test_a_killed_process_does_not_lead(self):
+        report = self.passing(one("leader: { logged: started }") + steps(
+            "signal: node-1", "label: later, after: 1s, wait: true"))
+        rows = {row["label"]: row["nodes"]["node-1"]["leader"] for row in report["transitions"]}
+        self.assertEqual((rows["set up"], rows["later"]), (True, False))
+
 
 class Drivers(Deployed):
     CLUSTER = HTTP + '    ready: ":8080"\n    driver: /usr/bin/python3 -S driver.py\n'
@@ -249,7 +279,7 @@ class Drivers(Deployed):
         self.assertEqual({text for _, text in logged(report, "stored")},
                          {"stored /c1n1 from 10.2.0.1", "stored /c2n2 from 10.2.0.2"})
         self.assertNotIn("in no group", str(report["warnings"]))
-        forgotten = self.passing(self.CLUSTER + steps("partition: [[node-1, client-1], [others]]", writes[0]))
+        forgotten = self.report(self.CLUSTER + steps("partition: [[node-1, client-1], [others]]", writes[0]))
         self.assertIn("puts client-2 in no group", str(forgotten["warnings"]))
 
     def test_a_lost_write_is_found_through_a_driver(self):
@@ -299,6 +329,7 @@ class BadInput(Deployed):
 
     def test_operator_steps_need_real_programs(self):
         self.rejected("needs unmodified programs", steps("run: 'true'"))
+        self.rejected("there is no", one() + steps("upgrade-program: ./no-such-version"))
 
     def test_validate_starts_no_program(self):
         path = self.file(one("first-start: 'false'", "setup: ['false']") + WAIT)

@@ -64,6 +64,8 @@ def serve() -> None:
     threading.Thread(target=serve_reads, args=[reads], daemon=True).start()
     for line in sys.stdin:
         request = json.loads(line)
+        if "level" in request or request.get("direct"):
+            sys.exit("this driver has no levels or direct reads: use the setting `acks`")
         if request["op"] == "read":
             reads.put(request)
         else:

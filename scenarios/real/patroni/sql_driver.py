@@ -98,6 +98,8 @@ def answer(request: Json) -> Json | None:
 
 def serve(request: Json) -> None:
     try:
+        if "level" in request:
+            raise LookupError("this driver has no levels: set synchronous_commit in --dsn")
         if result := answer(request):
             say(json.dumps({"id": request["id"], **result}))
     except LookupError as error:

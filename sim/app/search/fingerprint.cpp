@@ -43,7 +43,11 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
   std::map<std::string, std::string> out;
   for (const SystemOptions* const system : systems_in(schedule.cluster)) {
     const Deployment& deployment = system->deployment;
-    std::string words = deployment.driver;
+    std::string words = deployment.driver + ' ' + deployment.leader.command;
+    for (const std::string& command : deployment.first_start) words += ' ' + command;
+    for (const action::Inject& each : schedule.cluster.setup) {
+      words += ' ' + each.params.get<std::string>("command");
+    }
     for (const auto& [name, command] : deployment.processes) words += ' ' + command;
     for (const auto& [path, file] : deployment.files) words += " \"" + file.source + '"';
     Params params = system->params;

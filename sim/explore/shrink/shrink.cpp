@@ -309,7 +309,7 @@ class Shrinker {
 
  private:
   // A run of real programs takes seconds, so this first tries only what usually succeeds: the end
-  // of the timeline, then faults, then other steps, and nothing to make up for any of them.
+  // of the timeline, then faults, then other steps, each with one run and no other change.
   void shrink_frugally() {
     const Trial& trial = confirmed_->trial;
     if (trial.first_violation) {

@@ -19,8 +19,7 @@ constexpr Duration kRecoveryAfterFault = 5s;
 // One `cas` in five finds its value, so a correct register refuses this many once in 70,000 runs.
 constexpr std::uint64_t kEnoughAttempts = 50;
 
-// Of a partition that has `others` and places some of the drivers' machines. Empty if there is
-// none.
+// A client that a partition leaves out although it places others. Empty if there is none.
 std::string client_in_no_group(const Step& step, const ClusterOptions& cluster) {
   const auto* const inject = std::get_if<action::Inject>(&step.action);
   if (inject == nullptr || inject->fault != "partition") return {};

@@ -53,7 +53,7 @@ void DrivenClient::send(Address to, Transport /*transport*/, ByteView frame, con
   const ClientRequest message = decode<ClientRequest>(decode_frame(frame).value().body).value();
   SystemRequest request = system_request_of(message);
   request.target = NodeId(to.value);
-  request.is_pinned = !via_.is_none();
+  request.is_pinned = !via_.is_none() || request.direct;
   if (message.level != kUnstatedConsistency) request.level = to_name(message.level);
   hand_over([this, request] { driver_->ask(request); });
 }

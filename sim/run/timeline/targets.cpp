@@ -20,10 +20,19 @@ std::vector<NodeId> all_nodes(const Moment& moment) {
   return out;
 }
 
+// Without those that have yet to `join`.
+std::vector<NodeId> started(std::vector<NodeId> nodes, const Moment& moment) {
+  std::erase_if(
+      nodes, [&](NodeId node) { return moment.kernel.is_spare(moment.kernel.address_of(node)); });
+  return nodes;
+}
+
 std::vector<NodeId> members(const Moment& moment, bool and_leader) {
   std::vector<NodeId> out;
   const NodeId leader = moment.world.leader();
-  if (moment.world.is_fixed()) out = nodes_that(moment.schedule.cluster, &Role::holds_data);
+  if (moment.world.is_fixed()) {
+    out = started(nodes_that(moment.schedule.cluster, &Role::holds_data), moment);
+  }
   for (const fact::MemberInfo& member : moment.world.members()) out.push_back(member.node);
   if (!and_leader) std::erase(out, leader);
   return out;
@@ -118,7 +127,8 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
     case Who::role:
       return nodes_in_role(moment.schedule.cluster, selector.argument);
     case Who::random_in_role:
-      return draw_from(nodes_in_role(moment.schedule.cluster, selector.argument), 1, name, moment);
+      return draw_from(started(nodes_in_role(moment.schedule.cluster, selector.argument), moment),
+                       1, name, moment);
     case Who::nodes:
     case Who::all:
       return nodes;

@@ -31,9 +31,12 @@ bool asks_to_end(int signal) {
   return signal == SIGTERM || signal == SIGKILL || signal == SIGINT || signal == SIGQUIT;
 }
 
-bool is_crash(int status) {
-  constexpr int kCrashes[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
-  return WIFSIGNALED(status) && std::ranges::count(kCrashes, WTERMSIG(status)) != 0;
+// Whether a process that was asked to end has ended as programs usually do then. Shells and the JVM
+// add 128 to the signal, and Go answers SIGQUIT with status 2.
+bool is_orderly(int status, int signal) {
+  if (WIFSIGNALED(status)) return asks_to_end(WTERMSIG(status));
+  const int code = WEXITSTATUS(status);
+  return code == 0 || asks_to_end(code - 128) || (signal == SIGQUIT && code == 2);
 }
 
 // Configuration files, which the disk does not hold, stay.
@@ -84,7 +87,9 @@ void Supervisor::prepare_disk(std::size_t command) {
   run_now(errand, [this, errand, command] {
     if (errand->failure.empty()) return prepare_disk(command + 1);
     const Duration patience = node_.options().params.get<Duration>("listens_within");
-    if (node_.now() - preparing_since_ >= patience.count()) {
+    if (node_.now() - preparing_since_ >= patience.count() && setup_problem_.empty()) {
+      // After setup, a fault may be the reason.
+      warn("`first-start` keeps failing: `" + errand->command + "` ends with " + errand->failure);
       setup_problem_ = '`' + errand->command + "` still ends with " + errand->failure + " after " +
                        rejoin::to_text(patience) + " (`listens-within`)" +
                        (errand->output.empty() ? "" : "; its output:\n" + errand->output);
@@ -167,11 +172,20 @@ void Supervisor::on_service_exit(const std::string& name, int status) {
   Service& service = services_.at(name);
   service.pid = 0;
   const bool died_of_signal = WIFSIGNALED(status) && WTERMSIG(status) == service.signal;
-  if (died_of_signal || (service.is_asked_to_end && !supervising::is_crash(status))) {
-    if (service.revives) revive(name);
-    return;
+  // Some servers always report a shutdown with status 1, and others report an error with it.
+  const bool is_doubtful = service.is_asked_to_end && WIFEXITED(status) && WEXITSTATUS(status) == 1;
+  if (!died_of_signal && !is_doubtful &&
+      !(service.is_asked_to_end && supervising::is_orderly(status, service.signal))) {
+    return node_.on_server_exit(name == kMainProcess ? "it" : "its process `" + name + '`', status);
   }
-  node_.on_server_exit(name == kMainProcess ? "it" : "its process `" + name + '`', status);
+  if (is_doubtful) warn("the process `" + name + "` ended with exit status 1 after its signal");
+  const auto runs = [](const auto& each) { return each.second.pid != 0; };
+  if (std::ranges::none_of(services_, runs)) node_.machine().show_leading(false);
+  if (service.revives) revive(name);
+}
+
+void Supervisor::warn(const std::string& text) {
+  node_.machine().log(std::string(kWarningLine) + to_name(node_.machine().node()) + ": " + text);
 }
 
 // ---- The operator --------------------------------------------------------------------------
@@ -209,7 +223,7 @@ void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<vo
   const auto pid = node_.os().spawn(node_.command_of(errand->command, true),
                                     {.output = output, .errors = output});
   if (pid) return void(errands_.emplace(*pid, Running{errand, std::move(done)}));
-  errand->failure = "no process, because " + pid.error();
+  errand->failure = "a failure to start it: " + pid.error();
   errand->is_over = true;
   if (done) node_.after(0ns, std::move(done));
 }

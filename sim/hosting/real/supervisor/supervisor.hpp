@@ -71,6 +71,7 @@ class Supervisor final : public Operable {
   [[nodiscard]] bool start(const std::string& name);
   [[nodiscard]] std::map<std::string, std::string> commands() const;
   void on_service_exit(const std::string& name, int status);
+  void warn(const std::string& text);
 
   GuestNode& node_;
   const std::function<Stage()> readiness_;
