@@ -8,32 +8,15 @@
 
 namespace rejoin {
 
-namespace {
-
-// The client, the coordinator and the checkers ask for the same key, one after the other.
-std::uint32_t head_of(std::string_view key) {
-  thread_local std::array<char, 32> last{};
-  thread_local std::size_t size = 0;
-  thread_local std::uint32_t head = 0;
-  if (key.empty() || key.size() > last.size()) return md5_head(key);
-  if (key != std::string_view(last.data(), size)) {
-    size = key.copy(last.data(), last.size());
-    head = md5_head(key);
-  }
-  return head;
-}
-
-}  // namespace
-
 PartitionId partition_of(std::string_view key, std::size_t partition_count) {
-  return PartitionId(static_cast<std::uint32_t>(head_of(key) % partition_count));
+  return PartitionId(static_cast<std::uint32_t>(md5_head(key) % partition_count));
 }
 
 PartitionId RecentKeys::partition_of(std::string_view key, std::size_t partition_count) {
   Known& known = known_[hash64(key) % known_.size()];
   if (known.key != key || key.empty()) {
     known.key = key;
-    known.head = head_of(key);
+    known.head = md5_head(key);
   }
   return PartitionId(static_cast<std::uint32_t>(known.head % partition_count));
 }

@@ -39,7 +39,9 @@ class AssertionsHold final : public Invariant {
     const FactSource& source = event.source;
     const std::string host = source.node.is_none() ? to_name(source.client) : to_name(source.node);
     Evidence evidence;
-    if (!assertion.details.empty()) evidence.add(event.at, host, "details: " + assertion.details);
+    evidence.add(event.at, host,
+                 assertion.details.empty() ? "reported it without details"
+                                           : "details: " + assertion.details);
     report_another(
         event,
         {.node = source.node,
@@ -65,9 +67,9 @@ class AssertionsHold final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<AssertionsHold>(
     "assertions-hold", "the Antithesis SDK assertions in real programs hold",
-    "With this check, every process gets ANTITHESIS_SDK_LOCAL_OUTPUT and ANTITHESIS_OUTPUT_DIR, "
-    "and "
-    "what it writes there is read at once. A false `always` or a reached `unreachable` is a "
+    "Checked whenever a program writes an assertion to ANTITHESIS_SDK_LOCAL_OUTPUT or below "
+    "ANTITHESIS_OUTPUT_DIR, which this check sets. A false `always` or a reached `unreachable` is "
+    "a "
     "violation. Each `sometimes`, `reachable` and `always` must be satisfied in some seed of a "
     "search, or the search fails, and guided search favours runs that satisfy new ones. An "
     "assertion that is never reached is known only if the SDK declares it.");

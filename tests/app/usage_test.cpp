@@ -239,9 +239,9 @@ TEST_CASE("a sum of mechanisms may have spaces") {
 }
 
 TEST_CASE("a name without its folder is told where the file is, a folder what is in it") {
-  CHECK(test::rejoin({"run", "t0-t5.yaml"}).err ==
-        "t0-t5.yaml: error: cannot read `t0-t5.yaml`: No such file or directory\n"
-        "  hint: did you mean `scenarios/seed/t0-t5.yaml`?\n");
+  CHECK(test::rejoin({"run", "founders.yaml"}).err ==
+        "founders.yaml: error: cannot read `founders.yaml`: No such file or directory\n"
+        "  hint: did you mean `scenarios/nemesis/founders.yaml`?\n");
   CHECK(test::rejoin({"run", "scenarios/nemesis/"}).err ==
         "scenarios/nemesis/: error: `scenarios/nemesis/` is a directory, not a scenario\n"
         "  hint: name one of its files, such as `scenarios/nemesis/base.yaml`, or all: "

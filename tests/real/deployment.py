@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
-from support import Case, rejoin
+from support import ROOT, Case, rejoin
 
 ROLES = """
 cluster:
@@ -198,6 +198,15 @@ class Operators(Deployed):
     def test_nodes_that_have_not_joined_are_left_out(self):
         report = self.passing(ROLES + steps("run: echo here, on: members", "run: echo here, on: role(db)"))
         self.assertEqual([node for node, _ in logged(report, "here")], ["node-1", "node-2"] * 2)
+
+    def test_each_example_passes_and_fails_without_its_operator_step(self):
+        examples = sorted((ROOT / "scenarios/real/operators").iterdir())
+        self.files = {each.name: each.read_text() for each in examples}
+        for name in "run", "signal", "stop", "upgrade-program":
+            self.passing(f"real/operators/{name}")
+            lines = self.files[f"{name}.yaml"].splitlines(keepends=True)
+            without = "".join(line for line in lines if "format:" not in line and "label: fault" not in line)
+            self.assertEqual(self.report(without)["verdict"], "fail", name)
 
     def test_run_is_retried(self):
         third_time = "run: \"sh -c 'echo >> /tmp/n; test $(wc -l < /tmp/n) = 3'\", retries: "

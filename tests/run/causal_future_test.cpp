@@ -499,6 +499,8 @@ TEST_CASE("every fault is removed by a test") {
   for (const FaultSpec& fault : Faults::all()) {
     // A change of the members reaches every node at once, so nothing is outside its future.
     if (fault.kind == FaultClass::member) continue;
+    // These cases run the built-in node, on which an operator has no programs to act.
+    if (fault.kind == FaultClass::operation) continue;
     INFO(fault.name);
     CHECK(removed.contains(fault.name));
   }

@@ -101,7 +101,11 @@ TEST_CASE("every fault has a file that shows it") {
   }
   for (const FaultSpec& fault : Faults::all()) {
     INFO(fault.name);
-    CHECK(shown.contains(std::string(fault.name)));
+    const std::string name(fault.name);
+    // These need real programs, so tests/real/deployment.py runs their files.
+    CHECK((fault.kind == FaultClass::operation
+               ? fs::exists(REJOIN_SOURCE_DIR "/scenarios/real/operators/" + name + ".yaml")
+               : shown.contains(name)));
   }
 }
 

@@ -222,8 +222,9 @@ TEST_CASE("what a system cannot do or does not show is refused before the run") 
   CHECK(complaint(none + "check: [writes-follow-reads]\n") ==
         "writes-follow-reads checks reads that return several values, but test-store returns only "
         "one");
-  CHECK(complaint("timeline: [{ label: c, crash: member }]\n") ==
-        "only the built-in node has members and owners");
+  CHECK(complaint("timeline: [{ label: c, crash: member }]\n").empty());
+  CHECK(complaint("timeline: [{ label: w, write: k }, { label: c, crash: owner(k) }]\n") ==
+        "only the built-in node has owners and primaries");
   CHECK(complaint("timeline: [{ label: m, move: node-1 }]\n") == "move is for the built-in node");
   CHECK(complaint("timeline: [{ label: m, restart: { target: node-1, wipe: data } }]\n") ==
         "only the built-in node separates consensus files from data files");

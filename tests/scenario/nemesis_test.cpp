@@ -272,7 +272,7 @@ TEST_CASE("an unknown fault, preset or key is pointed at, with the nearest name"
         R"(t.yaml:6:20: error: unknown preset `disk-s`
   6 | nemesis: { preset: disk-s }
     |                    ^
-  hint: did you mean `disks`? expected one of: all, clocks, disks, hosts, members, mild, network
+  hint: did you mean `disks`? expected one of: all, clocks, disks, hosts, members, mild, network, operators
 )");
   CHECK(refused("nemesis: { untl: 5s }\n").find("did you mean `until`?") != std::string::npos);
   CHECK(refused("nemesis: { faults: { crash: { targt: random } } }\n")

@@ -12,7 +12,7 @@ from kit import guest_only, same, simulated
 
 NAPS = "the scheduler's bounds: naps of up to 1 ms, and a sixteenth of the time spent polling"
 SPINS = "on Linux each loop of spinning.c ends after 200 ms"
-MAY_DIFFER = "may differ"
+MAY_DIFFER = "this run may differ"  # not the warning about a host that cannot trap CPUID
 
 
 def polls_for(seconds, poll):
