@@ -87,10 +87,11 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
     const std::string wrong =
         command.empty() ? "" : problem_of_words(params.get<std::string>(command), *system);
     if (!wrong.empty()) return ValueProblem(wrong, command);
-    if (const SystemSpec* const spec = spec_of(*system); spec != nullptr && params.has("program")) {
+    const SystemSpec* const spec = spec_of(*system);
+    if (params.has("program") && spec != nullptr && spec->problem != nullptr) {
       SystemOptions upgraded = *system;
       upgraded.params.set("command", params.get<std::string>("program"));
-      const std::string missing = spec->problem == nullptr ? "" : spec->problem(upgraded);
+      const std::string missing = spec->problem(upgraded);
       if (!missing.empty() && spec->problem(*system).empty()) return ValueProblem(missing, command);
     }
     if (system->params.get<std::string>("command") != "none") processes.emplace(kMainProcess);

@@ -31,10 +31,10 @@ install() { # SYSTEM
       ;;
     redis-cluster) use_packages redis-server redis-tools ;;
     *)
-      for tool in $(sed -n 's/^# Install: \([a-z]*\).*/\1/p' cluster.yaml | grep -vx sudo); do
+      while read -r tool; do
         unavailable="$tool is not installed"
         command -v "$tool" > /dev/null || return
-      done
+      done < <(sed -n '/^# Install: sudo/!s/^# Install: \([a-z]*\).*/\1/p' cluster.yaml)
       unavailable='its Go module needs Go 1.24'
       [ ! -e go.mod ] || go version | grep -qE 'go1\.(2[4-9]|[3-9][0-9])' || return
       sed -n '/^# Install: sudo/!s/^# Install: //p' cluster.yaml | bash -e > install.txt 2>&1 ||
@@ -54,7 +54,7 @@ expect() { # STATUS PATTERN COMMAND...
 
 failed=0 tested=0
 for system in "$@"; do
-  mkdir "$work/$system" && cd "$work/$system" && "$rejoin" init --system "$system" > /dev/null || exit 1
+  cd "$work" && "$rejoin" init --system "$system" > /dev/null && cd "$system" || exit 1
   install "$system" || { echo "skipped: $system: $unavailable" && continue; }
   tested=1
   for seed in "${seeds[@]}"; do expect 0 '^PASS' run_seed "$seed" failover.yaml; done
@@ -64,7 +64,7 @@ for system in "$@"; do
     [ ! -e safe.yaml ] || expect 0 '^PASS' "$rejoin" fuzz safe.yaml "${search[@]}"
   fi
   if [ "$system" = patroni ]; then
-    expect 1 'G2-item' run_seed 0 write-skew.yaml --no-expect
+    expect 1 '^ +G2-item \(write skew\)' run_seed 0 write-skew.yaml --no-expect
     expect 0 '^PASS' run_seed 0 write-skew.yaml --no-expect --set cluster.system.settings.isolation=serializable
   elif [ "$system" = raft-store ]; then
     # The real SDK reports an assertion that has been turned into its opposite.

@@ -12,8 +12,8 @@ import threading
 from functools import partial
 from typing import Any
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition  # type: ignore[import]
+from confluent_kafka.admin import AdminClient, NewTopic  # type: ignore[import]
 
 Json = dict[str, Any]
 TOPIC = "kv"

@@ -14,7 +14,7 @@ import threading
 from functools import cache
 from typing import Any
 
-from pymongo import MongoClient, ReadPreference, WriteConcern, errors
+from pymongo import MongoClient, ReadPreference, WriteConcern, errors  # type: ignore[import]
 
 Json = dict[str, Any]
 HOSTS, MODE = sys.argv[1].split(","), sys.argv[2]

@@ -16,8 +16,8 @@ import threading
 from pathlib import Path
 from typing import Any
 
-import psycopg2
-import psycopg2.extensions
+import psycopg2  # type: ignore[import]
+import psycopg2.extensions  # type: ignore[import]
 
 Json = dict[str, Any]
 ISOLATION_LEVELS = ["read-committed", "repeatable-read", "serializable"]
