@@ -9,7 +9,8 @@ namespace rejoin {
 const Role* role_of(const ClusterOptions& cluster, NodeId node) {
   std::uint32_t last = 0;
   for (const Role& role : cluster.roles) {
-    if (node.value <= (last += role.nodes)) return &role;
+    last += role.nodes;
+    if (node.value <= last) return &role;
   }
   return nullptr;
 }

@@ -46,7 +46,8 @@ void advise_huge_pages([[maybe_unused]] std::size_t allocated) {
   constexpr std::uintptr_t kHugePageBytes = 2U << 20U;
   constexpr int kGrowthBytes = 32 << 20;
   thread_local std::size_t unchecked = 0;
-  if ((unchecked += allocated) < kCheckEveryBytes) return;
+  unchecked += allocated;
+  if (unchecked < kCheckEveryBytes) return;
   unchecked = 0;
   char* const end = static_cast<char*>(::sbrk(0));
   thread_local char* const begin = end - reinterpret_cast<std::uintptr_t>(end) % kHugePageBytes;

@@ -21,6 +21,7 @@
 #include "sim/hosting/real/filesystem/path_resolution.hpp"
 #include "sim/hosting/real/filesystem/proc/special_files.hpp"
 #include "sim/hosting/real/kernel/programs.hpp"
+#include "sim/hosting/real/syscalls/table.hpp"
 
 namespace rejoin::sim::real {
 
