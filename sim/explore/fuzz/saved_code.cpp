@@ -33,11 +33,6 @@ os::CodeHashes saved_hashes(const Tree& found) {
 
 }  // namespace
 
-bool runs_programs(const Schedule& schedule) {
-  const SystemSpec* const spec = spec_of(schedule.cluster.system);
-  return spec != nullptr && spec->is_program;
-}
-
 std::string code_difference(const Scenario& saved, const os::CodeHashes& replayed) {
   const Tree* const found = saved.tree().find("found");
   if (found == nullptr || replayed.empty()) return {};

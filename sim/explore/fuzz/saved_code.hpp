@@ -8,13 +8,17 @@
 #include <string>
 
 #include "model/schedule.hpp"
+#include "model/system.hpp"
 #include "sim/os/code_witness.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
 
 // Whether its nodes run unmodified programs.
-[[nodiscard]] bool runs_programs(const Schedule& schedule);
+[[nodiscard]] inline bool runs_programs(const Schedule& schedule) {
+  const SystemSpec* const spec = spec_of(schedule.cluster.system);
+  return spec != nullptr && spec->is_program;
+}
 
 // A sentence on why this replay may take another course than the run that was saved. Empty if there
 // is no such reason, or if the scenario is not a saved failure.
