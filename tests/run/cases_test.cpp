@@ -121,6 +121,12 @@ std::set<std::string> checked_by_scenarios() {
       if (std::find(vacuous.begin(), vacuous.end(), name) == vacuous.end()) out.insert(name);
     }
   }
+  // This file loads only once its server is built. tests/real/clusters.sh runs it.
+  const std::string real =
+      test::read_file(REJOIN_SOURCE_DIR "/scenarios/real/raft-store/failover.yaml");
+  if (real.find("\ncheck: [linearizable, assertions-hold]\n") != std::string::npos) {
+    out.insert("assertions-hold");
+  }
   return out;
 }
 

@@ -54,6 +54,8 @@ TEST_CASE("T0-T5 with rejoin-sync under 200 seeds of bounded nemesis: nothing pr
   for (const FaultSpec& fault : Faults::all()) {
     // Only the preset `members` draws that class; see tests/cluster/operator_steps.py.
     if (!fault.nemesis.exempt.empty() || fault.kind == FaultClass::member) continue;
+    // These need real programs; tests/real/deployment.py has the nemesis draw them.
+    if (fault.kind == FaultClass::operation) continue;
     INFO(fault.name);
     CHECK(injected[std::string(fault.name)] > 0);
   }

@@ -49,6 +49,7 @@ std::string selector_pattern() {
       out += escaped(text.substr(0, open + 1));
       out += form.argument == "count"  ? "[1-9][0-9]*"
              : form.argument == "node" ? "node-[1-9][0-9]*"
+             : form.argument == "role" ? "[a-z][a-z_-]*"
                                        : "[^)]+";
       out += "\\)";
     } else {
