@@ -96,6 +96,7 @@ bool PackedMap::put(std::string_view key, ByteView value) {
   Bytes& page = groups_[place.group].content[place.page].content;
   replace(page, place.at, place.found ? entry_at(page, place.at).end : place.at, key, value);
   if (!place.found) ++size_;
+  if (!place.found) highest_ = std::max(highest_, prefix_of(key));
   if (!place.found && place.at == 0) note_first_key(place);
   if (page.size() > kPageBytes) split(place);
   return !place.found;
@@ -135,6 +136,10 @@ void PackedMap::note_first_key(const Place& place) {
 
 [[gnu::flatten]] PackedMap::Place PackedMap::place_of(std::string_view key) const {
   const Prefix wanted = prefix_of(key);
+  if (wanted > highest_) {
+    const Group& last = groups_.back().content;
+    return {.group = groups_.size() - 1, .page = last.size() - 1, .at = last.back().content.size()};
+  }
   // The last child that begins at or below the key, or else the first.
   const auto child_of = [&](const auto& children, const auto& first_page) {
     prefetch(children);

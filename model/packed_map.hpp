@@ -90,6 +90,7 @@ class PackedMap {
 
   std::vector<Child<Group>> groups_;
   std::size_t size_ = 0;
+  Prefix highest_{};  // no key's is higher, so keys that come in order need no search
 };
 
 }  // namespace rejoin

@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <algorithm>
+#include <utility>
 
 namespace rejoin::reconcile {
 
@@ -35,7 +37,11 @@ std::optional<Fingerprint> fingerprint_at(const PackedMap& items, std::string_vi
 }  // namespace
 
 void LeafIndex::put(std::string_view key, const Fingerprint& fingerprint) {
-  const std::string place = place_of(tree_.leaf_of(key), key);
+  put(tree_.leaf_of(key), key, fingerprint);
+}
+
+void LeafIndex::put(std::uint32_t leaf, std::string_view key, const Fingerprint& fingerprint) {
+  const std::string place = place_of(leaf, key);
   tree_.update(key, fingerprint_at(items_, place), fingerprint);
   Bytes bytes;
   bytes.reserve(kHashBytes);
@@ -54,6 +60,25 @@ void LeafIndex::erase(std::string_view key) {
 void LeafIndex::clear() {
   items_.clear();
   tree_.clear();
+}
+
+// In the order of leaves, every item is appended to the map, and the tree's size is known.
+void LeafIndex::rebuild(std::span<const Item> items) {
+  clear();
+  std::vector<std::pair<std::uint32_t, std::size_t>> order;  // leaf, position
+  order.reserve(items.size());
+  for (const Item& item : items) order.emplace_back(tree_.leaf_of(item.key), order.size());
+  // Positions are distinct: no ties.
+  std::ranges::sort(order);
+  std::size_t nodes = 0;
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    for (std::uint32_t level = 1; level <= tree_.shape().depth; ++level) {
+      const std::uint32_t node = tree_.ancestor(order[i].first, level);
+      if (i == 0 || node != tree_.ancestor(order[i - 1].first, level)) ++nodes;
+    }
+  }
+  tree_.reserve(nodes);
+  for (const auto& [leaf, position] : order) put(leaf, items[position].key, items[position].fingerprint);
 }
 
 void LeafIndex::list(std::span<const LeafRange> ranges, std::vector<Item>& out) const {

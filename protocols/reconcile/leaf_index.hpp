@@ -28,12 +28,16 @@ class LeafIndex {
   void put(std::string_view key, const Fingerprint& fingerprint);
   void erase(std::string_view key);  // nothing when it is absent
   void clear();
+  // The same as clear() and a put() for each, but faster. Keys ascend.
+  void rebuild(std::span<const Item> items);
 
   [[nodiscard]] const MerkleTree& tree() const { return tree_; }
   // Appends the items of these leaves. The ranges ascend and are disjoint.
   void list(std::span<const LeafRange> ranges, std::vector<Item>& out) const;
 
  private:
+  void put(std::uint32_t leaf, std::string_view key, const Fingerprint& fingerprint);
+
   PackedMap items_;  // fingerprints, by leaf and key
   MerkleTree tree_;
 };

@@ -2,6 +2,7 @@
 
 #include <bit>
 #include <utility>
+#include <algorithm>
 
 #include "model/check.hpp"
 #include "model/random.hpp"
@@ -131,7 +132,8 @@ std::size_t MerkleTree::find(std::uint32_t id) const {
 }
 
 void MerkleTree::apply(std::uint32_t id, const Change& change) {
-  if ((used_ + 1) * 4 > slots_.size() * 3) grow();
+  // In small steps: tables are what trees take, and most of their time they would be half empty.
+  if ((used_ + 1) * 4 > slots_.size() * 3) resize(slots_.size() + slots_.size() / 4);
   const std::size_t at = find(id);
   Slot& slot = slots_[at];
   if (slot.id == 0) {
@@ -156,10 +158,14 @@ void MerkleTree::erase(std::size_t slot) {
   --used_;
 }
 
-void MerkleTree::grow() {
+void MerkleTree::reserve(std::size_t nodes) {
+  const std::size_t slots = nodes + nodes * 2 / 5;
+  if (slots > slots_.size()) resize(slots);
+}
+
+void MerkleTree::resize(std::size_t slots) {
   const std::vector<Slot> old = std::exchange(slots_, {});
-  // In small steps: tables are what trees take, and most of their time they would be half empty.
-  slots_.resize(old.empty() ? kSlotsMin : old.size() + old.size() / 4);
+  slots_.resize(std::max(kSlotsMin, slots));
   for (const Slot& slot : old) {
     if (slot.id != 0) slots_[find(slot.id)] = slot;
   }

@@ -88,6 +88,8 @@ class MerkleTree {
     for (const Item& item : items) update(item.key, std::nullopt, item.fingerprint);
   }
   void clear();
+  // Makes room for so many nodes below the root.
+  void reserve(std::size_t nodes);
 
   [[nodiscard]] const MerkleShape& shape() const { return shape_; }
   [[nodiscard]] const NodeSummary& root() const { return root_; }
@@ -137,7 +139,7 @@ class MerkleTree {
   [[nodiscard]] std::size_t find(std::uint32_t id) const;  // its slot, or the free one for it
   void apply(std::uint32_t id, const Change& change);
   void erase(std::size_t slot);
-  void grow();
+  void resize(std::size_t slots);
 
   MerkleShape shape_;
   std::uint32_t fanout_bits_;

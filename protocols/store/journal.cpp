@@ -133,12 +133,12 @@ bool Journal::load_snapshot(ByteView file) {
   const std::optional<LogEntry> header = reader.next();
   if (!header || header->kind != EntryKind::snapshot) return damaged("its header is damaged");
   for (std::uint64_t n = 0; n < header->count; ++n) {
-    const std::string where = " at byte " + std::to_string(reader.good_bytes());
+    const auto offset = reader.good_bytes();
     std::optional<LogEntry> entry = reader.next();
-    if (!entry) return damaged("damaged record" + where);
+    if (!entry) return damaged("damaged record at byte " + std::to_string(offset));
     if ((entry->kind != EntryKind::put && entry->kind != EntryKind::note) ||
         entry->seq > header->seq) {
-      return damaged("record out of place" + where);
+      return damaged("record out of place at byte " + std::to_string(offset));
     }
     if (!replay_(*entry)) {
       misfit(kSnapshot, entry->partition);

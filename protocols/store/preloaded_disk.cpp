@@ -7,6 +7,26 @@
 
 namespace rejoin {
 
+PreloadedData::PreloadedData(const Preload& preload, const StoreOptions& options,
+                             const PartitionMap& map)
+    : preload_(preload),
+      options_(options),
+      map_(map),
+      indexes_(preload.by_partition(static_cast<std::uint32_t>(map.partition_count()))) {
+  for (std::vector<std::uint32_t>& indexes : indexes_) {
+    // Keys with one prefix sort like the digits of their numbers, aligned to the left.
+    std::vector<std::pair<std::uint64_t, std::uint32_t>> order;
+    for (const std::uint32_t index : indexes) {
+      std::uint64_t aligned = preload.keys.first + index;
+      while (aligned != 0 && aligned < 1'000'000'000'000'000'000) aligned *= 10;
+      order.emplace_back(aligned, index);
+    }
+    // Indexes are distinct: no ties.
+    std::ranges::sort(order);
+    for (std::size_t i = 0; i < order.size(); ++i) indexes[i] = order[i].second;
+  }
+}
+
 std::vector<Record> PreloadedData::records_of(PartitionId partition) const {
   Record record{.key = {}, .value = preload_.value(), .version = {}, .origin = {}};
   if (options_.versions != VersionScheme::none) record.version.writer = NodeId(1);
@@ -17,19 +37,11 @@ std::vector<Record> PreloadedData::records_of(PartitionId partition) const {
     if (options_.versions == VersionScheme::dvv) causality.dot = dot;
     record.causality = std::make_shared<const Causality>(std::move(causality));
   }
-  // Keys with one prefix sort like the digits of their numbers, aligned to the left.
-  std::vector<std::pair<std::uint64_t, std::uint32_t>> order;
-  for (const std::uint32_t index : indexes_[partition.value]) {
-    std::uint64_t aligned = preload_.keys.first + index;
-    while (aligned != 0 && aligned < 1'000'000'000'000'000'000) aligned *= 10;
-    order.emplace_back(aligned, index);
-  }
-  // Indexes are distinct: no ties.
-  std::ranges::sort(order);
-  std::vector<Record> out(order.size(), record);
+  const std::vector<std::uint32_t>& indexes = indexes_[partition.value];
+  std::vector<Record> out(indexes.size(), record);
   for (std::size_t i = 0; i < out.size(); ++i) {
-    out[i].key = preload_.keys.at(order[i].second);
-    out[i].origin = preload_origin(order[i].second);
+    out[i].key = preload_.keys.at(indexes[i]);
+    out[i].origin = preload_origin(indexes[i]);
   }
   return out;
 }

@@ -20,11 +20,7 @@ namespace rejoin {
 // The references outlive it.
 class PreloadedData {
  public:
-  PreloadedData(const Preload& preload, const StoreOptions& options, const PartitionMap& map)
-      : preload_(preload),
-        options_(options),
-        map_(map),
-        indexes_(preload.by_partition(static_cast<std::uint32_t>(map.partition_count()))) {}
+  PreloadedData(const Preload& preload, const StoreOptions& options, const PartitionMap& map);
 
   [[nodiscard]] const PartitionMap& map() const { return map_; }
   [[nodiscard]] std::uint64_t sequence() const { return preload_.keys.count; }
@@ -36,7 +32,7 @@ class PreloadedData {
   const Preload& preload_;
   const StoreOptions& options_;
   const PartitionMap& map_;
-  std::vector<std::vector<std::uint32_t>> indexes_;
+  std::vector<std::vector<std::uint32_t>> indexes_;  // by partition, in order of their keys
 };
 
 // Replication strategies and mechanisms add their own state about the data to it.

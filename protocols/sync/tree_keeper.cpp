@@ -46,12 +46,14 @@ void TreeKeeper::on_change(PartitionId partition, const Key& key, const Record* 
 TreeKeeper::Kept& TreeKeeper::build(PartitionId partition) {
   Kept& kept =
       trees_.try_emplace(partition, Kept{reconcile::LeafIndex(options_->shape), {}}).first->second;
-  kept.index.clear();
   kept.built = context_.env.now();
-  context_.store.scan(partition, "", [&kept](const Record& record) {
-    kept.index.put(record.key, reconcile::fingerprint_of(record));
+  std::vector<reconcile::Item> items;
+  items.reserve(static_cast<std::size_t>(context_.store.record_count(partition)));
+  context_.store.scan(partition, "", [&items](const Record& record) {
+    items.push_back({record.key, reconcile::fingerprint_of(record)});
     return true;
   });
+  kept.index.rebuild(items);
   return kept;
 }
 

@@ -102,7 +102,7 @@ World::World(const ClusterShape& shape)
     }
     map->owners.assign(shape.partitions, shape.replicas.empty() ? all : shape.replicas);
   }
-  map_ = std::move(map);
+  set_map(std::move(map));
   if (!shape.preload.empty()) begin_preload(shape);
 }
 
@@ -121,7 +121,7 @@ const ShadowNode& World::node(NodeId node) const {
 }
 
 ShadowKey* World::find_key(const Key& key) const {
-  if (const auto index = preloaded_index(key)) return preloaded_->shadows[*index].get();
+  if (const auto index = preloaded_index(key)) return preloaded_->shadow_at(*index);
   const auto* const found = stored_.find(key);
   return found == nullptr ? nullptr : found->get();
 }
@@ -135,6 +135,7 @@ ShadowKey& World::shadow(const Key& key) {
   const std::optional<std::uint32_t> index = preloaded_index(key);
   auto& place = index ? preloaded_->shadows[*index] : stored_[added->key];
   place = std::move(added);
+  if (index) preloaded_->has_shadow[*index] = true;
   if (index) add_preloaded_write(*place, *index);
   return *place;
 }
@@ -403,14 +404,19 @@ void World::absorb_cluster(MonotonicTime at, ShadowNode& node, const Fact& fact)
   primaries_.clear();
   auto map = std::make_shared<PartitionMap>();
   map->owners.resize(partitions_);
-  map_ = std::move(map);
+  set_map(std::move(map));
   ++view_;
+}
+
+void World::set_map(std::shared_ptr<const PartitionMap> map) {
+  map_ = std::move(map);
+  has_ownerless_ = std::ranges::any_of(map_->owners, [](const auto& its) { return its.empty(); });
 }
 
 void World::absorb_map(const fact::MapApplied& applied) {
   if (applied.map == nullptr || applied.map->epoch <= map_->epoch) return;
   if (applied.map->partition_count() != partitions_) return;
-  map_ = applied.map;
+  set_map(applied.map);
   ++view_;
 }
 

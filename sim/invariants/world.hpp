@@ -354,8 +354,13 @@ class World {
     std::shared_ptr<const PartitionMap> map;
     std::vector<std::vector<std::uint32_t>> unshadowed;  // by partition: indexes that may be so
     std::vector<std::unique_ptr<ShadowKey>> shadows;     // by index; they are not in stored_
+    std::vector<bool> has_shadow;                        // the same, small enough for the cache
     std::uint64_t untouched = 0;
     Operation write;  // of the untouched key that was last asked for
+
+    [[nodiscard]] ShadowKey* shadow_at(std::size_t index) const {
+      return has_shadow[index] ? shadows[index].get() : nullptr;
+    }
   };
   // A write's place in the history of its key.
   struct Written {
@@ -397,6 +402,7 @@ class World {
   void absorb_node(MonotonicTime at, ShadowNode& node, const Fact& fact);
   void absorb_client(MonotonicTime at, const Fact& fact);
   void absorb_record(ShadowNode& node, const fact::RecordWritten& written);
+  void set_map(std::shared_ptr<const PartitionMap> map);
   void absorb_map(const fact::MapApplied& applied);
   void absorb_members(MonotonicTime at, const ShadowNode& node,
                       const fact::MembersApplied& applied);
@@ -442,6 +448,7 @@ class World {
   std::vector<ShadowNode*> by_id_;
   std::set<NodeId> leaders_;  // as far as they know themselves
   std::shared_ptr<const PartitionMap> map_;
+  bool has_ownerless_ = false;  // some partition of map_
   std::vector<fact::MemberInfo> members_;
   LogIndex members_index_;
   Voters voters_;

@@ -324,7 +324,7 @@ bool World::levels_meet(Consistency write, Consistency read) const {
 std::optional<World::Cut> World::promised(const Operation& read) const {
   Cut cut{.order = invocation(read)};
   if (read.direct || is_fixed_) return cut;
-  if (map_->owners_of(partition_of_key(read.key)).empty()) return std::nullopt;
+  if (has_ownerless_ && map_->owners_of(partition_of_key(read.key)).empty()) return std::nullopt;
   cut.replicas_min = copies_ - std::min(replicas_needed(read.level, copies_), copies_) + 1;
   return cut;
 }

@@ -15,6 +15,7 @@ void World::begin_preload(const ClusterShape& shape) {
   data.map = shape.preloaded_on;
   data.unshadowed = shape.preload.by_partition(partitions_);
   data.shadows.resize(static_cast<std::size_t>(data.keys.count));
+  data.has_shadow.resize(data.shadows.size());
   data.untouched = data.keys.count;
   data.write.kind = OperationKind::write;
   data.write.value = shape.preload.value();
@@ -33,7 +34,7 @@ void World::begin_preload(const ClusterShape& shape) {
 const Operation* World::preloaded_write(const Key& key) const {
   const auto index = preloaded_index(key);
   if (!index) return nullptr;
-  if (const auto& known = preloaded_->shadows[*index]) return &known->history->writes.front();
+  if (const ShadowKey* const known = preloaded_->shadow_at(*index)) return &known->history->writes.front();
   preloaded_->write.id = preload_origin(*index);
   preloaded_->write.key = key;
   return &preloaded_->write;
@@ -50,7 +51,7 @@ const Operation* World::preloaded_write(RequestId id) const {
 
 KeyHistory* World::preloaded_history(RequestId id) const {
   if (id.is_none() || id.n > preloaded_->keys.count) return nullptr;
-  const auto& key = preloaded_->shadows[static_cast<std::size_t>(id.n - 1)];
+  const ShadowKey* const key = preloaded_->shadow_at(static_cast<std::size_t>(id.n - 1));
   return key == nullptr ? nullptr : key->history;
 }
 

@@ -85,7 +85,7 @@ Transit::Transit(const NetworkOptions& options, const TopologyOptions& topology,
 }
 
 void Transit::effects_changed() {
-  open_ = effects_.are_all_open() && !has_topology_ && !judges_all_;
+  open_ = effects_.are_all_open() && site_cuts_.empty() && !judges_all_;
   plain_ = open_ && effects_.troubles().empty() && options_.receive_bandwidth_bytes_per_s == 0 &&
            options_.link_bandwidth_bytes_per_s == 0 && options_.queue_bytes == 0;
 }
@@ -233,6 +233,17 @@ Duration Transit::hop_delay(const Sending& sending, const Hop& hop) const {
   return hop.latency->sample(key_of(Domain::latency, sending, mix(kHopSalt, hop_id(hop))));
 }
 
+std::optional<Duration> Transit::plain_path_delay(const Sending& sending) {
+  const std::vector<Hop>* const path = topology_.path(sending.from, sending.to);
+  if (path == nullptr) return std::nullopt;
+  Duration out{};
+  for (const Hop& hop : *path) {
+    if (hop.loss.ppm != 0 || hop.bandwidth_bytes_per_s != 0) return std::nullopt;
+    out += hop_delay(sending, hop);
+  }
+  return out;
+}
+
 Duration Transit::bare_delay(MonotonicTime now, const Sending& sending) {
   Duration out = delay(now, sending);
   const std::vector<Hop>* const path = path_of(sending.from, sending.to);
@@ -288,12 +299,14 @@ void Transit::count_cut(Address from, Address to, MonotonicTime at) {
 EffectId Transit::cut_site_link(std::string_view name, EffectId id) {
   if (!topology_.cut_link(name)) return {};
   site_cuts_.emplace(id, SiteCut{.name = std::string(name), .part = *topology_.link(name)});
+  effects_changed();
   return id;
 }
 
 EffectId Transit::cut_site(std::string_view name, EffectId id) {
   if (!topology_.cut_site(name)) return {};
   site_cuts_.emplace(id, SiteCut{.name = std::string(name), .part = *topology_.site(name)});
+  effects_changed();
   return id;
 }
 
@@ -307,12 +320,14 @@ bool Transit::restore(EffectId id) {
   if (cut == site_cuts_.end()) return false;
   restore(cut->second);
   site_cuts_.erase(cut);
+  effects_changed();
   return true;
 }
 
 void Transit::restore_all() {
   for (const auto& [id, cut] : site_cuts_) restore(cut);
   site_cuts_.clear();
+  effects_changed();
 }
 
 // ---- What effects have done to a message -----------------------------------------------------

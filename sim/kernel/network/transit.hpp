@@ -57,9 +57,11 @@ class Transit {
   [[nodiscard]] std::optional<MonotonicTime> send_plain(MonotonicTime now, const Sending& sending) {
     if (!plain_ || is_too_large(sending, options_.mtu_bytes)) [[unlikely]]
       return std::nullopt;
+    const std::optional<Duration> across = has_topology_ ? plain_path_delay(sending) : Duration{};
+    if (!across) return std::nullopt;
     MonotonicTime sent = now;
     if (options_.bandwidth_bytes_per_s != 0) (void)leave_port(sent, sending, kUnbounded);
-    return sent + usual_delay(sending);
+    return sent + usual_delay(sending) + *across;
   }
 
   // From opening a connection until it is open (SYN, SYN-ACK), by the message that opens it; none
@@ -106,7 +108,7 @@ class Transit {
   [[nodiscard]] Topology& topology() { return topology_; }
   // To be called after each change of effects.
   void effects_changed();
-  // Nothing but its sender's port, the usual delay and, of a datagram, the MTU concerns a message.
+  // Only its sender's port, the usual delay, the topology and the MTU affect a message.
   [[nodiscard]] bool is_plain() const { return plain_; }
   // No link is cut or clogged; messages under way arrive.
   [[nodiscard]] bool is_open() const { return open_; }
@@ -159,6 +161,8 @@ class Transit {
                                        .attempt = sending.attempt});
   }
   [[nodiscard]] Duration hop_delay(const Sending& sending, const Hop& hop) const;
+  // Of the topology's links; none if there is no path, or one of its links loses or queues.
+  [[nodiscard, gnu::noinline]] std::optional<Duration> plain_path_delay(const Sending& sending);
   // The whole way, without queues. There is a way.
   [[nodiscard]] Duration bare_delay(MonotonicTime now, const Sending& sending);
   // None (no way) only with a topology.
