@@ -61,9 +61,16 @@ REJOIN_INLINE inline Prefix prefix_at(const std::uint8_t* key, std::size_t size)
 }
 
 Prefix prefix_of(std::string_view key) {
-  std::array<std::uint8_t, sizeof(Prefix)> padded{};
-  std::copy_n(key.begin(), std::min(key.size(), padded.size()), padded.begin());
-  return prefix_at(padded.data(), key.size());
+  const auto* const bytes = reinterpret_cast<const std::uint8_t*>(key.data());
+  if (key.size() >= sizeof(Prefix)) return prefix_at(bytes, key.size());
+  // Without a padded copy, which the processor could not read before it has been stored.
+  if (key.size() > 8) {
+    const std::uint64_t last = leading_bytes(bytes + key.size() - 8, 8);
+    return {leading_bytes(bytes, 8), last << (8 * (sizeof(Prefix) - key.size()))};
+  }
+  std::uint64_t word = 0;
+  for (std::size_t i = 0; i < key.size(); ++i) word |= std::uint64_t{bytes[i]} << (56 - 8 * i);
+  return {word, 0};
 }
 
 // A search would fetch one cache line after the other.

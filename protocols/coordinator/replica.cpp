@@ -64,23 +64,23 @@ void ReplicaServer::read(Address asker, const RepairRead& message) {
 
 template <class Answer, class Question>
 void ReplicaServer::answer_read(Address asker, const Question& message) {
-  Answer reply{.id = message.id,
-               .attempt = message.attempt,
-               .replica = self_,
-               .accepted = false,
-               .record = std::nullopt};
-  if (!ready()) return answer(asker, 0, std::move(reply));
+  Reply sent(std::in_place_type<Answer>);
+  auto& reply = std::get<Answer>(sent);
+  reply.id = message.id;
+  reply.attempt = message.attempt;
+  reply.replica = self_;
+  if (!ready()) return answer(asker, 0, std::move(sent));
   const PartitionId partition = partition_of_key(message.key);
   // The owners that the coordinator asks may no longer meet every write quorum. It asks again when
   // it has this map.
   const bool is_outdated = message.epoch < cluster_.state().map->changed_at(partition);
   if (is_outdated && !MUTANT("rebalance-no-fence")) return;
   if (!may_serve(partition, message.epoch) || !gate_.is_open(partition)) {
-    return answer(asker, 0, std::move(reply));
+    return answer(asker, 0, std::move(sent));
   }
   reply.accepted = true;
   reply.record = store_.get(partition, message.key);
-  answer(asker, awaited_sequence(partition, message.key), std::move(reply));
+  answer(asker, awaited_sequence(partition, message.key), std::move(sent));
 }
 
 // A fenced partition takes it, too: what is merged is no older for it.
@@ -120,7 +120,7 @@ void ReplicaServer::on_hints_durable() {
   if (coordination_.hints == nullptr) return;
   const std::uint64_t durable =
       MUTANT("sync-hint-not-durable") ? UINT64_MAX : coordination_.hints->durable_sequence();
-  waiting_hints_.release(durable, [this](const Waiting& each) { send(each.to, each.reply); });
+  waiting_hints_.release(durable, [this](const Waiting& each) { send(each.to, Reply(each.reply)); });
 }
 
 void ReplicaServer::direct_read(Address client, const ClientRequest& request) {
@@ -178,7 +178,7 @@ void ReplicaServer::show(const Record* record, ClientReply& reply) const {
 
 void ReplicaServer::on_durable() {
   waiting_.release(store_.durable_sequence(),
-                   [this](const Waiting& each) { send(each.to, each.reply); });
+                   [this](const Waiting& each) { send(each.to, Reply(each.reply)); });
 }
 
 std::vector<ReplicaServer::LocalReply> ReplicaServer::take_local() {
@@ -196,21 +196,21 @@ bool ReplicaServer::may_serve(PartitionId partition, Epoch asker_epoch) const {
   return map.epoch < asker_epoch || map.owns(self_, partition);
 }
 
-void ReplicaServer::answer(Address to, std::uint64_t seq, Reply reply) {
+void ReplicaServer::answer(Address to, std::uint64_t seq, Reply&& reply) {
   if (seq != 0 && seq > store_.durable_sequence()) {
     waiting_.insert(seq, {.to = to, .reply = std::move(reply)});
     return;
   }
-  send(to, reply);
+  send(to, std::move(reply));
 }
 
-void ReplicaServer::send(Address to, const Reply& reply) {
+void ReplicaServer::send(Address to, Reply&& reply) {
   if (const auto* client = std::get_if<ClientReply>(&reply)) {
     return send_for_request(env_, to, *client);
   }
   if (to == env_.self()) {
     if (const auto* write = std::get_if<ReplicaWriteReply>(&reply)) local_.emplace_back(*write);
-    if (const auto* read = std::get_if<ReplicaReadReply>(&reply)) local_.emplace_back(*read);
+    if (auto* read = std::get_if<ReplicaReadReply>(&reply)) local_.emplace_back(std::move(*read));
     if (const auto* repair = std::get_if<ReplicaRepairReply>(&reply)) local_.emplace_back(*repair);
     if (const auto* hint = std::get_if<HintedWriteReply>(&reply)) local_.emplace_back(*hint);
     return;

@@ -70,8 +70,8 @@ class ReplicaServer {
   template <class Answer, class Question>
   void answer_read(Address asker, const Question& message);
   void redirect(PartitionId partition, const ClientRequest& request, ClientReply& reply) const;
-  void answer(Address to, std::uint64_t seq, Reply reply);
-  void send(Address to, const Reply& reply);
+  void answer(Address to, std::uint64_t seq, Reply&& reply);
+  void send(Address to, Reply&& reply);
 
   Env& env_;
   NodeId self_;

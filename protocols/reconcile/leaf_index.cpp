@@ -37,7 +37,9 @@ std::optional<Fingerprint> fingerprint_at(const PackedMap& items, std::string_vi
 }  // namespace
 
 void LeafIndex::put(std::string_view key, const Fingerprint& fingerprint) {
-  put(tree_.leaf_of(key), key, fingerprint);
+  const std::uint32_t leaf = tree_.leaf_of(key);
+  tree_.prefetch(leaf);
+  put(leaf, key, fingerprint);
 }
 
 void LeafIndex::put(std::uint32_t leaf, std::string_view key, const Fingerprint& fingerprint) {

@@ -52,9 +52,7 @@ void MerkleTree::update(std::string_view key, const std::optional<Fingerprint>& 
   if (before == after) return;
   const Hash128 key_hash = hash128(as_bytes(key));
   const std::uint32_t leaf = leaf_of(key_hash);
-  for (std::uint32_t level = 1; level <= shape_.depth; ++level) {
-    __builtin_prefetch(slots_.data() + home_of(id_of({level, ancestor(leaf, level)})));
-  }
+  prefetch(leaf);
   Change change;
   if (after) {
     change.plus.add(item_hash(key_hash, *after, shape_.salt));

@@ -81,6 +81,12 @@ class MerkleTree {
   // gone. Whoever gets `before` wrong spoils the sums for good. At most 2^32 - 1 items.
   void update(std::string_view key, const std::optional<Fingerprint>& before,
               const std::optional<Fingerprint>& after);
+  // Starts to fetch the nodes that an update in this leaf changes. g++ would drop a call to it.
+  REJOIN_INLINE void prefetch(std::uint32_t leaf) const {
+    for (std::uint32_t level = 1; level <= shape_.depth; ++level) {
+      __builtin_prefetch(slots_.data() + home_of(id_of({level, ancestor(leaf, level)})));
+    }
+  }
   // The tree of exactly these: anything that can be iterated for Items, each key once.
   template <class Items>
   void rebuild(const Items& items) {

@@ -22,6 +22,17 @@ std::optional<Held> RecordTable::get(const Key& key) const {
   return unpack(key, *rest);
 }
 
+// Decodes in place: moving a record costs a third as much as decoding it.
+std::optional<Record> RecordTable::record_of(const Key& key) const {
+  std::optional<Record> out;
+  if (const std::optional<ByteView> rest = entries_.find(key)) {
+    Rest<Record> fields{0, out.emplace()};
+    fields.record.key = key;
+    CHECK_THAT(Reader::get_fields(*rest, fields));
+  }
+  return out;
+}
+
 std::optional<std::uint64_t> RecordTable::sequence_of(const Key& key) const {
   const std::optional<ByteView> rest = entries_.find(key);
   if (!rest) return std::nullopt;

@@ -27,6 +27,7 @@ struct Held {
 class RecordTable {
  public:
   [[nodiscard]] std::optional<Held> get(const Key& key) const;
+  [[nodiscard]] std::optional<Record> record_of(const Key& key) const;
   [[nodiscard]] std::optional<std::uint64_t> sequence_of(const Key& key) const;
   void put(const Record& record, std::uint64_t seq);
   void erase(const Key& key) { entries_.erase(key); }

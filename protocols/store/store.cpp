@@ -350,10 +350,9 @@ void Store::set_change_listener(ChangeListener listener) {
 }
 
 std::optional<Record> Store::get(PartitionId id, const Key& key) const {
-  std::optional<Held> held = impl_->at(id).records.get(key);
-  if (!held) return std::nullopt;
-  impl_->use.read_bytes += key.size() + value_size(held->record.value);
-  return std::move(held->record);
+  std::optional<Record> record = impl_->at(id).records.record_of(key);
+  if (record) impl_->use.read_bytes += key.size() + value_size(record->value);
+  return record;
 }
 
 std::uint64_t Store::sequence_of(PartitionId id, const Key& key) const {

@@ -104,18 +104,9 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
 
 [[gnu::noinline]] void Engine::count_zones(Address from, Address to, Purpose purpose,
                                            std::uint64_t bytes) {
-  const auto zone_of = [this](Address host) {
-    const Topology& topology = network.topology();
-    std::optional<std::uint32_t> site = topology.site_of(host);
-    while (site && options.topology.sites[*site].kind == TopologyOptions::Kind::rack) {
-      const std::optional<std::uint32_t> holder = topology.holder_of(*site);
-      if (!holder) break;
-      site = holder;
-    }
-    return site;
-  };
-  const std::optional<std::uint32_t> source = zone_of(from);
-  const std::optional<std::uint32_t> target = source ? zone_of(to) : std::nullopt;
+  const Topology& topology = network.topology();
+  const std::optional<std::uint32_t> source = topology.zone_of(from);
+  const std::optional<std::uint32_t> target = source ? topology.zone_of(to) : std::nullopt;
   if (!target) return;
   (source == target ? traffic.same_zone_bytes : traffic.cross_zone_bytes) += bytes;
   if (source != target && purpose == Purpose::repair) traffic.repair_cross_zone_bytes += bytes;

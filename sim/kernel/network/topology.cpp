@@ -349,6 +349,15 @@ std::optional<std::uint32_t> Topology::site_of(Address host) const {
   const std::uint32_t site = impl_->site_of_host(host);
   return site == kNowhere ? std::nullopt : std::optional(site);
 }
+[[gnu::flatten]] std::optional<std::uint32_t> Topology::zone_of(Address host) const {
+  std::uint32_t site = impl_->site_of_host(host);
+  if (site == kNowhere) return std::nullopt;
+  while (impl_->holders[site] != kNowhere &&
+         impl_->options.sites[site].kind == TopologyOptions::Kind::rack) {
+    site = impl_->holders[site];
+  }
+  return site;
+}
 std::optional<std::uint32_t> Topology::holder_of(std::uint32_t site) const {
   const std::uint32_t holder = impl_->holders.at(site);
   return holder == kNowhere ? std::nullopt : std::optional(holder);

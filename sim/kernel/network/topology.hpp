@@ -71,6 +71,8 @@ class Topology {
   // Sites by their position in TopologyOptions::sites.
   [[nodiscard]] std::optional<std::uint32_t> find_site(std::string_view name) const;
   [[nodiscard]] std::optional<std::uint32_t> site_of(Address host) const;
+  // The innermost site around the host that is not a rack, or else its outermost rack.
+  [[nodiscard]] std::optional<std::uint32_t> zone_of(Address host) const;
   // The site that holds this one.
   [[nodiscard]] std::optional<std::uint32_t> holder_of(std::uint32_t site) const;
   [[nodiscard]] bool knows_link(std::string_view name) const;

@@ -106,11 +106,14 @@ void Timeline::on_control(std::uint64_t id) {
   const auto step = static_cast<std::size_t>(id % steps_.size());
   const auto act = static_cast<std::size_t>(id / steps_.size());
   if (act != 0) {
-    CHECK_THAT(act <= steps_[step].acts.size());
-    Act& planned = steps_[step].acts[act - 1];
+    std::deque<Act>& acts = steps_[step].acts;
+    const std::size_t later = steps_[step].acts_planned - act;
+    CHECK_THAT(later < acts.size());
+    const Act planned = std::exchange(acts[acts.size() - 1 - later], {});
+    while (!acts.empty() && !acts.front().run) acts.pop_front();
     if (planned.awaited) --awaited_;
     acting_ = step;
-    return std::exchange(planned.run, {})();
+    return planned.run();
   }
   if (steps_[step].phase != Phase::scheduled) return;
   if (const auto* quiet = std::get_if<trigger::Quiet>(&schedule_.timeline[step].trigger)) {
@@ -188,7 +191,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   ++awaited_;
   const MonotonicTime now = kernel_.now();
   const MonotonicTime over = *inject.lasts > kForever - now ? kForever : now + *inject.lasts;
-  plan(step, over, {.run = [this, step] { expire(step); }}, state.acts.size() + 1);
+  plan(step, over, {.run = [this, step] { expire(step); }}, state.acts_planned + 1);
 }
 
 void Timeline::expire(std::size_t step) {
@@ -222,7 +225,7 @@ void Timeline::after(Duration delay, std::function<void()> act) {
   const bool awaited = !Faults::find(inject.fault)->ends;
   awaited_ += awaited ? 1U : 0U;
   plan(acting_, kernel_.now() + delay, {.run = std::move(act), .awaited = awaited},
-       steps_[acting_].acts.size() + 1);
+       steps_[acting_].acts_planned + 1);
 }
 
 void Timeline::release_step(const std::string& unmet) {
@@ -240,7 +243,7 @@ void Timeline::submit(ClientId client, OperationRequest request) {
 
 void Timeline::plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t key) {
   steps_[step].acts.push_back(std::move(act));
-  control_at(at, step, steps_[step].acts.size(), key);
+  control_at(at, step, ++steps_[step].acts_planned, key);
 }
 
 void Timeline::operate(std::size_t step, const action::Operate& operate) {

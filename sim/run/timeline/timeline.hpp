@@ -91,9 +91,10 @@ class Timeline final : public Agenda {
     bool lasts = false;               // until its duration is over
     bool taken_back = false;
     bool is_held = false;  // by its fault
-    // What its fault does later. The n-th is the control event step + (n + 1) * steps. A deque: an
-    // act may add another.
+    // What its fault does later. The n-th is the control event step + (n + 1) * steps. Those that
+    // have run are dropped from the front, because a workload has one for each operation.
     std::deque<Act> acts{};
+    std::size_t acts_planned = 0;
   };
 
   void reach(std::size_t step);
