@@ -1,25 +1,26 @@
 #include "model/preload.hpp"
 
+#include <algorithm>
+
 #include "model/partition_map.hpp"
 #include "model/sized_value.hpp"
 
 namespace rejoin {
 
-std::optional<std::uint32_t> NumberedKeys::index_of(std::string_view key) const {
-  if (!key.starts_with(prefix)) return std::nullopt;
+std::uint64_t NumberedKeys::find(std::string_view key) const {
+  if (!key.starts_with(prefix)) return count;
   key.remove_prefix(prefix.size());
-  if (key.empty() || (key[0] == '0' && key.size() > 1)) return std::nullopt;
-  // Called several times for each operation, and three times as fast as std::from_chars.
+  if (key.empty() || (key[0] == '0' && key.size() > 1)) return count;
+  // Called several times for each operation, and faster than std::from_chars.
   std::uint64_t number = 0;
   for (const char each : key) {
     const auto digit = static_cast<std::uint8_t>(each - '0');
     if (digit > 9 || __builtin_mul_overflow(number, 10U, &number) ||
         __builtin_add_overflow(number, digit, &number)) {
-      return std::nullopt;
+      return count;
     }
   }
-  if (number < first || number - first >= count) return std::nullopt;
-  return static_cast<std::uint32_t>(number - first);
+  return number < first ? count : std::min(number - first, count);
 }
 
 Value Preload::value() const {

@@ -19,7 +19,12 @@ struct NumberedKeys {
   std::uint64_t count = 0;
 
   [[nodiscard]] Key at(std::uint64_t index) const { return prefix + std::to_string(first + index); }
-  [[nodiscard]] std::optional<std::uint32_t> index_of(std::string_view key) const;
+  // The key's index, or `count` if it is not one of these.
+  [[nodiscard]] std::uint64_t find(std::string_view key) const;
+  [[nodiscard]] std::optional<std::uint32_t> index_of(std::string_view key) const {
+    const std::uint64_t index = find(key);
+    return index == count ? std::nullopt : std::optional(static_cast<std::uint32_t>(index));
+  }
   [[nodiscard]] std::string text() const { return at(0) + ".." + at(count - 1); }
 };
 

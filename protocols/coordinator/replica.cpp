@@ -120,7 +120,8 @@ void ReplicaServer::on_hints_durable() {
   if (coordination_.hints == nullptr) return;
   const std::uint64_t durable =
       MUTANT("sync-hint-not-durable") ? UINT64_MAX : coordination_.hints->durable_sequence();
-  waiting_hints_.release(durable, [this](const Waiting& each) { send(each.to, Reply(each.reply)); });
+  waiting_hints_.release(durable,
+                         [this](const Waiting& each) { send(each.to, Reply(each.reply)); });
 }
 
 void ReplicaServer::direct_read(Address client, const ClientRequest& request) {

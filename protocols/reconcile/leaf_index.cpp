@@ -1,10 +1,10 @@
 #include "protocols/reconcile/leaf_index.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <optional>
 #include <string>
-#include <algorithm>
 #include <utility>
 
 namespace rejoin::reconcile {
@@ -80,7 +80,9 @@ void LeafIndex::rebuild(std::span<const Item> items) {
     }
   }
   tree_.reserve(nodes);
-  for (const auto& [leaf, position] : order) put(leaf, items[position].key, items[position].fingerprint);
+  for (const auto& [leaf, position] : order) {
+    put(leaf, items[position].key, items[position].fingerprint);
+  }
 }
 
 void LeafIndex::list(std::span<const LeafRange> ranges, std::vector<Item>& out) const {

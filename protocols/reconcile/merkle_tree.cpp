@@ -1,8 +1,8 @@
 #include "protocols/reconcile/merkle_tree.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
-#include <algorithm>
 
 #include "model/check.hpp"
 #include "model/random.hpp"

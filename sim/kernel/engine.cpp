@@ -82,15 +82,16 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
     const std::uint64_t what = mix(sending.what, from.value);
     EventRecord& record =
         schedule(direct->arrival, order_of(EventKind::deliver, to, what, tag.attempt),
-                 {.kind = EventKind::deliver,
-                  .purpose = tag.purpose,
-                  .message = tag.kind,
-                  .host = to,
-                  .from = from,
-                  .aux = tag.attempt,
-                  .life = std::uint64_t{direct->stream} << 32U | direct->number,
-                  .id = tag.identity,
-                  .refusal = tag.refusal});
+                 {.kind = EventKind::deliver});
+    // One by one: copying a struct that was just written stalls the processor.
+    record.purpose = tag.purpose;
+    record.message = tag.kind;
+    record.host = to;
+    record.from = from;
+    record.aux = tag.attempt;
+    record.life = std::uint64_t{direct->stream} << 32U | direct->number;
+    record.id = tag.identity;
+    record.refusal = tag.refusal;
     return copy_frame(frame, record.frame);
   }
   // The parcel borrows the buffer of the record that will carry it.
@@ -104,12 +105,11 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
 
 [[gnu::noinline]] void Engine::count_zones(Address from, Address to, Purpose purpose,
                                            std::uint64_t bytes) {
-  const Topology& topology = network.topology();
-  const std::optional<std::uint32_t> source = topology.zone_of(from);
-  const std::optional<std::uint32_t> target = source ? topology.zone_of(to) : std::nullopt;
-  if (!target) return;
-  (source == target ? traffic.same_zone_bytes : traffic.cross_zone_bytes) += bytes;
-  if (source != target && purpose == Purpose::repair) traffic.repair_cross_zone_bytes += bytes;
+  const Topology::Zones zones = network.topology().zones_of(from, to);
+  if (zones == Topology::Zones::same) traffic.same_zone_bytes += bytes;
+  if (zones != Topology::Zones::different) return;
+  traffic.cross_zone_bytes += bytes;
+  if (purpose == Purpose::repair) traffic.repair_cross_zone_bytes += bytes;
 }
 
 void Engine::drop(Address from, Address to, const Tag& tag, DropReason reason) {

@@ -306,6 +306,20 @@ const std::vector<Hop>* Topology::find_path(Address from, Address to) {
   return way.exists ? &way.hops : nullptr;
 }
 
+[[gnu::flatten]] Topology::Zones Topology::zones_of(Address from, Address to) const {
+  const auto zone_of = [this](std::uint32_t site) {
+    while (impl_->holders[site] != kNowhere &&
+           impl_->options.sites[site].kind == TopologyOptions::Kind::rack) {
+      site = impl_->holders[site];
+    }
+    return site;
+  };
+  const std::uint32_t a = impl_->site_of_host(from);
+  const std::uint32_t b = impl_->site_of_host(to);
+  if (a == kNowhere || b == kNowhere) return Zones::unknown;
+  return zone_of(a) == zone_of(b) ? Zones::same : Zones::different;
+}
+
 std::optional<Topology::Part> Topology::link(std::string_view name) const {
   const auto found = impl_->find_link(name);
   return found ? std::optional(Part{.is_link = true, .index = *found}) : std::nullopt;
@@ -348,15 +362,6 @@ std::optional<std::uint32_t> Topology::find_site(std::string_view name) const {
 std::optional<std::uint32_t> Topology::site_of(Address host) const {
   const std::uint32_t site = impl_->site_of_host(host);
   return site == kNowhere ? std::nullopt : std::optional(site);
-}
-[[gnu::flatten]] std::optional<std::uint32_t> Topology::zone_of(Address host) const {
-  std::uint32_t site = impl_->site_of_host(host);
-  if (site == kNowhere) return std::nullopt;
-  while (impl_->holders[site] != kNowhere &&
-         impl_->options.sites[site].kind == TopologyOptions::Kind::rack) {
-    site = impl_->holders[site];
-  }
-  return site;
 }
 std::optional<std::uint32_t> Topology::holder_of(std::uint32_t site) const {
   const std::uint32_t holder = impl_->holders.at(site);

@@ -52,6 +52,10 @@ class Topology {
   // crossed (one site, a holder and what it holds, no topology). Valid until a cut or a restore.
   [[nodiscard]] const std::vector<Hop>* path(Address from, Address to);
 
+  // A host's zone is the innermost site around it that is not a rack, or else its outermost rack.
+  enum class Zones : std::uint8_t { unknown, same, different };
+  [[nodiscard]] Zones zones_of(Address from, Address to) const;
+
   // A link, or a site: all links between what is below it and the rest.
   struct Part {
     bool is_link = false;
@@ -71,8 +75,6 @@ class Topology {
   // Sites by their position in TopologyOptions::sites.
   [[nodiscard]] std::optional<std::uint32_t> find_site(std::string_view name) const;
   [[nodiscard]] std::optional<std::uint32_t> site_of(Address host) const;
-  // The innermost site around the host that is not a rack, or else its outermost rack.
-  [[nodiscard]] std::optional<std::uint32_t> zone_of(Address host) const;
   // The site that holds this one.
   [[nodiscard]] std::optional<std::uint32_t> holder_of(std::uint32_t site) const;
   [[nodiscard]] bool knows_link(std::string_view name) const;
