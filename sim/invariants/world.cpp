@@ -123,8 +123,9 @@ const ShadowNode& World::node(NodeId node) const {
 ShadowKey* World::find_key(const Key& key) const {
   if (preloaded_ != nullptr) {
     const std::uint64_t index = preloaded_->keys.find(key);
-    if (index != preloaded_->keys.count)
+    if (index != preloaded_->keys.count) {
       return preloaded_->shadow_at(static_cast<std::size_t>(index));
+    }
   }
   const auto* const found = stored_.find(key);
   return found == nullptr ? nullptr : found->get();

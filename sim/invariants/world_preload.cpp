@@ -34,8 +34,9 @@ void World::begin_preload(const ClusterShape& shape) {
 const Operation* World::preloaded_write(const Key& key) const {
   const auto index = preloaded_index(key);
   if (!index) return nullptr;
-  if (const ShadowKey* const known = preloaded_->shadow_at(*index))
+  if (const ShadowKey* const known = preloaded_->shadow_at(*index)) {
     return &known->history->writes.front();
+  }
   preloaded_->write.id = preload_origin(*index);
   preloaded_->write.key = key;
   return &preloaded_->write;

@@ -146,6 +146,23 @@ TEST_CASE("keys that differ only after 16 bytes fill many groups, and empty them
   CHECK(contents_from(map, "").empty());
 }
 
+TEST_CASE("keys of every length up to 20 bytes are found, whether they come in order or not") {
+  for (const bool ascends : {true, false}) {
+    PackedMap map;
+    std::map<std::string, std::string> model;
+    for (std::size_t size = 1; size <= 20; ++size) {
+      for (const char last : {'\0', 'a', 'z', '\xff'}) {
+        model[std::string(size - 1, 'm') + last] = std::string(300, last);
+      }
+    }
+    Contents order = contents_from(model, "");
+    if (!ascends) order = {order.rbegin(), order.rend()};
+    for (const auto& [key, value] : order) CHECK(map.put(key, as_bytes(value)));
+    for (const auto& [key, value] : order) CHECK_FALSE(map.put(key, as_bytes(value)));
+    CHECK(contents_from(map, "") == contents_from(model, ""));
+  }
+}
+
 TEST_CASE("thousands of keys in a random order come back in theirs") {
   PackedMap map;
   std::map<std::string, std::string> model;

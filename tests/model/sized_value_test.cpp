@@ -29,6 +29,7 @@ TEST_CASE("numbered keys: only their own spelling has an index") {
   for (const char* const other : {"key-4", "key-15", "key-05", "key-", "key-5x", "other-5"}) {
     CHECK_FALSE(keys.index_of(other).has_value());
   }
+  CHECK_FALSE(keys.index_of("key-18446744073709551621").has_value());  // 2^64 + 5
 }
 
 }  // namespace rejoin::sized_value_test

@@ -92,6 +92,25 @@ TEST_CASE("a tree that grew by puts, replacements and removals is the tree built
   }));
 }
 
+TEST_CASE("a rebuilt index equals one that was filled key by key") {
+  CHECK(rc::check([] {
+    const MerkleShape shape = *rc::gen::elementOf(kShapes);
+    const std::vector<Item> items = items_of(*any_contents());
+    LeafIndex filled(shape);
+    for (const Item& item : items) filled.put(item.key, item.fingerprint);
+    LeafIndex rebuilt(shape);
+    rebuilt.put("from before", print_of(1));
+    rebuilt.rebuild(items);
+    RC_ASSERT(same_nodes(filled.tree(), rebuilt.tree()));
+    const std::vector<LeafRange> all{filled.tree().leaves_of({})};
+    std::vector<Item> expected;
+    std::vector<Item> listed;
+    filled.list(all, expected);
+    rebuilt.list(all, listed);
+    RC_ASSERT(listed == expected);
+  }));
+}
+
 TEST_CASE("the order of insertion leaves no trace") {
   CHECK(rc::check([] {
     const MerkleShape shape = *rc::gen::elementOf(kShapes);
