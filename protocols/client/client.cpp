@@ -141,6 +141,7 @@ struct Client::Impl {
   MapCache map;
   std::uint64_t map_asks = 0;
   bool map_awaited = false;
+  bool has_leaders = false;
 };
 
 // ---- Operations, one after the other -------------------------------------------------------
@@ -353,9 +354,9 @@ void Client::Impl::take_read(const ClientReply& reply) {
 }
 
 void Client::Impl::on_redirect(Address leader) {
-  // Whom the map called an owner says that it is none.
-  const bool misled =
-      std::find(open->first.begin(), open->first.end(), open->asked) != open->first.end();
+  // An owner redirects if the map is out of date, or if another owner leads the partition.
+  const auto is_owner = [this](Address node) { return std::ranges::count(open->first, node) != 0; };
+  const bool misled = open->asked && is_owner(*open->asked) && !(has_leaders && is_owner(leader));
   if (misled && !map_awaited) ask_for_map();
   if (open->redirects++ < kRedirectsMax) send_try(leader);
 }
@@ -469,7 +470,7 @@ bool Client::Impl::on_notice(Address from, const MapNotice& notice) {
 
 // The owners that are known by address, from a drawn one on, so that all of them are asked.
 void Client::Impl::prefer_owners() {
-  const std::vector<NodeId>& owners = map.owners_of(open->operation.key);
+  const std::span<const NodeId> owners = map.owners_of(open->operation.key);
   if (owners.empty() || open->operation.kind == OperationKind::configure) return;
   const std::uint64_t first = below(env.random("owner", open->request.id.n, 1), owners.size());
   open->first.reserve(owners.size());
@@ -487,6 +488,10 @@ Client::Client(Env& env, Observer& observer, ClientId self, ClientOptions option
                std::vector<NodeAddress> nodes)
     : impl_(std::make_unique<Impl>(env, observer, self, options, std::move(nodes))) {}
 Client::~Client() = default;
+
+void Client::expect_leaders() {
+  impl_->has_leaders = true;
+}
 
 void Client::submit(OperationRequest request) {
   CHECK_THAT(request.id.client == impl_->self && !request.id.is_none());

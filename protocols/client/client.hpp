@@ -54,6 +54,8 @@ class Client final : public Process {
          std::vector<NodeAddress> nodes);
   ~Client() override;
 
+  // Partitions have leaders, so a redirect from one owner to another needs no new map.
+  void expect_leaders();
   void submit(OperationRequest request);
 
   void start() override;

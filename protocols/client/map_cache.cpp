@@ -1,7 +1,6 @@
 #include "protocols/client/map_cache.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "model/limits.hpp"
 
@@ -29,17 +28,23 @@ bool is_usable(const PartitionMap& map) {
 
 }  // namespace
 
-MapCache::Taken MapCache::take(PartitionMap map) {
+MapCache::Taken MapCache::take(const PartitionMap& map) {
   if (!is_usable(map)) return Taken::malformed;
-  if (map.epoch <= map_.epoch) return Taken::old_news;
-  map_ = std::move(map);
+  if (map.epoch <= epoch_) return Taken::old_news;
+  epoch_ = map.epoch;
+  owners_.clear();
+  starts_.assign(1, 0);
+  for (const std::vector<NodeId>& owners : map.owners) {
+    owners_.insert(owners_.end(), owners.begin(), owners.end());
+    starts_.push_back(static_cast<std::uint32_t>(owners_.size()));
+  }
   return Taken::replaced;
 }
 
-const std::vector<NodeId>& MapCache::owners_of(const Key& key) const {
-  static const std::vector<NodeId> nobody;
-  if (map_.partition_count() == 0) return nobody;
-  return map_.owners_of(partition_of(key, map_.partition_count()));
+std::span<const NodeId> MapCache::owners_of(const Key& key) const {
+  if (starts_.empty()) return {};
+  const std::uint32_t partition = partition_of(key, starts_.size() - 1).value;
+  return {owners_.data() + starts_[partition], owners_.data() + starts_[partition + 1]};
 }
 
 }  // namespace rejoin

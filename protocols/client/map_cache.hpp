@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "model/ids.hpp"
@@ -20,13 +21,16 @@ namespace rejoin {
 class MapCache {
  public:
   enum class Taken : std::uint8_t { replaced, old_news, malformed };
-  [[nodiscard]] Taken take(PartitionMap map);
-  [[nodiscard]] Epoch epoch() const { return map_.epoch; }  // none before the first map
+  [[nodiscard]] Taken take(const PartitionMap& map);
+  [[nodiscard]] Epoch epoch() const { return epoch_; }  // none before the first map
   // The primary first; empty before the first map. Valid until the next take.
-  [[nodiscard]] const std::vector<NodeId>& owners_of(const Key& key) const;
+  [[nodiscard]] std::span<const NodeId> owners_of(const Key& key) const;
 
  private:
-  PartitionMap map_;
+  Epoch epoch_;
+  // All in one array, because each client reads its copy too seldom to keep it in the cache.
+  std::vector<NodeId> owners_;
+  std::vector<std::uint32_t> starts_;  // in it, by partition, and then its size
 };
 
 }  // namespace rejoin

@@ -85,6 +85,13 @@ local::ClusterChanged difference(const ClusterState& before, const ClusterState&
   return changed;
 }
 
+// Nodes apply the same maps, and one copy stays in the processor's cache.
+std::shared_ptr<const PartitionMap> shared_map(Commons& commons, const PartitionMap& map) {
+  auto& last = commons.of<std::shared_ptr<const PartitionMap>>();
+  if (last == nullptr || *last != map) last = std::make_shared<const PartitionMap>(map);
+  return last;
+}
+
 }  // namespace
 
 std::vector<NodeId> ClusterState::member_ids() const {
@@ -242,7 +249,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMap& c
   const std::size_t count = command.map.partition_count();
   if (count == 0 || (!current.epoch.is_none() && count != current.partition_count())) return;
   local::ClusterChanged changed;
-  changed.old_map = std::exchange(state_.map, std::make_shared<const PartitionMap>(command.map));
+  changed.old_map = std::exchange(state_.map, shared_map(commons(), command.map));
   publish_map(leading);
   took_effect(index, RequestId{}, std::move(changed));
 }
@@ -297,6 +304,7 @@ tl::expected<void, raft::SnapshotRefused> ClusterStateMachine::restore(ByteView 
   local::ClusterChanged changed = difference(state_, *restored);
   changed.from_snapshot = true;
   state_ = std::move(*restored);
+  changed.new_map = state_.map = shared_map(commons(), *state_.map);
   share_tables();
   if (!changed.joined.empty() || !changed.removed.empty() || !changed.updated.empty()) {
     publish_members();

@@ -243,7 +243,7 @@ class World {
   [[nodiscard]] const Clusters& clusters() const { return clusters_; }
 
   // ---- History ----
-  [[nodiscard]] const std::map<Key, KeyHistory>& keys() const { return keys_; }
+  [[nodiscard]] const std::map<Key, KeyHistory>& keys() const;
   // The same, in the order in which they were first written; and one of them, or null.
   [[nodiscard]] const std::vector<const KeyHistory*>& histories() const { return histories_; }
   [[nodiscard]] const KeyHistory* history_of(const Key& key) const;
@@ -255,6 +255,8 @@ class World {
   [[nodiscard]] std::uint64_t untouched_keys() const {
     return preloaded_ == nullptr ? 0 : preloaded_->untouched;
   }
+  // ClusterShape::forgets_after
+  [[nodiscard]] bool forgets_reads() const { return forgets_after_.has_value(); }
   // ClusterShape::is_fixed
   [[nodiscard]] bool is_fixed() const { return is_fixed_; }
   // The position of the last fact in the order of all, from 1, and that of an operation's
@@ -454,7 +456,9 @@ class World {
   Voters voters_;
   Clusters clusters_;
   std::vector<Backup> backups_;
-  std::map<Key, KeyHistory> keys_;
+  // New histories wait in `unsorted_` until keys() is called, which most runs do only at their end.
+  mutable std::map<Key, KeyHistory> keys_;
+  mutable std::vector<std::map<Key, KeyHistory>::node_type> unsorted_;
   std::vector<const KeyHistory*> histories_;
   FlatMap<std::unique_ptr<ShadowKey>, std::string_view> stored_;
   FlatMap<Call, RequestId> calls_;

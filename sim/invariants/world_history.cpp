@@ -23,8 +23,22 @@ std::uint64_t World::order_of_call(MonotonicTime at, const Operation& operation)
   return order + 1;
 }
 
+const std::map<Key, KeyHistory>& World::keys() const {
+  std::vector<std::pair<Key, std::size_t>> order;
+  order.reserve(unsorted_.size());
+  for (const auto& node : unsorted_) order.emplace_back(node.key(), order.size());
+  // Keys are distinct: no ties.
+  std::sort(order.begin(), order.end());
+  for (const auto& [key, position] : order) keys_.insert(std::move(unsorted_[position]));
+  unsorted_.clear();
+  return keys_;
+}
+
 KeyHistory& World::begin_history(ShadowKey& key) {
-  key.history = &keys_[key.key];
+  constexpr std::size_t kCachedKeys = 1'000;  // an insertion into a larger map waits for memory
+  std::map<Key, KeyHistory> single;
+  key.history = &(keys_.size() < kCachedKeys ? keys_ : single)[key.key];
+  if (!single.empty()) unsorted_.push_back(single.extract(single.begin()));
   key.history->number = histories_.size();
   key.history->stored = &key;
   key.history->partition = key.partition;

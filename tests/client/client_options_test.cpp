@@ -185,7 +185,7 @@ TEST_CASE("cached map: an older one is no news") {
   CHECK(cache.take({.epoch = Epoch(3), .owners = {{NodeId(1)}}}) == MapCache::Taken::replaced);
   CHECK(cache.take({.epoch = Epoch(2), .owners = {{NodeId(2)}}}) == MapCache::Taken::old_news);
   CHECK(cache.take({.epoch = Epoch(3), .owners = {{NodeId(2)}}}) == MapCache::Taken::old_news);
-  CHECK(cache.owners_of("k") == std::vector<NodeId>{NodeId(1)});
+  CHECK(std::ranges::equal(cache.owners_of("k"), std::vector{NodeId(1)}));
 }
 
 TEST_CASE("cached map: a malformed one is rejected, and the one that is kept stays") {

@@ -66,6 +66,7 @@ void Log::recover() {
 Offset Log::durable_end() const {
   const std::uint64_t durable = store_.durable_sequence();
   Offset offset = end();
+  if (sequence_ <= durable) return offset;
   for (auto at = entries_.rbegin(); at != entries_.rend() && at->sequence > durable; ++at) --offset;
   return offset;
 }

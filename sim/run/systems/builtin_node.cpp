@@ -3,6 +3,7 @@
 #include <type_traits>
 
 #include "model/random.hpp"
+#include "protocols/client/client.hpp"
 #include "protocols/coordinator/messages.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/node/node.hpp"
@@ -123,6 +124,15 @@ class BuiltinNode final : public System {
       return inject != nullptr && !is_outage(*inject);
     });
     return out;
+  }
+  void equip_client(HostSpec& host, bool* /*dispatching*/) const override {
+    if (!replication_of(schedule_.node).has_leader) return;
+    host.make = [make = std::move(host.make)](Env& env, Observer& observer,
+                                              const Installed& installed) {
+      std::unique_ptr<Process> client = make(env, observer, installed);
+      static_cast<Client&>(*client).expect_leaders();
+      return client;
+    };
   }
   [[nodiscard]] const StorageUse* storage_use() const override {
     return commons_ == nullptr ? nullptr : &commons_->of<StorageUse>();
