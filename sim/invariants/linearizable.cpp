@@ -70,12 +70,24 @@ class Linearizable final : public Invariant {
     std::vector<Observed> operations;  // as they were told of; at the end in order of invocation
     std::uint64_t answers = 0;         // of reads
     bool is_register = true;           // false: it is counted, or has elements
+    std::uint64_t open_writes = 0;
+    std::uint64_t written = 0;  // when the last write returned
+    // A read in `operations` that began after every write had returned.
+    std::optional<std::size_t> settled{};
   };
 
   void begin(const Operation& operation, const World& world) {
     if (operation.kind == OperationKind::configure) return;
-    if (operation.kind == OperationKind::read && operation.direct) return;
+    if (operation.kind != OperationKind::read || (!operation.direct && !world.forgets_reads()))
+      add(operation, world);
+  }
+
+  void add(const Operation& operation, const World& world) {
     KeyOperations& history = keys_[operation.key];
+    if (operation.kind != OperationKind::read) {
+      ++history.open_writes;
+      history.settled.reset();
+    }
     const Operation* const first =
         history.operations.empty() ? world.preloaded_write(operation.key) : nullptr;
     if (first != nullptr) history.operations.push_back({*first, 0, 0});
@@ -86,7 +98,26 @@ class Linearizable final : public Invariant {
     history.operations.push_back({operation, world.invocation(operation)});
   }
 
+  // While no write is open, the value cannot change. A read that repeats the answer of another one
+  // in that time can be linearized exactly if that one can.
+  [[nodiscard]] bool is_redundant(const Operation& read, const World& world) const {
+    const auto known = keys_.find(read.key);
+    if (known == keys_.end()) {
+      const Operation* const first = world.preloaded_write(read.key);
+      return first != nullptr && read.result == ResultKind::value &&
+             read.observed == std::vector{first->id};
+    }
+    const KeyOperations& history = known->second;
+    if (!history.settled || world.invocation(read) <= history.written) return false;
+    const Operation& other = history.operations[*history.settled].operation;
+    return history.is_register && other.result == read.result && other.observed == read.observed;
+  }
+
   void end(const Operation& operation, const World& world) {
+    if (world.forgets_reads() && is_answered_read(operation) && !operation.direct) {
+      if (is_redundant(operation, world)) return count_judgement();
+      add(operation, world);
+    }
     const auto place = places_.find(operation.id);
     if (place == places_.end()) return;
     KeyOperations& history = keys_[operation.key];
@@ -96,7 +127,14 @@ class Linearizable final : public Invariant {
     if (operation.result == ResultKind::unavailable && !changes_key(operation.kind)) return;
     observed.operation = operation;
     observed.returned = world.order();
-    if (operation.kind == OperationKind::read) ++history.answers;
+    if (operation.kind != OperationKind::read) {
+      --history.open_writes;
+      history.written = world.order();
+      return;
+    }
+    ++history.answers;
+    if (history.open_writes == 0 && observed.invoked > history.written)
+      history.settled = place->second;
   }
 
   // A register holds one value: who is given several, or one that nobody wrote, is told what no

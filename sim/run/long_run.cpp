@@ -46,14 +46,14 @@ bool is_outage(const action::Inject& inject) {
 
 // The constants are fitted to the runs of bench/production_bench.cpp.
 RunEstimate estimate_run(const Schedule& schedule) {
-  constexpr std::uint64_t kCopyBytes = 140;      // in the store and its snapshot
+  constexpr std::uint64_t kCopyBytes = 170;      // in the store and its snapshot
   constexpr std::uint64_t kIndexBytes = 130;     // in a Merkle tree, or the snapshots of Raft
   constexpr std::uint64_t kWriteBytes = 1'500;   // in the checkers and the logs
   constexpr std::uint64_t kLoggedBytes = 1'500;  // in the logs of a leader and its followers
   constexpr std::uint64_t kReadBytes = 10;       // its latency
   constexpr std::uint64_t kHistoryBytes = 400;   // of an operation that `linearizable` keeps
   constexpr Duration kCopyTime = 1'200ns;
-  constexpr Duration kOperationTime = 15us;
+  constexpr Duration kOperationTime = 11us;
   if (!is_long_run(schedule)) return {};
   const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
   const NodeOptions& node = schedule.node;
@@ -75,7 +75,8 @@ RunEstimate estimate_run(const Schedule& schedule) {
     out.operations_bytes +=
         (operations - reads) *
             (kWriteBytes + (node.replication.name == "quorum" ? 0 : kLoggedBytes)) +
-        reads * kReadBytes + (keeps_history ? operations * kHistoryBytes : 0);
+        reads * kReadBytes +
+        (keeps_history ? std::min(operations, 3 * (operations - reads)) * kHistoryBytes : 0);
     out.time += kOperationTime * static_cast<std::int64_t>(operations);
   }
   return out;
