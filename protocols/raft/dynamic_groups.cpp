@@ -158,10 +158,13 @@ void Raft::send_node_heartbeats() {
     }
   }
   const NodeHeartbeat heartbeat{.node = self_, .process = process_};
+  const std::size_t bytes = env_.frame_of(heartbeat).size();
   const auto now = static_cast<std::uint64_t>(env_.now().time_since_epoch().count());
   for (auto& [node, link] : links_.all()) {
-    if (link.shares_group)
+    if (link.shares_group) {
       env_.send_message(links_.address_of(node), heartbeat, Purpose::consensus, now);
+      use_.poll_bytes.peer += bytes;
+    }
     if (!link.is_live || env_.now() - link.heard < links_.silence()) continue;
     link.is_live = false;
     on_liveness(node);

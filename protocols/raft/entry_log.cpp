@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/check.hpp"
+#include "model/sized_value.hpp"
 
 namespace rejoin::raft {
 
@@ -28,17 +29,20 @@ LogIndex EntryLog::last_index_of_term_at_most(LogIndex index, Term term) const {
 void EntryLog::append(Entry entry) {
   CHECK_THAT(entry.index == last_index().next());
   CHECK_THAT(entry.term >= last_term());
+  bytes_ += full_size(entry.command);
   entries_.push_back(std::move(entry));
 }
 
 void EntryLog::truncate(LogIndex from) {
   CHECK_THAT(from > start_index_);
-  while (last_index() >= from) entries_.pop_back();
+  for (; last_index() >= from; entries_.pop_back()) bytes_ -= full_size(entries_.back().command);
 }
 
 void EntryLog::compact(LogIndex index) {
   const std::optional<Term> term = term_at(index);
   CHECK_THAT(term.has_value());
+  for (LogIndex i = start_index_.next(); i <= index; i = i.next())
+    bytes_ -= full_size(at(i).command);
   entries_.erase(entries_.begin(),
                  entries_.begin() + static_cast<std::ptrdiff_t>(index.value - start_index_.value));
   start_index_ = index;

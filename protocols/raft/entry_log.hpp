@@ -28,6 +28,8 @@ class EntryLog {
     return entries_.empty() ? start_term_ : entries_.back().term;
   }
   [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
+  // Of their commands, with sized values at their full size.
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
   // None before start_index() and after last_index().
   [[nodiscard]] std::optional<Term> term_at(LogIndex index) const;
   // index: start_index() + 1 .. last_index().
@@ -47,6 +49,7 @@ class EntryLog {
   LogIndex start_index_;
   Term start_term_;
   std::vector<Entry> entries_;
+  std::uint64_t bytes_ = 0;
 };
 
 }  // namespace rejoin::raft

@@ -364,6 +364,10 @@ void Raft::take_rest(GroupId id, Group& group) {
   if (const auto draw = core.election_draw()) {
     core.supply_draw(env_.random("election", mix(id.value, draw->term.value), draw->attempt));
   }
+  if (group.is_dynamic()) {
+    if (!group.retained) group.retained = std::make_unique<RetainedBytes>(use_);
+    group.retained->set(core.log().bytes());
+  }
   // Asks for nothing but one more snapshot to save.
   if (core.compaction_due()) core.compact(env_.now(), group.machine->snapshot());
   for (const SnapshotToSave& save : out.saves) {
@@ -445,7 +449,15 @@ template <class Frame>
     identity = mix(identity, identity_of(beat.header, beat.round + beat.stamp.value));
     frame.beats.push_back(beat);
   }
-  env_.send_message(due.front().first, frame, Purpose::consensus, identity);
+  const ByteView bytes = env_.frame_of(frame);
+  if (owner_ != nullptr) {
+    for (const auto& beat : frame.beats) {
+      if (beat.header.group != kClusterGroup)
+        use_.poll_bytes.partition += bytes.size() / due.size();
+    }
+  }
+  env_.send(due.front().first, Transport::datagram, bytes,
+            Tag{Frame::kind, Purpose::consensus, identity});
 }
 
 // In order of address.

@@ -36,6 +36,7 @@
 #include "protocols/raft/core.hpp"
 #include "protocols/raft/log.hpp"
 #include "protocols/raft/node_links.hpp"
+#include "protocols/store/storage_use.hpp"
 
 namespace rejoin::raft {
 
@@ -119,9 +120,10 @@ class Raft final : public Component, public Consensus {
     bool is_unwritten = false;            // in unwritten_groups_
     // Of a dynamic group.
     Incarnation incarnation;
-    std::shared_ptr<const Bytes> image;  // the newest snapshot that the core has handed over
-    std::uint32_t images_handed = 0;     // since the last sync began
-    std::uint32_t images_written = 0;    // by the sync under way
+    std::shared_ptr<const Bytes> image;       // the newest snapshot that the core has handed over
+    std::uint32_t images_handed = 0;          // since the last sync began
+    std::uint32_t images_written = 0;         // by the sync under way
+    std::unique_ptr<RetainedBytes> retained;  // by its log
 
     [[nodiscard]] bool is_dynamic() const { return !incarnation.is_none(); }
   };
@@ -179,6 +181,7 @@ class Raft final : public Component, public Consensus {
 
   SubEnv env_;
   NodeBus& bus_;
+  StorageUse& use_ = bus_.commons().of<StorageUse>();
   NodeId self_;
   RaftOptions options_;
   wal::Log<LogFormat> log_;

@@ -131,7 +131,8 @@ std::string advice_sentence(const Goal& goal, const Recommendations& all) {
   const RankedCandidate* const best = only.best();
   if (best == nullptr) return "No candidate qualifies.";
   return fmt::format("Best: {}, at {}{}.", advice::winner_words(only),
-                     all.scale > 1 ? "an estimated " : "", cost_text(goal.minimize, best->cost));
+                     all.scale > 1 && !best->is_refuted() ? "an estimated " : "",
+                     cost_text(goal.minimize, best->ranked_cost()));
 }
 
 Table advice_table(const Goal& goal, const Recommendations& all) {
@@ -162,7 +163,7 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
     }
     if (const RankedCandidate* const second = condition.runner_up()) {
       row.push_back({second->name + (second->rank == Rank::tied ? " (tied)" : "")});
-      row.push_back({cost(second->cost)});
+      row.push_back({cost(second->ranked_cost()) + (second->is_refuted() ? " (full size)" : "")});
     }
     row.resize(out.columns.size(), Cell{"-"});
   }

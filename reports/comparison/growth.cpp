@@ -30,13 +30,17 @@ Place place_of(const ComparisonRecord& record, std::size_t path, std::size_t cel
 std::vector<std::vector<Sample>> samples_of(const ComparisonRecord& record, std::size_t strategy,
                                             const std::string& metric, std::size_t path) {
   std::vector<std::vector<Sample>> out(record.seeds);
+  std::vector<std::size_t> cells(record.seeds);
   for (const auto& [cell, seed, run] : positions_of(record, strategy)) {
+    ++cells[seed - record.first_seed];
     const auto value = metric_of(run, metric);
     if (!value || *value == kNever) continue;
     const Place place = place_of(record, path, cell);
     out[seed - record.first_seed].push_back(
         {.size = *record.vary[path].sizes[place.value], .value = *value, .group = place.group});
   }
+  // A race runs its later seeds only in some cells.
+  out.resize(static_cast<std::size_t>(std::ranges::count(cells, record.cells())));
   return out;
 }
 

@@ -43,7 +43,7 @@ std::string why_unmet(const Requirement& wanted, const std::vector<std::int64_t>
   const bool needs_upkeep =
       wanted.metric.starts_with("outage_") || wanted.metric == "steady_day_bytes";
   if (sorted.empty() && needs_upkeep)
-    return "cannot be priced, because the first fault comes before its first pass";
+    return "cannot be priced, because the first fault comes before its first pass ends";
   if (sorted.empty()) return wanted.is_default ? "" : "does not measure " + words;
   const auto seeds_where = [&sorted](const auto& is_bad) {
     const auto bad = static_cast<std::size_t>(std::ranges::count_if(sorted, is_bad));

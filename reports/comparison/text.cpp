@@ -46,12 +46,13 @@ class ComparisonText {
     return page_.take();
   }
 
-  std::string brief() {
+  // `advises`: with the whole recommendation, even if the file has no goal.
+  std::string brief(bool advises) {
     verdict();
     if (record_.goal.is_asked) {
       recommendation();
     } else {
-      answer();
+      answer(advises);
     }
     judgements();
     if (!record_.goal.is_asked || !record_.metrics.empty()) {
@@ -128,8 +129,10 @@ class ComparisonText {
     say_some(losers, Paint::plain, detail_ / 2);
   }
 
-  void answer() {
-    if (!analysis_.recommendations.conditions.empty() && detail_ >= kRowsForLongSentences) {
+  void answer(bool advises) {
+    if (advises) {
+      recommendation();
+    } else if (!analysis_.recommendations.conditions.empty() && detail_ >= kRowsForLongSentences) {
       say(goal_sentence(record_.goal) + " " +
               advice_sentence(record_.goal, analysis_.recommendations),
           Paint::strong);
@@ -261,10 +264,17 @@ class ComparisonText {
 std::string comparison_text(const ComparisonRecord& record, const Analysis& analysis,
                             const ComparisonTextOptions& options) {
   if (!options.max_lines) return ComparisonText(record, analysis, options).full();
-  return most_detailed(
-      *options.max_lines, *options.max_lines, options.width, [&](std::size_t rows) {
-        return ComparisonText(record, analysis, options, std::max<std::size_t>(rows, 1)).brief();
-      });
+  const std::size_t lines = *options.max_lines;
+  // The recommendation for the default goal may shorten the table of metrics to one configuration.
+  const std::size_t conditions = analysis.recommendations.conditions.size();
+  const std::size_t least = std::max({record.strategies.size(), 2 * conditions, std::size_t{4}});
+  for (std::size_t rows = lines; conditions != 0 && rows >= least; --rows) {
+    std::string text = ComparisonText(record, analysis, options, rows).brief(true);
+    if (rows_on_screen(text, options.width) <= lines) return text;
+  }
+  return most_detailed(lines, lines, options.width, [&](std::size_t rows) {
+    return ComparisonText(record, analysis, options, std::max<std::size_t>(rows, 1)).brief(false);
+  });
 }
 
 }  // namespace rejoin::reports

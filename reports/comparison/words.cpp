@@ -342,6 +342,7 @@ std::string compare_command(const ComparisonRecord& record) {
     out += " --vary " + shell_word(each.path + "=" + join(each.values, ","));
   }
   out += record.all_flags;
+  if (!record.metrics.empty()) out += " --metrics " + join(record.metrics, ",");
   if (record.reference != 0) {
     out += " --reference " + shell_word(record.strategies[record.reference]);
   }

@@ -106,10 +106,9 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
 [[gnu::noinline]] void Engine::count_zones(Address from, Address to, Purpose purpose,
                                            std::uint64_t bytes) {
   const Topology::Zones zones = network.topology().zones_of(from, to);
-  if (zones == Topology::Zones::same) traffic.same_zone_bytes += bytes;
-  if (zones != Topology::Zones::different) return;
-  traffic.cross_zone_bytes += bytes;
-  if (purpose == Purpose::repair) traffic.repair_cross_zone_bytes += bytes;
+  if (zones == Topology::Zones::unknown) return;
+  auto& sums = zones == Topology::Zones::same ? traffic.same_zone_bytes : traffic.cross_zone_bytes;
+  sums[static_cast<std::size_t>(purpose)] += bytes;
 }
 
 void Engine::drop(Address from, Address to, const Tag& tag, DropReason reason) {

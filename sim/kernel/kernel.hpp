@@ -181,10 +181,9 @@ struct Traffic {
   std::uint64_t duplicated = 0;
   std::uint64_t corrupted = 0;
   std::uint64_t retransmitted = 0;
-  // Between hosts that are both in a site of the topology.
-  std::uint64_t same_zone_bytes = 0;
-  std::uint64_t cross_zone_bytes = 0;
-  std::uint64_t repair_cross_zone_bytes = 0;
+  // Between hosts that are both in a site of the topology, by purpose.
+  std::array<std::uint64_t, kPurposeCount> same_zone_bytes{};
+  std::array<std::uint64_t, kPurposeCount> cross_zone_bytes{};
   std::array<std::uint64_t, kPurposeCount> messages_by_purpose{};
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
   std::array<bool, std::size_t{16} * 256>

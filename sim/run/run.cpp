@@ -137,7 +137,8 @@ class Runner final : public KernelListener {
     observers_.add(recorder_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
       observers_.add(cluster_metrics_.emplace(view_));
-      if (options_.costs || Costs::are_needed_by(schedule_)) observers_.add(costs_.emplace(view_));
+      if (options_.costs || Costs::are_needed_by(schedule_))
+        observers_.add(costs_.emplace(view_, *system_));
     }
     if (options_.measurements != nullptr && !options_.measurements->empty()) {
       observers_.add(sampler_.emplace(view_, *options_.measurements));
@@ -224,7 +225,7 @@ class Runner final : public KernelListener {
       const MonotonicTime next = kernel_.next_event_at();
       const bool is_over = next > until || (next > last_phase_.quiet_at() && last_phase_.is_over());
       if (is_over) {
-        if (aftermath_.is_healed && next <= judges_.waits_until()) {
+        if (aftermath_.is_healed && (next <= judges_.waits_until() || awaits_repair(next))) {
           has_waited = true;
         } else if (has_waited && !std::exchange(is_extended, true)) {
           // What it waited for has consequences, such as a removal, which have to settle too.
@@ -238,6 +239,11 @@ class Runner final : public KernelListener {
       if (!kernel_.step()) break;
     }
     return End::settled;
+  }
+
+  [[nodiscard]] bool awaits_repair(MonotonicTime next) const {
+    const auto since = costs_ ? costs_->repairing_since() : std::nullopt;
+    return since && next - *since < options_.repair_deadline;
   }
 
   // A running node will sync within its period, and the run does not wait for that.
@@ -262,9 +268,11 @@ class Runner final : public KernelListener {
     judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
     recorder_.finish(timeline_);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
-    if (costs_) costs_->add_to(record_, *system_->storage_use());
+    if (costs_) costs_->add_to(record_);
     if (schedule_.preload.scale > 1) {
-      scale_up(schedule_.preload.scale, system_->storage_use()->probe_bytes, record_);
+      scale_up({schedule_, kernel_.traffic(), *system_->storage_use(),
+                costs_ ? costs_->daily_polls() : PollBytes{}},
+               record_);
     }
     record_.violations = judges_.violations();
     if (!setup_.error().empty()) {

@@ -56,6 +56,8 @@ struct RunOptions {
   // Their values go to RunRecord::samples. Not with `verdict_only`.
   const std::vector<Measurement>* measurements = nullptr;
   bool costs = false;  // measure the metrics of MetricOf::cost, even if the schedule needs none
+  // With `costs`: while copies are behind, the run goes on for up to this long after an outage.
+  Duration repair_deadline{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

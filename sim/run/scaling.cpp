@@ -1,7 +1,9 @@
 #include "sim/run/scaling.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <variant>
 
 #include "model/distribution.hpp"
@@ -81,6 +83,47 @@ std::vector<std::uint64_t> replicas_by_node(const Schedule& schedule) {
   return out;
 }
 
+bool is_share(std::uint64_t full, std::uint64_t part, std::uint32_t scale) {
+  return std::max(full, part * scale) - std::min(full, part * scale) <= full / 20;
+}
+
+bool keeps_limits(const Params& params, std::uint32_t scale) {
+  return std::ranges::all_of(kSharedLimits, [&](std::string_view name) {
+    if (!params.has(name)) return true;
+    const ParamValue& value = params.all().at(std::string(name));
+    std::uint64_t full = 0;
+    if (const auto* const size = std::get_if<Size>(&value)) full = size->bytes;
+    if (const auto* const number = std::get_if<std::int64_t>(&value))
+      full = static_cast<std::uint64_t>(*number);
+    std::uint64_t part = full;
+    divide(part, scale);
+    return is_share(full, part, scale);
+  });
+}
+
+// Followers poll their primary, and all members of a Raft group send each other heartbeats.
+std::uint64_t polling_pairs(Schedule schedule, std::uint32_t scale) {
+  schedule.node.partitioning.partitions *= scale;
+  std::set<std::pair<NodeId, NodeId>> pairs;
+  for (const std::vector<NodeId>& owners : first_map(schedule).owners) {
+    for (const NodeId to : owners) {
+      for (const NodeId from : owners) {
+        if (from != to) pairs.emplace(from, to);
+      }
+      if (schedule.node.replication.name != "raft") break;
+    }
+  }
+  return std::max<std::uint64_t>(pairs.size(), 1);
+}
+
+std::int64_t full_poll_bytes(const Schedule& schedule, const PollBytes& polls) {
+  const std::uint32_t scale = schedule.preload.scale;
+  const std::uint64_t peer =
+      polls.peer == 0 ? 0
+                      : polls.peer * polling_pairs(schedule, scale) / polling_pairs(schedule, 1);
+  return static_cast<std::int64_t>(peer + polls.partition * scale);
+}
+
 }  // namespace
 }  // namespace scaling
 
@@ -112,12 +155,20 @@ std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t
 
 bool scales_well(const Schedule& schedule, std::uint32_t scale) {
   if (scaling_problem(schedule, scale)) return false;
+  for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms) {
+    if (!scaling::keeps_limits(each.params, scale)) return false;
+  }
+  for (const Step& step : schedule.timeline) {
+    const auto* const workload = std::get_if<action::Workload>(&step.action);
+    if (workload != nullptr &&
+        workload->popularity.kind == action::Workload::Popularity::Kind::zipf)
+      return false;
+  }
   Schedule small = schedule;
   small.node.partitioning.partitions /= scale;
   return std::ranges::equal(scaling::replicas_by_node(schedule), scaling::replicas_by_node(small),
                             [scale](std::uint64_t full, std::uint64_t part) {
-                              return 20 * part * scale >= 19 * full &&
-                                     20 * part * scale <= 21 * full;
+                              return scaling::is_share(full, part, scale);
                             });
 }
 
@@ -145,7 +196,8 @@ Schedule scaled_down(Schedule schedule) {
   return schedule;
 }
 
-void scale_up(std::uint32_t scale, std::uint64_t fixed_bytes, RunRecord& record) {
+void scale_up(const ScaledRun& run, RunRecord& record) {
+  const std::uint32_t scale = run.schedule.preload.scale;
   for (auto& [name, value] : record.metrics) {
     const auto starts_it = [&name = name](std::string_view prefix) {
       return name.starts_with(prefix);
@@ -155,14 +207,27 @@ void scale_up(std::uint32_t scale, std::uint64_t fixed_bytes, RunRecord& record)
       *value *= scale;
     }
   }
-  const auto excess = static_cast<std::int64_t>(fixed_bytes * (scale - 1));
+  const auto add = [&record](const char* name, std::int64_t bytes) {
+    const auto metric = record.metrics.find(name);
+    if (metric == record.metrics.end()) return;
+    metric->second = std::max<std::int64_t>(0, metric->second.value_or(0) + bytes);
+  };
+  // Probes for hints depend on the number of nodes, not on that of partitions.
   for (const char* const name :
        {"repair_bytes", "outage_bytes", "outage_day_bytes", "repair_cross_zone_bytes"}) {
-    const auto metric = record.metrics.find(name);
-    if (metric == record.metrics.end()) continue;
-    metric->second = std::max<std::int64_t>(0, metric->second.value_or(0) - excess);
+    add(name, -static_cast<std::int64_t>(run.use.probe_bytes * (scale - 1)));
   }
-  // Membership and consensus cost the same at any scale.
+  const auto sum_of = [](const PollBytes& polls) {
+    return static_cast<std::int64_t>(polls.peer + polls.partition);
+  };
+  for (const char* const name : {"steady_day_bytes", "outage_day_bytes"}) {
+    add(name,
+        scaling::full_poll_bytes(run.schedule, run.daily_polls) - sum_of(run.daily_polls) * scale);
+  }
+  // Apart from polls, membership and consensus cost the same at any scale.
+  const std::int64_t more_polls =
+      scaling::full_poll_bytes(run.schedule, run.use.poll_bytes) - sum_of(run.use.poll_bytes);
+  add("consensus_bytes", more_polls);
   for (const std::string unit : {"bytes", "messages"}) {
     if (!record.metrics.contains(unit)) continue;
     std::int64_t sum = 0;
@@ -171,13 +236,17 @@ void scale_up(std::uint32_t scale, std::uint64_t fixed_bytes, RunRecord& record)
     }
     record.metrics[unit] = sum;
   }
-  // The same split is assumed within and between zones.
-  for (const char* const name : {"cross_zone_bytes", "same_zone_bytes"}) {
-    const auto metric = record.metrics.find(name);
-    if (metric == record.metrics.end() || record.bytes == 0) continue;
-    metric->second = static_cast<std::int64_t>(static_cast<__int128>(metric->second.value_or(0)) *
-                                               record.metrics["bytes"].value_or(0) / record.bytes);
-  }
+  // Polls cross zones as often as data does.
+  const auto data_of = [](const auto& bytes) {
+    return static_cast<std::int64_t>(bytes[static_cast<std::size_t>(Purpose::foreground)] +
+                                     bytes[static_cast<std::size_t>(Purpose::repair)]);
+  };
+  const std::int64_t same = data_of(run.traffic.same_zone_bytes);
+  const std::int64_t cross = data_of(run.traffic.cross_zone_bytes);
+  const auto same_polls = static_cast<std::int64_t>(static_cast<__int128>(more_polls) * same /
+                                                    std::max<std::int64_t>(same + cross, 1));
+  add("same_zone_bytes", same * (scale - 1) + same_polls);
+  add("cross_zone_bytes", cross * (scale - 1) + more_polls - same_polls);
   for (std::uint64_t& copies : record.staleness.copies_ns) copies *= scale;
   record.warnings.push_back("only 1 in " + std::to_string(scale) +
                             " partitions was simulated (preload.scale): metrics are estimates for "

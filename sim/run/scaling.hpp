@@ -12,6 +12,8 @@
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "protocols/store/storage_use.hpp"
+#include "sim/kernel/kernel.hpp"
 #include "sim/run/validate/check.hpp"
 
 namespace rejoin::sim {
@@ -19,13 +21,20 @@ namespace rejoin::sim {
 // Why the schedule cannot run at this scale. None if it can.
 [[nodiscard]] std::optional<Complaint> scaling_problem(const Schedule& schedule,
                                                        std::uint32_t scale);
-// Whether, besides, every node has its share of the data to within 5%.
+// Whether, besides, every node keeps its share of the data and of each limit to within 5%, and
+// all partitions are about equally busy.
 [[nodiscard]] bool scales_well(const Schedule& schedule, std::uint32_t scale);
 
 // The schedule has a scale above 1, and no problem with it.
 [[nodiscard]] Schedule scaled_down(Schedule schedule);
+
+struct ScaledRun {
+  const Schedule& schedule;  // scaled down
+  const Traffic& traffic;
+  const StorageUse& use;
+  PollBytes daily_polls;
+};
 // Turns the metrics of a scaled run into estimates for the full size, and says so in a warning.
-// `fixed_bytes`: repair bytes that depend on the number of nodes, not on that of partitions.
-void scale_up(std::uint32_t scale, std::uint64_t fixed_bytes, RunRecord& record);
+void scale_up(const ScaledRun& run, RunRecord& record);
 
 }  // namespace rejoin::sim

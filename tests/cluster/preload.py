@@ -83,6 +83,45 @@ class Preload(Case):
         self.assert_within(5, often["outage_bytes"], seldom["outage_bytes"])
         self.assertEqual(often["outage_day_bytes"], often["steady_day_bytes"] + often["outage_bytes"])
 
+    def test_upkeep_does_not_depend_on_when_the_first_fault_comes(self):
+        # Each of three nodes compares four equal trees in each period.
+        prices = [self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m", f"timeline.down.at={at}")["steady_day_bytes"]
+                  for at in ("61s", "119s", "120s", "299s")]
+        one_pass = self.metrics(CLUSTER + PRELOAD + "timeline: [{ at: 90s, wait: true }]", "sync=merkle", "sync.merkle.period=1m")
+        for price in prices:
+            self.assert_within(3, price, 1440 * one_pass["repair_bytes"])
+
+    def test_the_polls_of_followers_are_upkeep(self):
+        idle = CLUSTER + PRELOAD + "timeline: [{ at: 10m, wait: true }]"
+        cluster_log = self.metrics(idle, "sync=none")["consensus_bytes"]
+        for sync in ("kafka", "cockroach"):
+            metrics = self.metrics(idle, f"sync={sync}")
+            self.assert_within(10, metrics["steady_day_bytes"], 144 * (metrics["consensus_bytes"] - cluster_log))
+
+    def test_a_log_keeps_each_write_on_each_replica(self):
+        for sync in ("kafka", "cockroach"):
+            peak = self.metrics(OUTAGE, f"sync={sync}", "timeline.missed.after=30s")["retained_peak_bytes"]
+            self.assert_within(5, peak, 3 * 200 * VALUE)
+
+    def test_a_former_primary_that_was_cut_off_repairs_what_it_missed(self):
+        cut = OUTAGE.replace("crash: node-3", "isolate: node-3").replace("restart: node-3", "end: down")
+        self.assert_within(5, self.metrics(cut, "sync=kafka", "timeline.missed.after=30s")["repair_bytes"], 200 * VALUE)
+
+    def test_a_redirect_to_the_leader_does_not_fetch_the_map(self):
+        reads = CLUSTER + PRELOAD + "sync: kafka\ntimeline: [{ at: 10s, workload: { operations: 500, mix: { read: 100% } } }]"
+        cached, plain = (self.metrics(reads, f"client.cached-map={each}")["foreground_messages"] for each in ("true", "false"))
+        self.assert_within(10, cached, plain)
+
+    def test_a_later_fault_does_not_hide_a_slow_repair(self):
+        slow = ("sync=hinted-handoff", "sync.hinted-handoff.throttle=16KiB")
+        for after in ("20s", "2m"):
+            again = OUTAGE.replace("{ label: end, after: 10s,", f"{{ after: {after}, crash: node-2, for: 2s }}\n  - {{ after: 1m,")
+            self.assert_within(20, self.metrics(again, *slow)["redundant_after_ns"], 1e9 * 200 * VALUE / 16_384)
+
+    def test_costs_that_were_not_measured_are_absent(self):
+        self.assertNotIn("repair_latency_p99_ns", self.metrics(OUTAGE, "sync=rejoin-sync"))
+        self.assertNotIn("cross_zone_bytes", self.metrics(PRELOAD + "timeline: [{ write: key-1 }]"))
+
     def test_upkeep_has_no_price_before_its_first_pass(self):
         self.assertNotIn("outage_day_bytes", self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m"))
 
@@ -154,6 +193,21 @@ timeline:
         for name in ("operations", "failed_operations", "stale_reads", "read_latency_p99_ns", "unavailable_ns"):
             self.assertEqual(kept["metrics"][name], omitted["metrics"][name], name)
         self.assertGreater(kept["metrics"]["stale_reads"], 0)
+
+    def test_linearizable_finds_the_same_keys_when_it_forgets_reads(self):
+        text = CLUSTER + """
+preload: { keys: key-1..key-8 }
+check: [linearizable]
+timeline:
+  - { at: 3s, workload: { for: 1s, rate: 600/s, clients: 4, read-level: one, mix: { read: 90%, write: 8%, delete: 2% } } }
+  - { workload: { operations: COUNT, keep: [] } }
+"""
+        counts = set()
+        for seed in range(1, 13):
+            kept, omitted = (self.report(text.replace("COUNT", count), f"seed={seed}") for count in ("1", "30000"))
+            self.assertEqual(*([each["key"] for each in report["violations"]] for report in (kept, omitted)))
+            counts.add(len(kept["violations"]))
+        self.assertGreater(len(counts), 1)
 
     def test_bad_input(self):
         self.rejected("one ascending range", OUTAGE, "preload.keys=key-9..key-1")

@@ -104,6 +104,37 @@ goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
         ratio = found["hints"]["cost"] / found["capped"]["full_size_cost"]
         self.assertEqual(found["hints"]["why"], f"costs {ratio:.0f} times as much")
 
+    def test_a_slow_repair_gets_the_time_that_the_goal_allows(self):
+        text = "candidates: { hints: { sync: hinted-handoff, sync.hinted-handoff.throttle: 1KiB } }\n"
+        for limit, rank in (("10m", "best"), ("20s", "disqualified")):
+            found = self.candidates(text + f"goal: {{ require: {{ redundant-after: {limit} }} }}", "--seeds", "1")
+            self.assertEqual(found["hints"]["rank"], rank)
+
+    def test_a_model_that_would_distort_a_limit_or_the_load_is_not_used(self):
+        text = "candidates: { a: { sync: hinted-handoff, sync.hinted-handoff.cap: %d } }"
+        large = ("--set", "preload.keys=key-1..key-100000", "--seeds", "1")
+        self.assertTrue(self.candidates(text % 2, *large)["a"]["is_estimate"])
+        self.assertFalse(self.candidates(text % 1, *large)["a"]["is_estimate"])
+        skewed = ("--set", "timeline.outage.workload.popularity={ zipf: 1.2 }")
+        self.assertFalse(self.candidates(text % 2, *large, *skewed)["a"]["is_estimate"])
+
+    def test_a_loser_with_few_seeds_has_a_growth_fit(self):
+        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
+        out, _ = self.output(path, "--vary", "timeline.outage.workload.for=4s,8s,16s", "--metrics", "repair-bytes", "-v")
+        self.assertIn("exponent", out)
+        self.assertNotIn("no fit", out)
+
+    def test_the_default_goal_gets_a_whole_recommendation(self):
+        out, _ = self.output(self.file(QUESTION), "--sync", "rejoin-sync,hinted-handoff", "--seeds", "6", "--metrics", "redundant-after")
+        for words in ("95% interval", "runner-up", "Others: rejoin-sync costs", "--metrics redundant_after_ns"):
+            self.assertIn(words, out)
+
+    def test_a_comparison_that_is_too_large_gets_one_error(self):
+        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, trees: merkle }")
+        with self.start(path, "--set", "preload.keys=key-1..key-1000000000") as process:
+            errors = process.communicate()[1]
+        self.assertEqual((process.returncode, errors.count("would fit")), (2, 1), errors)
+
     def test_an_interrupted_comparison_resumes(self):
         path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
         words = ["-j", "1", "--out", "json=-"]

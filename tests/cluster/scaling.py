@@ -31,6 +31,15 @@ network: { receive-bandwidth: 2MB }
 replicate: primary
 preload: { keys: key-1..key-50000, value-size: 16KiB }
 """,
+    "primaries in three zones": """
+cluster: { nodes: 12, clients: 4, partitions: 128, replication: 3, placement: zone-aware }
+topology:
+  sites: { a: node-1..node-4, b: node-5..node-8, c: node-9..node-12 }
+  links: [{ between: [a, b], latency: 1ms }, { between: [b, c], latency: 1ms }, { between: [a, c], latency: 1ms }]
+network: { receive-bandwidth: 500kB }
+sync: kafka
+preload: { keys: key-1..key-50000, value-size: 4KiB }
+""",
 }
 OUTAGE = """
 membership: { remove-after: never }
@@ -46,7 +55,7 @@ timeline:
 check: [replicas-converge]
 """
 TOLERANCES = {"repair_bytes": 0.1, "outage_day_bytes": 0.1, "foreground_bytes": 0.1, "disk_bytes": 0.1,
-              "disk_read_bytes": 0.1, "redundant_after_ns": 0.25}
+              "disk_read_bytes": 0.1, "bytes": 0.1, "cross_zone_bytes": 0.1, "redundant_after_ns": 0.25}
 
 
 class Scaling(Case):
@@ -55,6 +64,8 @@ class Scaling(Case):
             full = self.passing(shape + OUTAGE)["metrics"]
             scaled = [self.passing(shape + OUTAGE, "preload.scale=8", f"seed={seed}")["metrics"] for seed in range(1, 7)]
             for metric, tolerance in TOLERANCES.items():
+                if metric == "cross_zone_bytes" and "topology" not in shape:
+                    continue
                 error = statistics.median(each[metric] for each in scaled) / full[metric] - 1
                 print(f"{name}: {metric}: {error:+.1%}")
                 with self.subTest(shape=name, metric=metric):

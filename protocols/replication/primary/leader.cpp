@@ -249,7 +249,8 @@ void Leader::on_position(const LogFetch& fetch, const Position& position) {
   follower.asked = position.end;
   follower.copied = position.copied;
   // A follower that was cut off does not know yet that it is behind.
-  const bool was_silent = follower.end && now - follower.fetched > 3 * kTick;
+  const bool was_silent =
+      position.end.offset < log_.end() && now - std::max(follower.fetched, began_) > 3 * kTick;
   follower.is_repair = fetch.is_repair || was_silent;
   follower.is_waiting = false;
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <type_traits>
 #include <utility>
 
 #include "protocols/node/dispatch.hpp"
@@ -341,8 +342,17 @@ class Replicas final : public Component, public RequestHandler {
             std::uint64_t identity) {
     const Member* const member = context_.cluster.state().find(to.first);
     if (member == nullptr) return;
-    if (!by_stream) return context_.env.send_message(member->address, message, to.second, identity);
-    context_.env.send_message(member->address, Transport::stream, message, to.second, identity);
+    const ByteView frame = context_.env.frame_of(message);
+    const std::size_t bytes = frame.size();
+    context_.env.send(member->address, by_stream ? Transport::stream : Transport::datagram, frame,
+                      Tag{M::kind, to.second, identity});
+    if (to.second != Purpose::consensus) return;
+    std::size_t header = bytes;
+    if constexpr (std::is_same_v<M, LogFetch>) {
+      header = context_.env.frame_of(LogFetch{message.from, message.serial}).size();
+    }
+    context_.store.use().poll_bytes.peer += header;
+    context_.store.use().poll_bytes.partition += bytes - header;
   }
 
   Context context_;

@@ -46,11 +46,24 @@ const Formats<Analysed> kFormats = {
                                  reports::comparison_page(it.record, it.analysis));
      }}};
 
+// A candidate gets as much time to catch up as the goal allows.
+Duration repair_deadline(const Goal& goal) {
+  Duration out{};
+  for (const Requirement& each : goal.require) {
+    if (each.metric == "redundant_after_ns" || each.metric == "converged_after_ns")
+      out = std::max(out, Duration(each.at_most.value_or(0)));
+  }
+  return out;
+}
+
 sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand& command) {
   const std::uint64_t first = command.seeds.first;
   return {.seeds = plan.record.is_raced ? sim::SeedRange{first, first} : command.seeds,
           .jobs = plan.jobs,
-          .run = {.expectations = false, .dispatch = guarded_dispatch(), .costs = true},
+          .run = {.expectations = false,
+                  .dispatch = guarded_dispatch(),
+                  .costs = true,
+                  .repair_deadline = repair_deadline(plan.record.goal)},
           .interrupted = is_interrupted,
           .scale = plan.record.scale,
           .full_size_jobs = plan.full_size_jobs,
@@ -145,7 +158,8 @@ ExitStatus execute(const CompareCommand& given) {
   if (const auto failure = make_runs(*plan, command, sources)) return *failure;
   const bool is_stopped = !record.stopped.empty();
   if (record.seeds == 0) {
-    return fail_with(error_text("interrupted before every strategy had finished the first seed"),
+    return fail_with(error_text("interrupted before every strategy had finished the first seed",
+                                "the same command resumes this comparison"),
                      ExitStatus::interrupted);
   }
   const reports::Analysis analysis = reports::analyse(record);
@@ -284,8 +298,8 @@ Words read_metrics(Args& args) {
   for (const sim::MetricSpec& spec : sim::metric_specs()) known.emplace_back(spec.name);
   Words out;
   for (const std::string& name : args.list("--metrics")) {
-    const auto found =
-        std::ranges::find_if(known, [&](auto& each) { return same_name(each, name); });
+    const auto found = std::ranges::find_if(
+        known, [&](auto& each) { return same_name(each, name) || same_name(each, name + "_ns"); });
     if (found == known.end()) {
       args.fail("--metrics: there is no metric `" + name + "`", hint_of(name, known, "metrics"));
     } else if (std::ranges::count(out, *found) == 0) {

@@ -5,11 +5,14 @@
 #include <algorithm>
 #include <range/v3/view/zip.hpp>
 #include <set>
+#include <utility>
+#include <variant>
 
 #include "model/hash.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/os/file.hpp"
+#include "sim/run/long_run.hpp"
 #include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/doubts.hpp"
@@ -134,6 +137,13 @@ Selection selection_of(const CompareCommand& command, const ComparedMechanisms& 
   return with_candidate(std::move(out), command, strategy);
 }
 
+// Zero unless the scenario is a long run that is valid apart from its size.
+std::uint64_t long_run_bytes(const sim::Scenario& scenario, std::uint64_t seed) {
+  const auto schedule = scenario.materialise(seed);
+  return schedule && sim::complaints_about(*schedule).empty() ? sim::estimate_run(*schedule).bytes()
+                                                              : 0;
+}
+
 // Every strategy in every cell is a scenario that can be run: what is wrong with one of them is
 // told before anything runs.
 tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
@@ -141,6 +151,7 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
                                               const ComparisonRecord& record) {
   Scenarios out;
   Complaints wrong;
+  std::pair<std::uint64_t, std::string> largest;  // of the long runs that do not fit in memory
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     auto& cells = out.emplace_back();
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
@@ -155,7 +166,11 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
         continue;
       }
       const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
-      if (!problems.empty()) {
+      if (const std::uint64_t bytes =
+              problems.empty() ? 0 : long_run_bytes(jobs->front().scenario, record.first_seed);
+          bytes != 0) {
+        largest = std::max(largest, {bytes, problems});
+      } else if (!problems.empty()) {
         const std::string subject = command.candidates.empty() ? record.flag : "candidate";
         const std::string what =
             subject.empty() ? "This scenario cannot be run:"
@@ -167,6 +182,7 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
     }
   }
   if (!wrong.text().empty()) return tl::unexpected(wrong.text());
+  if (largest.first != 0) return tl::unexpected(largest.second);
   return out;
 }
 
@@ -181,6 +197,22 @@ void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& recor
       print_error("warning: " + with + *warning + "\n");
       return;
     }
+  }
+}
+
+// A step that writes this many keys stands for a data set.
+void note_small_values(const sim::Scenario& scenario, std::uint64_t seed) {
+  constexpr std::size_t kDataSetKeys = 5'000;
+  const auto schedule = scenario.materialise(seed);
+  if (!schedule || !schedule->preload.empty() || !schedule->cluster.system.name.empty()) return;
+  for (const Step& step : schedule->timeline) {
+    const auto* const load = std::get_if<action::Operate>(&step.action);
+    if (load == nullptr || load->kind != OperationKind::write || load->keys.size() < kDataSetKeys)
+      continue;
+    print_error(
+        "note: `write` stores values of a few bytes, which favours full copies; `preload` sets "
+        "their size\n");
+    return;
   }
 }
 
@@ -400,6 +432,7 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   auto scenarios = load_all(command, mechanisms, plan->record);
   if (!scenarios) return tl::unexpected(scenarios.error());
   warn_of_placement(*scenarios, plan->record);
+  note_small_values(scenarios->front().front(), plan->record.first_seed);
   plan->scenarios = *std::move(scenarios);
   if (auto problem = plan_size(command, *plan)) return tl::unexpected(*std::move(problem));
   return plan;

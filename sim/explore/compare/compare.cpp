@@ -99,6 +99,7 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
     StepLag& lag = out.lags.emplace_back();
     lag.label = step.label;
     for (const NodeSnapshot& node : step.nodes) lag.copies += node.stale_keys + node.missing_keys;
+    lag.copies *= std::max<std::uint32_t>(schedule.preload.scale, 1);
   }
   return out;
 }

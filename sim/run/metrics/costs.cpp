@@ -1,9 +1,9 @@
 #include "sim/run/metrics/costs.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <variant>
 
-#include "protocols/replication/replication.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/metrics.hpp"
 
@@ -13,14 +13,6 @@ namespace {
 
 std::uint64_t repair_bytes_of(const Kernel& kernel) {
   return kernel.traffic().bytes_by_purpose[static_cast<std::size_t>(Purpose::repair)];
-}
-
-// What `bytes` in the time `measured` come to in the time `wanted`.
-std::uint64_t prorated(std::uint64_t bytes, Duration measured, Duration wanted) {
-  using Wide = unsigned __int128;
-  if (measured <= 0ns) return 0;
-  return static_cast<std::uint64_t>(Wide{bytes} * static_cast<Wide>(wanted.count()) /
-                                    static_cast<Wide>(measured.count()));
 }
 
 }  // namespace
@@ -37,24 +29,49 @@ FactSet Costs::interests() const {
   return fact_set<fact::RecordWritten, fact::RecordRemoved, fact::OperationReturned,
                   fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::FaultEnded,
                   fact::StoreRecovered, fact::PartitionDropped, fact::MembersApplied,
-                  fact::MapApplied>();
+                  fact::MapApplied, fact::RepairStarted, fact::RepairCompleted,
+                  fact::RepairFailed>();
 }
 
 void Costs::on_injected(const Step& step, const std::string& /*says*/, const Injection& injection) {
   if (injection.touched == 0) return;
   const MonotonicTime now = run_.kernel.now();
-  if (!first_fault_) {
-    first_fault_ = now;
-    steady_bytes_ = repair_bytes_of(run_.kernel);
-  }
-  if (std::get<action::Inject>(step.action).fault != "heal") return;
-  outage_ended_ = now;
+  if (is_steady_) end_steady_state();
+  const std::string& fault = std::get<action::Inject>(step.action).fault;
+  has_only_crashes_ = has_only_crashes_ && (fault == "crash" || fault == "restart");
+  if (fault != "heal") return;
+  begin_repair(now, true);
   look_at_all(now);
+}
+
+void Costs::in_steady_state(MonotonicTime at, const Fact& fact) {
+  upkeep_.sample(at.time_since_epoch(), repair_bytes_of(run_.kernel));
+  if (std::holds_alternative<fact::RepairStarted>(fact)) upkeep_.on_pass_started();
+  if (is_any<fact::RepairCompleted, fact::RepairFailed>(fact)) upkeep_.on_pass_ended();
+}
+
+void Costs::end_steady_state() {
+  is_steady_ = false;
+  const Duration steady = run_.kernel.now().time_since_epoch();
+  upkeep_.sample(steady, repair_bytes_of(run_.kernel));
+  const PollBytes& polls = system_.storage_use()->poll_bytes;
+  daily_polls_ = {.peer = prorated(polls.peer, steady, 24h),
+                  .partition = prorated(polls.partition, steady, 24h)};
+}
+
+// A repair that is under way goes on, unless the fault that has ended may have blocked it.
+void Costs::begin_repair(MonotonicTime at, bool ends_fault) {
+  if (!behind_.empty() && (has_only_crashes_ || !ends_fault)) return;
+  if (behind_.empty()) longest_repair_ = std::max(longest_repair_, caught_up_ - outage_ended_);
+  outage_ended_ = at;
+  has_traffic_ = false;
 }
 
 void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   const World& world = run_.world;
-  if (!first_fault_ || source.twin) return;
+  if (source.twin) return;
+  if (is_steady_) return in_steady_state(at, fact);
+  if (is_any<fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed>(fact)) return;
   const auto changed = [&](const Key& key) {
     const KeyHistory* const history = behind_.empty() ? nullptr : world.history_of(key);
     if (history == nullptr) return;
@@ -68,6 +85,7 @@ void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& f
     changed(removed->key);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
     const Operation& operation = returned->operation;
+    has_traffic_ = true;
     if (behind_.empty() || operation.result == ResultKind::unavailable) return;
     latencies_.push_back(at - operation.invoked);
     // A delete that is acknowledged makes a missing copy current.
@@ -80,7 +98,7 @@ void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& f
     }
   } else if (!is_any<fact::MembersApplied, fact::MapApplied>(fact) || view_ != world.view()) {
     if (is_any<fact::ProcessStarted, fact::ProcessCrashed, fact::FaultEnded>(fact)) {
-      outage_ended_ = at;
+      begin_repair(at, std::holds_alternative<fact::FaultEnded>(fact));
     }
     look_at_all(at);
   }
@@ -114,41 +132,40 @@ bool Costs::is_fully_redundant() const {
   return behind_.empty();
 }
 
-void Costs::add_to(RunRecord& record, const StorageUse& storage) const {
+void Costs::add_to(RunRecord& record) {
+  const StorageUse& storage = *system_.storage_use();
   const auto set = [&record](const char* name, std::uint64_t value) {
     record.metrics[name] = static_cast<std::int64_t>(value);
   };
   const Kernel& kernel = run_.kernel;
   const Traffic& traffic = kernel.traffic();
-  set("cross_zone_bytes", traffic.cross_zone_bytes);
-  set("same_zone_bytes", traffic.same_zone_bytes);
-  set("repair_cross_zone_bytes", traffic.repair_cross_zone_bytes);
+  if (!run_.schedule.topology.sites.empty()) {
+    const auto sum = [](const auto& bytes) {
+      return std::accumulate(bytes.begin(), bytes.end(), std::uint64_t{0});
+    };
+    set("cross_zone_bytes", sum(traffic.cross_zone_bytes));
+    set("same_zone_bytes", sum(traffic.same_zone_bytes));
+    set("repair_cross_zone_bytes",
+        traffic.cross_zone_bytes[static_cast<std::size_t>(Purpose::repair)]);
+  }
   set("disk_read_bytes", kernel.disk_bytes_read() + storage.read_bytes);
-  if (run_.schedule.node.replication.name != "raft") {
-    set("retained_peak_bytes", storage.retained_bytes_max);
+  set("retained_peak_bytes", storage.retained_bytes_max);
+
+  const Duration end = kernel.now().time_since_epoch();
+  if (is_steady_) end_steady_state();
+  if (const auto price = upkeep_.price(end, repair_bytes_of(kernel))) {
+    const std::uint64_t day = price->day_bytes + daily_polls_.peer + daily_polls_.partition;
+    set("steady_day_bytes", day);
+    set("outage_bytes", price->outage_bytes);
+    set("outage_day_bytes", day + price->outage_bytes);
   }
 
-  const Duration steady = first_fault_.value_or(kernel.now()).time_since_epoch();
-  const std::uint64_t all = repair_bytes_of(kernel);
-  const std::uint64_t before = first_fault_ ? steady_bytes_ : all;
-  const std::uint64_t upkeep = prorated(before, steady, kernel.now().time_since_epoch());
-  const std::uint64_t outage = all - std::min(all, upkeep);
-  // Without a single pass in the steady state, its upkeep would seem to be free.
-  const auto has_passed = [steady](const SyncOptions::Mechanism& each) {
-    if (!each.params.has("period") || !each.params.has("jitter")) return true;
-    return each.params.get<Duration>("period") + each.params.get<Duration>("jitter") < steady;
-  };
-  if (replication_of(run_.schedule.node).has_leader ||
-      std::ranges::all_of(run_.schedule.node.sync.mechanisms, has_passed)) {
-    set("steady_day_bytes", prorated(before, steady, 24h));
-    set("outage_bytes", outage);
-    set("outage_day_bytes", prorated(before, steady, 24h) + outage);
-  }
-
+  const Duration longest = std::max(longest_repair_, caught_up_ - outage_ended_);
   record.metrics["redundant_after_ns"] =
-      is_fully_redundant() ? std::optional(std::max(0ns, caught_up_ - outage_ended_).count())
-                           : std::nullopt;
-  record.metrics["repair_latency_p99_ns"] = percentile_of(latencies_, 99).value_or(0);
+      is_fully_redundant() ? std::optional(longest.count()) : std::nullopt;
+  // A repair may be too short to meet an operation. Without any traffic, nothing is known.
+  if (has_traffic_ || !latencies_.empty())
+    record.metrics["repair_latency_p99_ns"] = percentile_of(latencies_, 99).value_or(0);
 }
 
 }  // namespace rejoin::sim

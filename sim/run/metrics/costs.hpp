@@ -1,6 +1,6 @@
 // The metrics of MetricOf::cost: what a strategy costs the operator of a cluster.
 //
-// The steady state lasts until the first fault. A repair lasts from the end of an outage until the
+// A repair lasts from the end of an outage until the
 // copies that were behind then are current. Writes that are merely on their way do not prolong it.
 #pragma once
 
@@ -12,13 +12,16 @@
 #include <vector>
 
 #include "protocols/store/storage_use.hpp"
+#include "sim/run/metrics/upkeep.hpp"
 #include "sim/run/observers/observer.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 
 class Costs final : public RunObserver {
  public:
-  explicit Costs(const RunView& run) : run_(run) {}
+  Costs(const RunView& run, const System& system)
+      : run_(run), system_(system), upkeep_(run.schedule.node) {}
 
   // Whether a run of the schedule measures them without being asked.
   [[nodiscard]] static bool are_needed_by(const Schedule& schedule);
@@ -26,20 +29,34 @@ class Costs final : public RunObserver {
   [[nodiscard]] FactSet interests() const override;
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
-  void add_to(RunRecord& record, const StorageUse& storage) const;
+  void add_to(RunRecord& record);
+  // The part of steady_day_bytes that is not repair traffic.
+  [[nodiscard]] const PollBytes& daily_polls() const { return daily_polls_; }
+  // When the repair that is under way began. None if no copy is behind.
+  [[nodiscard]] std::optional<MonotonicTime> repairing_since() const {
+    return behind_.empty() ? std::nullopt : std::optional(outage_ended_);
+  }
 
  private:
+  void in_steady_state(MonotonicTime at, const Fact& fact);
+  void end_steady_state();
+  void begin_repair(MonotonicTime at, bool ends_fault);
   void look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add);
   void look_at_all(MonotonicTime at);
   [[nodiscard]] bool is_fully_redundant() const;
 
   const RunView& run_;
-  std::optional<MonotonicTime> first_fault_;
-  std::uint64_t steady_bytes_ = 0;                   // of repairs, before it
+  const System& system_;
+  Upkeep upkeep_;
+  PollBytes daily_polls_;
+  bool is_steady_ = true;
+  bool has_only_crashes_ = true;
+  bool has_traffic_ = false;  // an operation has returned since the last outage
   std::set<std::pair<std::size_t, NodeId>> behind_;  // copies, by KeyHistory::number
   std::uint64_t view_ = 0;                           // World::view, when all were looked at
   MonotonicTime outage_ended_{};
   MonotonicTime caught_up_{};
+  Duration longest_repair_{};        // of the earlier outages
   std::vector<Duration> latencies_;  // of operations that were answered during a repair
 };
 

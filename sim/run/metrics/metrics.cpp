@@ -11,14 +11,14 @@ const std::vector<MetricSpec>& metric_specs() {
       {"conflicts_lost",
        "acknowledged writes that lost to a concurrent write, or to an older one by clock skew",
        MetricOf::builtin},
-      {"consensus_bytes", "bytes sent for Raft", MetricOf::builtin},
-      {"consensus_messages", "messages sent for Raft", MetricOf::builtin},
+      {"consensus_bytes", "bytes sent for Raft and followers' polls", MetricOf::builtin},
+      {"consensus_messages", "messages sent for Raft and followers' polls", MetricOf::builtin},
       {"converged_after_ns",
        "time from the last start or end of a fault to the last repair write; never if replicas "
        "differ at the end",
        MetricOf::builtin},
       {"corrupted_messages", "messages that the network corrupted"},
-      {"cross_zone_bytes", "bytes sent between zones", MetricOf::cost},
+      {"cross_zone_bytes", "bytes sent between zones; absent without a topology", MetricOf::cost},
       {"detection_first_ns",
        "time from a crash until the first member declares the node down; the mean over the crashes "
        "that were detected",
@@ -78,7 +78,7 @@ const std::vector<MetricSpec>& metric_specs() {
        "repair bytes beyond the rate before the first fault: the cost of the faults",
        MetricOf::cost},
       {"outage_day_bytes",
-       "repair bytes of a day with these faults: steady_day_bytes plus outage_bytes",
+       "sync traffic of a day with these faults: steady_day_bytes plus outage_bytes",
        MetricOf::cost},
       {"partitions_moved", "replicas that were assigned to a new owner", MetricOf::builtin},
       {"phantom_reads", "reads answered with a value that had been deleted"},
@@ -86,7 +86,8 @@ const std::vector<MetricSpec>& metric_specs() {
       {"read_latency_p99_ns", "99th percentile of the latency of answered reads"},
       {"rebalances_refused", "new partition maps rejected for lack of nodes", MetricOf::builtin},
       {"redundant_after_ns",
-       "time from the last crash, restart or end of a fault until the copies that were behind then "
+       "longest time from a crash, restart or end of a fault until the copies that were behind "
+       "then "
        "are current; never if a copy is lacking at the end",
        MetricOf::cost},
       {"rejected_messages", "messages rejected as malformed, corrupt or unexpected"},
@@ -95,7 +96,7 @@ const std::vector<MetricSpec>& metric_specs() {
       {"repair_cross_zone_bytes", "repair bytes sent between zones", MetricOf::cost},
       {"repair_latency_p99_ns",
        "99th percentile of the latency of operations answered between an outage and full "
-       "redundancy; 0 without any",
+       "redundancy; 0 if the repair ends before the first, absent if none follows the outage",
        MetricOf::cost},
       {"repair_messages", "messages sent for copies, comparisons, hints and read repair",
        MetricOf::builtin},
@@ -106,8 +107,7 @@ const std::vector<MetricSpec>& metric_specs() {
       {"repairs_started", "partition repairs started, including periodic ones", MetricOf::builtin},
       {"resurrections", "deleted keys that a read returned again"},
       {"retained_peak_bytes",
-       "the most bytes in hints, backlogs and primaries' logs on all running nodes together; "
-       "absent with raft",
+       "the most bytes in hints, backlogs and partitions' logs on all running nodes together",
        MetricOf::cost},
       {"retransmitted_messages", "stream messages that were retransmitted"},
       {"same_zone_bytes", "bytes sent within zones", MetricOf::cost},
@@ -132,8 +132,9 @@ const std::vector<MetricSpec>& metric_specs() {
       {"staleness_max_ns", "the longest time that an answer lagged behind an acknowledged write"},
       {"staleness_versions_max", "the most acknowledged versions that an answer lagged behind"},
       {"steady_day_bytes",
-       "repair bytes per day, at the rate before the first fault; like the outage metrics, absent "
-       "if that comes before the first periodic pass",
+       "bytes per day of repairs, followers' polls and the heartbeats of partitions, at the rate "
+       "before the first fault; like the outage metrics, absent "
+       "if that comes before the first periodic pass ends",
        MetricOf::cost},
       {"tombstones_collected", "tombstone copies that nodes garbage-collected", MetricOf::builtin},
       {"transfers_max", "the most replicas that were moving at one moment", MetricOf::builtin},

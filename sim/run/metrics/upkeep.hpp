@@ -1,0 +1,47 @@
+// Splits the traffic that keeps replicas in sync into upkeep, which flows without any fault, and
+// the cost of the faults. Upkeep is measured in the steady state, which ends with the first fault.
+//
+// Periodic passes come in bursts, so their rate is taken over a whole number of periods.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "model/options.hpp"
+#include "model/time.hpp"
+
+namespace rejoin::sim {
+
+// What `bytes` in the time `measured` come to in the time `wanted`.
+[[nodiscard]] std::uint64_t prorated(std::uint64_t bytes, Duration measured, Duration wanted);
+
+// Times and repair bytes count from the start of the run.
+class Upkeep {
+ public:
+  struct Price {
+    std::uint64_t day_bytes = 0;
+    std::uint64_t outage_bytes = 0;
+  };
+
+  explicit Upkeep(const NodeOptions& node);
+
+  // In the steady state, after each repair or operation, and at its end.
+  void sample(Duration now, std::uint64_t bytes);
+  void on_pass_started() { ++open_passes_; }
+  void on_pass_ended() { open_passes_ -= open_passes_ != 0 ? 1U : 0U; }
+  // At the end of the run. None if the first pass had not ended in the steady state.
+  [[nodiscard]] std::optional<Price> price(Duration end, std::uint64_t bytes) const;
+
+ private:
+  using Sample = std::pair<Duration, std::uint64_t>;
+
+  Duration period_ = 1ns;          // the longest, with its mean jitter
+  Duration first_pass_{};          // by when it has started on every node
+  std::vector<Sample> early_{{}};  // of the first two periods
+  Sample last_{};
+  std::uint64_t open_passes_ = 0;
+};
+
+}  // namespace rejoin::sim
