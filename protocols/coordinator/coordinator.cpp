@@ -91,6 +91,7 @@ void Coordinator::Impl::start(Request& request) {
 void Coordinator::Impl::find_owners(Request& request) {
   const PartitionMap& map = *cluster.state().map;
   const PartitionId partition = replica.partition_of_key(request.message.key);
+  store.prefetch(partition, request.message.key);
   request.owners = map.owners_of(partition);
   const Move* const move = is_write(request) ? map.move_of(partition) : nullptr;
   request.move = move == nullptr ? Move{} : *move;

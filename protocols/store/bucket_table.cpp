@@ -26,8 +26,6 @@ std::size_t size_at(const std::uint8_t* entry) {
 }  // namespace bucket
 
 [[gnu::flatten]] std::optional<ByteView> BucketTable::Bucket::find(std::string_view key) const {
-  // The search would fetch one cache line after the other.
-  for (std::size_t at = 62; at < bytes.size(); at += 64) __builtin_prefetch(&bytes[at]);
   for (std::size_t at = 0; at < used; at += bucket::size_at(&bytes[at])) {
     const std::string_view held = bucket::key_at(&bytes[at]);
     // Keys tend to share their prefix.
@@ -43,6 +41,13 @@ void BucketTable::Bucket::append(std::string_view key, ByteView value) {
   *out++ = static_cast<std::uint8_t>(value.size());
   out = std::copy(value.begin(), value.end(), std::copy(key.begin(), key.end(), out));
   used = static_cast<std::uint16_t>(out - bytes.data());
+}
+
+void BucketTable::prefetch(std::string_view key) const {
+  if (buckets_.empty()) return;
+  const Bucket& home = buckets_[index_of(key)];
+  for (std::size_t at = 0; at < home.bytes.size() * 3 / 4; at += 64)
+    __builtin_prefetch(&home.bytes[at]);
 }
 
 bool BucketTable::insert(std::string_view key, ByteView value) {

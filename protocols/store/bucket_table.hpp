@@ -28,6 +28,8 @@ class BucketTable {
   [[nodiscard]] std::optional<ByteView> find(std::string_view key) const {
     return buckets_.empty() ? std::nullopt : buckets_[index_of(key)].find(key);
   }
+  // Starts to fetch the memory that find() will read.
+  void prefetch(std::string_view key) const;
   // The key must be absent. False if the entry is declined.
   [[nodiscard]] bool insert(std::string_view key, ByteView value);
   // False if the key is absent.

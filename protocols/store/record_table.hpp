@@ -31,6 +31,7 @@ class RecordTable {
   [[nodiscard]] std::optional<Held> get(const Key& key) const;
   [[nodiscard]] std::optional<Record> record_of(const Key& key) const;
   [[nodiscard]] std::optional<std::uint64_t> sequence_of(const Key& key) const;
+  void prefetch(const Key& key) const { hashed_.prefetch(key); }
   void put(const Record& record, std::uint64_t seq);
   void erase(const Key& key) {
     entries_.erase(key);

@@ -39,6 +39,12 @@ LogEntry note_entry(std::uint64_t seq, PartitionId partition, std::uint64_t numb
   return entry;
 }
 
+// Of all stores of a run that started with much data, for Store::prefetch.
+struct LargeTables {
+  static constexpr std::size_t kRecordsMin = 256;
+  std::vector<std::vector<const RecordTable*>> by_partition;
+};
+
 struct Erasure {
   std::uint64_t seq = 0;
   PartitionId partition;
@@ -218,6 +224,15 @@ struct Store::Impl {
     return count;
   }
 
+  void list_large_tables() {
+    for (std::size_t p = 0; p < partitions.size(); ++p) {
+      if (partitions[p].records.size() < LargeTables::kRecordsMin) continue;
+      large.by_partition.resize(std::max(large.by_partition.size(), partitions.size()));
+      large.by_partition[p].push_back(&partitions[p].records);
+      listed.push_back(p);
+    }
+  }
+
   void forget_durable_erasures() {
     erasures.release(journal.durable_sequence(), [this](const Erasure& erasure) {
       auto& erased = partitions[erasure.partition.value].erased;
@@ -231,6 +246,8 @@ struct Store::Impl {
   VersionRules rules;
   NodeBus& bus;
   StorageUse& use = bus.commons().of<StorageUse>();
+  LargeTables& large = bus.commons().of<LargeTables>();
+  std::vector<std::size_t> listed;  // its partitions in `large`
   ChangeListener listener;
   Version newest;
   std::vector<Partition> partitions;
@@ -243,7 +260,11 @@ struct Store::Impl {
 
 Store::Store(Env& machine, NodeBus& bus, StoreOptions options, std::uint32_t partitions)
     : impl_(std::make_unique<Impl>(machine, bus, options, partitions)) {}
-Store::~Store() = default;
+
+Store::~Store() {
+  for (const std::size_t p : impl_->listed)
+    std::erase(impl_->large.by_partition[p], &impl_->partitions[p].records);
+}
 
 bool Store::ready() const {
   return impl_->ready;
@@ -355,6 +376,11 @@ std::optional<Record> Store::get(PartitionId id, const Key& key) const {
   return record;
 }
 
+void Store::prefetch(PartitionId id, const Key& key) const {
+  if (id.value >= impl_->large.by_partition.size()) return;
+  for (const RecordTable* const table : impl_->large.by_partition[id.value]) table->prefetch(key);
+}
+
 std::uint64_t Store::sequence_of(PartitionId id, const Key& key) const {
   const Partition& partition = impl_->at(id);
   if (const auto seq = partition.records.sequence_of(key)) return *seq;
@@ -410,6 +436,7 @@ void Store::on_io(const IoDone& done) {
     case Journal::Progress::recovered: {
       impl_->ready = true;
       const std::uint64_t records = impl_->record_count();
+      if (records >= LargeTables::kRecordsMin) impl_->list_large_tables();
       impl_->bus.publish(
           fact::StoreRecovered{.records = records, .up_to = last_sequence(), .life = life()});
       impl_->bus.post(local::StoreRecovered{.records = records});

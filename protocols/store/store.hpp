@@ -89,6 +89,9 @@ class Store final : public Component {
   [[nodiscard]] const StoreOptions& options() const;
   [[nodiscard]] const VersionRules& rules() const;
   [[nodiscard]] StorageUse& use() const;
+  // A hint for the processor, without any effect on a run: every replica is about to look up this
+  // key. Their cache misses then overlap.
+  void prefetch(PartitionId id, const Key& key) const;
   // Which life of this node's data it is: another one once the files were lost. Whoever counts what
   // it does with the data counts by it. Ready only.
   [[nodiscard]] std::uint64_t life() const;

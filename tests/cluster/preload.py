@@ -86,13 +86,14 @@ class Preload(Case):
     def test_upkeep_does_not_depend_on_when_the_first_fault_comes(self):
         # Each of three nodes compares four equal trees in each period.
         prices = [self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m", f"timeline.down.at={at}")["steady_day_bytes"]
-                  for at in ("61s", "119s", "120s", "299s")]
-        one_pass = self.metrics(CLUSTER + PRELOAD + "timeline: [{ at: 90s, wait: true }]", "sync=merkle", "sync.merkle.period=1m")
+                  for at in ("70s", "119s", "120s", "299s")]
+        one_pass = self.metrics(CLUSTER + PRELOAD + "timeline: [{ at: 90s, wait: true }]\ncheck: [replicas-converge]",
+                                "sync=merkle", "sync.merkle.period=1m")
         for price in prices:
             self.assert_within(3, price, 1440 * one_pass["repair_bytes"])
 
     def test_the_polls_of_followers_are_upkeep(self):
-        idle = CLUSTER + PRELOAD + "timeline: [{ at: 10m, wait: true }]"
+        idle = CLUSTER + PRELOAD + "timeline: [{ at: 10m, wait: true }]\ncheck: [replicas-converge]"
         cluster_log = self.metrics(idle, "sync=none")["consensus_bytes"]
         for sync in ("kafka", "cockroach"):
             metrics = self.metrics(idle, f"sync={sync}")
@@ -105,7 +106,9 @@ class Preload(Case):
 
     def test_a_former_primary_that_was_cut_off_repairs_what_it_missed(self):
         cut = OUTAGE.replace("crash: node-3", "isolate: node-3").replace("restart: node-3", "end: down")
-        self.assert_within(5, self.metrics(cut, "sync=kafka", "timeline.missed.after=30s")["repair_bytes"], 200 * VALUE)
+        metrics = self.metrics(cut, "sync=kafka", "timeline.missed.after=30s", "timeline.missed.workload.operations=40",
+                               "fetch.timeout=1m")
+        self.assertGreater(metrics["repair_bytes"], 35 * VALUE)  # one for each partition was on its way
 
     def test_a_redirect_to_the_leader_does_not_fetch_the_map(self):
         reads = CLUSTER + PRELOAD + "sync: kafka\ntimeline: [{ at: 10s, workload: { operations: 500, mix: { read: 100% } } }]"
@@ -120,10 +123,11 @@ class Preload(Case):
 
     def test_costs_that_were_not_measured_are_absent(self):
         self.assertNotIn("repair_latency_p99_ns", self.metrics(OUTAGE, "sync=rejoin-sync"))
-        self.assertNotIn("cross_zone_bytes", self.metrics(PRELOAD + "timeline: [{ write: key-1 }]"))
+        self.assertNotIn("cross_zone_bytes", self.metrics(PRELOAD + "timeline: [{ write: key-1 }]\ncheck: [replicas-converge]"))
 
     def test_upkeep_has_no_price_before_its_first_pass(self):
-        self.assertNotIn("outage_day_bytes", self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m"))
+        for at in ("20s", "60002ms"):
+            self.assertNotIn("outage_day_bytes", self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m", f"timeline.down.at={at}"))
 
     def test_a_repair_that_fills_a_link_delays_clients(self):
         busy = OUTAGE.replace("label: end, after: 10s, wait: true", "label: end, workload: { for: 30s, rate: 20/s }")

@@ -119,7 +119,7 @@ goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
         self.assertFalse(self.candidates(text % 2, *large, *skewed)["a"]["is_estimate"])
 
     def test_a_loser_with_few_seeds_has_a_growth_fit(self):
-        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }")
+        path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }\ngoal: { require: { repair-bytes: 1MiB } }")
         out, _ = self.output(path, "--vary", "timeline.outage.workload.for=4s,8s,16s", "--metrics", "repair-bytes", "-v")
         self.assertIn("exponent", out)
         self.assertNotIn("no fit", out)

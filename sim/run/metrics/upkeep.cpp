@@ -26,6 +26,7 @@ Upkeep::Upkeep(const NodeOptions& node) {
 }
 
 void Upkeep::sample(Duration now, std::uint64_t bytes) {
+  if (is_pass_due(now)) bytes = last_.second;
   last_ = {now, bytes};
   if (now / 2 <= period_ && bytes != early_.back().second) early_.push_back(last_);
 }
@@ -34,7 +35,8 @@ std::optional<Upkeep::Price> Upkeep::price(Duration end, std::uint64_t bytes) co
   const auto passes_by = [this](Duration time) { return (time - 1ns) / period_; };
   const auto [steady, before] = last_;
   const std::int64_t passes = passes_by(steady);
-  if (first_pass_ != 0ns && (steady <= first_pass_ || (passes == 1 && open_passes_ != 0))) {
+  const bool is_in_first_pass = passes == 1 && open_passes_ != 0 && !is_pass_due(steady);
+  if (first_pass_ != 0ns && (steady <= first_pass_ || is_in_first_pass)) {
     return std::nullopt;
   }
   // If the window ends within a pass, it begins at the same point of the first one.

@@ -37,6 +37,11 @@ class Upkeep {
  private:
   using Sample = std::pair<Duration, std::uint64_t>;
 
+  // A pass that starts at the instant of the first fault is not part of the steady state.
+  [[nodiscard]] bool is_pass_due(Duration now) const {
+    return first_pass_ != 0ns && now % period_ == 0ns;
+  }
+
   Duration period_ = 1ns;          // the longest, with its mean jitter
   Duration first_pass_{};          // by when it has started on every node
   std::vector<Sample> early_{{}};  // of the first two periods
