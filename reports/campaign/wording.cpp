@@ -13,6 +13,7 @@
 namespace rejoin::reports {
 
 std::string never_judged_text(const CampaignRecord& record, const std::string& invariant) {
+  if (invariant.starts_with("step \"")) return "no seed completed " + invariant;
   if (is_search_goal(invariant)) return "no seed satisfied the assertion " + invariant;
   const auto why = record.unjudged.find(invariant);
   const bool is_known = why != record.unjudged.end() && !why->second.empty();

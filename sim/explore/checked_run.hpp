@@ -4,14 +4,18 @@
 #include "model/input_error.hpp"
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "model/system.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verdict.hpp"
 
 namespace rejoin::sim {
 
-// Throws InputError if the run shows a mistake in the scenario.
-[[nodiscard]] inline RunRecord checked_run(const Schedule& schedule, const RunOptions& options) {
+// Throws InputError if the run shows a mistake in the scenario. With `setup_may_fail`, a setup
+// error stays in the record instead.
+[[nodiscard]] inline RunRecord checked_run(const Schedule& schedule, const RunOptions& options,
+                                           bool setup_may_fail = false) {
   RunRecord record = run(schedule, options);
+  if (setup_may_fail && record.verdict_says.starts_with(kSetupError)) return record;
 #ifdef __cpp_exceptions  // the playground has none, and runs no external programs
   if (const Violation* const wrong = input_error_of(record)) {
     throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says);

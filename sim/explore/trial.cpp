@@ -24,7 +24,8 @@ struct TrialTask {
   Bytes schedule{};
   Signature signature{};
   Bytes variation{};
-  REJOIN_FIELDS(question, seed, schedule, signature, variation)
+  bool setup_may_fail = true;
+  REJOIN_FIELDS(question, seed, schedule, signature, variation, setup_may_fail)
 };
 
 struct Drawn {
@@ -40,6 +41,16 @@ Trial without_schedule(std::uint64_t seed, const std::string& why) {
   out.says = "there is no schedule to run";
   out.broke = {why};
   out.signatures.push_back({.what = "no-schedule", .role = {}, .shape = {}});
+  return out;
+}
+
+Trial without_setup(const RunRecord& record) {
+  Trial out;
+  out.seed = record.seed;
+  out.verdict = Verdict::vacuous;
+  out.says = as_utf8(record.verdict_says, "?");
+  out.digest = to_hex(record.digest);
+  out.warnings = {out.says};
   return out;
 }
 
@@ -95,7 +106,7 @@ Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options)
   Sightings seen;
   options.sightings = &seen;
   options.guides = true;
-  Trial out = run_trial(*schedule, options);
+  Trial out = run_trial(*schedule, options, task.setup_may_fail);
   out.seed = task.seed;
   out.variation = std::move(task.variation);
   // The nemesis counts time from the end of the setup.
@@ -131,12 +142,12 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
     case Question::run_seed: {
       CHECK_THAT(scenario != nullptr);
       const auto schedule = draw_runnable(*scenario, Variation::of_seed(task->seed));
-      return encode(schedule ? run_trial(*schedule, options)
+      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
                              : without_schedule(task->seed, schedule.error()));
     }
     case Question::run_schedule: {
       const auto schedule = decode_schedule(task->schedule);
-      return encode(schedule ? run_trial(*schedule, options)
+      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
                              : without_schedule(0, schedule.error()));
     }
     case Question::draw:
@@ -169,6 +180,11 @@ bool is_replay_warning(std::string_view warning) {
   return warning.find("a replay of this run may differ: ") != std::string_view::npos;
 }
 
+bool is_setup_warning(std::string_view warning) {
+  if (warning.starts_with("seed ")) warning.remove_prefix(warning.find(": ") + 2);
+  return warning.starts_with(kSetupError);
+}
+
 bool Trial::may_differ() const {
   return std::any_of(warnings.begin(), warnings.end(), is_replay_warning);
 }
@@ -181,7 +197,7 @@ bool Trial::breaks(std::string_view what) const {
   return std::ranges::count(signatures, what, &Signature::what) != 0;
 }
 
-Trial run_trial(const Schedule& schedule, const RunOptions& options) {
+Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_may_fail) {
   std::map<std::string, std::map<std::string, std::uint64_t>> phases;
   RunOptions counting = options;
   Reached reached;
@@ -191,7 +207,13 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options) {
   Sightings seen;
   if (counting.sightings == nullptr) counting.sightings = &seen;
   const os::CodeWitness code;
-  RunRecord record = checked_run(schedule, counting);
+  RunRecord record = checked_run(schedule, counting, setup_may_fail);
+  if (is_setup_warning(record.verdict_says)) return without_setup(record);
+  // A fault may defeat an operator's step in some seeds, but not in all.
+  for (const FaultRecord& step : record.faults) {
+    if (step.may_miss || (step.fault != "run" && step.fault != "upgrade-program")) continue;
+    record.judged["step \"" + step.label + '"'] = step.did != 0 && step.did == step.touched ? 1 : 0;
+  }
   Trial out{.seed = schedule.seed,
             .verdict = record.verdict,
             .says = record.verdict_says,
@@ -261,6 +283,11 @@ Bytes task_of_seed(std::uint64_t seed) {
   return encode(TrialTask{.question = Question::run_seed, .seed = seed});
 }
 Bytes task_of_schedule(const Schedule& schedule) {
+  return encode(TrialTask{.question = Question::run_schedule,
+                          .schedule = encode_schedule(schedule),
+                          .setup_may_fail = false});
+}
+Bytes task_of_candidate(const Schedule& schedule) {
   return encode(
       TrialTask{.question = Question::run_schedule, .schedule = encode_schedule(schedule)});
 }

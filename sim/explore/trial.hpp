@@ -89,13 +89,17 @@ struct Trial {
 
 // Whether it is the warning that a replay may differ.
 [[nodiscard]] bool is_replay_warning(std::string_view warning);
+// Whether it says that the cluster could not be set up, with or without `seed N: ` before it.
+[[nodiscard]] bool is_setup_warning(std::string_view warning);
 
 // The schedule that the variation draws, if it can be run; else the first problem.
 [[nodiscard]] tl::expected<Schedule, std::string> draw_runnable(
     const Scenario& scenario, const Variation& variation,
     std::vector<StrikeWindow>* windows = nullptr);
-// Runs it here. `options.expectations` false: every violation is a failure.
-[[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options);
+// Runs it here. `options.expectations` false: every violation is a failure. With
+// `setup_may_fail`, a setup error makes the trial vacuous and is its warning; else it is thrown.
+[[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options,
+                              bool setup_may_fail = false);
 // Of a run that took its process along.
 [[nodiscard]] Trial trial_of(std::uint64_t seed, const Workers::Death& death);
 
@@ -118,6 +122,8 @@ using Portray = std::function<Portrait(const Schedule&, const Signature&)>;
 // Tasks of a worker: a run of what a seed draws; of a schedule; what a seed draws.
 [[nodiscard]] Bytes task_of_seed(std::uint64_t seed);
 [[nodiscard]] Bytes task_of_schedule(const Schedule& schedule);
+// Of a changed schedule, whose setup may fail.
+[[nodiscard]] Bytes task_of_candidate(const Schedule& schedule);
 [[nodiscard]] Bytes task_of_draw(std::uint64_t seed, const Bytes& variation = {});
 // A run with leads. A variation that gives no schedule (it may draw too many steps) is no finding:
 // the seed's own schedule takes its place, here and in a draw.

@@ -178,7 +178,14 @@ sim::FuzzOptions options_of(const FuzzCommand& command, const Job& job, const st
 }
 
 ExitStatus status_of(const sim::FuzzResult& result) {
-  if (const auto names = never_judged(result.record); !names.empty()) {
+  std::vector<std::string> names = never_judged(result.record);
+  if (const auto goal = std::ranges::find_if(names, is_search_goal); goal != names.end()) {
+    print_error(
+        error_text(result.record.file + ": " + reports::never_judged_text(result.record, *goal),
+                   "run more seeds, or change the scenario so that it can happen"));
+  }
+  std::erase_if(names, is_search_goal);
+  if (!names.empty()) {
     print_error(error_text(
         result.record.file + ": " + name_ranges(names) + " had nothing to check in any seed",
         "run more seeds, or remove such invariants from `check`"));

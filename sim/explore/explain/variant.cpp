@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/random.hpp"
+#include "model/system.hpp"
 #include "model/unmet.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/invariants/evidence.hpp"
@@ -60,6 +61,11 @@ Summary summary_of(const RunRecord& record) {
               .events = record.events,
               .verdict_says = record.verdict_says,
               .digest = to_hex(record.digest)};
+  if (record.verdict_says.starts_with(kSetupError)) {
+    out.unfired.clear();
+    out.failures = {{.name = "a setup error", .says = record.verdict_says}};
+    return out;
+  }
   for (const Violation& each : record.violations) {
     if (out.find(each.invariant) != nullptr || is_of_cut_end(each, record)) continue;
     out.failures.push_back({.name = each.invariant,

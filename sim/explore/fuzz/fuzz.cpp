@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/input_error.hpp"
 #include "sim/explore/fuzz/saved_failures.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/coverage.hpp"
@@ -54,6 +55,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     if (journal_.failure()) fail(*journal_.failure());
     // What it did not finish, it did not want; unless it could not.
     if (!no_process()) journal_.close(options_.file);
+    throw_setup_error();
     for (Group& group : groups_) result_.record.groups.push_back(std::move(group.report));
     std::vector<std::string>& warnings = result_.record.warnings;
     warnings.insert(warnings.begin(), saved_.warnings().begin(), saved_.warnings().end());
@@ -70,6 +72,13 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   bool on_trial(const Trial& trial) override {
     take(trial);
+    // A setup that fails in each of the first seeds is unlikely to work in later ones.
+    constexpr std::uint64_t kSetupAttempts = 5;
+    setup_errors_ += is_setup_warning(trial.says) ? 1U : 0U;
+    if (setup_errors_ == kSetupAttempts && tally_.ran == kSetupAttempts) {
+      result_.record.stopped = "the setup failed in every seed";
+      return false;
+    }
     if (options_.failures_max == 0 || tally_.failing.size() < options_.failures_max) return true;
     result_.record.stopped = "reached the limit of " + count_text(options_.failures_max, "failure");
     return false;
@@ -134,6 +143,19 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   }
   [[nodiscard]] double seconds_max() const {
     return options_.time_max ? std::chrono::duration<double>(*options_.time_max).count() : 0;
+  }
+
+  // A search with a setup error never passes, but the error must not hide a failure.
+  void throw_setup_error() {
+    const std::vector<std::string>& warnings = result_.record.warnings;
+    const auto error = std::ranges::find_if(warnings, is_setup_warning);
+    const auto fails = [](const Saved& saved) {
+      return saved.report.outcome != ReplayedFailure::Outcome::mended;
+    };
+    if (error == warnings.end() || !groups_.empty() ||
+        std::ranges::any_of(saved_.replayed(), fails))
+      return;
+    throw InputError(options_.file + ": " + *error);
   }
 
   // ---- What was saved before ----
@@ -391,6 +413,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   SavedFailures saved_;
   std::vector<Group> groups_;
   SeedTally tally_;
+  std::uint64_t setup_errors_ = 0;
   std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
   FuzzResult result_;
 };

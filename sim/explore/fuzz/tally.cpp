@@ -100,10 +100,11 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.served = served;
   record.missed = missed;
   record.warnings.clear();
-  // The brief report shows only the first warning, and this one qualifies every finding.
+  // The brief report shows only the first warning, and these qualify every finding.
   for (const bool is_urgent : {true, false}) {
     for (const auto& [shape, first] : warnings) {
-      if (is_replay_warning(first) == is_urgent) record.warnings.push_back(first);
+      if ((is_replay_warning(first) || is_setup_warning(first)) == is_urgent)
+        record.warnings.push_back(first);
     }
   }
 }

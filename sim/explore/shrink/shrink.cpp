@@ -344,11 +344,11 @@ class Shrinker {
   // ---- Whether a sound program would pass ----
 
   [[nodiscard]] bool fails_soundly(const Schedule& schedule) const {
-    const auto answer = ask(*options_.sound, task_of_schedule(schedule));
+    const auto answer = ask(*options_.sound, task_of_candidate(schedule));
     return answer && trial_of(schedule.seed, *answer).failed();
   }
   [[nodiscard]] bool shows_without_faults(const Schedule& schedule) {
-    const auto answer = ask(workers_, task_of_schedule(bounded(without_faults(schedule))));
+    const auto answer = ask(workers_, task_of_candidate(bounded(without_faults(schedule))));
     return answer && trial_of(schedule.seed, *answer).shows(signature_);
   }
   // Of a candidate that shows it. Other settings that make it fail where nothing happens are to
@@ -432,7 +432,7 @@ class Shrinker {
     for (int attempt = 0; attempt < (is_inexact_ ? kInexactAttempts : 1); ++attempt) {
       for (std::size_t i = 0; i < candidates.size() && !shows[i]; ++i) {
         if (!check_schedule(candidates[i]).empty() || !ground_.holds(candidates[i])) continue;
-        workers_.submit(i, task_of_schedule(bounded(candidates[i])));
+        workers_.submit(i, task_of_candidate(bounded(candidates[i])));
         if (attempt != 0) ++runs_;
       }
       while (workers_.open() != 0) {
@@ -468,7 +468,7 @@ class Shrinker {
   // Empty if no process can be made.
   std::vector<Trial> run_at_once(const Schedule& schedule, std::size_t times) {
     std::vector<Trial> out(workers_.failed() ? 0 : std::min(times, batch()));
-    for (std::size_t i = 0; i < out.size(); ++i) workers_.submit(i, task_of_schedule(schedule));
+    for (std::size_t i = 0; i < out.size(); ++i) workers_.submit(i, task_of_candidate(schedule));
     while (workers_.open() != 0 && !workers_.failed()) {
       const std::optional<Workers::Answer> answer = workers_.next(std::chrono::seconds(1));
       if (answer) out.at(static_cast<std::size_t>(answer->task)) = trial_of(schedule.seed, *answer);
