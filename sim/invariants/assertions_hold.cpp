@@ -33,8 +33,9 @@ class AssertionsHold final : public Invariant {
     const bool is_existential = assertion.kind == "sometimes" || assertion.kind == "reachable";
     const bool counts = assertion.is_hit && (assertion.holds || !is_existential);
     if (assertion.must_be_hit) goals_[name] += counts ? 1U : 0U;
+    // An `unreachable` holds by being declared and never hit.
+    if (assertion.is_hit || assertion.kind == "unreachable") count_judgement();
     if (!assertion.is_hit) return;
-    count_judgement();
     if (assertion.holds || is_existential || !failed_.insert(name).second) return;
     const FactSource& source = event.source;
     const std::string host = source.node.is_none() ? to_name(source.client) : to_name(source.node);
@@ -67,9 +68,11 @@ class AssertionsHold final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<AssertionsHold>(
     "assertions-hold", "the Antithesis SDK assertions in real programs hold",
-    "Checked whenever a program writes an assertion to ANTITHESIS_SDK_LOCAL_OUTPUT or below "
-    "ANTITHESIS_OUTPUT_DIR, which this check sets. A false `always` or a reached `unreachable` is "
-    "a "
+    "Checked whenever a program writes an assertion to ANTITHESIS_SDK_LOCAL_OUTPUT or to *.jsonl "
+    "below ANTITHESIS_OUTPUT_DIR, which this check sets. It is always on for programs with "
+    "`roles`, "
+    "`setup`, `processes`, `files`, `mounts`, `first-start`, `leader` or `driver`. "
+    "A false `always` or a reached `unreachable` is a "
     "violation. Each `sometimes`, `reachable` and `always` must be satisfied in some seed of a "
     "search, or the search fails, and guided search favours runs that satisfy new ones. An "
     "assertion that is never reached is known only if the SDK declares it.");

@@ -20,7 +20,7 @@ TEST_CASE("assertions-hold accepts a true `always`, a false `sometimes` and a de
   story.start(1).tell(1, evaluated("always", true)).tell(1, evaluated("sometimes", false));
   story.tell(1, fact::Asserted{.kind = "unreachable", .message = "never"});
   CHECK(story.violations().empty());
-  CHECK(story.judged(kName) == 2);
+  CHECK(story.judged(kName) == 3);
 }
 
 TEST_CASE("assertions-hold rejects a false `always`, and says where it is") {

@@ -233,7 +233,9 @@ std::uint32_t client_machines_in(const Schedule& schedule) {
 }
 
 bool checks_assertions(const Schedule& schedule) {
-  return std::ranges::count(schedule.check, "assertions-hold") != 0;
+  // The variables for the SDKs would change the runs of plain programs, so those have to ask.
+  return has_setup_phase(schedule.cluster) ||
+         std::ranges::count(schedule.check, "assertions-hold") != 0;
 }
 
 FileSystem::Options file_options_of(const PlaceholderScope& scope, const Schedule& schedule,
@@ -250,7 +252,11 @@ FileSystem::Options file_options_of(const PlaceholderScope& scope, const Schedul
                           .seed = seed};
   out.texts.merge(texts_for(scope, client_machines_in(schedule)));
   out.mounts.merge(mounts_of(scope.system, programs));
-  if (checks_assertions(schedule)) out.texts.emplace(kAssertionFile, "");
+  for (const auto& [path, host] : scope.system.deployment.mounts) out.read_only.push_back(path);
+  if (checks_assertions(schedule)) {
+    out.texts.emplace(kAssertionFile, "");
+    out.reported = kAssertionFolder;
+  }
   return out;
 }
 

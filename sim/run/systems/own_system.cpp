@@ -160,6 +160,7 @@ class OwnSystem final : public System {
   }
 
   [[nodiscard]] std::vector<std::string> always_checked() const override {
+    if (has_setup_phase(schedule_.cluster)) return {"assertions-hold", "programs-behave"};
     return {"programs-behave"};
   }
 

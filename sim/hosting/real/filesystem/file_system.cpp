@@ -52,6 +52,8 @@ FileSystem::FileSystem(const Options& options, Storage& storage)
     : storage_(storage),
       host_(options.app_folder, options.mounts),
       seed_(options.seed),
+      read_only_(options.read_only),
+      reported_(options.reported),
       root_(std::make_shared<Dentry>()) {
   root_->inode = HostView::initial_inode("/", S_IFDIR | 0755);
   root_->inode->origin = "/";

@@ -34,6 +34,8 @@ class FileSystem {
     std::vector<std::string> shown{};            // host directories to show even below /tmp or /run
     std::map<std::string, std::string> mounts{};  // host directories, by the guest's path
     std::uint64_t seed = 0;                       // of the order of directory listings
+    std::vector<std::string> read_only{};         // those of `mounts` that cannot be changed
+    std::string reported{};  // *.jsonl below this directory are Inode::is_reported
   };
   FileSystem(const Options& options, Storage& storage);
   FileSystem(const FileSystem&) = delete;
@@ -95,6 +97,8 @@ class FileSystem {
   Storage& storage_;
   const HostView host_;
   const std::uint64_t seed_;
+  const std::vector<std::string> read_only_;
+  const std::string reported_;
   FileLocks locks_;
   DentryPtr root_;
   InodeId last_memory_id_ = 1;  // of /dev/shm and memfd_create(2)

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include <nlohmann/json.hpp>
 #include "sim/hosting/real/descriptors/pipes.hpp"
 #include "sim/hosting/real/filesystem/path_resolution.hpp"
 #include "sim/hosting/real/filesystem/proc/special_files.hpp"
@@ -207,6 +208,10 @@ Outcome RegularFile::write_at(GuestThread& thread, const Buffers& from, std::int
     for (const char c : data) {
       c == '\n' ? os_.listener().on_reported(std::exchange(unreported_, {}))
                 : unreported_.push_back(c);
+    }
+    // The newline may never come.
+    if (unreported_.ends_with('}') && nlohmann::json::accept(unreported_)) {
+      os_.listener().on_reported(std::exchange(unreported_, {}));
     }
     return static_cast<long>(data.size());
   }

@@ -67,6 +67,9 @@ void unlink_entry(Dentry& entry, Nanoseconds now) {
 // Gives Storage an inode that has so far only been read, and the directories above it.
 int FileSystem::copy_up(const DentryPtr& entry) {
   Inode& inode = *entry->inode;
+  for (const std::string& mount : read_only_) {
+    if (is_at_or_below(inode.origin, mount)) return -EROFS;
+  }
   const bool is_hosts_file = inode.is_regular() && !inode.contents;
   const bool stays_in_memory = inode.mount != Mount::disk || entry->is_removed;
   if (inode.storage != nullptr || !entry->parent || (stays_in_memory && !is_hosts_file)) return 0;
@@ -117,6 +120,8 @@ OrErrno<std::shared_ptr<Inode>> FileSystem::make_inode(const DentryPtr& director
     if (out->is_regular()) out->contents = std::move(*made);
   } else {
     out->id = ++last_memory_id_;
+    out->is_reported = !reported_.empty() && name.ends_with(".jsonl") &&
+                       is_at_or_below(directory->path(), reported_);
     if (out->is_regular()) out->contents = Contents::in_memory();
   }
   if (out->contents && out->contents->host_file() < 0) {

@@ -22,6 +22,9 @@ std::optional<fact::Asserted> assertion_in(std::string_view line) {
                        .must_be_hit = given.at("must_hit").get<bool>(),
                        .is_hit = given.at("hit").get<bool>(),
                        .holds = given.at("condition").get<bool>()};
+    // Two assertions may share a message.
+    const std::string id = printable(given.value("id", ""));
+    if (!id.empty() && id != out.message) out.message += " (" + id + ')';
     if (out.kind == "reachability") {
       out.kind = out.must_be_hit ? "reachable" : "unreachable";
       out.holds = out.must_be_hit;

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "model/text/listing.hpp"
+#include "sim/hosting/real/filesystem/file_system.hpp"
 #include "sim/hosting/real/filesystem/host_view.hpp"
 #include "sim/os/code_witness.hpp"
 #include "sim/os/file.hpp"
@@ -75,6 +76,14 @@ std::string problem_of_files(const SystemOptions& options) {
   const std::vector<NodeId> nodes = {NodeId(1)};
   const PlaceholderScope scope{nodes.front(), nodes, options};
   for (const auto& [path, file] : options.deployment.files) {
+    const auto is_below = [above = path + '/'](const auto& each) {
+      return each.first.starts_with(above);
+    };
+    if (path == kDataFolder || std::filesystem::is_directory(host_path_of(path, options), error) ||
+        std::ranges::any_of(options.deployment.files, is_below) ||
+        std::ranges::any_of(options.deployment.mounts, is_below)) {
+      return "`files`: " + path + " is a directory";
+    }
     if (file.source.empty()) continue;
     const std::string source = config::beside(options, file.source);
     if (!std::filesystem::is_regular_file(source, error)) return "there is no template " + source;
