@@ -6,6 +6,7 @@
 
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
+#include "model/text/pattern.hpp"
 
 namespace rejoin {
 
@@ -23,6 +24,12 @@ bool is_name(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) {
     return (c >= 'a' && c <= 'z') || c == '_' || c == '-';
   });
+}
+
+PlaceholderScope strict_if(bool is_strict, PlaceholderScope scope) {
+  scope.is_strict = scope.is_strict || is_strict || !scope.system.role.empty() ||
+                    scope.system.deployment != Deployment{};
+  return scope;
 }
 
 // The first `wanted` outside of nested braces.
@@ -87,10 +94,19 @@ Filled formatted_list(std::string_view whole, const PlaceholderScope& scope, boo
   Filled each = fill_in(rest.substr(0, bar), scope, is_file);
   std::string out;
   for (std::size_t i = 0; each && i < nodes->size(); ++i) {
-    each = fill_in(rest.substr(0, bar), {(*nodes)[i], scope.nodes, scope.system}, is_file);
+    each = fill_in(rest.substr(0, bar),
+                   {(*nodes)[i], scope.nodes, scope.system, scope.is_strict, scope.depth}, is_file);
     out += (i == 0 ? "" : separator) + each.value_or("");
   }
   return each ? out : each;
+}
+
+Filled setting_named(const std::string& name, PlaceholderScope scope) {
+  constexpr int kDepthMax = 8;
+  const std::string& value = scope.system.settings.at(name);
+  if (++scope.depth > kDepthMax)
+    return tl::unexpected('{' + name + "} contains itself, or is nested too deeply");
+  return scope.is_strict ? fill_in(value, scope, true) : value;
 }
 
 Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
@@ -98,6 +114,13 @@ Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
   const std::string port(whole.substr(std::min(whole.size(), name.size() + 1)));
   if (!std::ranges::all_of(port, is_digit)) {
     return tl::unexpected("{" + std::string(whole) + "} needs a port as a number");
+  }
+  if (scope.is_strict && !port.empty()) {
+    if (name == "number" || name == "data" || port.size() > 5 ||
+        (port.size() == 5 && port > "65535")) {
+      return tl::unexpected('{' + std::string(whole) + "} is not a host with a port up to 65535");
+    }
+    if (name == "node" || name == "address") return *value_of(name, scope) + ':' + port;
   }
   if (name == "node") return to_name(scope.self);
   if (name == "number") return std::to_string(scope.self.value & 0xffffU);
@@ -109,7 +132,7 @@ Filled value_of(std::string_view whole, const PlaceholderScope& scope) {
     });
   }
   const auto setting = scope.system.settings.find(std::string(whole));
-  if (setting != scope.system.settings.end()) return setting->second;
+  if (setting != scope.system.settings.end()) return setting_named(setting->first, scope);
   const auto [role, first] = role_and_first(scope);
   if (whole == "role" && !role.empty()) return role;
   if (whole == "index") return std::to_string((scope.self.value - first.value + 1) & 0xffffU);
@@ -166,6 +189,7 @@ tl::expected<std::vector<std::string>, std::string> split_words(std::string_view
 tl::expected<std::string, std::string> fill_in(std::string_view text, const PlaceholderScope& scope,
                                                bool is_file) {
   using namespace placeholders;
+  const PlaceholderScope within = strict_if(is_file, scope);
   std::string out;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string_view rest = text.substr(at);
@@ -184,12 +208,14 @@ tl::expected<std::string, std::string> fill_in(std::string_view text, const Plac
     const bool may_be_list = whole.find('{') != kNowhere ||
                              list_named(std::string(whole.substr(0, whole.find('|'))), scope);
     const std::size_t list = may_be_list ? formatted_list_size(rest) : 0;
-    if (list == 0 && !is_name(whole.substr(0, whole.find(':')))) {  // JSON, for example
+    const bool is_setting = within.is_strict && scope.system.settings.contains(std::string(whole));
+    if (list == 0 && !is_setting &&
+        !is_name(whole.substr(0, whole.find(':')))) {  // JSON, for example
       out += '{';
       continue;
     }
-    const Filled value = list != 0 ? formatted_list(rest.substr(1, list - 2), scope, is_file)
-                                   : value_of(whole, scope);
+    const Filled value = list != 0 ? formatted_list(rest.substr(1, list - 2), within, is_file)
+                                   : value_of(whole, within);
     if (!value && is_file && out.ends_with('$')) {
       out += '{';
       continue;
@@ -206,6 +232,7 @@ tl::expected<std::vector<std::string>, std::string> command_words(std::string_vi
                                                                   bool is_of_operator) {
   const auto words = split_words(command);
   if (!words) return words;
+  const PlaceholderScope within = placeholders::strict_if(is_of_operator, scope);
   std::vector<std::string> out;
   for (const std::string& word : *words) {
     const auto& settings = scope.system.settings;
@@ -214,8 +241,9 @@ tl::expected<std::vector<std::string>, std::string> command_words(std::string_vi
     std::vector<std::string> parts = {word};
     if (setting != settings.end()) parts = split_words(setting->second).value_or(parts);
     for (const std::string& part : parts) {
-      const auto filled = fill_in(part, scope);
-      if (!filled && setting == settings.end()) return tl::unexpected(filled.error());
+      const auto filled = fill_in(part, within, within.is_strict && setting != settings.end());
+      if (!filled && (within.is_strict || setting == settings.end()))
+        return tl::unexpected(filled.error());
       const bool follows_option = !out.empty() && out.back().starts_with('-');
       const char separator =
           placeholders::separator_of(part, scope, is_of_operator && !follows_option);
@@ -231,10 +259,20 @@ tl::expected<std::vector<std::string>, std::string> command_words(std::string_vi
   return out;
 }
 
-std::string problem_of_words(std::string_view command, const SystemOptions& system) {
+std::string problem_of_words(std::string_view command, const SystemOptions& system,
+                             bool is_strict) {
   const std::vector<NodeId> nodes = {NodeId(1)};
-  const auto words = command_words(command, {nodes.front(), nodes, system});
+  const auto words = command_words(command, {nodes.front(), nodes, system, is_strict});
   return !words ? words.error() : words->empty() ? "the command is empty" : "";
+}
+
+std::string problem_of_pattern(std::string_view pattern, const SystemOptions& system) {
+  const std::vector<NodeId> nodes = {NodeId(1), NodeId(2)};
+  const auto filled = fill_in(pattern, {nodes.front(), nodes, system}, true);
+  if (!filled) return filled.error() + "; `{{name}}` stands for `{name}` itself";
+  if (std::ranges::count(split_pattern(*filled), std::vector<std::string>(1)) == 0) return {};
+  return "the pattern has an empty alternative, which matches everything; `\\|` stands for `|` "
+         "itself";
 }
 
 bool is_builtin_placeholder(std::string_view name) {

@@ -28,6 +28,10 @@ struct PlaceholderScope {
   NodeId self;
   const std::vector<NodeId>& nodes;  // of the cluster
   const SystemOptions& system;
+  // Whether ports and the placeholders within settings are always filled in or rejected. For
+  // compatibility, that is optional in the commands of a system without a role or a deployment.
+  bool is_strict = false;
+  int depth = 0;  // of settings within settings
 };
 
 // The error names the placeholder that is wrong. In a file, `{{name}}` stands for `{name}`, and
@@ -42,7 +46,10 @@ struct PlaceholderScope {
     std::string_view command, const PlaceholderScope& scope, bool is_of_operator = false);
 
 // Why some node of the system could not run the command, as a sentence. Empty: all can.
-[[nodiscard]] std::string problem_of_words(std::string_view command, const SystemOptions& system);
+[[nodiscard]] std::string problem_of_words(std::string_view command, const SystemOptions& system,
+                                           bool is_strict = true);
+// The same for a pattern (text/pattern.hpp), which is filled in like a file.
+[[nodiscard]] std::string problem_of_pattern(std::string_view pattern, const SystemOptions& system);
 
 // Whether a placeholder has this name whatever the scenario says.
 [[nodiscard]] bool is_builtin_placeholder(std::string_view name);

@@ -169,7 +169,7 @@ std::string problem_of_machine(const SystemOptions& options,
     if (!words) return words.error();
     const bool is_needed = each == commands.front() && options.deployment.processes.empty();
     if (words->empty() && !is_needed) continue;
-    std::string wrong = problem_of_words(text_param(options, each), options);
+    std::string wrong = problem_of_words(text_param(options, each), options, /*is_strict=*/false);
     if (!wrong.empty() && (is_needed || wrong != "the command is empty")) return wrong;
   }
   const auto variables = split_words(text_param(options, "environment"));
@@ -219,7 +219,8 @@ std::string templates_of(const SystemOptions& options,
                          const std::vector<std::string_view>& commands) {
   const Deployment& deployment = options.deployment;
   std::string out = text_param(options, "environment") + config_templates(options) +
-                    deployment.driver + deployment.leader.command;
+                    deployment.driver + deployment.leader.command + deployment.leader.matches +
+                    deployment.leader.logged + deployment.leader.until;
   for (const std::string_view each : commands) out += text_param(options, each);
   for (const auto& [name, command] : deployment.processes) out += command;
   for (const std::string& command : deployment.first_start) out += command;

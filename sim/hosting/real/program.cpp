@@ -260,6 +260,16 @@ std::vector<std::string> doubts(const SystemOptions& options) {
   if (!text_param(options, "value").empty() && !requests->forms.contains(OperationKind::read)) {
     out.emplace_back("`value` has no effect without `read`");
   }
+  const std::vector<NodeId> nodes = {NodeId(1)};
+  for (const char* const name : {"command", "first", "others", "client", "environment"}) {
+    const std::string text = text_param(options, name);
+    const auto strict = command_words(text, {nodes.front(), nodes, options, /*is_strict=*/true});
+    if (strict == command_words(text, {nodes.front(), nodes, options})) continue;
+    out.push_back(fmt::format("`{}` is not filled in completely: {}", name,
+                              strict ? "write {address}:80 for {address:80}, and use a setting "
+                                       "with placeholders as a whole word"
+                                     : strict.error()));
+  }
   return out;
 }
 

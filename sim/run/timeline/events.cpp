@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/command_words.hpp"
+#include "model/roles.hpp"
 #include "model/text/pattern.hpp"
 #include "sim/run/timeline/targets.hpp"
 
@@ -97,7 +99,13 @@ bool Events::matches(const Wait& wait, const trigger::When& when, const FactSour
       const auto* f = std::get_if<fact::Logged>(&fact);
       if (f == nullptr) return false;
       if (when.count == 0) return f->text.find(when.text) != std::string::npos;
-      return of_node && has_pattern(f->text, when.text) && ++wait.lines >= when.count;
+      if (!of_node) return false;
+      const ClusterOptions& cluster = schedule_.cluster;
+      // Only a cluster without roles uses this list, and there it has all nodes.
+      const std::vector<NodeId> nodes = nodes_that(cluster, &Role::holds_data);
+      const auto pattern =
+          fill_in(when.text, {source.node, nodes, system_on(cluster, source.node)}, true);
+      return pattern && has_pattern(f->text, *pattern) && ++wait.lines >= when.count;
     }
     case What::committed_index:
       return committed_.value >= when.count;

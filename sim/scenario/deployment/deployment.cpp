@@ -186,6 +186,13 @@ void ScheduleReader::read_leader(const Tree& value, Deployment& deployment) {
     problems_.add(value.find(key)->mark, "`" + key + "` applies only to " +
                                              (key == "until" ? "`logged`" : "`request` and `run`"));
   }
+  for (const auto& [key, pattern] :
+       {std::pair("output", out.matches), std::pair("logged", out.logged),
+        std::pair("until", out.until)}) {
+    const std::string problem = problem_of_pattern(pattern, schedule_.cluster.system);
+    if (value.find(key) != nullptr && !problem.empty())
+      problems_.add(value.find(key)->mark, problem);
+  }
   if (out.every < 10ms)
     problems_.add(mark_of(value, "every", value.mark), "`every` must be at least 10ms");
 }

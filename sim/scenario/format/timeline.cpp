@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/command_words.hpp"
+#include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/read.hpp"
@@ -348,6 +350,13 @@ void ScheduleReader::read_logged(const Entry& entry, trigger::When& when) {
   if (!entry.value.is_map() || is_pick(entry.value)) return read_into(entry, when.text);
   when.count = 1;
   read_form(entry.value, "`logged`", kLogged, when, &entry.mark);
+  if (!problems_.empty()) return;
+  std::string problem;
+  for (const SystemOptions* const system : systems_in(schedule_.cluster)) {
+    problem = problem_of_pattern(when.text, *system);
+    if (problem.empty()) return;
+  }
+  problems_.add(mark_of(entry.value, "pattern", entry.mark), problem);
 }
 
 // `{ index: 40 }`, or `{ count: 10 }` more than by then.
