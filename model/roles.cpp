@@ -62,6 +62,13 @@ bool has_leader_probe(const ClusterOptions& cluster) {
   });
 }
 
+bool has_followers(const ClusterOptions& cluster, const Role& role) {
+  const auto elects = [](const Role& each) {
+    return each.holds_data && !each.system.deployment.leader.empty();
+  };
+  return std::ranges::any_of(cluster.roles, elects) ? elects(role) : role.holds_data;
+}
+
 bool has_setup_phase(const ClusterOptions& cluster) {
   return cluster.system.name == kProgramSystem &&
          (!cluster.roles.empty() || !cluster.setup.empty() ||

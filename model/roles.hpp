@@ -26,6 +26,8 @@ namespace rejoin {
 
 // Whether its programs say which node leads.
 [[nodiscard]] bool has_leader_probe(const ClusterOptions& cluster);
+// Whether `followers` has its nodes: it holds data, and has a `leader` probe if any such role has.
+[[nodiscard]] bool has_followers(const ClusterOptions& cluster, const Role& role);
 // Whether the timeline waits until the cluster is set up.
 [[nodiscard]] bool has_setup_phase(const ClusterOptions& cluster);
 

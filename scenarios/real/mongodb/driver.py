@@ -60,4 +60,7 @@ if MODE == "initiate":
     MongoClient(HOSTS[0], directConnection=True).admin.command("replSetInitiate", {"_id": "rs", "members": members})
 else:
     for line in sys.stdin:
-        threading.Thread(target=serve, args=[json.loads(line)], daemon=True).start()
+        asked = json.loads(line)
+        if asked["op"] not in ("read", "write", "delete"):
+            sys.exit(f"this driver does not support the operation {asked['op']}")
+        threading.Thread(target=serve, args=[asked], daemon=True).start()

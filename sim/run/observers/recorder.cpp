@@ -206,7 +206,8 @@ void Recorder::note(MonotonicTime at, const FactSource& source, const Fact& fact
     if (record_.log.size() >= 2 * kLinesMax) {
       record_.log.erase(record_.log.begin(), record_.log.end() - kLinesMax);
     }
-    record_.log.push_back({.at = at, .node = source.node, .text = logged->text});
+    const NodeId host = source.client.is_none() ? source.node : client_machine(source.client);
+    record_.log.push_back({.at = at, .node = host, .text = logged->text});
     if (logged->text.starts_with(kWarningLine)) warn(logged->text.substr(kWarningLine.size()));
   } else if (const auto* const differs = std::get_if<fact::ReplayMayDiffer>(&fact)) {
     warn("a replay of this run may differ: " + differs->why);

@@ -179,6 +179,13 @@ class OwnSystem final : public System {
       out.emplace_back(
           "`network.mtu` is below 1500B, so full TCP segments of programs are dropped");
     }
+    const ClusterOptions& cluster = schedule_.cluster;
+    if (spec_->name == kProgramSystem && !has_setup_phase(cluster) &&
+        !is_initial_member(cluster, NodeId(cluster.nodes))) {
+      out.emplace_back(
+          "clients and {peers} include nodes that have not joined; `initial-members` of a role "
+          "leaves them out");
+    }
     const bool hides_leader = spec_->is_program && !has_leader_probe(schedule_.cluster);
     if (const Step* const step = hides_leader ? first_step_at_leader(schedule_) : nullptr) {
       out.push_back(

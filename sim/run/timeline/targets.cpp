@@ -34,7 +34,11 @@ std::vector<NodeId> members(const Moment& moment, bool and_leader) {
     out = started(nodes_that(moment.schedule.cluster, &Role::holds_data), moment);
   }
   for (const fact::MemberInfo& member : moment.world.members()) out.push_back(member.node);
-  if (!and_leader) std::erase(out, leader);
+  if (and_leader) return out;
+  std::erase_if(out, [&](NodeId node) {
+    const Role* const role = role_of(moment.schedule.cluster, node);
+    return node == leader || (role != nullptr && !has_followers(moment.schedule.cluster, *role));
+  });
   return out;
 }
 
@@ -125,7 +129,8 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
     case Who::zone:
       return nodes_in_site(moment.schedule, selector.argument);
     case Who::role:
-      return nodes_in_role(moment.schedule.cluster, selector.argument);
+      nodes = nodes_in_role(moment.schedule.cluster, selector.argument);
+      return moment.of_joined ? started(nodes, moment) : nodes;
     case Who::random_in_role:
       return draw_from(started(nodes_in_role(moment.schedule.cluster, selector.argument), moment),
                        1, name, moment);
@@ -244,6 +249,8 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
   out.said = params;
   Moment now = moment;
   now.of_network = fault.kind == FaultClass::network;
+  now.of_joined =
+      std::ranges::count(fault.claims, "process", &Claim::thing) != 0 && fault.name != "join";
   for (const ParamSpec& spec : fault.params) {
     const std::string name(spec.name);
     if (spec.type == ParamType::hosts) {

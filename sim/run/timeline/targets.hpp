@@ -29,6 +29,7 @@ struct Moment {
   const World& world;
   std::string_view label;   // of the step
   bool of_network = false;  // the fault is
+  bool of_joined = false;   // a role is without the nodes that have yet to `join`
 };
 
 // What FaultSite is given, and how to say it.

@@ -30,10 +30,24 @@ bool has_requests(const Tree& system) {
   });
 }
 
+// Whether two values of `leader` are different kinds of probe.
+bool probes_differ(const Tree& one, const Tree& other) {
+  const auto kind_of = [](const Tree& probe) -> std::string_view {
+    for (const std::string_view kind : {"request", "run", "logged"}) {
+      if (probe.find(kind) != nullptr) return kind;
+    }
+    return {};
+  };
+  return !kind_of(one).empty() && !kind_of(other).empty() && kind_of(one) != kind_of(other);
+}
+
 // The role's own keys, and those of `cluster.system` that it lacks. Maps merge one level deep.
-Tree with_shared(Tree own, const Tree& shared) {
+Tree with_shared(Tree own, const Tree& shared, bool holds_data) {
   for (const Entry& entry : shared.entries) {
     Tree* const value = own.find(entry.key);
+    if (same_name(entry.key, "leader") &&
+        (value == nullptr ? !holds_data : probes_differ(*value, entry.value)))
+      continue;
     if (value == nullptr) {
       own.entries.push_back(entry);
     } else if (value->kind == Tree::Kind::null) {
@@ -100,7 +114,8 @@ std::vector<Tree> ScheduleReader::read_role_sizes(const Tree& roles, const Tree&
                     "the role has more initial members than nodes");
       role.founders = 0;
     }
-    systems.push_back(role_keys::with_shared(flat_system(system, vocabulary_), shared));
+    systems.push_back(
+        role_keys::with_shared(flat_system(system, vocabulary_), shared, role.holds_data));
   }
   return systems;
 }
@@ -156,6 +171,9 @@ void ScheduleReader::check_roles(const Tree& roles, const std::vector<Tree>& sys
   if (std::ranges::none_of(out.roles, &Role::holds_data)) {
     problems_.add(roles.mark, "no role holds data");
   }
+  const bool replica_leads = std::ranges::any_of(out.roles, [](const Role& role) {
+    return role.holds_data && !role.system.deployment.leader.empty();
+  });
   for (std::size_t i = 0; i < systems.size(); ++i) {
     const SystemOptions& system = out.roles[i].system;
     const SystemSpec* const spec = spec_of(system);
@@ -167,6 +185,10 @@ void ScheduleReader::check_roles(const Tree& roles, const std::vector<Tree>& sys
     } else if (!driver.empty() && driver != out.system.deployment.driver) {
       problems_.add(mark_of(systems[i], "driver", systems[i].mark), "clients have only one driver",
                     "give it to the first role that serves");
+    } else if (replica_leads && !out.roles[i].holds_data && !system.deployment.leader.empty()) {
+      problems_.add(mark_of(systems[i], "leader", systems[i].mark),
+                    "a cluster has one `leader`, and a role with data already has a probe",
+                    "remove one of the probes");
     } else if (system.settings.contains(system.role)) {
       problems_.add(systems[i].mark, "`" + system.role + "` is both a role and a setting");
     }

@@ -182,6 +182,12 @@ void ScheduleReader::check_system(const Tree& file) {
     }
     for (const Entry& part : entry.value.entries) {
       if (is_of_builtin_node(key, part.key)) refuse(part, entry.key + "." + typed(part));
+      const bool is_level =
+          key == "client" && (same_name(part.key, "read") || same_name(part.key, "write"));
+      if (is_level && !schedule_.cluster.system.deployment.driver.empty()) {
+        problems_.add(part.mark, "a `driver` does not get `client." + typed(part) + "`",
+                      "give the level in each step");
+      }
     }
   }
 }

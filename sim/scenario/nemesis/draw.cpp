@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/hash.hpp"
+#include "model/roles.hpp"
 #include "sim/scenario/nemesis/dice.hpp"
 #include "sim/scenario/nemesis/held.hpp"
 #include "sim/scenario/nemesis/hosts.hpp"
@@ -156,8 +157,7 @@ class Drawer {
 
   [[nodiscard]] std::vector<NodeId> founders() const {
     std::vector<NodeId> out = nodes_;
-    const std::uint32_t count = schedule_.cluster.founders;
-    if (count != 0 && count < out.size()) out.resize(count);
+    std::erase_if(out, [this](NodeId node) { return !is_initial_member(schedule_.cluster, node); });
     return out;
   }
 
