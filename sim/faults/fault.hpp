@@ -57,6 +57,8 @@ struct FaultSite {
   std::map<std::string, std::vector<Address>, std::less<>> hosts{};
   std::map<std::string, std::vector<std::vector<Address>>, std::less<>> sets{};
   std::string_view label{};  // of the step
+  // Who these are at a later time. May be empty; a copy outlives the site.
+  std::function<std::vector<Address>(const Selectors&)> resolve{};
 };
 
 struct Injection {

@@ -16,16 +16,24 @@ namespace {
 
 constexpr std::string_view kAllProcesses = "all";
 
+bool may_select(const Selector& host, const Role& role, const ClusterOptions& cluster) {
+  using Kind = Selector::Kind;
+  const Kind kind = host.kind;
+  if (kind == Kind::node) return role_of(cluster, host.node) == &role;
+  if (kind == Kind::role || kind == Kind::random_in_role) return role.name == host.argument;
+  if (kind == Kind::member || kind == Kind::members) return role.holds_data;
+  if (kind == Kind::follower || kind == Kind::followers) return has_followers(cluster, role);
+  return kind != Kind::leader || !has_leader_probe(cluster) ||
+         !role.system.deployment.leader.empty();
+}
+
 std::vector<const SystemOptions*> systems_of(const Selectors& hosts,
                                              const ClusterOptions& cluster) {
-  using Kind = Selector::Kind;
+  if (cluster.roles.empty()) return {&cluster.system};
   std::vector<const SystemOptions*> out;
   for (const Selector& host : hosts) {
-    for (const SystemOptions* const system : systems_in(cluster)) {
-      const bool names_role = host.kind == Kind::role || host.kind == Kind::random_in_role;
-      if (host.kind == Kind::node && system != &system_on(cluster, host.node)) continue;
-      if (names_role && system->role != host.argument) continue;
-      out.push_back(system);
+    for (const Role& role : cluster.roles) {
+      if (may_select(host, role, cluster)) out.push_back(&role.system);
     }
   }
   return out;
@@ -47,7 +55,7 @@ void await(Kernel& kernel, Agenda& agenda, Duration timeout, std::function<bool(
 }
 
 void stop_gracefully(Kernel& kernel, Agenda& agenda, Address host, const std::string& signal,
-                     Duration timeout, std::function<void()> then) {
+                     Duration timeout, std::function<void(bool)> then) {
   using Stage = Operable::Stage;
   const auto stage = [&kernel, host] {
     const Operable* const machine = kernel.operable(host);
@@ -56,9 +64,17 @@ void stop_gracefully(Kernel& kernel, Agenda& agenda, Address host, const std::st
   if (Operable* const machine = kernel.operable(host)) machine->stop(signal);
   await(
       kernel, agenda, timeout, [stage] { return stage() != Stage::stopping; },
-      [&kernel, host, stage, then = std::move(then)](bool /*in_time*/) {
-        if (stage() >= Stage::stopping) (void)kernel.crash(host, CrashScope::process);
-        then();
+      [&kernel, host, stage, timeout, then = std::move(then)](bool in_time) {
+        if (stage() < Stage::stopping) return then(false);
+        const bool was_alone = kernel.operable(host)->stops() == 1;
+        if (!in_time) {
+          kernel.publish(
+              {.node = NodeId(host.value), .client = {}, .incarnation = {}},
+              fact::Logged{std::string(kWarningLine) + to_name(host) + " did not stop within " +
+                           to_text(timeout) + ", and was killed"});
+        }
+        (void)kernel.crash(host, CrashScope::process);
+        then(was_alone);
       });
 }
 
@@ -82,11 +98,18 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
     return ValueProblem("it needs unmodified programs, such as `system: { program: ./server }`");
   }
   const auto systems = operating::systems_of(params.get<Selectors>(hosts), schedule.cluster);
+  const std::string process = params.has("process") ? process_of(params) : "";
   std::set<std::string> processes;
   for (const SystemOptions* const system : systems) {
     const std::string wrong =
         command.empty() ? "" : problem_of_words(params.get<std::string>(command), *system);
     if (!wrong.empty()) return ValueProblem(wrong, command);
+    if (params.has("output")) {
+      const std::string why = problem_of_pattern(params.get<std::string>("output"), *system);
+      if (!why.empty()) return ValueProblem(why, "output");
+    }
+    // A signal skips the nodes without the process, but an upgrade would restart them unchanged.
+    if (params.has("program") && !process.empty()) processes.clear();
     const SystemSpec* const spec = spec_of(*system);
     if (params.has("program") && spec != nullptr && spec->problem != nullptr) {
       SystemOptions upgraded = *system;
@@ -96,8 +119,8 @@ std::optional<ValueProblem> operating_problem(const Params& params, const Schedu
     }
     if (system->params.get<std::string>("command") != "none") processes.emplace(kMainProcess);
     for (const auto& [name, text] : system->deployment.processes) processes.insert(name);
+    if (params.has("program") && !process.empty() && !processes.contains(process)) break;
   }
-  const std::string process = params.has("process") ? process_of(params) : "";
   if (process.empty() && params.has("program") && processes.size() > 1) {
     return ValueProblem("`process` must say which program changes: " + rejoin::join(processes));
   }

@@ -15,9 +15,10 @@ void await(Kernel& kernel, Agenda& agenda, Duration timeout, std::function<bool(
            std::function<void(bool is_met)> then);
 
 // Signals the host's processes, and kills what is left of them after `timeout`. Then the host is
-// down, unless another step has restarted it meanwhile.
+// down, unless another step has restarted it meanwhile. `was_alone`: no other step has stopped
+// or crashed it.
 void stop_gracefully(Kernel& kernel, Agenda& agenda, Address host, const std::string& signal,
-                     Duration timeout, std::function<void()> then);
+                     Duration timeout, std::function<void(bool was_alone)> then);
 
 [[nodiscard]] ParamSpec signal_param(std::string_view fallback, std::string_view help);
 [[nodiscard]] ParamSpec process_param(std::string_view help);

@@ -19,12 +19,13 @@ struct Job {
   std::int64_t failures = 0;  // on the last of them
   std::uint64_t successes = 0;
   bool has_waited = false;
+  decltype(FaultSite::resolve) resolve{};  // set if each attempt looks for the leader
 };
 
 // `to succeed, but ...`. Empty if the outcome is the expected one.
 std::string unmet(const Params& params, const Errand& errand, bool has_ended) {
   const auto& expect = params.get<std::string>("expect");
-  const auto& pattern = params.get<std::string>("output");
+  const std::string& pattern = errand.pattern;
   if (expect == "any" && pattern.empty()) return {};
   const std::string wanted = expect == "failure" ? "to fail, but " : "to succeed, but ";
   if (!has_ended) return wanted + errand.failure;
@@ -40,9 +41,10 @@ std::string unmet(const Params& params, const Errand& errand, bool has_ended) {
 void attempt(const std::shared_ptr<Job>& job);
 
 void conclude(const std::shared_ptr<Job>& job, const Errand& errand, bool has_ended) {
-  Params params = job->params;
-  if (params.get<std::string>("output") == "anything") params.set("output", std::string());
-  const std::string why = unmet(params, errand, has_ended);
+  const Params& params = job->params;
+  // Even `expect: any` needs a leader to run on.
+  const std::string why =
+      job->left.back().is_none() ? "to run, but no node leads" : unmet(params, errand, has_ended);
   if (why.empty()) {
     job->left.pop_back();
     job->failures = 0;
@@ -52,15 +54,23 @@ void conclude(const std::shared_ptr<Job>& job, const Errand& errand, bool has_en
   if (++job->failures <= params.get<std::int64_t>("retries")) {
     return job->agenda.after(kRetryAfter, [job] { attempt(job); });
   }
-  job->agenda.release_step('`' + errand.command + "` on " + to_name(job->left.back()) + ' ' + why +
-                           (errand.output.empty() ? "" : "; its output:\n" + errand.output));
+  const Address host = job->left.back();
+  job->agenda.release_step('`' + errand.command + "` on " +
+                           (host.is_none() ? "the leader" : to_name(host)) + ' ' + why +
+                           (errand.output.empty() ? "" : "; its output:\n" + errand.last_lines()));
 }
 
 void attempt(const std::shared_ptr<Job>& job) {
+  if (job->resolve) {
+    job->left = job->resolve(job->params.get<Selectors>("on"));
+    job->left.resize(1);
+  }
   const Address host = job->left.back();
   const auto errand = std::make_shared<Errand>();
   errand->command = job->params.get<std::string>("command");
-  Operable* const machine = job->kernel.operable(host);
+  errand->pattern = job->params.get<std::string>("output");
+  if (errand->pattern == "anything") errand->pattern.clear();
+  Operable* const machine = host.is_none() ? nullptr : job->kernel.operable(host);
   if (machine == nullptr && !std::exchange(job->has_waited, true)) {
     // The previous step may have restarted it in this very instant.
     return job->agenda.after(1ms, [job] { attempt(job); });
@@ -88,12 +98,17 @@ Injection inject(FaultSite& site) {
   if (hosts.size() > 1) {
     std::erase_if(hosts, [&site](Address host) { return site.kernel.is_spare(host); });
   }
+  const auto& on = site.params.get<Selectors>("on");
+  const bool follows_leader = on.size() == 1 && on.front().kind == Selector::Kind::leader &&
+                              site.params.get<std::int64_t>("retries") > 0;
+  if (follows_leader) hosts.resize(1);
   if (hosts.empty()) return {};
   site.agenda.hold_step();
   const auto job = std::make_shared<Job>(Job{.kernel = site.kernel,
                                              .agenda = site.agenda,
                                              .params = site.params,
                                              .left = {hosts.rbegin(), hosts.rend()}});
+  if (follows_leader) job->resolve = site.resolve;
   attempt(job);
   return {.touched = hosts.size(), .did = [job] { return job->successes; }};
 }

@@ -10,14 +10,11 @@ Injection inject(FaultSite& site) {
   std::vector<Address> hosts = site.hosts.at("target");
   std::erase_if(hosts, [&](Address host) {
     Operable* const machine = site.kernel.operable(host);
-    return machine == nullptr || !machine->signal(process, name);
+    return machine == nullptr || !machine->signal(process, name, site.key.who);
   });
-  return {.touched = hosts.size(), .end = [&kernel = site.kernel, hosts, process, name] {
+  return {.touched = hosts.size(), .end = [&kernel = site.kernel, hosts, step = site.key.who] {
             for (const Address host : hosts) {
-              Operable* const machine = kernel.operable(host);
-              if (machine == nullptr) continue;
-              if (name == "STOP") (void)machine->signal(process, "CONT");
-              machine->revive(process);
+              if (Operable* const machine = kernel.operable(host)) machine->revive(step);
             }
           }};
 }

@@ -26,7 +26,8 @@ Injection inject(FaultSite& site) {
   site.agenda.hold_step();
   for (const Address host : hosts) {
     stop_gracefully(site.kernel, site.agenda, host, site.params.get<std::string>("signal"),
-                    site.params.get<Duration>("timeout"), [shutdown, &agenda = site.agenda] {
+                    site.params.get<Duration>("timeout"),
+                    [shutdown, &agenda = site.agenda](bool /*was_alone*/) {
                       if (--shutdown->stopping == 0) agenda.release_step({});
                       shutdown->start_if_due();
                     });

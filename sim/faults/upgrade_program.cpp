@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include <utility>
 #include "sim/faults/operating.hpp"
 
 namespace rejoin::sim::faults::upgrade_program {
@@ -14,6 +15,7 @@ struct Rollout {
   Params params;
   std::vector<Address> left;  // last first
   std::uint64_t upgraded = 0;
+  bool has_waited = false;
 };
 
 void next(const std::shared_ptr<Rollout>& rollout);
@@ -21,7 +23,6 @@ void next(const std::shared_ptr<Rollout>& rollout);
 void restart(const std::shared_ptr<Rollout>& rollout, Address host) {
   Kernel& kernel = rollout->kernel;
   (void)kernel.start(host, {.version = kernel.version_of(host) + 1});
-  ++rollout->upgraded;
   const Duration timeout = rollout->params.get<Duration>("timeout");
   const auto is_ready = [&kernel, host] {
     const Operable* const machine = kernel.operable(host);
@@ -32,6 +33,7 @@ void restart(const std::shared_ptr<Rollout>& rollout, Address host) {
       return rollout->agenda.release_step(to_name(host) + " to be ready within " +
                                           to_text(timeout) + " of its upgrade, but it was not");
     }
+    ++rollout->upgraded;
     const Duration pause = rollout->left.empty() ? 0ns : rollout->params.get<Duration>("every");
     rollout->agenda.after(pause, [rollout] { next(rollout); });
   });
@@ -40,16 +42,25 @@ void restart(const std::shared_ptr<Rollout>& rollout, Address host) {
 void next(const std::shared_ptr<Rollout>& rollout) {
   if (rollout->left.empty()) return rollout->agenda.release_step({});
   const Address host = rollout->left.back();
-  rollout->left.pop_back();
   Operable* const machine = rollout->kernel.operable(host);
-  if (machine == nullptr) {
+  if (machine == nullptr && !std::exchange(rollout->has_waited, true)) {
+    // The previous step may have restarted it in this very instant.
+    return rollout->agenda.after(1ms, [rollout] { next(rollout); });
+  }
+  rollout->left.pop_back();
+  if (machine == nullptr || machine->stops() != 0) {
     return rollout->agenda.release_step(to_name(host) +
                                         " to be up for its upgrade, but it was not");
   }
   const Params& params = rollout->params;
   machine->install(process_of(params), params.get<std::string>("program"));
-  stop_gracefully(rollout->kernel, rollout->agenda, host, params.get<std::string>("signal"),
-                  params.get<Duration>("timeout"), [rollout, host] { restart(rollout, host); });
+  stop_gracefully(
+      rollout->kernel, rollout->agenda, host, params.get<std::string>("signal"),
+      params.get<Duration>("timeout"), [rollout, host](bool was_alone) {
+        if (was_alone) return restart(rollout, host);
+        rollout->agenda.release_step(to_name(host) +
+                                     " to restart for its upgrade, but another step took it down");
+      });
 }
 
 Injection inject(FaultSite& site) {
@@ -93,7 +104,7 @@ std::string says(const Params& params) {
          },
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = "only the scenario knows the other binary"}});
+     .nemesis = {.out = "target", .exempt = "only the scenario knows the other binary"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::upgrade_program

@@ -16,7 +16,15 @@ struct Errand {
   bool is_quiet = false;  // its output stays out of the node's log
   bool is_over = false;
   std::string failure{};  // `exit status 1`; empty: it succeeded
-  std::string output{};   // the end of it
+  std::string output{};
+  std::string pattern{};  // for its output; the machine fills in the placeholders
+
+  // The end of the output, for messages.
+  [[nodiscard]] std::string last_lines() const {
+    constexpr std::size_t kBytesMax = 4'000;
+    if (output.size() <= kBytesMax) return output;
+    return output.substr(output.find('\n', output.size() - kBytesMax) + 1);
+  }
 };
 
 class Operable {
@@ -34,11 +42,14 @@ class Operable {
 
   // An empty `process` means all named processes. Signals are named as for kill(1).
   // False: no such process runs.
-  virtual bool signal(const std::string& process, const std::string& signal) = 0;
-  // Starts the processes that a signal has ended, or is about to end.
-  virtual void revive(const std::string& process) = 0;
+  virtual bool signal(const std::string& process, const std::string& signal,
+                      std::uint64_t step) = 0;
+  // Continues or starts the processes that the signal of that step has stopped, ended, or will end.
+  virtual void revive(std::uint64_t step) = 0;
   // Signals all named processes. When they have ended, the stage is `stopped`.
   virtual void stop(const std::string& signal) = 0;
+  // How often `stop` has been called since the processes started.
+  [[nodiscard]] virtual int stops() const = 0;
   // For all later starts: a single word replaces the executable, and several the whole command.
   virtual void install(const std::string& process, const std::string& program) = 0;
 

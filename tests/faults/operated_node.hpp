@@ -39,11 +39,13 @@ struct OperatedNode final : Resident, Operable {
     failures.pop_front();
   }
   void abort(const std::shared_ptr<Errand>& /*errand*/) override { calls.emplace_back("abort"); }
-  bool signal(const std::string& process, const std::string& signal) override {
+  bool signal(const std::string& process, const std::string& signal,
+              std::uint64_t /*step*/) override {
     calls.push_back(signal + ' ' + process);
     return true;
   }
-  void revive(const std::string& process) override { calls.push_back("revive " + process); }
+  void revive(std::uint64_t /*step*/) override { calls.emplace_back("revive"); }
+  [[nodiscard]] int stops() const override { return now >= Stage::stopping ? 1 : 0; }
   void stop(const std::string& signal) override {
     calls.push_back("stop " + signal);
     now = Stage::stopping;

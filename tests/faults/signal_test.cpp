@@ -7,7 +7,7 @@ namespace {
 
 using namespace testing;
 
-TEST_CASE("signal leaves the node up, and its end continues and revives the process") {
+TEST_CASE("signal leaves the node up, and its end revives the process") {
   OperatedNode node;
   FaultRig rig;
   node.move_into(rig, 1);
@@ -20,7 +20,7 @@ TEST_CASE("signal leaves the node up, and its end continues and revives the proc
   CHECK(rig.is_up(1));
   CHECK(node.calls == OperatedNode::Calls{"start", "STOP agent"});
   rig.run_until(at_time(3s));
-  CHECK(node.calls == OperatedNode::Calls{"start", "STOP agent", "CONT agent", "revive agent"});
+  CHECK(node.calls == OperatedNode::Calls{"start", "STOP agent", "revive"});
   CHECK(rig.touched == std::vector<std::uint64_t>{1});  // node-2 runs no programs
 }
 

@@ -23,7 +23,7 @@ TEST_CASE("upgrade-program goes on to the next node only when the previous one i
     if (!comes_back) first.stage_at_start = Operable::Stage::starting;
     rig.run_until(at_time(300s));
     CHECK(std::ranges::count(second.calls, "install ./v2") == (comes_back ? 1 : 0));
-    CHECK(rig.did() == (comes_back ? 2 : 1));
+    CHECK(rig.did() == (comes_back ? 2 : 0));
   }
 }
 

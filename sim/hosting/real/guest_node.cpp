@@ -263,6 +263,10 @@ Command GuestNode::command_of(const std::string& text, bool is_of_operator) cons
                        is_of_operator);
 }
 
+std::string GuestNode::pattern_of(const std::string& text) const {
+  return fill_in(text, {machine_.node(), machine_.nodes(), options_}, true).value_or(text);
+}
+
 void GuestNode::after(Duration delay, std::function<void()> act) {
   actions_.emplace(++last_timer_, std::move(act));
   machine_.arm(last_timer_, delay);

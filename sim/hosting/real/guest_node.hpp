@@ -69,6 +69,8 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   [[nodiscard]] Nanoseconds now() const { return machine_.now().time_since_epoch().count(); }
   // `is_of_operator`: as for command_words.
   [[nodiscard]] Command command_of(const std::string& text, bool is_of_operator = false) const;
+  // With its placeholders filled in.
+  [[nodiscard]] std::string pattern_of(const std::string& text) const;
   // In an event of the node, unless its programs are killed first.
   void after(Duration delay, std::function<void()> act);
   // As sync(2). `done` is called like the action of `after`.

@@ -66,10 +66,11 @@ class ProgramNode final : public GuestNode {
   void on_exit(const GuestProcess& process, int status) override {
     if (!supervisor_.on_exit(process, status)) GuestNode::on_exit(process, status);
   }
+  void on_writer(const GuestProcess& process) override { writer_group_ = process.group; }
 
  private:
   void launch() override {
-    supervisor_.launch([this] { on_launched(); });
+    supervisor_.launch([this](bool is_revival) { is_revival ? await_ready() : on_launched(); });
   }
   void on_launched() {
     const std::string client = text_param(options(), "client");
@@ -83,6 +84,10 @@ class ProgramNode final : public GuestNode {
     if (requests_.dollars_disagree()) {
       machine().log(std::string(kSuspectLine) + requests_.dollar_notes().front());
     }
+    await_ready();
+  }
+  void await_ready() {
+    has_listened_ = is_asking_ = is_ready_ = false;
     launched_ = now();
     ask_ready();
   }
@@ -118,7 +123,7 @@ class ProgramNode final : public GuestNode {
   }
 
   void hear(std::string_view line) override {
-    leader_watch_.hear(line);
+    leader_watch_.hear(line, writer_group_);
     compare_version(line);
   }
 
@@ -190,6 +195,7 @@ class ProgramNode final : public GuestNode {
   Supervisor supervisor_;
   LeaderWatch leader_watch_;
   std::unique_ptr<ClientProgram> client_;
+  int writer_group_ = 0;  // the process group that wrote the last output
   std::uint16_t ready_port_ = 0;
   Nanoseconds launched_ = 0;
   bool has_listened_ = false;

@@ -84,7 +84,8 @@ void Setup::run_next() {
                        .params = command.params,
                        .key = {},
                        .agenda = *this,
-                       .hosts = {{"on", hosts()}}};
+                       .hosts = {{"on", hosts()}},
+                       .resolve = [hosts](const Selectors& /*on*/) { return hosts(); }};
         (void)Faults::find(command.fault)->inject(site);
       });
 }

@@ -57,13 +57,26 @@ void Timeline::reach(std::size_t step) {
   } else if (const auto* quiet = std::get_if<trigger::Quiet>(&trigger)) {
     check_quiet(step, quiet->length);
   } else if (const auto* when = std::get_if<trigger::When>(&trigger)) {
-    state.wait = events_.begin(*when, schedule_.timeline[step].label);
-    watching_.insert(std::ranges::upper_bound(watching_, step), step);
+    if (!state.is_listening) {
+      state.wait = events_.begin(*when, schedule_.timeline[step].label);
+      watching_.insert(std::ranges::upper_bound(watching_, step), step);
+    }
     spare_ += is_spare(step) ? 1U : 0U;
     const bool has_ended =
         when->what == trigger::When::What::ended && steps_[by_label_.at(when->text)].taken_back;
-    if (has_ended || events_.holds(state.wait, *when)) schedule(step, kernel_.now());
+    if (has_ended || state.has_heard || events_.holds(state.wait, *when))
+      schedule(step, kernel_.now());
   }
+}
+
+// An operator's step usually causes the awaited line before it completes.
+void Timeline::listen_early(std::size_t step) {
+  if (step == steps_.size() || steps_[step].phase != Phase::unreached) return;
+  const auto* const when = std::get_if<trigger::When>(&schedule_.timeline[step].trigger);
+  if (when == nullptr || when->what != trigger::When::What::logged) return;
+  steps_[step].is_listening = true;
+  steps_[step].wait = events_.begin(*when, schedule_.timeline[step].label);
+  watching_.insert(std::ranges::upper_bound(watching_, step), step);
 }
 
 bool Timeline::is_spare(std::size_t step) const {
@@ -138,7 +151,7 @@ void Timeline::fire(std::size_t step) {
   }
   if (const auto* inject = std::get_if<action::Inject>(&what.action)) {
     strike(step, *inject);
-    if (!steps_[step].is_held) complete(step);
+    steps_[step].is_held ? listen_early(step + 1) : complete(step);
   } else if (const auto* end = std::get_if<action::End>(&what.action)) {
     const std::size_t ended = by_label_.at(end->label);
     // What waits for its occasion has missed it.
@@ -176,7 +189,8 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
                  .agenda = *this,
                  .hosts = std::move(targets.hosts),
                  .sets = std::move(targets.sets),
-                 .label = label};
+                 .label = label,
+                 .resolve = [moment](const Selectors& who) { return resolve(who, moment); }};
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
@@ -232,6 +246,8 @@ void Timeline::release_step(const std::string& unmet) {
   const Step& step = schedule_.timeline[acting_];
   if (!unmet.empty() && !std::get<action::Inject>(step.action).may_miss) {
     unmet_.push_back(unmet::kOperatorStep.text({step.label, unmet}));
+  } else if (!unmet.empty() && first_excused_.empty()) {
+    first_excused_ = unmet::kOperatorStep.text({step.label, unmet});
   }
   after(0ns, [this, held = acting_] { complete(held); });
 }
@@ -340,8 +356,12 @@ void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fac
   }
   for (auto step = watching_.begin(); step != watching_.end();) {
     const auto& when = std::get<trigger::When>(schedule_.timeline[*step].trigger);
-    const bool waits = steps_[*step].phase == Phase::waiting;
-    if (waits && events_.matches(steps_[*step].wait, when, source, fact)) schedule(*step, at);
+    State& state = steps_[*step];
+    const bool waits = state.phase <= Phase::waiting;
+    if (waits && events_.matches(state.wait, when, source, fact)) {
+      state.has_heard = true;
+      if (state.phase == Phase::waiting) schedule(*step, at);
+    }
     step = waits ? step + 1 : watching_.erase(step);
   }
   if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {

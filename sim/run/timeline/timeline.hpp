@@ -11,7 +11,8 @@
 // 1. A step fires inside a control event of its own, never inside a node's handler.
 // 2. A trigger sees only facts published after its step was reached, except for those that are
 //    states: `leader` fires at once when that node leads already, `ended` when that fault is over
-//    already, `committed` of an index when it is committed already.
+//    already, `committed` of an index when it is committed already. `logged` also sees the
+//    lines written while the previous step was held.
 // 3. A fault is taken back once: by the end of its duration, by a step, or by the last phase,
 //    whichever is first. Only a fault that touched something is in force.
 // 4. Nobody waits for the `when` of a fault that may miss, unless the next step does. Its end comes
@@ -57,6 +58,8 @@ class Timeline final : public Agenda {
   void release_step(const std::string& unmet) override;
   // The expectations of operator steps that were missed.
   [[nodiscard]] const std::vector<std::string>& unmet() const { return unmet_; }
+  // The first such miss of a step that may miss. Empty: none.
+  [[nodiscard]] const std::string& first_excused() const { return first_excused_; }
   // Ends every fault that is in force and can be taken back.
   void take_back_all();
 
@@ -90,7 +93,9 @@ class Timeline final : public Agenda {
     Injection injection{};            // `end` is empty when it is not in force
     bool lasts = false;               // until its duration is over
     bool taken_back = false;
-    bool is_held = false;  // by its fault
+    bool is_held = false;       // by its fault
+    bool is_listening = false;  // for `logged`, since before it was reached
+    bool has_heard = false;
     // What its fault does later. The n-th is the control event step + (n + 1) * steps. Those that
     // have run are dropped from the front, because a workload has one for each operation.
     std::deque<Act> acts{};
@@ -98,6 +103,7 @@ class Timeline final : public Agenda {
   };
 
   void reach(std::size_t step);
+  void listen_early(std::size_t step);
   [[nodiscard]] bool is_spare(std::size_t step) const;
   void schedule(std::size_t step, MonotonicTime at);
   void check_quiet(std::size_t step, Duration length);
@@ -138,6 +144,7 @@ class Timeline final : public Agenda {
   std::size_t spare_ = 0;  // steps that wait, and that nobody waits for
   std::uint64_t operations_open_ = 0;
   std::vector<std::string> unmet_;
+  std::string first_excused_;
 };
 
 }  // namespace rejoin::sim

@@ -66,6 +66,8 @@ std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& v
     if (inject == nullptr) continue;
     const Vocabulary::Plugin* const plugin = find_plugin(vocabulary.faults, inject->fault);
     if (plugin == nullptr || plugin->nemesis.out.empty()) continue;
+    // A rollout has no known end, and holding all its nodes would leave the nemesis nothing to do.
+    if (inject->fault == "upgrade-program") continue;
     const std::string param(plugin->nemesis.out);
     if (!inject->params.has(param)) continue;
     const NodesHit hit = nodes_hit(inject->params.all().find(param)->second, schedule);

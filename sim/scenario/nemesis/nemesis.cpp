@@ -228,6 +228,11 @@ class Reader {
     if (wanted == "signal" && (other != nullptr ? other->text : entry.key) == "crash") {
       set_value(fault, "signal", make_scalar("KILL", entry.mark));
     }
+    // A whole rollout would outlast its fault window, so each injection upgrades one node.
+    if (plugin->name == "upgrade-program" && out_.mode != Mode::unbounded) {
+      set_value(fault, "target",
+                make_scalar(schedule_.cluster.roles.empty() ? "random" : "member", entry.mark));
+    }
     const bool plain = entry.value.kind == Tree::Kind::null ||
                        (entry.value.is_scalar() && entry.value.text == "true");
     if (!plain && (!entry.value.is_map() || is_pick(entry.value))) {

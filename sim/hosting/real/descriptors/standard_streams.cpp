@@ -48,6 +48,7 @@ Outcome Lines::write(GuestThread& thread, const Buffers& from, int /*flags*/) {
   constexpr std::size_t kTracedLineMax = 2'000;
   std::string data;
   if (!copy_in(thread, from, data)) return -EFAULT;
+  os_.listener().on_writer(*thread.process);
   for (const char c : data) {
     if (c == '\n') {
       end_line();

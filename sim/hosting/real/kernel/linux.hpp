@@ -69,6 +69,8 @@ class LinuxListener {
   virtual void on_failure(std::string_view what) = 0;
   // A program runs code of this file: an executable, a script or a library. `host_file` is open.
   virtual void on_code_file(const std::string& path, int host_file) = 0;
+  // The process is about to write to its standard output or error.
+  virtual void on_writer(const GuestProcess& /*process*/) {}
   // A program has written the line to a file that is Inode::is_reported.
   virtual void on_reported(std::string_view /*line*/) {}
   // From now on a replay may differ.

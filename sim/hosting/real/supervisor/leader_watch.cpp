@@ -11,13 +11,15 @@ void LeaderWatch::start() {
   if (!probe_.empty() && probe_.logged.empty()) node_.after(probe_.every, [this] { ask(); });
 }
 
-void LeaderWatch::hear(std::string_view line) {
+void LeaderWatch::hear(std::string_view line, int process_group) {
   if (probe_.logged.empty()) return;
-  const bool leads = has_pattern(line, probe_.logged);
-  if (!leads && (probe_.until.empty() || !has_pattern(line, probe_.until))) return;
+  // `until` comes first, because "no longer leader" contains "leader".
+  const bool ends = !probe_.until.empty() && has_pattern(line, probe_.until);
+  if (!ends && !has_pattern(line, probe_.logged)) return;
+  supervisor_.note_leading(process_group);
   // Another node may have led in between, which makes this one the newest leader again.
   node_.machine().show_leading(false);
-  if (leads) node_.machine().show_leading(true);
+  if (!ends) node_.machine().show_leading(true);
 }
 
 void LeaderWatch::ask() {
@@ -44,7 +46,9 @@ void LeaderWatch::conclude(std::uint64_t round, bool has_succeeded, std::string_
   if (round != round_ || !node_.has_programs()) return;
   is_answered_ = true;
   supervisor_.note_probe((has_succeeded ? "succeeded" : "failed") +
-                         (output.empty() ? "" : " with the output:\n" + std::string(output)));
+                         (output.empty() ? ""
+                                         : " with the output:\n" +
+                                               Errand{.output = std::string(output)}.last_lines()));
   node_.machine().show_leading(has_succeeded && has_pattern(output, probe_.matches));
 }
 

@@ -18,18 +18,21 @@ class LeaderWatch {
         probe_(node.options().deployment.leader),
         supervisor_(supervisor),
         caller_(caller),
-        request_(request) {}
+        request_(request) {
+    for (std::string* const pattern : {&probe_.matches, &probe_.logged, &probe_.until})
+      *pattern = node.pattern_of(*pattern);
+  }
 
   // The processes have been started.
   void start();
-  void hear(std::string_view line);
+  void hear(std::string_view line, int process_group);
 
  private:
   void ask();
   void conclude(std::uint64_t round, bool has_succeeded, std::string_view output);
 
   GuestNode& node_;
-  const LeaderProbe& probe_;
+  LeaderProbe probe_;
   Supervisor& supervisor_;
   Caller& caller_;
   const RequestForm* const request_;

@@ -18,7 +18,11 @@ namespace {
 
 // In the root directory, because some programs accept nothing foreign among their data.
 constexpr const char* kPreparedMarker = ".first-start-done";
-constexpr std::size_t kOutputBytesMax = 4'000;
+constexpr std::size_t kOutputBytesMax = 16U << 20U;
+constexpr Duration kFirstStartMax = 5min;  // for one command, unless `listens-within` is longer
+// A process may take this long to act on a signal (systemd's default), or after its step has ended.
+constexpr Duration kShutdownMax = 90s;
+constexpr Duration kShutdownAfterStepMax = 5s;
 
 int signal_named(const std::string& name) {
   static const std::map<std::string, int> kSignals = {
@@ -63,8 +67,8 @@ std::map<std::string, std::string> process_commands(const SystemOptions& options
 
 // ---- Starting ------------------------------------------------------------------------------
 
-void Supervisor::launch(std::function<void()> launched) {
-  if (is_stopping_) return;
+void Supervisor::launch(std::function<void(bool)> launched) {
+  if (stops_ != 0) return;
   launched_ = std::move(launched);
   FileSystem& files = node_.os().files();
   if (node_.options().deployment.first_start.empty() ||
@@ -77,22 +81,29 @@ void Supervisor::launch(std::function<void()> launched) {
 
 void Supervisor::prepare_disk(std::size_t command) {
   const std::vector<std::string>& all = node_.options().deployment.first_start;
-  if (is_stopping_) return;
+  if (stops_ != 0) return;
   if (command == all.size()) return finish_preparing();
   FileSystem& files = node_.os().files();
   if (const auto data = resolve(files, std::string(kDataFolder)); data && command == 0) {
     supervising::remove_written_below(files, *data, node_.os().wall_now());
   }
   const auto errand = std::make_shared<Errand>(Errand{.command = all[command]});
-  run_now(errand, [this, errand, command] {
+  const Duration patience = node_.options().params.get<Duration>("listens_within");
+  const Duration limit = std::max(patience, supervising::kFirstStartMax);
+  node_.after(limit, [this, errand, limit] {
+    if (errand->is_over) return;
+    setup_problem_ = '`' + errand->command + "` has not ended after " + rejoin::to_text(limit) +
+                     (errand->output.empty() ? "" : "; its output:\n" + errand->last_lines());
+    warn("`first-start` hangs in `" + errand->command + '`');
+  });
+  run_now(errand, [this, errand, command, patience] {
     if (errand->failure.empty()) return prepare_disk(command + 1);
-    const Duration patience = node_.options().params.get<Duration>("listens_within");
     if (node_.now() - preparing_since_ >= patience.count() && setup_problem_.empty()) {
       // After setup, a fault may be the reason.
       warn("`first-start` keeps failing: `" + errand->command + "` ends with " + errand->failure);
       setup_problem_ = '`' + errand->command + "` still ends with " + errand->failure + " after " +
                        rejoin::to_text(patience) + " (`listens-within`)" +
-                       (errand->output.empty() ? "" : "; its output:\n" + errand->output);
+                       (errand->output.empty() ? "" : "; its output:\n" + errand->last_lines());
     }
     node_.after(1s, [this] { prepare_disk(0); });
   });
@@ -126,12 +137,12 @@ std::map<std::string, std::string> Supervisor::commands() const {
 }
 
 void Supervisor::start_services() {
-  if (is_stopping_) return;
+  if (stops_ != 0) return;
   setup_problem_.clear();
   for (const auto& [name, command] : commands()) {
     if (!start(name)) return;
   }
-  launched_();
+  launched_(false);
 }
 
 bool Supervisor::start(const std::string& name) {
@@ -151,7 +162,7 @@ void Supervisor::forget() {
   }
   services_.clear();
   setup_problem_.clear();
-  is_stopping_ = false;
+  leading_group_ = stops_ = 0;
 }
 
 bool Supervisor::on_exit(const GuestProcess& process, int status) {
@@ -170,18 +181,64 @@ bool Supervisor::on_exit(const GuestProcess& process, int status) {
 
 void Supervisor::on_service_exit(const std::string& name, int status) {
   Service& service = services_.at(name);
-  service.pid = 0;
-  const bool died_of_signal = WIFSIGNALED(status) && WTERMSIG(status) == service.signal;
+  std::vector<Signal>& signals = service.signals;
+  const int fatal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  auto cause = std::ranges::find(signals.rbegin(), signals.rend(), fatal, &Signal::number);
+  const bool died_of_signal = cause != signals.rend();
+  if (!died_of_signal) {
+    cause = std::find_if(signals.rbegin(), signals.rend(), [this](const Signal& each) {
+      return stops_ != 0 || supervising::asks_to_end(each.number);
+    });
+  }
+  const bool is_asked = cause != signals.rend();
+  const bool is_timely = is_asked && (stops_ != 0 || node_.now() <= cause->excuses_until);
   // Some servers always report a shutdown with status 1, and others report an error with it.
-  const bool is_doubtful = service.is_asked_to_end && WIFEXITED(status) && WEXITSTATUS(status) == 1;
+  const bool is_doubtful = is_timely && WIFEXITED(status) && WEXITSTATUS(status) == 1;
   if (!died_of_signal && !is_doubtful &&
-      !(service.is_asked_to_end && supervising::is_orderly(status, service.signal))) {
+      !(is_asked && supervising::is_orderly(status, cause->number))) {
     return node_.on_server_exit(name == kMainProcess ? "it" : "its process `" + name + '`', status);
   }
-  if (is_doubtful) warn("the process `" + name + "` ended with exit status 1 after its signal");
+  if (is_doubtful || (status == 0 && !is_timely)) {
+    warn("the process `" + name + "` ended with " + ending_of(status) + (is_timely ? "" : " long") +
+         " after its signal");
+  }
+  signals = {*cause};
+  // A process that handled the signal has had its chance to stop its children.
+  const int rest = supervising::asks_to_end(fatal) ? fatal : SIGKILL;
+  node_.after(0ns, [this, name, rest] {
+    signal_group(services_.at(name).pid, rest);
+    await_group(name);
+  });
+}
+
+void Supervisor::await_group(const std::string& name) {
+  int& group = services_.at(name).pid;
+  if (!members_of(group).empty()) return node_.after(10ms, [this, name] { await_group(name); });
+  const bool has_led = std::exchange(group, 0) == leading_group_;
   const auto runs = [](const auto& each) { return each.second.pid != 0; };
-  if (std::ranges::none_of(services_, runs)) node_.machine().show_leading(false);
-  if (service.revives) revive(name);
+  if (has_led || std::ranges::none_of(services_, runs)) node_.machine().show_leading(false);
+  restart_if_due(name);
+}
+
+void Supervisor::restart_if_due(const std::string& name) {
+  const Service& service = services_.at(name);
+  if (stops_ == 0 && service.pid == 0 && service.signals.front().is_over && start(name))
+    launched_(true);
+}
+
+std::vector<int> Supervisor::members_of(int group) const {
+  std::vector<int> out;
+  for (const auto& [id, each] : node_.os().processes()) {
+    if (each->group == group && !each->status) out.push_back(id);
+  }
+  return out;
+}
+
+void Supervisor::signal_group(int group, int signal) {
+  for (const int id : members_of(group)) {
+    if (GuestProcess* const each = node_.os().find_process(id))
+      (void)node_.os().send_signal(*each, signal);
+  }
 }
 
 void Supervisor::warn(const std::string& text) {
@@ -190,15 +247,27 @@ void Supervisor::warn(const std::string& text) {
 
 // ---- The operator --------------------------------------------------------------------------
 
+bool Supervisor::Service::is_suspended() const {
+  bool out = false;
+  for (const Signal& each : signals) {
+    out = each.number != SIGCONT && (out || (each.number == SIGSTOP && !each.is_over));
+  }
+  return out;
+}
+
 bool Supervisor::is_interfered_with() const {
-  return is_stopping_ || std::ranges::any_of(services_, [](const auto& each) {
+  const auto may_end_it = [this](const Signal& each) {
+    return supervising::asks_to_end(each.number) && node_.now() <= each.excuses_until;
+  };
+  return stops_ != 0 || std::ranges::any_of(services_, [&](const auto& each) {
            const Service& service = each.second;
-           return service.pid == 0 || service.is_asked_to_end || service.signal == SIGSTOP;
+           return service.pid == 0 || service.is_suspended() ||
+                  std::ranges::any_of(service.signals, may_end_it);
          });
 }
 
 Operable::Stage Supervisor::stage() const {
-  if (!is_stopping_) return readiness_();
+  if (stops_ == 0) return readiness_();
   const auto runs = [](const auto& each) { return each.second.pid != 0; };
   return std::ranges::any_of(services_, runs) ? Stage::stopping : Stage::stopped;
 }
@@ -211,12 +280,14 @@ void Supervisor::run(const std::shared_ptr<Errand>& errand) {
 }
 
 void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done) {
+  errand->pattern = node_.pattern_of(errand->pattern);
   const auto output = std::make_shared<Lines>(node_.os(), [this, errand](std::string_view line) {
     if (!errand->is_quiet) node_.machine().log(line);
     std::string& all = errand->output;
     (all += all.empty() ? "" : "\n") += line;
     if (all.size() > supervising::kOutputBytesMax) {
-      all.erase(0, all.find('\n', all.size() - supervising::kOutputBytesMax) + 1);
+      all.erase(0, all.size() / 2);
+      warn('`' + errand->command + "` printed more than 16 MiB, and patterns see only the end");
     }
   });
   output->report_last_line();
@@ -233,48 +304,49 @@ void Supervisor::abort(const std::shared_ptr<Errand>& errand) {
   for (auto& [pid, running] : errands_) {
     if (running.errand != errand) continue;
     running.done = {};
-    node_.after(0ns, [this, group = pid] {
-      std::vector<int> members;
-      for (const auto& [id, each] : node_.os().processes()) {
-        if (each->group == group) members.push_back(id);
-      }
-      for (const int id : members) {
-        if (GuestProcess* const each = node_.os().find_process(id)) node_.os().end_process(*each);
-      }
-    });
+    node_.after(0ns, [this, group = pid] { signal_group(group, SIGKILL); });
   }
 }
 
-bool Supervisor::signal(const std::string& process, const std::string& signal) {
+bool Supervisor::signal(const std::string& process, const std::string& signal, std::uint64_t step) {
   const int number = supervising::signal_named(signal);
   bool is_sent = false;
   for (auto& [name, service] : services_) {
     if (service.pid == 0 || (!process.empty() && name != process)) continue;
     is_sent = true;
-    service.signal = number;
-    service.is_asked_to_end = service.is_asked_to_end || supervising::asks_to_end(number);
+    service.signals.push_back({number, step, node_.now() + supervising::kShutdownMax.count()});
     node_.after(0ns, [this, pid = service.pid, number] {
       GuestProcess* const target = node_.os().find_process(pid);
-      if (target != nullptr) (void)node_.os().send_signal(*target, number);
+      // No wrapper can pass SIGSTOP on.
+      if (target == nullptr || number == SIGSTOP || number == SIGCONT)
+        return signal_group(pid, number);
+      (void)node_.os().send_signal(*target, number);
     });
   }
   return is_sent;
 }
 
-void Supervisor::revive(const std::string& process) {
-  node_.after(0ns, [this, process] {
+void Supervisor::revive(std::uint64_t step) {
+  node_.after(0ns, [this, step] {
     for (auto& [name, service] : services_) {
-      if (is_stopping_ || (!process.empty() && name != process)) continue;
-      service.revives = service.is_asked_to_end;
-      if (service.pid == 0) (void)start(name);
+      const auto sent = std::ranges::find(service.signals, step, &Signal::step);
+      if (sent == service.signals.end()) continue;
+      sent->is_over = true;
+      sent->excuses_until = node_.now() + supervising::kShutdownAfterStepMax.count();
+      if (service.pid != 0 && sent->number == SIGSTOP && !service.is_suspended()) {
+        // Only now can it act on the other signals.
+        for (Signal& each : service.signals)
+          each.excuses_until = std::max(each.excuses_until, sent->excuses_until);
+        signal_group(service.pid, SIGCONT);
+      }
+      restart_if_due(name);
     }
   });
 }
 
 void Supervisor::stop(const std::string& signal) {
-  (void)this->signal("", signal);
-  for (auto& [name, service] : services_) service.is_asked_to_end = true;
-  is_stopping_ = true;
+  (void)this->signal("", signal, 0);
+  ++stops_;
 }
 
 void Supervisor::install(const std::string& process, const std::string& program) {

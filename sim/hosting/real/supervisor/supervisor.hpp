@@ -5,6 +5,8 @@
 // 1. A named process that ends is a failure of the node, unless an operator's signal explains it.
 // 2. `first-start` is atomic: it counts as done only when all that it wrote is durable, and each
 //    attempt begins with an empty data directory.
+// 3. A named process has ended only when its process group has, so that a wrapper script takes its
+//    server along. A child with a group of its own, as PostgreSQL under Patroni, stays.
 #pragma once
 
 #include <functional>
@@ -13,6 +15,7 @@
 #include <optional>
 #include <string>
 
+#include <vector>
 #include "sim/hosting/real/guest_node.hpp"
 #include "sim/kernel/operable.hpp"
 
@@ -31,8 +34,8 @@ class Supervisor final : public Operable {
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  // Calls `launched` once the processes have been started.
-  void launch(std::function<void()> launched);
+  // Calls `launched` once the processes have been started, and after each revival of one.
+  void launch(std::function<void(bool is_revival)> launched);
   // All processes have been killed.
   void forget();
   // False if the process is none of its own.
@@ -42,23 +45,32 @@ class Supervisor final : public Operable {
   // Within an event of the node. `done` is not called if the errand is aborted.
   void run_now(const std::shared_ptr<Errand>& errand, std::function<void()> done = {});
   void note_probe(std::string outcome) { last_probe_ = std::move(outcome); }
+  // The node stops leading when that process group ends.
+  void note_leading(int group) { leading_group_ = group; }
 
   [[nodiscard]] Stage stage() const override;
   [[nodiscard]] std::string setup_problem() const override { return setup_problem_; }
   [[nodiscard]] std::string last_probe() const override { return last_probe_; }
   void run(const std::shared_ptr<Errand>& errand) override;
   void abort(const std::shared_ptr<Errand>& errand) override;
-  bool signal(const std::string& process, const std::string& signal) override;
-  void revive(const std::string& process) override;
+  bool signal(const std::string& process, const std::string& signal, std::uint64_t step) override;
+  void revive(std::uint64_t step) override;
+  [[nodiscard]] int stops() const override { return stops_; }
   void stop(const std::string& signal) override;
   void install(const std::string& process, const std::string& program) override;
 
  private:
+  struct Signal {
+    int number = 0;
+    std::uint64_t step = 0;
+    Nanoseconds excuses_until = 0;  // a later exit is probably not its effect
+    bool is_over = false;           // its step has ended
+  };
   struct Service {
-    int pid = 0;     // 0: it has ended
-    int signal = 0;  // the last that an operator has sent
-    bool is_asked_to_end = false;
-    bool revives = false;
+    int pid = 0;                    // and its process group; 0: that has ended
+    std::vector<Signal> signals{};  // from operators; after its exit, the first is the cause
+
+    [[nodiscard]] bool is_suspended() const;
   };
   struct Running {
     std::shared_ptr<Errand> errand;
@@ -71,18 +83,23 @@ class Supervisor final : public Operable {
   [[nodiscard]] bool start(const std::string& name);
   [[nodiscard]] std::map<std::string, std::string> commands() const;
   void on_service_exit(const std::string& name, int status);
+  void await_group(const std::string& name);
+  void restart_if_due(const std::string& name);
+  [[nodiscard]] std::vector<int> members_of(int group) const;
+  void signal_group(int group, int signal);
   void warn(const std::string& text);
 
   GuestNode& node_;
   const std::function<Stage()> readiness_;
-  std::function<void()> launched_;
+  std::function<void(bool)> launched_;
   std::map<std::string, Service> services_;
   std::map<int, Running> errands_;               // by process id
   std::vector<std::shared_ptr<Errand>> queued_;  // not started yet
   Nanoseconds preparing_since_ = 0;
   std::string setup_problem_;
   std::string last_probe_;
-  bool is_stopping_ = false;
+  int leading_group_ = 0;
+  int stops_ = 0;
 };
 
 }  // namespace rejoin::sim::real
