@@ -154,6 +154,10 @@ if(REJOIN_REAL)
     rejoin_test("real: deployment, ${subject}" TIER default TARGETS rejoin
       COMMAND python3 -B ${here}/real/deployment.py ${rejoin} ${subject})
   endforeach()
+  foreach(subject Searches Assertions Signals Upgrades Patterns Targets Mistakes)
+    rejoin_test("real: operators, ${subject}" TIER default TARGETS rejoin
+      COMMAND python3 -B ${here}/real/operators.py ${rejoin} ${subject})
+  endforeach()
   rejoin_test("real: Patroni, Redis Cluster and the Go store survive a failover" TIER extended
     TARGETS rejoin PACKAGES ${go} patroni python3-etcd
     COMMAND ${here}/real/clusters.sh ${rejoin} patroni redis-cluster raft-store)

@@ -41,7 +41,7 @@ def steps(*lines):
 
 
 def logged(report, start=""):
-    return [(each["node"], each["text"]) for each in report["log"] if each["text"].startswith(start)]
+    return [(each["node"], each["text"]) for each in report.get("log", []) if each["text"].startswith(start)]
 
 
 def seconds(report, text):
@@ -223,7 +223,7 @@ class Operators(Deployed):
         for timeout, flushes in ("5s", 1), ("1s", 0):
             report = self.passing(one() + steps(
                 f"after: 1s, stop: {{ target: node-1, timeout: {timeout} }}", "restart: node-1", "after: 3s, wait: true"))
-            self.assertEqual([text for _, text in logged(report)], ["started a", *["a flushed"] * flushes, "started a"])
+            self.assertEqual([text for _, text in logged(report, ("started", "a "))], ["started a", *["a flushed"] * flushes, "started a"])
 
     def test_an_upgrade_goes_node_by_node_and_survives_a_crash(self):
         report = self.passing(ROLES + steps(
@@ -237,7 +237,7 @@ class Operators(Deployed):
         for name, values in {"signal": "for: 1s", "stop": "for: 1s", "run": "command: 'true'", "join": "target: node-3",
                              "upgrade-program": "program: /bin/sh, process: a, target: node-1"}.items():
             report = self.passing(ROLES + steps("at: 20s, wait: true")
-                                  + f"nemesis: {{ from: 1s, until: 9s, faults: {{ {name}: {{ every: 4s, {values} }} }} }}\n")
+                                  + f"nemesis: {{ mode: outages, from: 1s, until: 9s, faults: {{ {name}: {{ every: 4s, {values} }} }} }}\n")
             self.assertGreater(report["injected"].get(name, 0), 0, name)
 
     def test_logged_counts_the_lines_of_one_node(self):
