@@ -258,7 +258,9 @@ class Runner final : public KernelListener {
   }
 
   void finish(End end) {
-    if (options_.expectations) record_.unmet = timeline_.unmet();
+    std::vector<std::string>& missed = options_.expectations ? record_.unmet : record_.warnings;
+    missed.insert(missed.begin(), timeline_.unmet().begin(), timeline_.unmet().end());
+    if (!timeline_.first_excused().empty()) record_.warnings.push_back(timeline_.first_excused());
     note_unfired();
     last_phase_.finish(record_);
     activity_.finish();
@@ -295,11 +297,20 @@ class Runner final : public KernelListener {
     if (sampler_) sampler_->finish(record_);
     record_.judged = judges_.judged();
     record_.unjudged = judges_.unjudged();
+    omit_unused_assertions();
     record_.digest = kernel_.digest();
     record_.virtual_end = kernel_.now();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
     observers_.notify(&RunObserver::on_end, record_);
+  }
+
+  // Most programs have no assertions, which matters only if the scenario asks for them.
+  void omit_unused_assertions() {
+    const std::string name = "assertions-hold";
+    if (std::ranges::count(schedule_.check, name) != 0 || record_.judged[name] != 0) return;
+    record_.judged.erase(name);
+    record_.unjudged.erase(name);
   }
 
   // What the first of them waits for, and how much of the schedule was played without it: an edit
