@@ -60,7 +60,7 @@ struct NemesisSpec {
   // It takes nobody out of action up to these; beyond, nobody may be left who is in action, and a
   // bounded nemesis draws no such thing.
   std::vector<Most> bearable{};
-  // Why no preset draws it; all of the above is empty then.
+  // Why no preset draws it. Of the above, only `out` may be set then.
   std::string_view exempt{};
 };
 

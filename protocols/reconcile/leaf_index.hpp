@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,11 @@ class LeafIndex {
   void clear();
   // The same as clear() and a put() for each, but faster. Keys ascend.
   void rebuild(std::span<const Item> items);
+  // MerkleTree::update_root. Only the root may be used until the next clear() or rebuild().
+  void update_root(std::string_view key, const std::optional<Fingerprint>& before,
+                   const std::optional<Fingerprint>& after) {
+    tree_.update_root(key, before, after);
+  }
 
   [[nodiscard]] const MerkleTree& tree() const { return tree_; }
   // Appends the items of these leaves. The ranges ascend and are disjoint.

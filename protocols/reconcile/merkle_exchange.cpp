@@ -89,6 +89,7 @@ tl::expected<std::vector<MerkleRequest>, Refusal> MerkleExchange::on_answer(
     if (has_content(answer) || !answer.last) return tl::unexpected(Refusal::bad_counts);
     return finish(answer.state == AnswerState::equal ? Outcome::done : Outcome::other_shape);
   }
+  mine.unfold();
   Place place = asked.place;
   if (const auto refusal = check_part(mine.tree, asked, answer, place)) {
     return tl::unexpected(*refusal);

@@ -46,6 +46,7 @@ namespace rejoin::reconcile {
 struct MerkleReplica {
   const MerkleTree& tree;
   std::function<void(std::span<const LeafRange> ranges, std::vector<Item>& out)> list;
+  std::function<void()> unfold = [] {};  // called before anything but the root is read
 };
 
 struct MerkleOptions {

@@ -161,6 +161,7 @@ tl::expected<std::vector<MerkleAnswer>, Refusal> answer(const MerkleReplica& min
   if (!request.root.empty() && hash_at(request.root, 0) == tree.root().digest.sum()) {
     return just(AnswerState::equal, request);
   }
+  mine.unfold();
   const auto listed = [&](TreeNode node) {
     return request.want == Want::lists || tree.at(node).items <= request.leaf_budget;
   };

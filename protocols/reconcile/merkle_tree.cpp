@@ -47,12 +47,9 @@ MerkleTree::MerkleTree(const MerkleShape& shape)
   CHECK_THAT(!shape.problem());
 }
 
-void MerkleTree::update(std::string_view key, const std::optional<Fingerprint>& before,
-                        const std::optional<Fingerprint>& after) {
-  if (before == after) return;
-  const Hash128 key_hash = hash128(as_bytes(key));
-  const std::uint32_t leaf = leaf_of(key_hash);
-  prefetch(leaf);
+MerkleTree::Change MerkleTree::change_of(const Hash128& key_hash,
+                                         const std::optional<Fingerprint>& before,
+                                         const std::optional<Fingerprint>& after) const {
   Change change;
   if (after) {
     change.plus.add(item_hash(key_hash, *after, shape_.salt));
@@ -62,6 +59,21 @@ void MerkleTree::update(std::string_view key, const std::optional<Fingerprint>& 
     change.plus.subtract(item_hash(key_hash, *before, shape_.salt));
     --change.items;
   }
+  return change;
+}
+
+void MerkleTree::update_root(std::string_view key, const std::optional<Fingerprint>& before,
+                             const std::optional<Fingerprint>& after) {
+  change_of(hash128(as_bytes(key)), before, after).apply_to(root_);
+}
+
+void MerkleTree::update(std::string_view key, const std::optional<Fingerprint>& before,
+                        const std::optional<Fingerprint>& after) {
+  if (before == after) return;
+  const Hash128 key_hash = hash128(as_bytes(key));
+  const std::uint32_t leaf = leaf_of(key_hash);
+  prefetch(leaf);
+  const Change change = change_of(key_hash, before, after);
   change.apply_to(root_);
   for (std::uint32_t level = 1; level <= shape_.depth; ++level) {
     apply(id_of({level, ancestor(leaf, level)}), change);

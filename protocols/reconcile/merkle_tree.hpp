@@ -81,6 +81,9 @@ class MerkleTree {
   // gone. Whoever gets `before` wrong spoils the sums for good. At most 2^32 - 1 items.
   void update(std::string_view key, const std::optional<Fingerprint>& before,
               const std::optional<Fingerprint>& after);
+  // The same for the root alone. No other node may be read or updated until the next clear().
+  void update_root(std::string_view key, const std::optional<Fingerprint>& before,
+                   const std::optional<Fingerprint>& after);
   // Starts to fetch the nodes that an update in this leaf changes. g++ would drop a call to it.
   REJOIN_INLINE void prefetch(std::uint32_t leaf) const {
     for (std::uint32_t level = 1; level <= shape_.depth; ++level) {
@@ -130,6 +133,8 @@ class MerkleTree {
     void apply_to(Node& node) const;
   };
 
+  [[nodiscard]] Change change_of(const Hash128& key_hash, const std::optional<Fingerprint>& before,
+                                 const std::optional<Fingerprint>& after) const;
   [[nodiscard]] std::uint32_t bits_below(std::uint32_t level) const {
     return fanout_bits_ * (shape_.depth - level);
   }

@@ -116,8 +116,8 @@ SyncManager::SyncManager(Env& machine, NodeBus& bus, NodeId self, SyncOptions op
   };
   if (!impl_->trees.keeps() && !impl_->deltas.keeps() && !impl_->tombstones.collects()) return;
   store.set_change_listener(
-      [this](PartitionId partition, const Key& key, const Record* /*before*/, const Record* after) {
-        impl_->trees.on_change(partition, key, after);
+      [this](PartitionId partition, const Key& key, const Record* before, const Record* after) {
+        impl_->trees.on_change(partition, key, before, after);
         impl_->deltas.on_change(partition, after);
         impl_->tombstones.on_change(partition, key, after);
       });

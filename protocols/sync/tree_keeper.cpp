@@ -1,5 +1,7 @@
 #include "protocols/sync/tree_keeper.hpp"
 
+#include <utility>
+
 #include "model/check.hpp"
 #include "model/mutant.hpp"
 
@@ -30,13 +32,20 @@ reconcile::MerkleReplica TreeKeeper::replica(PartitionId partition) {
   Kept& kept = at == trees_.end() ? build(partition) : at->second;
   return {.tree = kept.index.tree(),
           .list = [&kept](std::span<const reconcile::LeafRange> ranges,
-                          std::vector<reconcile::Item>& out) { kept.index.list(ranges, out); }};
+                          std::vector<reconcile::Item>& out) { kept.index.list(ranges, out); },
+          .unfold = [this, partition] { unfold(partition); }};
 }
 
-void TreeKeeper::on_change(PartitionId partition, const Key& key, const Record* after) {
+void TreeKeeper::on_change(PartitionId partition, const Key& key, const Record* before,
+                           const Record* after) {
   const auto at = trees_.find(partition);
   if (at == trees_.end() || MUTANT("sync-stale-tree")) return;
-  if (after == nullptr) {
+  const auto fingerprint = [](const Record* record) {
+    return record == nullptr ? std::nullopt : std::optional(reconcile::fingerprint_of(*record));
+  };
+  if (at->second.is_folded) {
+    at->second.index.update_root(key, fingerprint(before), fingerprint(after));
+  } else if (after == nullptr) {
     at->second.index.erase(key);
   } else {
     at->second.index.put(key, reconcile::fingerprint_of(*after));
@@ -47,6 +56,21 @@ TreeKeeper::Kept& TreeKeeper::build(PartitionId partition) {
   Kept& kept =
       trees_.try_emplace(partition, Kept{reconcile::LeafIndex(options_->shape), {}}).first->second;
   kept.built = context_.env.now();
+  kept.is_folded = true;
+  kept.index.clear();
+  context_.store.scan(partition, "", [&kept](const Record& record) {
+    kept.index.update_root(record.key, std::nullopt, reconcile::fingerprint_of(record));
+    return true;
+  });
+  if (MUTANT("sync-stale-tree")) unfold(partition);
+  return kept;
+}
+
+void TreeKeeper::unfold(PartitionId partition) {
+  Kept& kept = trees_.at(partition);
+  if (!std::exchange(kept.is_folded, false)) return;
+  const reconcile::NodeSummary root = kept.index.tree().root();
+  const std::uint64_t read_bytes = context_.store.use().read_bytes;
   std::vector<reconcile::Item> items;
   items.reserve(static_cast<std::size_t>(context_.store.record_count(partition)));
   context_.store.scan(partition, "", [&items](const Record& record) {
@@ -54,7 +78,8 @@ TreeKeeper::Kept& TreeKeeper::build(PartitionId partition) {
     return true;
   });
   kept.index.rebuild(items);
-  return kept;
+  context_.store.use().read_bytes = read_bytes;
+  CHECK_THAT(kept.index.tree().root() == root);
 }
 
 }  // namespace rejoin::sync_detail

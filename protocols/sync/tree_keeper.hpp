@@ -8,6 +8,8 @@
 //    time, in which nobody is compared with.
 // 2. Partitions that nobody asks about cost nothing: a tree that was not asked for since the node
 //    lost the partition is dropped.
+// 3. Most comparisons end at the root, so the rest of a tree is computed when one first descends.
+//    That only saves real time and memory: the scan is charged once, when the root is built.
 //
 // Not here: persistence. A tree is made anew in each life of the process, from the store.
 #pragma once
@@ -45,7 +47,7 @@ class TreeKeeper {
   // that it is there; if the partition was lost since, it is made anew at once.
   [[nodiscard]] reconcile::MerkleReplica replica(PartitionId partition);
 
-  void on_change(PartitionId partition, const Key& key, const Record* after);
+  void on_change(PartitionId partition, const Key& key, const Record* before, const Record* after);
   void forget(PartitionId partition) {
     trees_.erase(partition);
     scans_.erase(partition);
@@ -55,8 +57,10 @@ class TreeKeeper {
   struct Kept {
     reconcile::LeafIndex index;
     MonotonicTime built{};
+    bool is_folded = true;
   };
   Kept& build(PartitionId partition);
+  void unfold(PartitionId partition);
 
   SyncContext& context_;
   std::optional<TreeOptions> options_;

@@ -132,6 +132,7 @@ class ComparisonText {
   void answer(bool advises) {
     if (advises) {
       recommendation();
+      page_.blank();
     } else if (!analysis_.recommendations.conditions.empty() && detail_ >= kRowsForLongSentences) {
       say(goal_sentence(record_.goal) + " " +
               advice_sentence(record_.goal, analysis_.recommendations),

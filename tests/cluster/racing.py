@@ -120,9 +120,10 @@ goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
 
     def test_a_loser_with_few_seeds_has_a_growth_fit(self):
         path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }\ngoal: { require: { repair-bytes: 1MiB } }")
-        out, _ = self.output(path, "--vary", "timeline.outage.workload.for=4s,8s,16s", "--metrics", "repair-bytes", "-v")
+        out, _ = self.output(path, "--vary", "timeline.outage.workload.for=4s,8s,16s", "--metrics", "repair-bytes",
+                             "--out", "json=-")
         self.assertIn("exponent", out)
-        self.assertNotIn("no fit", out)
+        self.assertNotIn("half of the seeds", out)
 
     def test_the_default_goal_gets_a_whole_recommendation(self):
         out, _ = self.output(self.file(QUESTION), "--sync", "rejoin-sync,hinted-handoff", "--seeds", "6", "--metrics", "redundant-after")
