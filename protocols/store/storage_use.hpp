@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
+
+#include "model/ids.hpp"
 
 namespace rejoin {
 
@@ -17,7 +20,8 @@ struct StorageUse {
   std::uint64_t read_bytes = 0;      // keys and values, as if no record were cached
   std::uint64_t retained_bytes = 0;  // hints, backlogs and replication logs of running nodes
   std::uint64_t retained_bytes_max = 0;
-  std::uint64_t probe_bytes = 0;  // of hints that were sent again, to find out if an owner is back
+  // By owner: of hints that were sent again, to find out if it is back.
+  std::map<NodeId, std::uint64_t> probe_bytes;
   PollBytes poll_bytes;
 };
 

@@ -101,27 +101,51 @@ bool keeps_limits(const Params& params, std::uint32_t scale) {
   });
 }
 
-// Followers poll their primary, and all members of a Raft group send each other heartbeats.
-std::uint64_t polling_pairs(Schedule schedule, std::uint32_t scale) {
-  schedule.node.partitioning.partitions *= scale;
+// Of the ordered pairs of nodes that share a partition, those whose first node `counts`.
+template <class Counts>
+std::uint64_t sharing_pairs(const Schedule& schedule, Counts counts) {
   std::set<std::pair<NodeId, NodeId>> pairs;
   for (const std::vector<NodeId>& owners : first_map(schedule).owners) {
-    for (const NodeId to : owners) {
-      for (const NodeId from : owners) {
-        if (from != to) pairs.emplace(from, to);
+    for (const NodeId node : owners) {
+      for (const NodeId peer : owners) {
+        if (peer != node && counts(node, owners.front())) pairs.emplace(node, peer);
       }
-      if (schedule.node.replication.name != "raft") break;
     }
   }
   return std::max<std::uint64_t>(pairs.size(), 1);
 }
 
-std::int64_t full_poll_bytes(const Schedule& schedule, const PollBytes& polls) {
-  const std::uint32_t scale = schedule.preload.scale;
-  const std::uint64_t peer =
-      polls.peer == 0 ? 0
-                      : polls.peer * polling_pairs(schedule, scale) / polling_pairs(schedule, 1);
-  return static_cast<std::int64_t>(peer + polls.partition * scale);
+// The full size of traffic that flows once for each such pair.
+template <class Counts>
+std::uint64_t per_pair(std::uint64_t bytes, const Schedule& small, Counts counts) {
+  if (bytes == 0) return 0;
+  Schedule full = small;
+  full.node.partitioning.partitions *= small.preload.scale;
+  return bytes * sharing_pairs(full, counts) / sharing_pairs(small, counts);
+}
+
+// Followers poll their primary, and all members of a Raft group send each other heartbeats.
+std::int64_t full_poll_bytes(const Schedule& small, const PollBytes& polls) {
+  const auto is_polled = [&small](NodeId node, NodeId primary) {
+    return node == primary || small.node.replication.name == "raft";
+  };
+  return static_cast<std::int64_t>(per_pair(polls.peer, small, is_polled) +
+                                   polls.partition * small.preload.scale);
+}
+
+// Each coordinator with hints probes their owner. With a cached map, only its peers coordinate.
+std::int64_t excess_probe_bytes(const ScaledRun& run) {
+  std::int64_t out = 0;
+  for (const auto& [owner, bytes] : run.use.probe_bytes) {
+    const auto is_probed = [owner = owner](NodeId node, NodeId /*primary*/) {
+      return node == owner;
+    };
+    const std::uint64_t full =
+        run.schedule.client.cached_map ? per_pair(bytes, run.schedule, is_probed) : bytes;
+    out += static_cast<std::int64_t>(bytes * run.schedule.preload.scale) -
+           static_cast<std::int64_t>(full);
+  }
+  return out;
 }
 
 }  // namespace
@@ -212,10 +236,10 @@ void scale_up(const ScaledRun& run, RunRecord& record) {
     if (metric == record.metrics.end()) return;
     metric->second = std::max<std::int64_t>(0, metric->second.value_or(0) + bytes);
   };
-  // Probes for hints depend on the number of nodes, not on that of partitions.
+  const std::int64_t excess = scaling::excess_probe_bytes(run);
   for (const char* const name :
        {"repair_bytes", "outage_bytes", "outage_day_bytes", "repair_cross_zone_bytes"}) {
-    add(name, -static_cast<std::int64_t>(run.use.probe_bytes * (scale - 1)));
+    add(name, -excess);
   }
   const auto sum_of = [](const PollBytes& polls) {
     return static_cast<std::int64_t>(polls.peer + polls.partition);

@@ -71,6 +71,13 @@ class Scaling(Case):
                 with self.subTest(shape=name, metric=metric):
                     self.assertLessEqual(abs(error), tolerance)
 
+    def test_probes_for_hints_grow_with_the_peers_of_a_node(self):
+        hints = ("sync=hinted-handoff", "preload.keys=key-1..key-20000", "timeline.steady.workload.for=1s",
+                 "timeline.outage.workload.for=30m", "timeline.repair.workload.for=1m")
+        full, *scaled = (self.passing("compare/production", *hints, f"preload.scale={scale}", f"seed={seed}")["metrics"]["repair_bytes"]
+                         for seed, scale in enumerate([1] + 6 * [16], 1))
+        self.assertAlmostEqual(statistics.median(scaled) / full, 1, delta=0.1)
+
 
 if __name__ == "__main__":
     unittest.main()
