@@ -35,7 +35,9 @@ std::string unmet(const Params& params, const Errand& errand, bool has_ended) {
   if (expect == "failure" && !errand.failure.starts_with("exit status")) {
     return "to exit with an error, but it ended with " + errand.failure;
   }
-  return has_pattern(errand.output, pattern) ? "" : "to print `" + pattern + "`, but it did not";
+  if (has_pattern(errand.output, pattern)) return {};
+  return "to print `" + pattern + "`, but it did not" +
+         (errand.output.empty() ? " print anything" : "");
 }
 
 void attempt(const std::shared_ptr<Job>& job);

@@ -236,6 +236,12 @@ class Mistakes(Deployed):
         self.assertIn(("client-1", "hello"), logged(self.passing(scenario)))
         self.rejected("does not get `client.read`", scenario + "client: { read: quorum }\n")
 
+    def test_errors_point_at_the_key_of_the_program_that_is_wrong(self):
+        head = "cluster:\n  system:\n    program: sh store.sh\n    "
+        for entry in ("mounts: { /opt/a: absent }", "files: { /etc/a: { template: absent } }"):
+            self.rejected("yaml:5:5", f"{head}{entry}\n{WAIT}")
+        self.rejected("MODE=fast", f"{head}environment: {{ A: b }}\n{WAIT}")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -121,6 +121,9 @@ void ScheduleReader::read_system(const Tree& value) {
       deployment.entries.push_back(entry);
     } else if (plugin->name == "program" && same_name(entry.key, "functions")) {
       params.entries.push_back({entry.key, entry.mark, as_function_lines(entry.value, problems_)});
+    } else if (plugin->name == kProgramSystem && entry.key == "environment" &&
+               (entry.value.is_list() || (entry.value.is_map() && !is_pick(entry.value)))) {
+      wrong(entry.value, "environment", "one text, such as \"MODE=fast NAME='a b'\"");
     } else if (takes_lines(plugin->name, entry.key)) {
       params.entries.push_back({entry.key, entry.mark, as_lines(entry, problems_)});
     } else {
@@ -142,7 +145,11 @@ void ScheduleReader::read_system(const Tree& value) {
   read_entries(deployment, "`program`", kDeployment, out.deployment);
   if (!problems_.empty() || !plugin->problem) return;
   if (const auto problem = plugin->problem(out.params, schedule_)) {
-    problems_.add(named.mark, "`" + plugin->name + "`: " + problem->says);
+    const auto about = std::ranges::find_if(deployment.entries, [&problem](const Entry& entry) {
+      return problem->says.starts_with('`' + entry.key + '`');
+    });
+    problems_.add(about == deployment.entries.end() ? named.mark : about->mark,
+                  "`" + plugin->name + "`: " + problem->says);
   }
 }
 

@@ -86,7 +86,8 @@ std::string problem_of_files(const SystemOptions& options) {
     }
     if (file.source.empty()) continue;
     const std::string source = config::beside(options, file.source);
-    if (!std::filesystem::is_regular_file(source, error)) return "there is no template " + source;
+    if (!std::filesystem::is_regular_file(source, error))
+      return "`files`: there is no template " + source;
     const std::string text = config::template_of(file, options);
     const auto filled = fill_in(text, scope, true);
     if (filled) continue;
@@ -95,8 +96,8 @@ std::string problem_of_files(const SystemOptions& options) {
         std::string_view(filled.error()).substr(filled.error().find('{'));
     const std::string_view before =
         std::string_view(text).substr(0, text.find(quoted.substr(0, quoted.find('}'))));
-    return fmt::format("{}:{}:{}: {}; `{{{{name}}}}` stands for `{{name}}` itself", file.source,
-                       std::ranges::count(before, '\n') + 1,
+    return fmt::format("`files`: {}:{}:{}: {}; `{{{{name}}}}` stands for `{{name}}` itself",
+                       file.source, std::ranges::count(before, '\n') + 1,
                        before.size() - (before.rfind('\n') + 1) + 1, filled.error());
   }
   return {};
