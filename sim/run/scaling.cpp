@@ -237,8 +237,7 @@ void scale_up(const ScaledRun& run, RunRecord& record) {
     metric->second = std::max<std::int64_t>(0, metric->second.value_or(0) + bytes);
   };
   const std::int64_t excess = scaling::excess_probe_bytes(run);
-  for (const char* const name :
-       {"repair_bytes", "outage_bytes", "outage_day_bytes", "repair_cross_zone_bytes"}) {
+  for (const char* const name : {"repair_bytes", "outage_bytes", "outage_day_bytes"}) {
     add(name, -excess);
   }
   const auto sum_of = [](const PollBytes& polls) {
@@ -269,8 +268,17 @@ void scale_up(const ScaledRun& run, RunRecord& record) {
   const std::int64_t cross = data_of(run.traffic.cross_zone_bytes);
   const auto same_polls = static_cast<std::int64_t>(static_cast<__int128>(more_polls) * same /
                                                     std::max<std::int64_t>(same + cross, 1));
-  add("same_zone_bytes", same * (scale - 1) + same_polls);
-  add("cross_zone_bytes", cross * (scale - 1) + more_polls - same_polls);
+  // Probes cross zones as often as other repair traffic does.
+  const auto excess_of = [&](const auto& bytes) {
+    constexpr auto kRepair = static_cast<std::size_t>(Purpose::repair);
+    return static_cast<std::int64_t>(
+        static_cast<__int128>(excess) * bytes[kRepair] /
+        std::max<std::uint64_t>(run.traffic.bytes_by_purpose[kRepair], 1));
+  };
+  const std::int64_t cross_excess = excess_of(run.traffic.cross_zone_bytes);
+  add("repair_cross_zone_bytes", -cross_excess);
+  add("same_zone_bytes", same * (scale - 1) + same_polls - excess_of(run.traffic.same_zone_bytes));
+  add("cross_zone_bytes", cross * (scale - 1) + more_polls - same_polls - cross_excess);
   for (std::uint64_t& copies : record.staleness.copies_ns) copies *= scale;
   record.warnings.push_back("only 1 in " + std::to_string(scale) +
                             " partitions was simulated (preload.scale): metrics are estimates for "

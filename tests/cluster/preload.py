@@ -121,6 +121,20 @@ class Preload(Case):
             again = OUTAGE.replace("{ label: end, after: 10s,", f"{{ after: {after}, crash: node-2, for: 2s }}\n  - {{ after: 1m,")
             self.assert_within(20, self.metrics(again, *slow)["redundant_after_ns"], 1e9 * 200 * VALUE / 16_384)
 
+    def test_a_repair_after_a_removal_is_timed_from_the_fault(self):
+        removed = PRELOAD + """
+cluster: { nodes: 5, partitions: 8, replication: 3 }
+versions: timestamp
+sync: merkle
+timeline: [{ at: 2m, crash: node-3 }, { after: 1m, wait: true }]
+"""
+        self.assertTrue(5e9 < self.metrics(removed)["redundant_after_ns"] < 30e9)
+
+    def test_scaled_bytes_between_zones_count_probes_once(self):
+        long = ("sync=hinted-handoff", "timeline.missed.workload.rate=20/s", "timeline.back.after=30m")
+        full, scaled = (self.metrics(OUTAGE, *long, f"preload.scale={scale}")["cross_zone_bytes"] for scale in (1, 4))
+        self.assert_within(10, scaled, full)
+
     def test_costs_that_were_not_measured_are_absent(self):
         self.assertNotIn("repair_latency_p99_ns", self.metrics(OUTAGE, "sync=rejoin-sync"))
         self.assertNotIn("cross_zone_bytes", self.metrics(PRELOAD + "timeline: [{ write: key-1 }]\ncheck: [replicas-converge]"))

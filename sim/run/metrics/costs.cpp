@@ -39,9 +39,9 @@ void Costs::on_injected(const Step& step, const std::string& /*says*/, const Inj
   if (is_steady_) end_steady_state();
   const std::string& fault = std::get<action::Inject>(step.action).fault;
   has_only_crashes_ = has_only_crashes_ && (fault == "crash" || fault == "restart");
-  if (fault != "heal") return;
-  begin_repair(now, true);
-  look_at_all(now);
+  // Any fault may lead to a removal, and so to a repair.
+  begin_repair(now, fault == "heal");
+  if (fault == "heal") look_at_all(now);
 }
 
 void Costs::in_steady_state(MonotonicTime at, const Fact& fact) {
