@@ -246,6 +246,7 @@ std::optional<Address> Client::Impl::next_target() {
     };
     for (std::size_t skipped = 0; skipped < round; ++skipped) {
       const Address next = take_turn();
+      if (std::ranges::count(open->request.absent, next) != 0) continue;
       const auto silent = silent_until.find(next);
       if (silent == silent_until.end() || silent->second <= env.now()) return next;
     }

@@ -45,6 +45,7 @@ struct OperationRequest {
   NodeId via;           // coordinator (or the node read directly); none: the client chooses
   Duration pause{};     // before it is invoked, after the operation before it has ended
   std::string label;
+  std::vector<Address> absent{};  // nodes that have not joined; asked last
 };
 
 class Client final : public Process {

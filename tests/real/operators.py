@@ -213,6 +213,17 @@ class Targets(Deployed):
             + steps("write: key-1..key-20, expect: ok", "join: node-2", "after: 2s, write: key-1..key-20, expect: ok"))
         self.assertIn("node-2", dict(logged(report, "stored")))
 
+    def test_clients_avoid_a_dead_node_while_another_has_not_joined(self):
+        report = self.passing(
+            "cluster: { roles: { db: { nodes: 3, initial-members: 2, program: /usr/bin/python3 -S store.py,\n"
+            "  write: 'PUT :8080/{key} {value}' } } }\n" + steps("crash: node-1", "after: 1s, write: key-1..key-20"))
+        self.assertGreaterEqual(report["metrics"]["acknowledged_writes"], 18)
+
+    def test_a_child_that_ignores_the_signal_does_not_prevent_the_restart(self):
+        self.files = {"script.sh": "echo started; sleep 9999 & exec sleep 9999"}
+        report = self.passing(SCRIPT + steps("at: 1s, signal: { target: node-1, signal: INT }, for: 1s", "after: 20s, wait: true"))
+        self.assertEqual(texts(report).count("started"), 2)
+
 
 class Mistakes(Deployed):
     def test_a_hanging_first_start_is_named(self):

@@ -252,24 +252,20 @@ void Timeline::release_step(const std::string& unmet) {
   after(0ns, [this, held = acting_] { complete(held); });
 }
 
-// None if the client can choose: all nodes have joined, or it has a driver. For compatibility, the
-// clients of a cluster without roles or setup always choose.
-NodeId Timeline::joined_node_for(RequestId request) const {
+// For compatibility, the clients of a cluster without roles or setup ask every node.
+std::vector<Address> Timeline::absent_nodes() const {
   const ClusterOptions& cluster = schedule_.cluster;
   if (cluster.roles.empty() && (cluster.founders == 0 || !has_setup_phase(cluster))) return {};
-  std::vector<NodeId> nodes = nodes_that(cluster, &Role::serves);
-  const auto is_absent = [this](NodeId node) { return kernel_.is_spare(kernel_.address_of(node)); };
-  if (std::erase_if(nodes, is_absent) == 0 || system_with_driver(cluster) != nullptr) return {};
-  const DrawKey key{.seed = schedule_.seed,
-                    .domain = Domain::fault,
-                    .who = request.client.value,
-                    .what = request.n};
-  return nodes[static_cast<std::size_t>(below(draw(key), nodes.size()))];
+  std::vector<Address> out;
+  for (const NodeId node : nodes_that(cluster, &Role::serves)) {
+    if (const Address host = kernel_.address_of(node); kernel_.is_spare(host)) out.push_back(host);
+  }
+  return out;
 }
 
 void Timeline::submit(ClientId client, OperationRequest request) {
   if (request.via == kViaLeader) request.via = world_.leader();
-  if (request.via.is_none()) request.via = joined_node_for(request.id);
+  if (request.via.is_none()) request.absent = absent_nodes();
   client_program(kernel_, client).submit(std::move(request));
 }
 

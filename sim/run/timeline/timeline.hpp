@@ -120,7 +120,7 @@ class Timeline final : public Agenda {
   // is by the label: another step moves nothing.
   void control_at(MonotonicTime at, std::size_t step, std::size_t act, std::uint64_t key);
   void complete(std::size_t step);
-  [[nodiscard]] NodeId joined_node_for(RequestId request) const;
+  [[nodiscard]] std::vector<Address> absent_nodes() const;
   void submit(ClientId client, OperationRequest request);
   void count_down(const Operation& operation);
   void count_down(std::size_t step);

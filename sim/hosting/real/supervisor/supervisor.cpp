@@ -213,7 +213,16 @@ void Supervisor::on_service_exit(const std::string& name, int status) {
 
 void Supervisor::await_group(const std::string& name) {
   int& group = services_.at(name).pid;
-  if (!members_of(group).empty()) return node_.after(10ms, [this, name] { await_group(name); });
+  if (!members_of(group).empty()) {
+    // `stop` has its own timeout.
+    Nanoseconds& deadline = services_.at(name).signals.front().excuses_until;
+    if (stops_ == 0 && node_.now() > deadline) {
+      warn("children of the process `" + name + "` outlived it, and are killed");
+      signal_group(group, SIGKILL);
+      deadline = node_.now() + supervising::kShutdownMax.count();
+    }
+    return node_.after(10ms, [this, name] { await_group(name); });
+  }
   const bool has_led = std::exchange(group, 0) == leading_group_;
   const auto runs = [](const auto& each) { return each.second.pid != 0; };
   if (has_led || std::ranges::none_of(services_, runs)) node_.machine().show_leading(false);
