@@ -449,15 +449,12 @@ template <class Frame>
     identity = mix(identity, identity_of(beat.header, beat.round + beat.stamp.value));
     frame.beats.push_back(beat);
   }
-  const ByteView bytes = env_.frame_of(frame);
-  if (owner_ != nullptr) {
-    for (const auto& beat : frame.beats) {
-      if (beat.header.group != kClusterGroup)
-        use_.poll_bytes.partition += bytes.size() / due.size();
-    }
+  env_.send_message(due.front().first, frame, Purpose::consensus, identity);
+  if (owner_ == nullptr) return;
+  const std::size_t bytes_each = env_.frame_of(frame).size() / due.size();
+  for (const auto& beat : frame.beats) {
+    if (beat.header.group != kClusterGroup) use_.poll_bytes.partition += bytes_each;
   }
-  env_.send(due.front().first, Transport::datagram, bytes,
-            Tag{Frame::kind, Purpose::consensus, identity});
 }
 
 // In order of address.

@@ -32,11 +32,11 @@
 #include "model/options.hpp"
 #include "protocols/log/durable_queue.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/node/storage_use.hpp"
 #include "protocols/raft/consensus.hpp"
 #include "protocols/raft/core.hpp"
 #include "protocols/raft/log.hpp"
 #include "protocols/raft/node_links.hpp"
-#include "protocols/store/storage_use.hpp"
 
 namespace rejoin::raft {
 

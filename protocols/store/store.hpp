@@ -28,7 +28,7 @@
 #include "model/options.hpp"
 #include "model/record.hpp"
 #include "protocols/node/component.hpp"
-#include "protocols/store/storage_use.hpp"
+#include "protocols/node/storage_use.hpp"
 #include "protocols/versions/merge.hpp"
 
 namespace rejoin {

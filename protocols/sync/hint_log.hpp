@@ -28,7 +28,7 @@
 #include "model/record.hpp"
 #include "protocols/log/recovery.hpp"
 #include "protocols/node/component.hpp"
-#include "protocols/store/storage_use.hpp"
+#include "protocols/node/storage_use.hpp"
 
 namespace rejoin::sync_detail {
 

@@ -12,7 +12,7 @@
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
-#include "protocols/store/storage_use.hpp"
+#include "protocols/node/storage_use.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/validate/check.hpp"
 

@@ -342,11 +342,14 @@ class Replicas final : public Component, public RequestHandler {
             std::uint64_t identity) {
     const Member* const member = context_.cluster.state().find(to.first);
     if (member == nullptr) return;
-    const ByteView frame = context_.env.frame_of(message);
-    const std::size_t bytes = frame.size();
-    context_.env.send(member->address, by_stream ? Transport::stream : Transport::datagram, frame,
-                      Tag{M::kind, to.second, identity});
-    if (to.second != Purpose::consensus) return;
+    if (to.second == Purpose::consensus) count_poll(message);
+    if (!by_stream) return context_.env.send_message(member->address, message, to.second, identity);
+    context_.env.send_message(member->address, Transport::stream, message, to.second, identity);
+  }
+
+  template <class M>
+  void count_poll(const M& message) {
+    const std::size_t bytes = context_.env.frame_of(message).size();
     std::size_t header = bytes;
     if constexpr (std::is_same_v<M, LogFetch>) {
       header = context_.env.frame_of(LogFetch{message.from, message.serial}).size();

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/store/storage_use.hpp"
+#include "protocols/node/storage_use.hpp"
 #include "sim/run/metrics/upkeep.hpp"
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/systems/system.hpp"

@@ -11,7 +11,7 @@
 
 #include "model/options.hpp"
 #include "model/schedule.hpp"
-#include "protocols/store/storage_use.hpp"
+#include "protocols/node/storage_use.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/cluster_state.hpp"
 #include "sim/kernel/kernel.hpp"
