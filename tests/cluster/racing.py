@@ -65,6 +65,12 @@ candidates: { a: hinted-handoff, b: { sync: hinted-handoff, timeline.outage.work
         self.assertIn("estimated at 1/2 scale", out)
         self.assertIn("full size (error)", out)
 
+    def test_a_noisy_estimate_gets_more_seeds(self):
+        for outage, is_noisy in ("10s", True), ("20m", False):
+            found = self.candidates("candidates: { hints: hinted-handoff }", "--set", "preload.scale=8",
+                                    "--set", f"timeline.outage.workload.for={outage}")
+            self.assertEqual(found["hints"]["seeds"] > 6, is_noisy, outage)
+
     def test_an_estimate_that_the_full_size_refutes_is_flagged(self):
         out, _ = self.output(self.file(QUESTION + "candidates: { hints: hinted-handoff }\ngoal: { minimize: hints-stored }"),
                              "--set", "preload.scale=8", "--set", "sync.hinted-handoff.cap=1", "--set", "goal.require.converged-after=any")

@@ -38,6 +38,14 @@ std::uint64_t seeds_wanted(const ComparisonRecord& record, const RankedCandidate
   return is_open ? 2 * pairs : pairs;
 }
 
+std::uint64_t seeds_for_best(const ComparisonRecord& record, const RankedCandidate& best) {
+  if (best.seeds < kSeedsToDrop) return kSeedsToDrop;
+  if (record.scale == 1 || !best.interval || !best.cost) return reports::kPairsForInterval;
+  const std::int64_t margin =
+      std::max(best.interval->high - *best.cost, *best.cost - best.interval->low);
+  return margin > std::abs(*best.cost) / 10 ? 2 * best.seeds : best.seeds;
+}
+
 }  // namespace
 }  // namespace racing
 
@@ -53,8 +61,7 @@ std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
   for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
     const racing::RankedCandidate* const best = condition.best();
     if (best == nullptr) continue;
-    std::uint64_t most =
-        best->seeds < racing::kSeedsToDrop ? racing::kSeedsToDrop : reports::kPairsForInterval;
+    std::uint64_t most = racing::seeds_for_best(record, *best);
     for (const racing::RankedCandidate& other : condition.candidates) {
       if (&other == best || other.rank == racing::Rank::disqualified) continue;
       const std::uint64_t wanted = racing::seeds_wanted(record, other, *best);

@@ -4,7 +4,8 @@
 // 2. The others run three. One whose cheapest run costs a quarter more than the dearest run of the
 //    best has clearly lost, and gets no further runs while that holds.
 // 3. The rest run six, which an interval needs. While one is tied with the best, both double their
-//    seeds, unless their costs are within 1% in every seed.
+//    seeds, unless their costs are within 1% in every seed. A scaled run has fewer operations and
+//    so more noise: its best also doubles them until its interval is within 10% of its estimate.
 // 4. After scaled runs, the best and those tied with it run once at full size. So does a cheaper
 //    candidate whose estimate just misses a limit. If that changes the ranking, the race goes on.
 #pragma once
