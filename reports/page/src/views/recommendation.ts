@@ -22,11 +22,7 @@ export function recommendation(question: Question): HTMLElement {
     h('p', { class: 'finding calm' }, h('b', {}, question.answer)),
     table.element,
     question.scale > 1
-      ? h(
-          'p',
-          { class: 'note' },
-          `${question.costs} So are all other values and charts on this page.`,
-        )
+      ? h('p', { class: 'note' }, 'All other values and charts on this page are estimates too.')
       : '',
     ...question.losers.map((sentence) => h('p', { class: 'note' }, sentence)),
   );
