@@ -71,6 +71,13 @@ candidates: { a: hinted-handoff, b: { sync: hinted-handoff, timeline.outage.work
                                     "--set", f"timeline.outage.workload.for={outage}")
             self.assertEqual(found["hints"]["seeds"] > 6, is_noisy, outage)
 
+    def test_close_rivals_run_the_seeds_of_a_noisy_winner(self):
+        found = self.candidates("""
+candidates: { a: hinted-handoff, same: hinted-handoff, larger: { sync: hinted-handoff, preload.value-size: 1100B } }""",
+                                "--set", "preload.scale=8")
+        self.assertEqual(found["same"]["cost"], found["a"]["cost"])
+        self.assertAlmostEqual(found["larger"]["cost"] / found["a"]["cost"], 1100 / 1024, delta=0.02)
+
     def test_an_estimate_that_the_full_size_refutes_is_flagged(self):
         out, _ = self.output(self.file(QUESTION + "candidates: { hints: hinted-handoff }\ngoal: { minimize: hints-stored }"),
                              "--set", "preload.scale=8", "--set", "sync.hinted-handoff.cap=1", "--set", "goal.require.converged-after=any")

@@ -19,12 +19,18 @@ reports::MetricValues costs(const ComparisonRecord& record, const RankedCandidat
   return reports::values_of(record, candidate.strategy, record.goal.minimize, candidate.cell);
 }
 
+bool has_clearly_lost(const ComparisonRecord& record, const RankedCandidate& other,
+                      const RankedCandidate& best) {
+  if (other.rank == Rank::disqualified) return true;
+  if (other.seeds < kSeedsToDrop || best.seeds < kSeedsToDrop) return false;
+  const std::int64_t cheapest = reports::sorted_of(costs(record, other)).front();
+  const std::int64_t dearest = reports::sorted_of(costs(record, best)).back();
+  return cheapest - dearest > std::abs(dearest) / 4;
+}
+
 std::uint64_t seeds_wanted(const ComparisonRecord& record, const RankedCandidate& other,
                            const RankedCandidate& best) {
   if (other.seeds < kSeedsToDrop || best.seeds < kSeedsToDrop) return kSeedsToDrop;
-  const std::int64_t cheapest = reports::sorted_of(costs(record, other)).front();
-  const std::int64_t dearest = reports::sorted_of(costs(record, best)).back();
-  if (cheapest - dearest > std::abs(dearest) / 4) return other.seeds;
   const std::uint64_t pairs = std::min(other.seeds, best.seeds);
   if (pairs < reports::kPairsForInterval) return reports::kPairsForInterval;
   const auto is_large = [&best](const reports::Paired& difference) {
@@ -62,13 +68,13 @@ std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
     const racing::RankedCandidate* const best = condition.best();
     if (best == nullptr) continue;
     std::uint64_t most = racing::seeds_for_best(record, *best);
+    std::vector<const racing::RankedCandidate*> contenders = {best};
     for (const racing::RankedCandidate& other : condition.candidates) {
-      if (&other == best || other.rank == racing::Rank::disqualified) continue;
-      const std::uint64_t wanted = racing::seeds_wanted(record, other, *best);
-      run_up_to(other, wanted);
-      most = std::max(most, wanted);
+      if (&other == best || racing::has_clearly_lost(record, other, *best)) continue;
+      contenders.push_back(&other);
+      most = std::max({most, best->seeds, other.seeds, racing::seeds_wanted(record, other, *best)});
     }
-    run_up_to(*best, most);
+    for (const racing::RankedCandidate* const each : contenders) run_up_to(*each, most);
   }
   // Tasks are distinct: no ties.
   std::sort(out.begin(), out.end());

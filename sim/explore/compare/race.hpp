@@ -3,9 +3,10 @@
 // 1. Every candidate runs one seed. A disqualified candidate gets no further runs.
 // 2. The others run three. One whose cheapest run costs a quarter more than the dearest run of the
 //    best has clearly lost, and gets no further runs while that holds.
-// 3. The rest run six, which an interval needs. While one is tied with the best, both double their
-//    seeds, unless their costs are within 1% in every seed. A scaled run has fewer operations and
-//    so more noise: its best also doubles them until its interval is within 10% of its estimate.
+// 3. The rest run the same seeds, so that their medians are comparable: first six, which an
+//    interval needs. The seeds double while one is tied with the best, unless their costs are
+//    within 1% in every seed. Scaled runs are noisier, so their seeds also double until the
+//    interval of the best is within 10% of its estimate.
 // 4. After scaled runs, the best and those tied with it run once at full size. So does a cheaper
 //    candidate whose estimate just misses a limit. If that changes the ranking, the race goes on.
 #pragma once
