@@ -47,7 +47,7 @@ expect() { # STATUS PATTERN COMMAND...
   local status=$1 pattern=$2
   shift 2
   "$@" > report.txt 2>&1
-  [ $? -eq "$status" ] && grep -m 1 -E "$pattern" report.txt && return
+  [ $? -eq "$status" ] && grep -m 1 -A 1 -E "$pattern" report.txt && return
   cat report.txt
   failed=1
 }

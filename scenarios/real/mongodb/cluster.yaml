@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema.json
-# A MongoDB replica set of three. Its runs do not repeat exactly, because mongod uses RDRAND.
+# A MongoDB replica set of three. Runs repeat only on hosts that trap CPUID, which hides RDRAND from mongod.
 # Install: micromamba create -y -p ./env -c conda-forge mongodb=8.3.7
 # Install: pip install --target py pymongo==4.20.0
 format: 1
