@@ -57,7 +57,7 @@ struct FaultSite {
   std::map<std::string, std::vector<Address>, std::less<>> hosts{};
   std::map<std::string, std::vector<std::vector<Address>>, std::less<>> sets{};
   std::string_view label{};  // of the step
-  // Who these are at a later time. May be empty; a copy outlives the site.
+  // Resolves selectors at the time of the call. May be empty. A copy may outlive the site.
   std::function<std::vector<Address>(const Selectors&)> resolve{};
 };
 

@@ -89,7 +89,8 @@ std::string says(const Params& params) {
      .params = {param_spec("program", ParamType::text, "",
                            "one word replaces the executable, and several the whole command"),
                 param_spec("target", ParamType::hosts, "members",
-                           "the nodes, in order; a nemesis that is not unbounded draws one"),
+                           "the nodes, in order. A bounded nemesis draws one, and does not count "
+                           "the node that an upgrade in the timeline has down"),
                 process_param("the named process whose program changes"),
                 signal_param("TERM", "what stops the old processes"),
                 param_spec("every", ParamType::duration, "1s",

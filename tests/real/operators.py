@@ -213,6 +213,13 @@ class Targets(Deployed):
             + steps("write: key-1..key-20, expect: ok", "join: node-2", "after: 2s, write: key-1..key-20, expect: ok"))
         self.assertIn("node-2", dict(logged(report, "stored")))
 
+    def test_sticky_clients_choose_a_joined_node_and_keep_it(self):
+        load = "workload: { operations: 10, clients: 2, sticky: true, keys: key-1..key-9, mix: { write: 100% } }"
+        report = self.passing(
+            "cluster: { clients: 2, roles: { db: { nodes: 2, initial-members: 1, program: /usr/bin/python3 -S store.py,\n"
+            "  write: 'PUT :8080/{key} {value}' } } }\n" + steps(load, "join: node-2", "after: 2s, " + load))
+        self.assertEqual([node for node, _ in logged(report, "stored")], ["node-1"] * 20)
+
     def test_clients_avoid_a_dead_node_while_another_has_not_joined(self):
         report = self.passing(
             "cluster: { roles: { db: { nodes: 3, initial-members: 2, program: /usr/bin/python3 -S store.py,\n"
@@ -229,6 +236,11 @@ class Mistakes(Deployed):
     def test_a_hanging_first_start_is_named(self):
         self.rejected("`sleep 9999` has not ended", one("first-start: sleep 9999") + WAIT)
         self.passing(one("first-start: sleep 60") + WAIT)
+
+    def test_a_failed_command_is_reported_once(self):
+        report = self.report(one() + steps("run: 'false'"))
+        self.assertEqual(len(report["unmet"]), 1)
+        self.assertNotIn("no effect", str(report["warnings"]))
 
     def test_a_mount_is_read_only(self):
         self.passing(one("mounts: { /opt/env: . }") + steps("run: touch /app/new", *(

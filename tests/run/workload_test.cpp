@@ -53,6 +53,19 @@ TEST_CASE("workload: the client that a step names does all of it, in the session
   CHECK(requests.at(ClientId(2))[1].id == RequestId{.client = ClientId(2), .n = 3});
 }
 
+TEST_CASE("workload: a final step skips a node that has not joined") {
+  action::Workload reads;
+  reads.model = "bank";
+  reads.model_params = default_params(history::Workloads::find("bank")->params());
+  reads.is_final = true;
+  const auto first_asked = [&reads](const std::vector<NodeId>& absent) {
+    ModelLoad load({NodeId(1), NodeId(2)});
+    return load.request("final", reads, {ClientId(1), 1, 0}, absent).value().via;
+  };
+  CHECK(first_asked({}) == NodeId(1));
+  CHECK(first_asked({NodeId(1)}) == NodeId(2));
+}
+
 TEST_CASE("workload: one client waits, and another goes on; its own next operation does not") {
   Schedule schedule = test::seed_schedule();
   schedule.cluster.clients = 2;

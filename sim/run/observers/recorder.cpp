@@ -135,7 +135,7 @@ void Recorder::add_effects(const Timeline& timeline) {
   for (const auto& [step, index] : fault_of_step_) {
     FaultRecord& fault = record_.faults[index];
     fault.did = timeline.done_by(step);
-    if (fault.touched == 0 || fault.did != 0 || fault.may_miss) continue;
+    if (fault.touched == 0 || fault.did != 0 || fault.may_miss || timeline.is_unmet(step)) continue;
     record_.warnings.push_back(fault.label + ": " +
                                record_.transitions[row_of_step_.at(step)].what +
                                ": the fault had no effect");

@@ -9,7 +9,8 @@ namespace rejoin::sim {
 
 std::optional<OperationRequest> ModelLoad::request(const std::string& label,
                                                    const action::Workload& workload,
-                                                   history::Turn turn) {
+                                                   history::Turn turn,
+                                                   const std::vector<NodeId>& absent) {
   std::unique_ptr<history::Generator>& generator = generators_[workload.model];
   if (!generator) {
     generator = history::Workloads::find(workload.model)->generate(workload.model_params);
@@ -30,6 +31,7 @@ std::optional<OperationRequest> ModelLoad::request(const std::string& label,
     const std::uint32_t index = turn.client.value - 1 + progress.nodes_done * workload.clients;
     if (index >= std::max(nodes, workload.clients)) return std::nullopt;
     if (progress.failures == kFailuresMax || progress.done == kFinalOperationsMax) continue;
+    if (workload.via.is_none() && std::ranges::count(absent, nodes_[index % nodes]) != 0) continue;
     const std::vector<history::MicroOp> micro_ops = generator->next_final(turn, progress.done);
     if (micro_ops.empty()) continue;
     if (workload.via.is_none()) out.via = nodes_[index % nodes];

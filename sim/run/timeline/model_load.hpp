@@ -2,7 +2,7 @@
 //
 // Invariants:
 // 1. All steps of a model share one generator, so that its values are unique in the run.
-// 2. In a final step, every node is asked. The clients divide the nodes among them.
+// 2. In a final step, every node that has joined is asked. The clients divide the nodes among them.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,8 @@ class ModelLoad {
   // Without its id and level. None: the client has finished a final step.
   [[nodiscard]] std::optional<OperationRequest> request(const std::string& label,
                                                         const action::Workload& workload,
-                                                        history::Turn turn);
+                                                        history::Turn turn,
+                                                        const std::vector<NodeId>& absent);
   // For every operation that has returned or was abandoned.
   void observe(const Operation& operation);
 

@@ -245,6 +245,7 @@ void Timeline::after(Duration delay, std::function<void()> act) {
 void Timeline::release_step(const std::string& unmet) {
   const Step& step = schedule_.timeline[acting_];
   if (!unmet.empty() && !std::get<action::Inject>(step.action).may_miss) {
+    steps_[acting_].is_unmet = true;
     unmet_.push_back(unmet::kOperatorStep.text({step.label, unmet}));
   } else if (!unmet.empty() && first_excused_.empty()) {
     first_excused_ = unmet::kOperatorStep.text({step.label, unmet});
@@ -253,19 +254,19 @@ void Timeline::release_step(const std::string& unmet) {
 }
 
 // For compatibility, the clients of a cluster without roles or setup ask every node.
-std::vector<Address> Timeline::absent_nodes() const {
+std::vector<NodeId> Timeline::absent_nodes() const {
   const ClusterOptions& cluster = schedule_.cluster;
   if (cluster.roles.empty() && (cluster.founders == 0 || !has_setup_phase(cluster))) return {};
-  std::vector<Address> out;
-  for (const NodeId node : nodes_that(cluster, &Role::serves)) {
-    if (const Address host = kernel_.address_of(node); kernel_.is_spare(host)) out.push_back(host);
-  }
+  std::vector<NodeId> out = nodes_that(cluster, &Role::serves);
+  std::erase_if(out, [this](NodeId node) { return !kernel_.is_spare(kernel_.address_of(node)); });
   return out;
 }
 
 void Timeline::submit(ClientId client, OperationRequest request) {
   if (request.via == kViaLeader) request.via = world_.leader();
-  if (request.via.is_none()) request.absent = absent_nodes();
+  if (request.via.is_none()) {
+    for (const NodeId node : absent_nodes()) request.absent.push_back(kernel_.address_of(node));
+  }
   client_program(kernel_, client).submit(std::move(request));
 }
 
@@ -308,11 +309,12 @@ void Timeline::arrive(std::size_t step, ClientId client, const Load::Next& next)
   const Load& load = *steps_[step].load;
   const auto& workload = std::get<action::Workload>(schedule_.timeline[step].action);
   if (next.kept) {
-    std::optional<OperationRequest> request = workload_.begin(load, workload, client, next.number);
+    std::optional<OperationRequest> request =
+        workload_.begin(load, workload, client, next.number, absent_nodes());
     if (!request) return count_down(step);
     submit(client, *std::move(request));
   } else {
-    workload_.skip(load, workload, client, next.number);
+    workload_.skip(load, workload, client, next.number, absent_nodes());
   }
   // In a closed loop the answer to this one leads to the next.
   if (load.is_open() || !next.kept) plan_next(step, client, kernel_.now());

@@ -58,6 +58,7 @@ class Timeline final : public Agenda {
   void release_step(const std::string& unmet) override;
   // The expectations of operator steps that were missed.
   [[nodiscard]] const std::vector<std::string>& unmet() const { return unmet_; }
+  [[nodiscard]] bool is_unmet(std::size_t step) const { return steps_[step].is_unmet; }
   // The first such miss of a step that may miss. Empty: none.
   [[nodiscard]] const std::string& first_excused() const { return first_excused_; }
   // Ends every fault that is in force and can be taken back.
@@ -96,6 +97,7 @@ class Timeline final : public Agenda {
     bool is_held = false;       // by its fault
     bool is_listening = false;  // for `logged`, since before it was reached
     bool has_heard = false;
+    bool is_unmet = false;
     // What its fault does later. The n-th is the control event step + (n + 1) * steps. Those that
     // have run are dropped from the front, because a workload has one for each operation.
     std::deque<Act> acts{};
@@ -120,7 +122,7 @@ class Timeline final : public Agenda {
   // is by the label: another step moves nothing.
   void control_at(MonotonicTime at, std::size_t step, std::size_t act, std::uint64_t key);
   void complete(std::size_t step);
-  [[nodiscard]] std::vector<Address> absent_nodes() const;
+  [[nodiscard]] std::vector<NodeId> absent_nodes() const;
   void submit(ClientId client, OperationRequest request);
   void count_down(const Operation& operation);
   void count_down(std::size_t step);

@@ -48,13 +48,15 @@ std::map<ClientId, std::vector<OperationRequest>> Workload::begin(const Step& st
 }
 
 std::optional<OperationRequest> Workload::begin(const Load& load, const action::Workload& workload,
-                                                ClientId client, std::uint64_t number) {
+                                                ClientId client, std::uint64_t number,
+                                                const std::vector<NodeId>& absent) {
   std::optional<OperationRequest> drawn =
-      workload.model.empty() ? load.request(client, number)
-                             : models_.request(load.label(), workload, load.turn(client, number));
+      workload.model.empty()
+          ? load.request(client, number)
+          : models_.request(load.label(), workload, load.turn(client, number), absent);
   if (!drawn) return drawn;
   OperationRequest& out = *drawn;
-  if (workload.sticky && out.via.is_none()) out.via = nodes_[(client.value - 1) % nodes_.size()];
+  if (workload.sticky && out.via.is_none()) out.via = sticky_node(client, absent);
   out.id = next_id(client, out.kind);
   const bool reads = out.kind == OperationKind::read;
   out.level = reads ? workload.read_level.value_or(options_.read)
@@ -74,9 +76,19 @@ std::optional<OperationRequest> Workload::begin(const Load& load, const action::
 
 // A generator also uses up the values of an operation that is left out.
 void Workload::skip(const Load& load, const action::Workload& workload, ClientId client,
-                    std::uint64_t number) {
+                    std::uint64_t number, const std::vector<NodeId>& absent) {
   if (workload.model.empty()) return (void)next_id(client, load.request(client, number).kind);
-  (void)begin(load, workload, client, number);
+  (void)begin(load, workload, client, number, absent);
+}
+
+// A client keeps its node when others join, because session guarantees may hold only there.
+NodeId Workload::sticky_node(ClientId client, const std::vector<NodeId>& absent) {
+  NodeId& node = sticky_nodes_[client];
+  if (!node.is_none()) return node;
+  std::vector<NodeId> joined = nodes_;
+  for (const NodeId each : absent) std::erase(joined, each);
+  if (joined.empty()) joined = nodes_;
+  return node = joined[(client.value - 1) % joined.size()];
 }
 
 // A client that reads first has an id for the read, too.

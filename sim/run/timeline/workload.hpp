@@ -96,16 +96,18 @@ class Workload {
   [[nodiscard]] std::map<ClientId, std::vector<OperationRequest>> begin(
       const Step& step, const action::Operate& operate);
   // What the client is to do now, as the operation of that number. None: it has finished a final
-  // step.
+  // step. `absent`: the nodes that have not joined yet.
   [[nodiscard]] std::optional<OperationRequest> begin(const Load& load,
                                                       const action::Workload& workload,
-                                                      ClientId client, std::uint64_t number);
+                                                      ClientId client, std::uint64_t number,
+                                                      const std::vector<NodeId>& absent);
   // An operation that was left out: its id is not given to another.
   void skip(const Load& load, const action::Workload& workload, ClientId client,
-            std::uint64_t number);
+            std::uint64_t number, const std::vector<NodeId>& absent);
   void observe(const Operation& ended) { models_.observe(ended); }
 
  private:
+  [[nodiscard]] NodeId sticky_node(ClientId client, const std::vector<NodeId>& absent);
   [[nodiscard]] RequestId next_id(ClientId client, OperationKind kind);
 
   const ClientOptions options_;
@@ -113,6 +115,7 @@ class Workload {
   const bool takes_levels_;
   ModelLoad models_;
   std::map<ClientId, std::uint64_t> last_n_;
+  std::map<ClientId, NodeId> sticky_nodes_;
 };
 
 }  // namespace rejoin::sim

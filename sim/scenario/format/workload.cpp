@@ -120,7 +120,7 @@ const Form<Workload> ScheduleReader::kWorkload = {
      by<&Self::read_model>, model_tree},
     member<&Workload::is_final>(
         "final", "flag",
-        "Do the model's final reads at every node, instead of `operations` or `for`"),
+        "Do the model's final reads at every joined node, instead of `operations` or `for`"),
     {"operations", "count-or-pick", "Total number of operations; give either this or `for`",
      counted<&Workload::operations>, from<&Workload::operations>},
     {"for", "duration", "Start operations for this long, instead of `operations`",
@@ -147,8 +147,10 @@ const Form<Workload> ScheduleReader::kWorkload = {
                                    "Level of all changes (default: client.write)"),
     {"via", "via", "Coordinator, or the current `leader` (default: the client chooses)",
      via<Workload>, from<&Workload::via>},
-    member<&Workload::sticky>("sticky", "flag",
-                              "client-N always asks node N, wrapping around, as in Jepsen"),
+    member<&Workload::sticky>(
+        "sticky", "flag",
+        "client-N always asks node N, wrapping around, as in Jepsen. With roles or setup, only the "
+        "nodes that have joined by its first request count"),
     {"keep", "strings",
      "Run only these operations, such as client-1/3..9; written by `rejoin shrink`",
      by<&Self::read_keep>, keep_tree},
