@@ -12,8 +12,10 @@ class Bounded final : public Distribution {
   Bounded(std::unique_ptr<const Distribution> inner, Duration floor, Duration cap)
       : inner_(std::move(inner)), floor_(floor), cap_(cap) {}
 
-  [[nodiscard]] Duration sample(const DrawKey& key) const override {
-    return std::min(cap_ - floor_, inner_->sample(key)) + floor_;
+  // g++ would guess that `inner_` is bounded too, and inline this into itself.
+  [[nodiscard, gnu::noinline]] Duration sample(const DrawKey& key) const override {
+    const Duration drawn = inner_->sample(key);
+    return std::min(cap_ - floor_, drawn) + floor_;
   }
   // Of the uncapped draw: a cap only cuts tails that nobody expects to meet.
   [[nodiscard]] std::optional<Duration> mean() const override {

@@ -64,6 +64,7 @@ std::array<std::uint8_t, 16> md5(std::string_view text) {
     md5_block(state, last.data());
     last = {};
   }
+#pragma GCC unroll 8
   for (std::size_t i = 0; i < 8; ++i)
     last[kLengthAt + i] = static_cast<char>(length_bits >> (8 * i));
   md5_block(state, last.data());
@@ -79,6 +80,7 @@ std::array<std::uint8_t, 16> md5(std::string_view text) {
 std::uint32_t md5_head(std::string_view text) {
   const std::array<std::uint8_t, 16> digest = md5(text);
   std::uint32_t head = 0;
+#pragma GCC unroll 4
   for (std::size_t i = 0; i < 4; ++i) head = head << 8U | digest[i];
   return head;
 }

@@ -60,7 +60,7 @@ REJOIN_INLINE inline Prefix prefix_at(const std::uint8_t* key, std::size_t size)
   return {leading_bytes(key, size), size > 8 ? leading_bytes(key + 8, size - 8) : 0};
 }
 
-Prefix prefix_of(std::string_view key) {
+REJOIN_INLINE inline Prefix prefix_of(std::string_view key) {
   const auto* const bytes = reinterpret_cast<const std::uint8_t*>(key.data());
   if (key.size() >= sizeof(Prefix)) return prefix_at(bytes, key.size());
   // Without a padded copy, which the processor could not read before it has been stored.
@@ -69,6 +69,7 @@ Prefix prefix_of(std::string_view key) {
     return {leading_bytes(bytes, 8), last << (8 * (sizeof(Prefix) - key.size()))};
   }
   std::uint64_t word = 0;
+#pragma GCC unroll 8
   for (std::size_t i = 0; i < key.size(); ++i) word |= std::uint64_t{bytes[i]} << (56 - 8 * i);
   return {word, 0};
 }

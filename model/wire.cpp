@@ -26,6 +26,9 @@ Bytes Writer::take() {
 }
 
 Reader::Varint Reader::long_varint(const std::uint8_t* at, const std::uint8_t* end) {
+  if (end - at >= 2 && at[0] >= 0x80 && at[1] != 0 && at[1] < 0x80) {
+    return {.value = (at[0] & 0x7fU) | std::uint64_t{at[1]} << 7U, .after = at + 2};
+  }
   std::uint64_t value = 0;
 #pragma GCC unroll 10
   for (unsigned shift = 0; shift < 64; shift += 7) {

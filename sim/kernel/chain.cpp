@@ -45,6 +45,12 @@ std::uint8_t* put(std::uint8_t* out, Integer value) {
     digest_ = {.high = hash.high64, .low = hash.low64};
   };
   if (payload.empty()) return link(0);
+  // Most payloads. A fixed-size copy needs no call, and the hash has fewer lengths to tell apart.
+  if (payload.size() >= 16 && payload.size() <= 32) {
+    std::memcpy(out, payload.data(), 16);
+    std::memcpy(out + payload.size() - 16, payload.last<16>().data(), 16);
+    return link(payload.size());
+  }
   // A long payload is hashed where it lies and folds as its hash; the length says which it was.
   if (payload.size() > kInlineMax) {
     const Hash128 hash = hash128(payload);

@@ -95,6 +95,9 @@ struct Kernel::Impl {
   }
 
   [[nodiscard]] REJOIN_INLINE Host* find(Address address) const {
+    // Usually the n-th host has address n.
+    const std::uint32_t usual = address.value - 1;
+    if (usual < hosts.size() && hosts[usual]->self() == address) return hosts[usual].get();
     const std::uint32_t* index = by_address.find(address.value);
     return index == nullptr ? nullptr : hosts[*index].get();
   }
