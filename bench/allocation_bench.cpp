@@ -1,7 +1,7 @@
 // How often a run allocates: in all, and in the steady state between two operations of clients.
 #include <benchmark/benchmark.h>
 
-#include "tests/scale/allocations.hpp"
+#include "tests/e2e/scale/allocations.hpp"
 
 namespace {
 

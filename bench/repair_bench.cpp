@@ -34,11 +34,11 @@
 #include "protocols/reconcile/merkle_exchange.hpp"
 #include "protocols/store/record_table.hpp"
 #include "protocols/store/store.hpp"
-#include "protocols/sync/chunk_room.hpp"
-#include "protocols/sync/compare_messages.hpp"
-#include "protocols/sync/hint_messages.hpp"
-#include "protocols/sync/hint_replay.hpp"
+#include "protocols/sync/hints/hint_messages.hpp"
+#include "protocols/sync/hints/hint_replay.hpp"
 #include "protocols/sync/messages.hpp"
+#include "protocols/sync/transfer/chunk_room.hpp"
+#include "protocols/sync/transfer/compare_messages.hpp"
 #include "protocols/versions/merge.hpp"
 
 namespace rejoin {

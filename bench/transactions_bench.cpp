@@ -7,7 +7,7 @@
 #include <cstddef>
 
 #include "model/check.hpp"
-#include "tests/history/transaction_store.hpp"
+#include "tests/sim/history/transaction_store.hpp"
 
 namespace rejoin::sim::history {
 namespace {

@@ -1,6 +1,6 @@
 # Every test, with its tier and what it needs.
 # sim/manual/internals/contributing.md says what belongs in which tier.
-include(runner/register.cmake)
+include(support/runner/register.cmake)
 enable_language(C)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(rejoin ${PROJECT_BINARY_DIR}/rejoin)
@@ -26,78 +26,94 @@ set_source_files_properties(support/machines.cpp support/test_main.cpp PROPERTIE
   SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Protocols, the whole node included, are tested without any library of sim/.
-rejoin_suite(data FOLDERS reconcile versions store sync client
+rejoin_suite(data FOLDERS protocols/reconcile protocols/versions protocols/store protocols/client
+    protocols/sync protocols/sync/hints protocols/sync/mechanisms
   LINK rejoin_protocols rejoin_model)
-rejoin_suite(consensus FOLDERS model log raft membership partitioning coordinator node
+rejoin_suite(consensus MERGE_INTO data FOLDERS model protocols/log protocols/raft protocols/membership
+    protocols/partitioning protocols/coordinator protocols/node
   LINK rejoin_protocols rejoin_model)
-rejoin_suite(kernel FOLDERS distributions kernel faults
+rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults
   LINK rejoin_faults rejoin_kernel rejoin_distributions rejoin_model)
-rejoin_suite(invariants FOLDERS invariants LINK rejoin_invariants rejoin_history rejoin_model)
-rejoin_suite(history FOLDERS history LINK rejoin_history rejoin_model)
+rejoin_suite(invariants MERGE_INTO kernel FOLDERS sim/invariants
+  LINK rejoin_invariants rejoin_history rejoin_model)
+rejoin_suite(history MERGE_INTO kernel FOLDERS sim/history sim/history/workloads
+  LINK rejoin_history rejoin_model)
 
 # External systems: a library in C, and a program that makes nearly every system call.
-add_library(rejoin_test_system MODULE hosting/system.c)
+add_library(rejoin_test_system MODULE sim/hosting/system.c)
 target_include_directories(rejoin_test_system PRIVATE ${PROJECT_SOURCE_DIR})
 # Libraries that were compiled with the header of the last release must keep working.
-add_library(rejoin_test_released MODULE hosting/system.c)
-target_include_directories(rejoin_test_released PRIVATE hosting/released)
-add_library(rejoin_test_lists MODULE hosting/lists.c)
+add_library(rejoin_test_released MODULE sim/hosting/system.c)
+target_include_directories(rejoin_test_released PRIVATE sim/hosting/released)
+add_library(rejoin_test_lists MODULE sim/hosting/lists.c)
 target_include_directories(rejoin_test_lists PRIVATE ${PROJECT_SOURCE_DIR})
-rejoin_suite(run FOLDERS run hosting os LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
+rejoin_suite(run FOLDERS sim/run sim/hosting sim/os
+  LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin_test_system rejoin_test_released rejoin_test_lists)
 target_compile_definitions(run_test PRIVATE REJOIN_TEST_SYSTEM="$<TARGET_FILE:rejoin_test_system>"
   REJOIN_TEST_RELEASED="$<TARGET_FILE:rejoin_test_released>"
   REJOIN_TEST_LISTS="$<TARGET_FILE:rejoin_test_lists>")
-rejoin_suite(scenario FOLDERS scenario fuzz LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(schema FOLDERS schema TIER extended LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
+rejoin_suite(scenario MERGE_INTO run FOLDERS sim/scenario e2e/parsers
+  LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE})
+rejoin_suite(schema FOLDERS sim/scenario/schema TIER extended
+  LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
   PACKAGES libvalijson-dev)
-rejoin_suite(explore FOLDERS reports exponents explore campaign guide explain play enumerate
+rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/explore/campaign
+    sim/explore/compare sim/explore/enumerate sim/explore/explain sim/explore/fuzz sim/explore/shrink
   LINK rejoin_play rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
-rejoin_suite(app FOLDERS app LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
+rejoin_suite(app MERGE_INTO explore FOLDERS sim/app e2e/cli e2e/compare oracles/digests rules/manual
+  LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
   TARGETS rejoin rejoin_digest_table PACKAGES git
   EXTENDED_TARGETS rejoin-hunt EXTENDED_PACKAGES fish zsh groff-base mandoc)
 if(REJOIN_REAL)
-  target_compile_definitions(app_test PRIVATE REJOIN_REAL)
+  target_compile_definitions(rejoin_test_support INTERFACE REJOIN_REAL)
   find_package(Threads REQUIRED)
-  add_executable(rejoin_conform real/conform.c)
+  add_executable(rejoin_conform sim/hosting/real/conform.c)
   target_compile_options(rejoin_conform PRIVATE -O1 -Wall -Wextra)
   target_link_libraries(rejoin_conform PRIVATE Threads::Threads)
-  rejoin_suite(real FOLDERS real LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
+  rejoin_suite(real MERGE_INTO run FOLDERS sim/hosting/real
+    LINK ${REJOIN_HOSTING} rejoin_scenario ${REJOIN_CORE}
     TARGETS rejoin rejoin_conform)
-  target_compile_definitions(real_test PRIVATE REJOIN_CONFORM="$<TARGET_FILE:rejoin_conform>")
+  target_compile_definitions(rejoin_test_support INTERFACE
+    REJOIN_CONFORM="$<TARGET_FILE:rejoin_conform>")
 else()
-  rejoin_record_needs(unsupported real default)
+  rejoin_record_needs(unsupported sim/hosting/real default)
 endif()
-rejoin_suite(tidy FOLDERS tidy LINK rejoin_model)
+rejoin_suite(tidy FOLDERS rules/tidy e2e/dev LINK rejoin_model)
 target_compile_definitions(tidy_test PRIVATE REJOIN_CXX="${CMAKE_CXX_COMPILER}")
 # It replaces operator new, to count allocations.
-rejoin_suite(scale FOLDERS scale TIER extended LINK ${REJOIN_CORE})
+rejoin_suite(scale FOLDERS e2e/scale TIER extended LINK ${REJOIN_CORE})
 # Planted bugs: each must break the claim about it, in Raft alone and in the whole simulator.
-rejoin_suite(raft_hunt FOLDERS raft SUFFIX hunt TIER extended LINK rejoin_protocols_hunt rejoin_model)
-rejoin_suite(hunt FOLDERS hunt TIER extended
+rejoin_suite(raft_hunt FOLDERS protocols/raft SUFFIX hunt TIER extended
+  LINK rejoin_protocols_hunt rejoin_model)
+rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
   LINK rejoin_scenario ${REJOIN_SIMULATOR} rejoin_protocols_hunt)
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
-foreach(subject detectors measurements operator_steps preload primary racing raft_groups rebalancing
-    recommendations reconciliation)
-  rejoin_test("cluster: ${subject}" TIER default TARGETS rejoin
-    COMMAND python3 -B ${here}/cluster/${subject}.py ${rejoin})
+foreach(subject detectors measurements operator_steps preload primary raft_groups rebalancing
+    reconciliation)
+  rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
-rejoin_test("cluster: scaled runs estimate the full size" TIER extended TARGETS rejoin
-  COMMAND python3 -B ${here}/cluster/scaling.py ${rejoin})
-rejoin_test("cluster: staleness over time follows the WARS model" TIER extended TARGETS rejoin
-  COMMAND python3 -B ${here}/cluster/staleness_curve.py ${rejoin})
-rejoin_test("cluster: the published results are reproduced" TIER extended TARGETS rejoin
-  COMMAND sh -c [["$0" run "$1"/*.yaml]] ${rejoin} ${PROJECT_SOURCE_DIR}/scenarios/published)
+foreach(subject racing recommendations)
+  rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
+endforeach()
+rejoin_test("e2e/compare: scaled runs estimate the full size" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/scaling.py ${rejoin})
+rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cluster/staleness_curve.py ${rejoin})
+rejoin_test("e2e/cluster: the published results are reproduced" TIER extended TARGETS rejoin
+  COMMAND ${here}/e2e/cluster/published.sh ${rejoin})
 
 # ---- Searches and campaigns ----------------------------------------------------------------------
-rejoin_test("guide: a lost log of one of two voters is not blamed on Raft" TIER default TARGETS rejoin
+rejoin_test("sim/explore/fuzz: a lost log of one of two voters is not blamed on Raft" TIER default TARGETS rejoin
   PROPERTIES PASS_REGULAR_EXPRESSION "^PASS.*node-2 lost its log"
-  COMMAND ${rejoin} run ${here}/guide/two-voters.yaml)
+  COMMAND ${rejoin} run ${here}/sim/explore/fuzz/two-voters.yaml)
 function(campaign_test subject)
-  rejoin_test("campaign: ${subject}" TIER extended TARGETS rejoin ${ARGN}
-    PROPERTIES ENVIRONMENT REJOIN=${rejoin} COMMAND python3 -B ${here}/campaign/${subject}.py)
+  rejoin_test("e2e/campaign: ${subject}" TIER extended TARGETS rejoin ${ARGN}
+    PROPERTIES ENVIRONMENT REJOIN=${rejoin} COMMAND python3 -B ${here}/e2e/campaign/${subject}.py)
 endfunction()
 campaign_test(control_plane)
 campaign_test(history PACKAGES git)
@@ -108,71 +124,71 @@ campaign_test(slurm_errors)
 campaign_test(slurm STEPS engines PACKAGES iproute2)
 
 # ---- Third-party checkers, on the histories and reports of rejoin --------------------------------
-add_executable(rejoin_histories EXCLUDE_FROM_ALL porcupine/histories.cpp)
+add_executable(rejoin_histories EXCLUDE_FROM_ALL oracles/porcupine/histories.cpp)
 target_compile_definitions(rejoin_histories PRIVATE REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_precompile_headers(rejoin_histories REUSE_FROM rejoin_precompiled)
 target_link_libraries(rejoin_histories PRIVATE nlohmann_json::nlohmann_json)
 rejoin_link(rejoin_histories rejoin_reports rejoin_scenario ${REJOIN_CORE})
 set_target_properties(rejoin_histories PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-rejoin_test("porcupine: agrees with `linearizable` on what the histories of runs are" TIER extended
+rejoin_test("oracles/porcupine: agrees with `linearizable` on what the histories of runs are" TIER extended
   TARGETS rejoin_histories PACKAGES ${go}
-  COMMAND ${here}/porcupine/judge.sh $<TARGET_FILE:rejoin_histories> 80)
-rejoin_test("porcupine: agrees with `rejoin check` on random histories" TIER extended
-  TARGETS rejoin PACKAGES ${go} COMMAND ${here}/porcupine/judge.sh ${rejoin} 2000 check)
+  COMMAND ${here}/oracles/porcupine/judge.sh $<TARGET_FILE:rejoin_histories> 80)
+rejoin_test("oracles/porcupine: agrees with `rejoin check` on random histories" TIER extended
+  TARGETS rejoin PACKAGES ${go} COMMAND ${here}/oracles/porcupine/judge.sh ${rejoin} 2000 check)
 foreach(by own checkers)
-  rejoin_test("jepsen: histories are judged as `linearizable` does by ${by}" TIER extended
-    TARGETS rejoin_histories COMMAND ${here}/jepsen/judge.sh $<TARGET_FILE:rejoin_histories> 40 ${by})
+  rejoin_test("oracles/jepsen: histories are judged as `linearizable` does by ${by}" TIER extended
+    TARGETS rejoin_histories COMMAND ${here}/oracles/jepsen/judge.sh $<TARGET_FILE:rejoin_histories> 40 ${by})
 endforeach()
-rejoin_test("sarif: what `--out sarif` writes fits the schema" TIER extended TARGETS rejoin
-  STEPS node-modules COMMAND ${here}/sarif/judge.sh ${rejoin} ${PROJECT_BINARY_DIR}/sarif)
+rejoin_test("oracles/sarif: what `--out sarif` writes fits the schema" TIER extended TARGETS rejoin
+  STEPS node-modules COMMAND ${here}/oracles/sarif/judge.sh ${rejoin} ${PROJECT_BINARY_DIR}/sarif)
 
 # ---- Real programs and libraries -----------------------------------------------------------------
 if(REJOIN_REAL)
-  file(GLOB areas CONFIGURE_DEPENDS RELATIVE ${here}/real/conformance real/conformance/*_cases.py)
+  file(GLOB areas CONFIGURE_DEPENDS RELATIVE ${here}/oracles/linux oracles/linux/*_cases.py)
   list(TRANSFORM areas REPLACE "_cases.py$" "")
   foreach(area IN LISTS areas)
     set(tier default)
     if(area STREQUAL ext4)
       set(tier extended)
     endif()
-    rejoin_test("real: conformance of ${area}" TIER ${tier} TARGETS rejoin
+    rejoin_test("oracles/linux: conformance of ${area}" TIER ${tier} TARGETS rejoin
       PACKAGES python3-psutil procps iproute2 lsof
-      COMMAND python3 -B ${here}/real/conformance/run.py ${rejoin} ${area})
+      COMMAND python3 -B ${here}/oracles/linux/run.py ${rejoin} ${area})
   endforeach()
-  rejoin_test("real: the ext4 model allows what a loop image keeps" TIER extended PACKAGES e2fsprogs
-    COMMAND python3 -B ${here}/real/conformance/loop_image.py)
-  rejoin_test("real: searches find the mistakes of a Go and of a Java server" TIER extended
-    TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/real/mistakes.sh ${rejoin})
-  rejoin_test("real: searches find the mistakes of Maelstrom nodes in Python, Go and Java" TIER extended
-    TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/real/maelstrom.sh ${rejoin})
-  rejoin_test("real: correct Maelstrom nodes pass each workload, and mistakes fail" TIER extended
-    TARGETS rejoin COMMAND python3 -B ${here}/real/maelstrom_workloads.py ${rejoin})
-  rejoin_test("real: each program of the manual's table does what its row says" TIER extended
+  rejoin_test("oracles/linux: the ext4 model allows what a loop image keeps" TIER extended PACKAGES e2fsprogs
+    COMMAND python3 -B ${here}/oracles/linux/loop_image.py)
+  rejoin_test("e2e/servers: searches find the mistakes of a Go and of a Java server" TIER extended
+    TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/e2e/servers/mistakes.sh ${rejoin})
+  rejoin_test("e2e/servers: searches find the mistakes of Maelstrom nodes in Python, Go and Java" TIER extended
+    TARGETS rejoin PACKAGES ${go} ${java} COMMAND ${here}/e2e/servers/maelstrom.sh ${rejoin})
+  rejoin_test("e2e/servers: correct Maelstrom nodes pass each workload, and mistakes fail" TIER extended
+    TARGETS rejoin COMMAND python3 -B ${here}/e2e/servers/maelstrom_workloads.py ${rejoin})
+  rejoin_test("e2e/servers: each program of the manual's table does what its row says" TIER extended
     TARGETS rejoin PACKAGES ${go} ${java} rustc@rustc nodejs@node socat
-    COMMAND ${here}/real/programs.sh ${rejoin})
+    COMMAND ${here}/e2e/servers/programs.sh ${rejoin})
   foreach(subject Roles Setup Operators Leader Drivers Assertions BadInput Searches)
-    rejoin_test("real: deployment, ${subject}" TIER default TARGETS rejoin
-      COMMAND python3 -B ${here}/real/deployment.py ${rejoin} ${subject})
+    rejoin_test("e2e/servers: deployment, ${subject}" TIER default TARGETS rejoin
+      COMMAND python3 -B ${here}/e2e/servers/deployment.py ${rejoin} ${subject})
   endforeach()
   foreach(subject Searches Assertions Signals Upgrades Patterns Targets Mistakes)
-    rejoin_test("real: operators, ${subject}" TIER default TARGETS rejoin
-      COMMAND python3 -B ${here}/real/operators.py ${rejoin} ${subject})
+    rejoin_test("e2e/servers: operators, ${subject}" TIER default TARGETS rejoin
+      COMMAND python3 -B ${here}/e2e/servers/operators.py ${rejoin} ${subject})
   endforeach()
-  rejoin_test("real: Patroni, Redis Cluster and the Go store survive a failover" TIER extended
+  rejoin_test("e2e/servers: Patroni, Redis Cluster and the Go store survive a failover" TIER extended
     TARGETS rejoin PACKAGES ${go} patroni python3-etcd
-    COMMAND ${here}/real/clusters.sh ${rejoin} patroni redis-cluster raft-store)
+    COMMAND ${here}/e2e/servers/clusters.sh ${rejoin} patroni redis-cluster raft-store)
   foreach(system etcd nats rabbitmq redis zookeeper)
-    rejoin_test("real: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
-      COMMAND ${here}/real/servers.sh ${rejoin} ${system})
+    rejoin_test("e2e/servers: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
+      COMMAND ${here}/e2e/servers/servers.sh ${rejoin} ${system})
   endforeach()
-  rejoin_test("real: etcd and Raft groups give the same kind of answer" TIER extended TARGETS rejoin
-    COMMAND python3 -B ${here}/cluster/etcd_agrees.py ${rejoin})
+  rejoin_test("e2e/servers: etcd and Raft groups give the same kind of answer" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/servers/etcd_agrees.py ${rejoin})
 endif()
-rejoin_test("systems: canonical/raft elects and copies, and its known mistakes are found again"
+rejoin_test("e2e/systems: canonical/raft elects and copies, and its known mistakes are found again"
   TIER extended TARGETS rejoin rejoin_libraft PACKAGES libraft-dev pkg-config
-  COMMAND ${here}/systems/libraft.sh ${rejoin})
-rejoin_test("systems: a library in Rust serves transactions" TIER extended TARGETS rejoin
-  PACKAGES rustc@rustc COMMAND ${here}/systems/rust.sh ${rejoin})
+  COMMAND ${here}/e2e/systems/libraft.sh ${rejoin})
+rejoin_test("e2e/systems: a library in Rust serves transactions" TIER extended TARGETS rejoin
+  PACKAGES rustc@rustc COMMAND ${here}/e2e/systems/rust.sh ${rejoin})
 
 # ---- The page ------------------------------------------------------------------------------------
 rejoin_test("page: its TypeScript has no type errors" TIER extended STEPS node-modules
@@ -183,8 +199,8 @@ rejoin_test("page: in a browser, as the program writes it" TIER extended
   COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
 
 # ---- The sources and the build -------------------------------------------------------------------
-rejoin_test("headers: each compiles alone, and all compile together" TIER extended
-  PROPERTIES PROCESSORS 2 COMMAND python3 -B ${here}/headers/alone.py ${CMAKE_CXX_COMPILER}
+rejoin_test("rules/headers: each compiles alone, and all compile together" TIER nightly
+  PROPERTIES PROCESSORS 2 COMMAND python3 -B ${here}/rules/headers/alone.py ${CMAKE_CXX_COMPILER}
     "$<TARGET_PROPERTY:rejoin_app,INCLUDE_DIRECTORIES>")
 rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin_bench
   PACKAGES libbenchmark-dev
@@ -192,8 +208,8 @@ rejoin_test("bench: the benchmarks build and start" TIER extended TARGETS rejoin
     ${PROJECT_BINARY_DIR}/bench)
 function(lint_test check claim)
   cmake_parse_arguments(PARSE_ARGV 2 its "" "" "PACKAGES;WITH;PROPERTIES")
-  rejoin_test("lint: ${check} ${claim}" TIER extended PACKAGES git ${its_PACKAGES}
-    PROPERTIES ${its_PROPERTIES} COMMAND python3 -B ${here}/lint/lint.py ${check} ${its_WITH})
+  rejoin_test("rules/lint: ${check} ${claim}" TIER extended PACKAGES git ${its_PACKAGES}
+    PROPERTIES ${its_PROPERTIES} COMMAND python3 -B ${here}/rules/lint/lint.py ${check} ${its_WITH})
 endfunction()
 lint_test(format "is right in new C++ files" PACKAGES clang-format-16)
 lint_test(clang-tidy "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_DIR}/lint
@@ -201,30 +217,36 @@ lint_test(clang-tidy "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_D
 lint_test(ruff "finds no mistake in new Python files" PACKAGES python3-venv)
 lint_test(mypy "accepts the types of new Python files" PACKAGES mypy)
 lint_test(shellcheck "finds no mistake in new shell scripts" PACKAGES shellcheck)
-rejoin_test("lint: bad new files fail, and old files are exempt even when moved" TIER extended
+rejoin_test("rules/lint: bad new files fail, and old files are exempt even when moved" TIER extended
   PACKAGES git clang-format-16 clang-tidy-22 python3-venv mypy shellcheck
-  COMMAND python3 -B ${here}/lint/self_test.py)
-rejoin_test("runner: tiers, selection by name and skips" TIER extended
-  COMMAND python3 -B ${here}/runner/runner_test.py)
-rejoin_test("dev: it installs only what is missing, and asks a user first" TIER default
-  COMMAND python3 -B ${here}/runner/dev_test.py)
-rejoin_test("manual: links resolve, and the pages stay within their limits" TIER default
-  COMMAND python3 -B ${here}/manual/pages.py)
+  COMMAND python3 -B ${here}/rules/lint/self_test.py)
+rejoin_test("support/runner: tiers, selection by name and skips" TIER extended
+  COMMAND python3 -B ${here}/support/runner/runner_test.py)
+rejoin_test("e2e/dev: it installs only what is missing, and asks a user first" TIER default
+  COMMAND python3 -B ${here}/e2e/dev/dev_test.py)
+rejoin_test("rules/manual: links resolve, and the index lists every page" TIER default
+  COMMAND python3 -B ${here}/rules/manual/pages.py)
 if(REJOIN_REAL)
-  rejoin_test("manual: the commands of the guides do what the guides show" TIER extended
-    TARGETS rejoin COMMAND python3 -B ${here}/manual/guides.py ${rejoin})
+  rejoin_test("rules/manual: the commands of the guides do what the guides show" TIER extended
+    TARGETS rejoin COMMAND python3 -B ${here}/rules/manual/guides.py ${rejoin})
 endif()
-add_subdirectory(digest)
-add_subdirectory(init)
-add_subdirectory(install)
+rejoin_test("e2e/builds: the default tests pass under ASan and UBSan" TIER nightly
+  PACKAGES git python3-psutil procps iproute2 lsof
+  PROPERTIES RUN_SERIAL TRUE COMMAND ${here}/e2e/builds/sanitizers.sh)
+rejoin_test("e2e/builds: each source file compiles alone" TIER nightly
+  PACKAGES clang-16 libbenchmark-dev libvalijson-dev PROPERTIES RUN_SERIAL TRUE
+  COMMAND python3 -B ${here}/e2e/builds/sources_alone.py ${PROJECT_BINARY_DIR}/alone)
+add_subdirectory(oracles/digests)
+add_subdirectory(e2e/init)
+add_subdirectory(e2e/install)
 
 # Never built here: clang-tidy takes its flags.
 file(GLOB of_wasm CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/play/wasm/*.cpp)
 add_library(rejoin_wasm_lint OBJECT EXCLUDE_FROM_ALL ${of_wasm})
 target_link_libraries(rejoin_wasm_lint PRIVATE rejoin_flags)
 if(REJOIN_FUZZER)
-  # The readers of tests/fuzz under libFuzzer: ./dev fuzz-readers.
-  add_executable(rejoin_fuzzer fuzz/fuzzer.cpp fuzz/readers.cpp support/seed_schedule.cpp)
+  # The readers of tests/e2e/parsers under libFuzzer: ./dev fuzz-readers.
+  add_executable(rejoin_fuzzer e2e/parsers/fuzzer.cpp e2e/parsers/readers.cpp support/seed_schedule.cpp)
   target_link_libraries(rejoin_fuzzer PRIVATE rejoin_flags)
   target_compile_definitions(rejoin_fuzzer PRIVATE REJOIN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_options(rejoin_fuzzer PRIVATE -fsanitize=fuzzer)

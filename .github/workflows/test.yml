@@ -44,3 +44,6 @@ jobs:
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: ./dev test
+        env:
+          # Debian 12 has the compiler whose warnings the project keeps at zero.
+          REJOIN_WERROR: ${{ matrix.image == 'debian:12' && 'ON' || 'OFF' }}

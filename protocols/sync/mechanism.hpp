@@ -1,4 +1,4 @@
-// A sync mechanism: how a node gets data that it should have. One .cpp in protocols/sync/ each,
+// A sync mechanism: how a node gets data that it should have. One .cpp in mechanisms/ each,
 // with one registration; docs and parameters in its MechanismSpec.
 //
 // A mechanism decides when to repair which partition from whom and how to merge; the SyncManager

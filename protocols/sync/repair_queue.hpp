@@ -39,7 +39,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/sync/source_client.hpp"
+#include "protocols/sync/transfer/source_client.hpp"
 
 namespace rejoin::sync_detail {
 

@@ -4,11 +4,11 @@
 
 #include "model/check.hpp"
 #include "protocols/node/dispatch.hpp"
-#include "protocols/sync/gate_keeper.hpp"
-#include "protocols/sync/handover.hpp"
+#include "protocols/sync/ownership/gate_keeper.hpp"
+#include "protocols/sync/ownership/handover.hpp"
 #include "protocols/sync/repair_queue.hpp"
-#include "protocols/sync/source_server.hpp"
 #include "protocols/sync/tombstones.hpp"
+#include "protocols/sync/transfer/source_server.hpp"
 
 namespace rejoin {
 

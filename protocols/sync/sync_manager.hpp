@@ -36,9 +36,9 @@
 #include "protocols/store/store.hpp"
 #include "protocols/sync/coordination.hpp"
 #include "protocols/sync/gate.hpp"
-#include "protocols/sync/hint_replay.hpp"
+#include "protocols/sync/hints/hint_replay.hpp"
 #include "protocols/sync/mechanism.hpp"
-#include "protocols/sync/tree_keeper.hpp"
+#include "protocols/sync/transfer/tree_keeper.hpp"
 
 namespace rejoin {
 

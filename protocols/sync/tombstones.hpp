@@ -30,7 +30,7 @@
 #include "model/message.hpp"
 #include "protocols/sync/context.hpp"
 #include "protocols/sync/messages.hpp"
-#include "protocols/sync/outbox.hpp"
+#include "protocols/sync/transfer/outbox.hpp"
 
 namespace rejoin::sync_detail {
 

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema.json
-# Node-3 misses overwrites, deletes and new keys, and all of them are read there. tests/golden/strategies.txt
+# Node-3 misses overwrites, deletes and new keys, and all of them are read there. tests/sim/run/golden/strategies.txt
 # has the staleness and cost under each mechanism.
 format: 1
 extends: ../base.yaml

@@ -2,9 +2,13 @@
 
 namespace rejoin::app {
 
-// CMakeLists.txt looks it up when it configures; it does so again when the commit changes.
+// rejoin_describe_build in sim/cmake/targets.cmake defines both macros.
 std::string build_commit() {
   return REJOIN_COMMIT;
+}
+
+bool is_quick_build() {
+  return REJOIN_IS_QUICK;
 }
 
 }  // namespace rejoin::app

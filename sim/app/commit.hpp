@@ -1,4 +1,4 @@
-// The commit of this build. It has a header of its own because every commit recompiles commit.cpp.
+// Facts about this build. They have a file of their own because every commit recompiles it.
 #pragma once
 
 #include <string>
@@ -7,5 +7,8 @@ namespace rejoin::app {
 
 // Empty if the sources were not in a repository.
 [[nodiscard]] std::string build_commit();
+
+// Whether this is the barely optimized program that `./dev run` builds.
+[[nodiscard]] bool is_quick_build();
 
 }  // namespace rejoin::app

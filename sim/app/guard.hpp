@@ -17,7 +17,7 @@
 // - Timers that interrupt: alarm, setitimer, timer_create, timerfd_create.
 // - The real world by other ways: files that change (/proc, times of modification), the
 // environment,
-//   the locale, addresses of memory. `--verify` and tests/tidy are for these.
+//   the locale, addresses of memory. `--verify` and tests/rules/tidy are for these.
 //
 // Off in programs that are built with AddressSanitizer or ThreadSanitizer, which replace the same
 // functions themselves and call them for their own purposes.

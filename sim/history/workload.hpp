@@ -1,5 +1,5 @@
 // A workload: a generator of operations, and the checker of their history. Users call it a model.
-// Each is one file in workloads/, with one test in tests/history/.
+// Each is one file in workloads/, with one test in tests/sim/history/workloads/.
 //
 // Invariants:
 // 1. A checker reports a violation only if no reading of the history is correct: an operation with

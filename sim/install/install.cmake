@@ -4,7 +4,8 @@
 # ---- rejoin::rejoin, the same from a build and from an installation ------------------------------
 # One archive, linked whole: plugins register themselves, and nothing calls them by name.
 set(objects)
-foreach(library IN LISTS REJOIN_COMMANDS REJOIN_CORE)
+rejoin_after_merging(libraries ${REJOIN_COMMANDS} ${REJOIN_CORE} rejoin_embedded)
+foreach(library IN LISTS libraries)
   list(APPEND objects $<TARGET_OBJECTS:${library}>)
 endforeach()
 add_library(rejoin_archive STATIC ${objects})
@@ -96,7 +97,7 @@ install(FILES sim/install/rejoin-config.cmake ${PROJECT_BINARY_DIR}/rejoin-confi
 # Without those that would ask projects for libraries which only the commands use.
 install(DIRECTORY model protocols sim DESTINATION include/rejoin COMPONENT library
   FILES_MATCHING PATTERN "*.hpp" PATTERN "rejoin_system.h" PATTERN schema_values.hpp EXCLUDE
-  REGEX "/sim/(app|distributions|explore|install|play)$" EXCLUDE)
+  REGEX "/sim/(app|cmake|distributions|explore|install|play)$" EXCLUDE)
 
 # ---- ./dev package -------------------------------------------------------------------------------
 set(CPACK_GENERATOR DEB)

@@ -6,7 +6,7 @@
 namespace rejoin::sim {
 namespace {
 
-using Wide = __int128;
+using Int128 = __int128;
 
 // 2024-01-01T00:00:00Z: the wall clock of every run starts there, so that it looks like one.
 constexpr std::int64_t kWallEpochNs = 1'704'067'200'000'000'000;
@@ -16,7 +16,7 @@ std::int64_t ns_of(MonotonicTime time) {
   return time.time_since_epoch().count();
 }
 
-std::int64_t saturated(Wide value) {
+std::int64_t saturated(Int128 value) {
   if (value > kLast) return kLast;
   if (value < -kLast) return -kLast;
   return static_cast<std::int64_t>(value);
@@ -25,7 +25,7 @@ std::int64_t saturated(Wide value) {
 }  // namespace
 
 Clock::Line Clock::Line::on(MonotonicTime now) const {
-  const Wide gone = Wide(ns_of(now) - ns_of(since)) * rate + millionths;
+  const Int128 gone = Int128(ns_of(now) - ns_of(since)) * rate + millionths;
   return {.since = now,
           .at = saturated(at + gone / kOne),
           .millionths = static_cast<std::int64_t>(gone % kOne),
@@ -43,13 +43,13 @@ MonotonicTime Clock::first_reached(MonotonicTime local) const {
                                           [&](const Line& line) { return line.at < wanted; });
   if (after == lines_.begin()) return lines_.front().since;
   const Line& line = *(after - 1);
-  const Wide missing = Wide(wanted - line.at) * kOne - line.millionths;
+  const Int128 missing = Int128(wanted - line.at) * kOne - line.millionths;
   return MonotonicTime(
       Duration(saturated(ns_of(line.since) + (missing + line.rate - 1) / line.rate)));
 }
 
 WallTime Clock::wall(MonotonicTime now) const {
-  const Wide shown = Wide(kWallEpochNs) + wall_.on(now).at + wall_offset_;
+  const Int128 shown = Int128(kWallEpochNs) + wall_.on(now).at + wall_offset_;
   return WallTime(Duration(std::max<std::int64_t>(saturated(shown), 0)));
 }
 
@@ -75,7 +75,7 @@ void Clock::change(MonotonicTime now) {
 
 void Clock::begin(MonotonicTime now, EffectId effect, const ClockTrouble& trouble) {
   active_.push_back({.id = effect, .trouble = trouble, .since = now});
-  wall_offset_ = saturated(Wide(wall_offset_) + trouble.wall_offset.count());
+  wall_offset_ = saturated(Int128(wall_offset_) + trouble.wall_offset.count());
   change(now);
 }
 
@@ -83,14 +83,14 @@ bool Clock::end(MonotonicTime now, EffectId effect) {
   const auto at = std::find_if(active_.begin(), active_.end(),
                                [effect](const Active& active) { return active.id == effect; });
   if (at == active_.end()) return false;
-  wall_offset_ = saturated(Wide(wall_offset_) - at->trouble.wall_offset.count());
+  wall_offset_ = saturated(Int128(wall_offset_) - at->trouble.wall_offset.count());
   active_.erase(at);
   change(now);
   return true;
 }
 
 bool Clock::Active::has_drifted(MonotonicTime now, Rate rate) const {
-  const Wide drift = Wide((now - since).count()) * rate.ppm;
+  const Int128 drift = Int128((now - since).count()) * rate.ppm;
   return drift >= kOne || drift <= -kOne;
 }
 
@@ -112,7 +112,7 @@ void Clock::count_wall(MonotonicTime now, EffectCounts& counts) const {
 }
 
 void Clock::step_wall(Duration by) {
-  wall_offset_ = saturated(Wide(wall_offset_) + by.count());
+  wall_offset_ = saturated(Int128(wall_offset_) + by.count());
 }
 
 }  // namespace rejoin::sim

@@ -78,7 +78,7 @@ bool is_balanced(const std::string& xml) {
 }  // namespace
 
 TEST_CASE("campaign: the text ends with the verdict, and says what each way of failing came to") {
-  test::check_golden("campaign.txt", campaign_text(campaign(), {}));
+  test::check_golden("tests/reports/golden/campaign.txt", campaign_text(campaign(), {}));
 }
 
 TEST_CASE("campaign: one that never judged what it was to judge shows no failures, and fails") {

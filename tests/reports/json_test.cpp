@@ -25,7 +25,7 @@ const std::vector<std::string> kRunKeys = {
 }  // namespace
 
 TEST_CASE("the JSON of a run is as documented") {
-  test::check_golden("t0-t5.json", json_report({test::t0_t5()}));
+  test::check_golden("tests/reports/golden/t0-t5.json", json_report({test::t0_t5()}));
 }
 
 TEST_CASE("the JSON of a run has every documented key, with its type") {

@@ -105,7 +105,8 @@ RunRecord extreme(std::uint32_t nodes) {
 TEST_CASE("summary: T0-T5 has its verdict, cause, timeline and next commands") {
   TextOptions options;
   options.other_sync = "rejoin-sync";
-  test::check_golden("t0-t5-summary.txt", text_summary({test::t0_t5()}, options, kScreenRows));
+  test::check_golden("tests/reports/golden/t0-t5-summary.txt",
+                     text_summary({test::t0_t5()}, options, kScreenRows));
 }
 
 TEST_CASE("summary: extreme runs and trials fit on a screen, and keep their warnings") {
@@ -159,11 +160,11 @@ TEST_CASE("a cut never splits a character") {
 TEST_CASE("the report of T0-T5 tells what was lost, where and why") {
   TextOptions options;
   options.other_sync = "rejoin-sync";
-  test::check_golden("t0-t5.txt", text_report(test::t0_t5(), options));
+  test::check_golden("tests/reports/golden/t0-t5.txt", text_report(test::t0_t5(), options));
 }
 
 TEST_CASE("the report of a repaired run says that no read was wrong and what the repair cost") {
-  test::check_golden("t0-t5-repaired.txt", text_report(repaired(), {}));
+  test::check_golden("tests/reports/golden/t0-t5-repaired.txt", text_report(repaired(), {}));
 }
 
 // One history breaks several invariants, and each tells it.
@@ -336,7 +337,7 @@ TEST_CASE("many wrong reads are told in part and counted in full") {
 
 TEST_CASE("more nodes than fit get a summary, and those that stand out are named") {
   const std::string text = text_report(of_many_nodes(1000), {});
-  test::check_golden("many-nodes.txt", text);
+  test::check_golden("tests/reports/golden/many-nodes.txt", text);
   CHECK(has(text, "node-10..node-1000:"));
   CHECK(has(text, "dead (40 on disk);"));
 }
@@ -418,7 +419,7 @@ TEST_CASE("several trials are summed up by verdict, violation and metric") {
     }
     trials.push_back(record);
   }
-  test::check_golden("trials.txt", text_report(trials, {}));
+  test::check_golden("tests/reports/golden/trials.txt", text_report(trials, {}));
 }
 
 TEST_CASE("a line of blocks: none for 0, the tallest for the most, the most of neighbours") {

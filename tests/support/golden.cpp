@@ -16,13 +16,13 @@ std::string read_file(const std::string& path) {
 }
 
 void check_golden(const std::string& name, const std::string& text) {
-  std::string path = REJOIN_SOURCE_DIR "/tests/golden/";
+  std::string path = REJOIN_SOURCE_DIR "/";
   path += name;
   if (std::getenv("UPDATE_GOLDEN") != nullptr) {
     std::ofstream(path, std::ios::binary) << text;
     return;
   }
-  CHECK_MESSAGE(read_file(path) == text, "differs from tests/golden/", name);
+  CHECK_MESSAGE(read_file(path) == text, "differs from ", name);
 }
 
 }  // namespace rejoin::test

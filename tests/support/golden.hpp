@@ -7,7 +7,7 @@ namespace rejoin::test {
 
 std::string read_file(const std::string& path);
 
-// `name` is relative to tests/golden.
+// `name` is relative to the top of the repository.
 void check_golden(const std::string& name, const std::string& text);
 
 }  // namespace rejoin::test

@@ -9,7 +9,7 @@
 
 namespace rejoin::test {
 
-// Those that run programs and libraries of others need them: tests/systems/ and tests/real/ run
+// Those that run programs and libraries of others need them: tests/e2e/{systems,servers} run
 // these.
 inline bool is_scenario(const std::filesystem::path& file) {
   const std::string path = "/" + file.generic_string();

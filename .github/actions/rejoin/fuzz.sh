@@ -75,7 +75,7 @@ case ${1:-} in
     cd "$checkout"
     {
       cat /etc/os-release 2>/dev/null || uname -a # others have other compilers and libraries
-      find CMakeLists.txt dev model protocols sim reports -type f -not -path '*/node_modules/*' \
+      find CMakeLists.txt dev model protocols scenarios sim reports -type f -not -path '*/node_modules/*' \
         -exec sha256sum {} + | LC_ALL=C sort
     } | sha256sum | cut -c1-32
     exit

@@ -12,6 +12,7 @@
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/utf8.hpp"
+#include "sim/app/commit.hpp"
 #include "sim/app/guard.hpp"
 
 namespace rejoin::app {
@@ -37,6 +38,15 @@ std::size_t width_of(int file) {
   return known ? size.ws_col : kUsual;
 }
 
+// Negative if it cannot be estimated.
+double seconds_left(const sim::FuzzProgress& progress) {
+  const double limit = progress.seconds_max == 0 ? -1 : progress.seconds_max - progress.seconds;
+  if (progress.seconds <= 0.2 || progress.done == 0 || progress.all <= progress.done) return limit;
+  const double rate = static_cast<double>(progress.done) / progress.seconds;
+  const double rest = static_cast<double>(progress.all - progress.done) / rate;
+  return limit < 0 ? rest : std::min(limit, rest);
+}
+
 }  // namespace
 
 Interruptible::Interruptible() {
@@ -57,20 +67,23 @@ bool is_interrupted() {
 std::string progress_text(const sim::FuzzProgress& progress) {
   std::string line = progress.doing + ": " + grouped(progress.done);
   if (progress.all != 0) line += " of " + grouped(progress.all);
-  double left = progress.seconds_max == 0 ? -1 : progress.seconds_max - progress.seconds;
   if (progress.all == 0) line += progress.done == 1 ? " run" : " runs";
-  if (progress.seconds > 0.2 && progress.done != 0) {
-    const double rate = static_cast<double>(progress.done) / progress.seconds;
-    if (progress.all != 0) line += fmt::format(", {:.0f}/s", rate);
-    if (progress.all > progress.done) {
-      const double rest = static_cast<double>(progress.all - progress.done) / rate;
-      left = left < 0 ? rest : std::min(left, rest);
-    }
+  if (progress.seconds > 0.2 && progress.done != 0 && progress.all != 0) {
+    line += fmt::format(", {:.0f}/s", static_cast<double>(progress.done) / progress.seconds);
   }
+  const double left = seconds_left(progress);
   if (left >= 0) line += ", " + clock_text(left) + " left";
   if (progress.behind != 0) line += fmt::format(", {} more to shrink", progress.behind);
   for (const auto& [what, count] : progress.failures) line += fmt::format(", {} x{}", what, count);
   return line;
+}
+
+bool is_long_search(const sim::FuzzProgress& progress) {
+  constexpr double kSecondsToEstimate = 2;
+  constexpr double kLongSeconds = 30;
+  double total = progress.seconds + std::max(0.0, seconds_left(progress));
+  if (progress.seconds_max != 0) total = std::min(total, progress.seconds_max);
+  return progress.seconds >= kSecondsToEstimate && total >= kLongSeconds;
 }
 
 std::size_t report_width() {
@@ -110,6 +123,16 @@ void ProgressLine::show(std::string line) {
   std::fprintf(stderr, "\r\033[K%s", line.c_str());
   std::fflush(stderr);
   shown_ = true;
+}
+
+void ProgressLine::show_search(const sim::FuzzProgress& progress) {
+  static bool mentioned = false;  // one command may search several files
+  if (is_quick_build() && is_long_search(progress) && !std::exchange(mentioned, true)) {
+    clear();
+    std::fputs("note: this build is barely optimized; `./dev install` builds a faster one\n",
+               stderr);
+  }
+  show(progress_text(progress));
 }
 
 void ProgressLine::clear() {

@@ -25,6 +25,9 @@ class Interruptible {
 // `seeds: 1,200 of 10,000, 240/s, 0:36 left, no-stale-read x3`.
 [[nodiscard]] std::string progress_text(const sim::FuzzProgress& progress);
 
+// Whether the search has run long enough to tell that it will take at least half a minute.
+[[nodiscard]] bool is_long_search(const sim::FuzzProgress& progress);
+
 // Columns for what goes to standard output: of the terminal that it is, else 100.
 [[nodiscard]] std::size_t report_width();
 
@@ -45,6 +48,8 @@ class ProgressLine {
   ProgressLine& operator=(const ProgressLine&) = delete;
 
   void show(std::string line);
+  // A quick build also recommends `./dev install`, once in a process, if the search is long.
+  void show_search(const sim::FuzzProgress& progress);
   void clear();
 
  private:

@@ -93,8 +93,8 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
     const std::string doing = now.is_full_size  ? "runs at full size"
                               : record.is_raced ? fmt::format("runs of round {}", now.round)
                                                 : "runs";
-    progress.show(
-        progress_text({.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds}));
+    progress.show_search(
+        {.doing = doing, .done = now.done, .all = now.all, .seconds = now.seconds});
     if (progress_seconds() < saved + kSaveEverySeconds) return;
     sources.save(finished);
     saved = progress_seconds();

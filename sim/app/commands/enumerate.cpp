@@ -112,7 +112,7 @@ ExitStatus execute(const EnumerateCommand& command) {
   const Interruptible interruptible;
   ProgressLine line;
   sim::FuzzOptions options = search_options(search, job);
-  options.on_progress = [&line](const sim::FuzzProgress& now) { line.show(progress_text(now)); };
+  options.on_progress = [&line](const sim::FuzzProgress& now) { line.show_search(now); };
   auto origin = sim::origin_of(schedule, command.bounds, options);
   if (!origin) return refuse(origin.error());
   const auto space = sim::Space::count(*std::move(origin), command.schedules_max, options);

@@ -252,7 +252,7 @@ tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Searc
     outputs.stream("jsonl", json_line(search.job.scenario.name(), trial));
   };
   options.on_progress = [&](const sim::FuzzProgress& now) {
-    progress.show(progress_text(now));
+    progress.show_search(now);
     chronicle.on_progress(now);
   };
   options.trouble = [&] { return outputs.failure(); };

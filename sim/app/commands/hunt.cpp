@@ -82,7 +82,7 @@ ExitStatus run_sibling(const HuntCommand& command) {
   return fail_with(
       error_text("cannot run `" + sibling + "`: " + std::strerror(errno),
                  "it is not installed; in the sources of rejoin, `cmake --build build/quick "
-                 "--target rejoin-hunt` builds it"),
+                 "--target rejoin-hunt` builds it for `build/quick/rejoin hunt`"),
       ExitStatus::own_failure);
 }
 

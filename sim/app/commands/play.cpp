@@ -76,7 +76,7 @@ std::optional<std::string> why_not_playable(const std::vector<Job>& jobs) {
   }
   if (!reports::page_playground().empty()) return std::nullopt;
   return error_text("this rejoin was built without the playground",
-                    "`./dev playground`, in the source of rejoin, adds it");
+                    "in the source of rejoin, run `./dev playground` and then `./dev install`");
 }
 
 std::string play_setup(const Selection& selection, const Job& job, std::uint64_t seed) {

@@ -14,13 +14,13 @@ namespace rejoin::sim {
 namespace {
 
 constexpr std::uint32_t kHead = 0;
-constexpr std::uint32_t kNowhere = std::numeric_limits<std::uint32_t>::max();
+constexpr std::uint32_t kNoIndex = std::numeric_limits<std::uint32_t>::max();
 // What a register holds: slot 0 is nothing, the others a version each.
 constexpr std::uint32_t kEmpty = 0;
 // Any content that nobody to come asks for: they are all alike.
-constexpr std::uint32_t kSpent = kNowhere;
+constexpr std::uint32_t kSpent = kNoIndex;
 // Of an operation: it takes any content, or leaves it as it was.
-constexpr std::uint32_t kAny = kNowhere - 1;
+constexpr std::uint32_t kAny = kNoIndex - 1;
 // Keeps suffixes apart from versions.
 constexpr std::uint64_t kSuffixMark = std::uint64_t{1} << 63U;
 // How many cached configurations `is_new` compares with a new one.
@@ -73,8 +73,8 @@ class Search {
  private:
   // A call, or its return, in order of position.
   struct Entry {
-    std::uint32_t previous = kNowhere;
-    std::uint32_t next = kNowhere;
+    std::uint32_t previous = kNoIndex;
+    std::uint32_t next = kNoIndex;
     std::uint32_t item = 0;
     bool returns = false;
   };
@@ -85,10 +85,10 @@ class Search {
     std::uint32_t finds = kAny;      // what the register must hold
     std::uint32_t avoids = kAny;     // what it must not hold
     std::uint32_t leaves = kAny;     // and holds then
-    std::uint32_t after = kNowhere;  // the item that comes first, whatever the entries say
-    std::uint32_t alike = kNowhere;  // which items do the same; kNowhere: none does
+    std::uint32_t after = kNoIndex;  // the item that comes first, whatever the entries say
+    std::uint32_t alike = kNoIndex;  // which items do the same; kNoIndex: none does
     std::uint32_t entry = 0;
-    std::uint32_t exit = kNowhere;
+    std::uint32_t exit = kNoIndex;
     std::size_t bit = 0;  // among those that are sure, or among those that are not
   };
   // What is still to come that has to do with a content.
@@ -128,7 +128,7 @@ class Search {
     return slots_[slot].reads + slots_[slot].exchanges + slots_[slot].mismatches != 0;
   }
   [[nodiscard]] bool waits(const Item& item) const {
-    return item.after != kNowhere && !taken_[item.after];
+    return item.after != kNoIndex && !taken_[item.after];
   }
 
   SearchLimits limits_;
@@ -154,7 +154,7 @@ class Search {
 
 Search::Search(std::span<const Call> calls, const SearchLimits& limits, Extensions extensions)
     : limits_(limits) {
-  CHECK_THAT(calls.size() < kNowhere / 4);
+  CHECK_THAT(calls.size() < kNoIndex / 4);
   add_items(calls, extensions);
   add_order(calls);
   find_alike();
@@ -231,7 +231,7 @@ void Search::add_items(std::span<const Call> calls, Extensions extensions) {
 
 void Search::add_order(std::span<const Call> calls) {
   if (std::none_of(calls.begin(), calls.end(), [](const Call& call) { return call.after; })) return;
-  std::vector<std::uint32_t> places(calls.size(), kNowhere);
+  std::vector<std::uint32_t> places(calls.size(), kNoIndex);
   for (std::uint32_t i = 0; i < items_.size(); ++i) places[items_[i].call] = i;
   for (Item& item : items_) {
     if (const auto& after = calls[item.call].after) item.after = places[*after];
@@ -244,7 +244,7 @@ void Search::add_order(std::span<const Call> calls) {
 void Search::find_alike() {
   std::vector<bool> is_followed(items_.size());
   for (const Item& item : items_) {
-    if (item.after != kNowhere) is_followed[item.after] = true;
+    if (item.after != kNoIndex) is_followed[item.after] = true;
   }
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> kinds;
   for (std::uint32_t i = 0; i < items_.size(); ++i) {
@@ -328,7 +328,7 @@ Linearization Search::run() {
 // 4. What nobody knows of and nobody asks for need not take effect (add_items).
 // 3 and 4 do not hold while a mismatch is still to come, because it may need any write.
 Search::Step Search::settle() {
-  for (std::uint32_t at = entries_[kHead].next; at != kNowhere; at = entries_[at].next) {
+  for (std::uint32_t at = entries_[kHead].next; at != kNoIndex; at = entries_[at].next) {
     const Entry& entry = entries_[at];
     if (entry.returns) break;
     const Item& item = items_[entry.item];
@@ -343,7 +343,7 @@ Search::Step Search::settle() {
     return Step::dead;
   }
   if (mismatches_left_ != 0) return Step::on;
-  for (std::uint32_t at = entries_[kHead].next; at != kNowhere; at = entries_[at].next) {
+  for (std::uint32_t at = entries_[kHead].next; at != kNoIndex; at = entries_[at].next) {
     const Entry& entry = entries_[at];
     if (entry.returns) break;
     const Item& item = items_[entry.item];
@@ -392,11 +392,11 @@ bool Search::is_new() {
 bool Search::choose(std::uint32_t entry, bool sure) {
   find_first_of_alike();
   for (;; sure = false, entry = entries_[kHead].next) {
-    for (std::uint32_t at = entry; at != kNowhere; at = entries_[at].next) {
+    for (std::uint32_t at = entry; at != kNoIndex; at = entries_[at].next) {
       if (entries_[at].returns) break;
       const Item& item = items_[entries_[at].item];
       if (item.sure != sure || !may_come(item)) continue;
-      if (item.alike != kNowhere && first_of_alike_[item.alike] != at) continue;
+      if (item.alike != kNoIndex && first_of_alike_[item.alike] != at) continue;
       apply(entries_[at].item, true);
       return true;
     }
@@ -414,14 +414,14 @@ std::uint32_t Search::left_by(const Item& item) const {
 void Search::find_first_of_alike() {
   if (first_of_alike_.empty()) return;
   for (const bool clears : {true, false}) {
-    for (std::uint32_t at = entries_[kHead].next; at != kNowhere; at = entries_[at].next) {
+    for (std::uint32_t at = entries_[kHead].next; at != kNoIndex; at = entries_[at].next) {
       if (entries_[at].returns) break;
       const Item& item = items_[entries_[at].item];
-      if (item.alike == kNowhere || waits(item)) continue;
+      if (item.alike == kNoIndex || waits(item)) continue;
       std::uint32_t& first = first_of_alike_[item.alike];
       if (clears) {
-        first = kNowhere;
-      } else if (first == kNowhere || item.exit < items_[entries_[first].item].exit) {
+        first = kNoIndex;
+      } else if (first == kNoIndex || item.exit < items_[entries_[first].item].exit) {
         first = at;
       }
     }
@@ -492,13 +492,13 @@ void Search::undo(const Move& move) {
 void Search::lift(std::uint32_t at) {
   const Entry& entry = entries_[at];
   entries_[entry.previous].next = entry.next;
-  if (entry.next != kNowhere) entries_[entry.next].previous = entry.previous;
+  if (entry.next != kNoIndex) entries_[entry.next].previous = entry.previous;
 }
 
 void Search::unlift(std::uint32_t at) {
   const Entry& entry = entries_[at];
   entries_[entry.previous].next = at;
-  if (entry.next != kNowhere) entries_[entry.next].previous = at;
+  if (entry.next != kNoIndex) entries_[entry.next].previous = at;
 }
 
 }  // namespace

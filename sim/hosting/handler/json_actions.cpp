@@ -20,10 +20,10 @@ namespace rejoin::sim {
 
 namespace {
 
-using Json = nlohmann::json;
+using JsonValue = nlohmann::json;
 
-std::string dumped(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+std::string dumped(const JsonValue& json) {
+  return json.dump(-1, ' ', false, JsonValue::error_handler_t::replace);
 }
 
 std::string cut(std::string_view text) {
@@ -32,32 +32,32 @@ std::string cut(std::string_view text) {
 }
 
 // The types of arguments.
-using Accepts = bool (*)(const Json& value);
-constexpr Accepts kAny = [](const Json& /*value*/) { return true; };
-constexpr Accepts kText = [](const Json& value) { return value.is_string(); };
-constexpr Accepts kFlag = [](const Json& value) { return value.is_boolean(); };
-constexpr Accepts kName = [](const Json& value) { return !value.is_null(); };
-constexpr Accepts kNode = [](const Json& value) {
+using Accept = bool (*)(const JsonValue& value);
+constexpr Accept kAny = [](const JsonValue& /*value*/) { return true; };
+constexpr Accept kText = [](const JsonValue& value) { return value.is_string(); };
+constexpr Accept kFlag = [](const JsonValue& value) { return value.is_boolean(); };
+constexpr Accept kName = [](const JsonValue& value) { return !value.is_null(); };
+constexpr Accept kNode = [](const JsonValue& value) {
   return value.is_number_unsigned() && value.get<std::uint64_t>() <= 0xffffffffU;
 };
-constexpr Accepts kMilliseconds = [](const Json& value) {
+constexpr Accept kMilliseconds = [](const JsonValue& value) {
   constexpr double kMost = 1e12;  // 30 years
   return value.is_number() && value.get<double>() >= 0 && value.get<double>() <= kMost;
 };
 
 // One action of a handler. Its name is at position 0, and a missing argument is null.
 struct Call {
-  const Json& action;
+  const JsonValue& action;
   Machine& machine;
   JsonNames& names;
   JsonAnswer& answer;
-  // The action with its integers beyond 64 bits, which Json rounds. Null if a key is repeated.
+  // The action with its integers beyond 64 bits, which JsonValue rounds. Null if a key is repeated.
   const std::function<const history::Datum*()>& exact_action;
   bool is_valid = true;
   std::string problem{};  // a clause, if it is invalid and the usage does not say why
 
-  [[nodiscard]] const Json& at(std::size_t i) const {
-    static const Json none;
+  [[nodiscard]] const JsonValue& at(std::size_t i) const {
+    static const JsonValue none;
     return i < action.size() ? action[i] : none;
   }
   // A string as it is, anything else as JSON.
@@ -72,7 +72,7 @@ struct Call {
 struct ActionSpec {
   std::string_view name;
   std::string_view usage;  // enters facts and digests
-  std::vector<Accepts> arguments;
+  std::vector<Accept> arguments;
   void (*act)(Call& call) = nullptr;  // called only if the arguments have these types
 };
 
@@ -101,7 +101,7 @@ std::optional<Ticket> parse_ticket(std::string_view ticket) {
 
 // Any answer but a refusal or a redirect.
 void answer_transaction(Call& call, const Ticket& ticket) {
-  const Json& outputs = call.at(3);
+  const JsonValue& outputs = call.at(3);
   call.is_valid = call.text(2) == "ok" &&
                   (outputs.is_null() || (outputs.is_array() && outputs.size() == ticket.micro_ops));
   if (call.is_valid) {
@@ -214,7 +214,7 @@ std::string ticket_of(const SystemRequest& request) {
 tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& machine,
                                           JsonNames& names) {
   reject_deep_json(answer, "the handler");
-  const Json actions = Json::parse(answer, nullptr, false);
+  const JsonValue actions = JsonValue::parse(answer, nullptr, false);
   if (!actions.is_array()) {
     return tl::unexpected(
         "it answered `" + cut(answer) +
@@ -229,7 +229,7 @@ tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& mach
     return exact->is_nil() ? nullptr : &exact->items()[index];
   };
   for (; index < actions.size(); ++index) {
-    const Json& action = actions[index];
+    const JsonValue& action = actions[index];
     if (!action.is_array() || action.empty() || !action.front().is_string()) {
       return tl::unexpected("it asked for `" + cut(dumped(action)) +
                             "`, which is no action: one is a list that begins with its name, such "

@@ -22,14 +22,14 @@ namespace rejoin::sim::hosting::judged_by {
 
 namespace {
 
-using Json = nlohmann::json;
+using JsonValue = nlohmann::json;
 
-std::string text_of(const Json& value) {
+std::string text_of(const JsonValue& value) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
 // 2, "2" or "node-2".
-NodeId node_of(const Json& value) {
+NodeId node_of(const JsonValue& value) {
   std::string text = text_of(value);
   if (text.starts_with("node-")) text.erase(0, std::string_view("node-").size());
   const auto number = parse_integer(text);
@@ -95,11 +95,11 @@ class JudgedBy final : public Invariant {
     const auto answer = program.tell_all(lines_);
     count_judgement();
     if (!answer) return no_verdict(at, event, answer.error(), program);
-    std::vector<Json> wrong;
+    std::vector<JsonValue> wrong;
     std::istringstream lines(answer->text);
     for (std::string line; std::getline(lines, line);) {
       reject_deep_json(line, "the program of `judged-by`");
-      const Json list = Json::parse(line, nullptr, false);
+      const JsonValue list = JsonValue::parse(line, nullptr, false);
       if (!list.is_array()) {
         return no_verdict(at, event,
                           "it wrote `" + line + "`, and that is no list, such as [] or " +
@@ -112,7 +112,7 @@ class JudgedBy final : public Invariant {
       return no_verdict(at, event, answer->how + (answer->text.empty() ? " and wrote none" : ""),
                         program);
     }
-    for (const Json& each : wrong) report_one(each, at, event);
+    for (const JsonValue& each : wrong) report_one(each, at, event);
   }
 
  private:
@@ -148,13 +148,13 @@ class JudgedBy final : public Invariant {
   }
 
   // `{"says": "...", "node": 2, "key": "key-1", "evidence": ["..."]}`, or the sentence alone.
-  void report_one(const Json& wrong, MonotonicTime at, std::uint64_t event) {
+  void report_one(const JsonValue& wrong, MonotonicTime at, std::uint64_t event) {
     Finding finding;
     if (wrong.is_string()) {
       finding.says = wrong.get<std::string>();
     } else if (wrong.is_object()) {
-      finding.says =
-          wrong.value("says", Json()).is_string() ? wrong["says"].get<std::string>() : wrong.dump();
+      finding.says = wrong.value("says", JsonValue()).is_string() ? wrong["says"].get<std::string>()
+                                                                  : wrong.dump();
       if (wrong.contains("code") && !wrong["code"].is_null()) finding.code = text_of(wrong["code"]);
       if (wrong.contains("fields") && wrong["fields"].is_object()) {
         for (const auto& field : wrong["fields"].items())
@@ -165,7 +165,7 @@ class JudgedBy final : public Invariant {
         finding.key = wrong["key"].get<std::string>();
       }
       if (wrong.contains("evidence") && wrong["evidence"].is_array()) {
-        for (const Json& line : wrong["evidence"]) {
+        for (const JsonValue& line : wrong["evidence"]) {
           finding.evidence.push_back(text_of(line));
         }
       } else if (wrong.contains("evidence")) {

@@ -33,7 +33,7 @@ wasm_library(rejoin_scenario sim/scenario *)
 wasm_library(rejoin_explore sim/explore shrink/* signature trial)
 wasm_library(rejoin_reports reports diagram metric terminal/page run/run_page run/transactions shell_word)
 wasm_library(rejoin_play sim/play *)
-# Small rather than fast, so that the page stays under 1.5 MB. Only the kernel is left out.
+# Small rather than fast, so that the page stays under 2 MB. Only the kernel is left out.
 foreach(library IN ITEMS explore faults history invariants model play protocols reports run scenario
     systems)
   target_compile_options(rejoin_${library} PRIVATE -Oz)
@@ -45,7 +45,8 @@ add_executable(engine.wasm ${sources})
 rejoin_unity(engine.wasm)
 target_link_libraries(engine.wasm PRIVATE yaml_parser)
 # The core first: of a template that both have, the linker takes the first.
-rejoin_link(engine.wasm ${REJOIN_CORE} rejoin_play rejoin_explore rejoin_reports rejoin_scenario)
+rejoin_link(engine.wasm ${REJOIN_CORE} rejoin_play rejoin_explore rejoin_reports rejoin_scenario
+  rejoin_embedded)
 # --stack-first: a stack that overflows is a trap, and damages no data.
 target_link_options(engine.wasm PRIVATE -mexec-model=reactor
   LINKER:--export=rejoin_question,--export=rejoin_answer,--export=rejoin_call,--strip-all,--compress-relocations

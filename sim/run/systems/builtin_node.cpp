@@ -139,7 +139,7 @@ class BuiltinNode final : public System {
   }
   [[nodiscard]] FactSet publishes() const override { return ~FactSet{0}; }
 
-  // Measured; tests/scale holds them to it.
+  // Measured; tests/e2e/scale holds them to it.
   [[nodiscard]] std::uint64_t memory_bytes() const override {
     constexpr std::uint64_t kNodeBytes = 28'000;
     constexpr std::uint64_t kPartitionBytes = 260;  // on each node, owner or not
@@ -166,15 +166,16 @@ class BuiltinNode final : public System {
   }
   [[nodiscard]] std::optional<OperationMessage> interpret(MessageKind kind,
                                                           ByteView frame) const override {
-    using Part = OperationMessage;
-    if (kind == ClientRequest::kind) return read_as<ClientRequest>(Part::request, frame);
-    if (kind == ClientReply::kind) return read_as<ClientReply>(Part::answer, frame);
-    if (kind == ReplicaWrite::kind) return read_as<ReplicaWrite>(Part::write, frame);
+    using Message = OperationMessage;
+    if (kind == ClientRequest::kind) return read_as<ClientRequest>(Message::request, frame);
+    if (kind == ClientReply::kind) return read_as<ClientReply>(Message::answer, frame);
+    if (kind == ReplicaWrite::kind) return read_as<ReplicaWrite>(Message::write, frame);
     if (kind == ReplicaWriteReply::kind)
-      return read_as<ReplicaWriteReply>(Part::write_reply, frame);
-    if (kind == ReplicaRead::kind) return read_as<ReplicaRead>(Part::read, frame);
-    if (kind == ReplicaReadReply::kind) return read_as<ReplicaReadReply>(Part::read_reply, frame);
-    if (kind == ReplicaRepair::kind) return Part{.kind = Part::read_repair};
+      return read_as<ReplicaWriteReply>(Message::write_reply, frame);
+    if (kind == ReplicaRead::kind) return read_as<ReplicaRead>(Message::read, frame);
+    if (kind == ReplicaReadReply::kind)
+      return read_as<ReplicaReadReply>(Message::read_reply, frame);
+    if (kind == ReplicaRepair::kind) return Message{.kind = Message::read_repair};
     return std::nullopt;
   }
 

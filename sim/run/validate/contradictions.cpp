@@ -98,9 +98,9 @@ constexpr std::size_t kLooksMax = 20'000'000;
 // Of an upgrade of all nodes each has its own time.
 constexpr std::uint32_t kNodesApart = 64;
 
-class Search {
+class Finder {
  public:
-  explicit Search(const Schedule& schedule) : schedule_(schedule), times_(schedule) {
+  explicit Finder(const Schedule& schedule) : schedule_(schedule), times_(schedule) {
     for (std::size_t s = 0; s < schedule.timeline.size(); ++s) read_step(s);
   }
 
@@ -493,7 +493,7 @@ class Search {
 }  // namespace
 
 std::vector<Complaint> contradictions_in(const Schedule& schedule) {
-  return Search(schedule).run();
+  return Finder(schedule).run();
 }
 
 }  // namespace rejoin::sim

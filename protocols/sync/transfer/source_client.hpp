@@ -1,0 +1,184 @@
+// The asking side: sessions with the sources of a partition. A session probes a source, copies all
+// of its records, or compares first: then it fetches what differs, and gives what the source lacks.
+//
+// Invariants:
+// 1. One session at a time with a source of a repair; its outcome is told to the listener once,
+//    unless it was cancelled.
+// 2. An answer that is not the awaited one (other repair, source or step) changes nothing; one that
+//    no correct source would give is rejected.
+// 3. probe() and transfer() never call the listener back from inside the call, but for on_round().
+// 4. A comparison is `answered` (or `incomplete`, as the source says) when every record that
+//    differed was fetched and told to the listener (`pull`), and everything that this node then
+//    held durably and the source did not is durable at the source (`push`).
+// 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times.
+//
+// Not here: which sources to ask, in which order, and what to do with the records.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <variant>
+#include <vector>
+
+#include "protocols/sync/context.hpp"
+#include "protocols/sync/sync_manager.hpp"
+#include "protocols/sync/transfer/compare_messages.hpp"
+#include "protocols/sync/transfer/delta_keeper.hpp"
+
+namespace rejoin::sync_detail {
+
+enum class Outcome : std::uint8_t {
+  answered,    // and, for a copy, all of it
+  incomplete,  // likewise, but the source has lost of what it once acknowledged
+  unrepaired,  // refused: the source waits for a repair itself
+  unable,      // refused for another reason
+  silent,      // no answer after fetch_attempts; for a probe, in one
+};
+
+// What is asked for; the same for every source of one repair.
+struct Question {
+  std::uint64_t repair = 0;
+  PartitionId partition;
+  bool accept_unrepaired = false;
+  std::uint64_t number = 0;  // which repair of the partition in this process
+  std::uint32_t round = 0;   // how often the sources were asked before
+};
+
+class SourceListener {
+ public:
+  SourceListener() = default;
+  SourceListener(const SourceListener&) = delete;
+  SourceListener& operator=(const SourceListener&) = delete;
+  virtual ~SourceListener() = default;
+  // A question, or several side by side, were sent to a source of the repair.
+  virtual void on_round(std::uint64_t repair) = 0;
+  // `freshness` counts only when `outcome` is answered or incomplete.
+  virtual void on_probed(std::uint64_t repair, const Freshness& freshness, Outcome outcome) = 0;
+  virtual void on_records(std::uint64_t repair, std::vector<Record> records) = 0;
+  virtual void on_copied(std::uint64_t repair, NodeId source, Outcome outcome) = 0;
+};
+
+class SourceClient {
+ public:
+  SourceClient(SyncContext& context, TreeKeeper& trees, DeltaKeeper& deltas,
+               SourceListener& listener)
+      : context_(context), trees_(trees), deltas_(deltas), listener_(listener) {}
+
+  void set_fetch_function(SyncManager::FetchFunction fetch) { fetch_ = std::move(fetch); }
+
+  // How fresh is the source? Asked once.
+  void probe(const Question& question, NodeId source);
+  // A copy goes by the application's fetch function when there is one.
+  void transfer(const Question& question, NodeId source, const Transfer& how);
+  // Forgets every session of the repair.
+  void cancel(std::uint64_t repair);
+
+  [[nodiscard]] bool on_freshness(Address from, const FreshnessReply& reply);
+  [[nodiscard]] bool on_chunk(Address from, FetchReply reply);
+  [[nodiscard]] bool on_merkle(Address from, const MerkleTold& told);
+  [[nodiscard]] bool on_list(Address from, const ListTold& told);
+  [[nodiscard]] bool on_ranges(Address from, const RangeReply& reply);
+  [[nodiscard]] bool on_symbols(Address from, const SymbolReply& reply);
+  [[nodiscard]] bool on_delta(Address from, DeltaReply reply);
+  [[nodiscard]] bool on_pulled(Address from, const PullReply& reply);
+  [[nodiscard]] bool on_pushed(Address from, const PushReply& reply);
+  void on_timer(TimerId timer);
+
+ private:
+  struct SessionKey {
+    std::uint64_t repair = 0;
+    NodeId source;
+    friend auto operator<=>(const SessionKey&, const SessionKey&) = default;
+  };
+  enum class Phase : std::uint8_t { probing, copying, comparing, pulling, pushing };
+  // A catch-up from the source's backlog.
+  struct Following {
+    Position since;
+    std::optional<std::uint64_t> until{};
+    std::set<Key> differing{};  // listed by the source, and not the same here
+  };
+  struct Session {
+    Question question;
+    NodeId source;
+    Address address;
+    Phase phase{};
+    TimerId timer;
+    bool paused = false;  // the timer is for asking, not for an answer
+    std::uint32_t attempt = 0;
+    std::uint32_t step = 0;             // chunks that were copied, pulled and pushed
+    Outcome whole = Outcome::answered;  // incomplete once an answer was
+
+    // Of a copy.
+    Key after;
+    std::uint64_t call = 0;  // which call of the application's function may still answer
+
+    // Of a comparison.
+    Transfer how;
+    std::variant<std::monostate, reconcile::MerkleExchange, reconcile::DigestListExchange,
+                 reconcile::RangeExchange, reconcile::SymbolExchange, Following>
+        exchange;
+    std::optional<Position> reached;  // in the source's log, once the session has succeeded
+    std::vector<Key> wanted;          // of the source, ascending
+    std::size_t pulled = 0;           // of these
+    std::set<Key> offered;            // to the source
+    std::vector<Record> sent;         // of these, by the open request
+  };
+
+  Session& open(const Question& question, NodeId source, Phase phase);
+  // Null unless there is such a session, in that phase: else an answer is late.
+  [[nodiscard]] Session* find(const SessionKey& key, Phase phase);
+  [[nodiscard]] CompareHead head_of(const Session& session, std::uint32_t step) const;
+  [[nodiscard]] bool locate(Session& session) const;
+  void pause(Session& session, MonotonicTime until);
+  void await(Session& session);
+  void progress(Session& session);
+  void fail_attempt(Session& session);
+  // Notes what the source says of itself. False: it refuses, and the session is gone.
+  [[nodiscard]] bool goes_on(Session& session, SourceState state);
+  void close(Session& session, Outcome outcome);
+  void forget(Session& session);
+
+  // ---- Probes and copies ----
+  template <class Request>
+  void ask(Session& session);
+  void call_application(Session& session);
+  [[nodiscard]] bool well_formed_chunk(const FetchReply& reply) const;
+
+  // ---- Comparisons (source_compare.cpp) ----
+  [[nodiscard]] Session* awaiting(Address from, const CompareHead& head, Phase phase);
+  [[nodiscard]] Session* awaiting_this_round(Address from, const CompareHead& head);
+  [[nodiscard]] reconcile::OrderedReplica lists_of(const Session& session) const;
+  template <class Ask>
+  void send(Session& session, const Ask& message);
+  template <class Ask, class Request>
+  void send_round(Session& session, const std::vector<Request>& requests);
+  void send_open(Session& session);
+  void begin_comparison(Session& session);
+  void compared(Session& session, const reconcile::Differences& found);
+  void pull(Session& session);
+  void push(Session& session);
+  [[nodiscard]] static std::span<const Key> keys_asked(const Session& session);
+  [[nodiscard]] bool well_formed_pull(const Session& session, const PullReply& reply) const;
+
+  // ---- Changes since a position (source_delta.cpp) ----
+  [[nodiscard]] DeltaRequest delta_request(const Session& session,
+                                           const Following& following) const;
+  [[nodiscard]] bool well_formed_delta(const DeltaRequest& request, const DeltaReply& reply) const;
+
+  SyncContext& context_;
+  TreeKeeper& trees_;
+  DeltaKeeper& deltas_;
+  SourceListener& listener_;
+  SyncManager::FetchFunction fetch_;
+  std::map<SessionKey, Session> sessions_;
+  std::map<TimerId, SessionKey> by_timer_;
+  std::uint64_t questions_ = 0;  // probes and copies so far
+  std::uint64_t comparisons_ = 0;
+  std::uint64_t calls_ = 0;
+};
+
+}  // namespace rejoin::sync_detail

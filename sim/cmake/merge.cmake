@@ -1,0 +1,63 @@
+# Merges several libraries into one translation unit, so that they instantiate shared templates once.
+# This saves processor time, but needs more memory and cannot keep many cores busy. By default, it
+# therefore applies only to a quick build on a machine with few cores and enough memory.
+include(ProcessorCount)
+ProcessorCount(cores)
+cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+if(EXISTS /sys/fs/cgroup/memory.max)  # a container may have less
+  file(STRINGS /sys/fs/cgroup/memory.max limit REGEX "^[0-9]+$")
+  if(limit)
+    math(EXPR limit "${limit} >> 20")
+    if(limit LESS memory_mib)
+      set(memory_mib ${limit})
+    endif()
+  endif()
+endif()
+math(EXPR needed_mib "${cores} * 7000")
+set(suitable OFF)
+if(CMAKE_BUILD_TYPE STREQUAL Quick AND REJOIN_UNITY AND NOT REJOIN_STATIC
+    AND cores LESS_EQUAL 3 AND memory_mib GREATER needed_mib)
+  set(suitable ON)
+endif()
+option(REJOIN_MERGE "Compile several libraries, or several test suites, together" ${suitable})
+if(REJOIN_MERGE AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  string(APPEND CMAKE_CXX_FLAGS_QUICK " --param ggc-min-heapsize=3000000")
+endif()
+
+# rejoin_merge(NAME LIBRARY... [NEEDS LIBRARY...]): with REJOIN_MERGE, a program that links one of the
+# libraries gets NAME instead, which holds all their sources in this order, and what that needs.
+function(rejoin_merge name)
+  if(NOT REJOIN_MERGE)
+    return()
+  endif()
+  cmake_parse_arguments(PARSE_ARGV 1 its "" "" NEEDS)
+  add_library(${name} OBJECT)
+  foreach(library IN LISTS its_UNPARSED_ARGUMENTS)
+    foreach(property IN ITEMS SOURCES LINK_LIBRARIES INTERFACE_LINK_LIBRARIES)
+      get_target_property(values ${library} ${property})
+      set_property(TARGET ${name} APPEND PROPERTY ${property} ${values})
+    endforeach()
+    set_target_properties(${library} PROPERTIES EXCLUDE_FROM_ALL ON
+      REJOIN_REPLACED_BY "${name};${its_NEEDS}")
+  endforeach()
+  target_precompile_headers(${name} REUSE_FROM rejoin_precompiled)
+  rejoin_unity(${name})
+endfunction()
+
+# rejoin_after_merging(VARIABLE LIBRARY...): the libraries that must be linked to get these.
+function(rejoin_after_merging variable)
+  set(result)
+  foreach(library IN LISTS ARGN)
+    get_target_property(replacement ${library} REJOIN_REPLACED_BY)
+    if(replacement)
+      list(APPEND result ${replacement})
+    else()
+      list(APPEND result ${library})
+    endif()
+  endforeach()
+  list(REMOVE_DUPLICATES result)
+  if(rejoin_protocols_hunt IN_LIST result)  # it takes the place of the ordinary protocols
+    list(REMOVE_ITEM result rejoin_protocols)
+  endif()
+  set(${variable} ${result} PARENT_SCOPE)
+endfunction()

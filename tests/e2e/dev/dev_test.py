@@ -1,0 +1,168 @@
+"""./dev in an empty directory, with a PATH on which the system's tools are mocks that log their calls."""
+
+import os
+import pty
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+DEV = Path(__file__).resolve().parents[3] / "dev"
+TOOLS = ["bash", "dirname", "env", "find", "grep", "mktemp", "nproc", "realpath", "rm", "sed", "touch"]
+INSTALL = "apt-get install -y -q --no-install-recommends libfmt-dev"
+
+
+class Dev(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.root = Path(scratch.name)
+        (self.root / "bin").mkdir()
+        shutil.copy(DEV, self.root)
+        for tool in TOOLS:
+            (self.root / "bin" / tool).symlink_to(shutil.which(tool))
+        for tool in ["apt-get", "c++", "cmake", "ninja", "python3", "sudo", "../build/quick/rejoin"]:
+            self.mock(tool)
+        self.mock("id", "echo 1000")
+        self.mock("apt-cache", "printf '%s:\\n  Installed: (none)\\n  Candidate: 1\\n' libfmt-dev chromium")
+        self.mock("dpkg-query", 'case $3 in libfmt-dev | chromium | unknown | provided) exit 1 ;; esac; echo "installed "')
+
+    def mock(self, name, body=""):
+        path = (self.root / "bin" / name).resolve()
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(f'#!/bin/sh\necho "{path.name} $*" >>"{self.root}/calls"\n{body}\n')
+        path.chmod(0o700)
+
+    def dev(self, *words, typed=None, **variables):
+        (self.root / "calls").write_text("")
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        os.write(keyboard, (typed or "").encode())
+        done = subprocess.run(
+            [self.root / "dev", *words],
+            cwd=self.root / "bin",
+            stdin=subprocess.DEVNULL if typed is None else terminal,
+            env={"PATH": str(self.root / "bin"), **variables},
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
+        self.printed = done.stdout
+        self.status, self.said, self.calls = done.returncode, done.stderr, (self.root / "calls").read_text()
+
+    def test_a_user_sees_the_packages_and_decides(self):
+        self.dev("run", "x.yaml", typed="y\n")
+        self.assertIn("sudo apt-get install --no-install-recommends libfmt-dev\n", self.said)
+        self.assertRegex(self.calls, f"sudo .*{INSTALL}\n")
+        for typed in ["n\n", "\n", None]:
+            self.dev("run", "x.yaml", typed=typed)
+            self.assertIn("libfmt-dev", self.said)
+            self.assertNotRegex(self.calls, "sudo|apt-get")
+            self.assertIn("rejoin run x.yaml", self.calls)
+
+    def test_root_and_ci_are_not_asked(self):
+        self.dev("run", "x.yaml", CI="true")
+        self.assertRegex(self.calls, f"sudo -n .*{INSTALL}\n")
+        self.mock("id", "echo 0")
+        self.dev("run", "x.yaml")
+        self.assertIn(f"\n{INSTALL}\n", self.calls)
+        self.assertNotIn("sudo", self.calls)
+
+    def test_without_dpkg_it_goes_on_or_names_what_is_missing(self):
+        (self.root / "bin/dpkg-query").unlink()
+        self.dev("run", "x.yaml")
+        self.assertEqual(self.status, 0)
+        self.assertIn("rejoin run x.yaml", self.calls)
+        (self.root / "bin/ninja").unlink()
+        (self.root / "bin/c++").unlink()
+        self.dev("run", "x.yaml")
+        self.assertEqual(self.status, 70)
+        self.assertIn("missing: ninja c++", self.said)
+
+    def test_setup_only_installs(self):
+        self.mock("id", "echo 0")
+        self.mock("python3", "printf '%s\\n' package=chromium package=unknown package=provided@sed target=rejoin")
+        self.dev("setup", "--all")
+        self.assertEqual(self.status, 0)
+        self.assertIn("recommends chromium\n", self.calls)
+        self.assertIn("apt has no package unknown", self.said)
+        self.assertNotIn("provided", self.said)
+        self.assertNotRegex(self.calls, "--target rejoin|run.py run| build/")
+
+    def test_setup_fails_if_the_user_declines(self):
+        self.dev("setup", typed="n\n")
+        self.assertEqual(self.status, 70)
+
+    def test_a_name_builds_only_what_its_tests_need(self):
+        self.mock("python3", "echo target=tidy_test")
+        self.dev("test", "tidy")
+        self.assertRegex(self.calls, r"build/quick --target tidy_test\n.*run.py run build/quick --name=tidy\n$")
+
+    def test_all_tiers_share_the_quick_build(self):
+        for flag, tiers in [("--all", "default --tier=extended"), ("--extended", "extended"), ("--nightly", "nightly")]:
+            self.dev("test", flag)
+            self.assertIn(f"run.py run build/quick --tier={tiers}\n", self.calls)
+
+    def test_the_phases_are_timed_even_if_a_test_fails(self):
+        self.mock("python3", '[ "$3" = needs ]')
+        self.dev("test")
+        self.assertEqual(self.status, 1)
+        self.assertRegex(self.printed, r"\nbuild +\d+ s +\d+ s\nrun the tests .*\ntotal .*\n$")
+
+    def test_warnings_are_errors_only_on_request(self):
+        self.dev("run", "x.yaml", CI="true")  # a user's own CI builds rejoin, too
+        self.assertNotIn("WERROR", self.calls)
+        self.dev("run", "x.yaml", REJOIN_WERROR="ON")
+        self.assertIn("-DREJOIN_WERROR=ON", self.calls)
+
+    def test_install_builds_a_release_and_explains_the_path(self):
+        home = {"HOME": str(self.root)}
+        for words, prefix in [([], ".local"), (["~/a"], "a"), (["relative"], "bin/relative")]:
+            self.dev("install", *words, **home)
+            self.assertIn("-DCMAKE_BUILD_TYPE=Release", self.calls)
+            self.assertIn(f"--install build/release --prefix {self.root}/{prefix} ", self.calls)
+            self.assertNotRegex(self.calls, "npm|wasm|clang")
+            self.assertIn(f"{self.root}/{prefix}/bin is not on your PATH", self.printed)
+        self.mock("../.local/bin/rejoin")
+        path = f"{self.root}/bin:{self.root}/.local/bin/"
+        self.dev("install", PATH=path, **home)
+        self.assertEqual(self.status, 0)
+        self.assertNotIn("PATH", self.printed)
+        self.dev("install", PATH=f"{self.root}/build/quick:{path}", **home)
+        self.assertIn("build/quick/rejoin comes before it", self.printed)
+
+    def test_install_rejects_an_unusable_prefix_before_it_builds(self):
+        self.dev("install", str(self.root / "dev/below-a-file"))
+        self.assertEqual((self.status, self.calls), (70, ""))
+        self.assertIn("dev is not a writable directory", self.said)
+
+    def test_edited_sources_are_listed_until_many_change_at_once(self):
+        edited = self.root / "build/quick/edited.txt"
+        edited.touch()
+        (self.root / "sim").mkdir()
+        self.dev("run", "x.yaml")
+
+        def edit(*stems):
+            for old in [edited, edited.with_suffix(".stamp"), *self.root.glob("sim/*")]:
+                os.utime(old, (1, 1))
+            for stem in stems:
+                (self.root / f"sim/{stem}.cpp").touch()
+            self.dev("run", "x.yaml")
+            return edited.read_text().split()
+
+        self.assertEqual(edit("a"), ["sim/a.cpp"])
+        self.assertEqual(edit("b"), ["sim/b.cpp", "sim/a.cpp"])
+        edit("a")
+        self.assertEqual(edited.stat().st_mtime, 1, "a second edit must not make CMake run again")
+        self.assertEqual(edit(*range(17)), [])
+
+    def test_words_that_it_does_not_know_are_rejected(self):
+        for words in [["test", "--al"], ["test", "a", "b"], ["test", ""], ["setup", "raft"],
+                      ["install", "a", "b"], ["install", "--prefix=a"], ["install", ""]]:
+            self.dev(*words)
+            self.assertEqual((self.status, self.calls), (2, ""))
+
+
+unittest.main()

@@ -1,0 +1,19 @@
+# What `rejoin init` writes, in each language.
+set(languages python go rust typescript c c++)
+set(toolchains python3 ${go} cargo@cargo "nodejs@node npm@npm" make make)
+foreach(language toolchain IN ZIP_LISTS languages toolchains)
+  separate_arguments(toolchain)
+  set(needs PACKAGES ${toolchain} TARGETS rejoin)
+  if(language STREQUAL c++)
+    list(APPEND needs rejoin_archive rejoin_main PROPERTIES RESOURCE_LOCK install)
+  endif()
+  rejoin_test("e2e/init: the search finds the mistake in the store in ${language}" TIER extended ${needs}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/judge.sh ${language} ${rejoin} ${PROJECT_BINARY_DIR})
+endforeach()
+
+rejoin_test("e2e/init: its scenario finds the textbook mistakes of a quorum store" TIER extended
+  PACKAGES python3 TARGETS rejoin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/textbook.sh ${rejoin})
+
+# For clang-tidy, which asks how a file is compiled.
+add_library(init_test_store OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/sim/app/templates/cpp/store.cpp)
+target_link_libraries(init_test_store PRIVATE rejoin_flags)

@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# dev_install.sh [BUILD]: `./dev install` leaves a complete program, which runs in an empty directory.
+# With BUILD, it installs that build instead of making an optimized one.
+set -euo pipefail
+dev=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../dev")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+fail() { # MESSAGE
+  printf 'failed: %s\n' "$1" >&2
+  exit 1
+}
+
+cd "$work"
+REJOIN_BUILD_DIR=${1:-} "$dev" install 'my tools' | tee said
+for file in man/man1/rejoin.1 man/man1/rejoin-fuzz.1 bash-completion/completions/rejoin \
+  zsh/vendor-completions/_rejoin fish/vendor_completions.d/rejoin.fish; do
+  [ -s "my tools/share/$file" ] || fail "$file was not installed"
+done
+eval "$(grep 'export PATH' said)"
+[ "$(command -v rejoin)" -ef 'my tools/bin/rejoin' ] || fail 'the suggested line does not put rejoin on PATH'
+
+mkdir empty
+cd empty
+rejoin run t0-t5 | grep -F 'digest 99225918b0f5900f9d97555220cfb1c3' || fail 'the digest differs'
+rejoin fuzz partition-rejoin --seeds 1..100

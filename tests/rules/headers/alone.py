@@ -1,0 +1,55 @@
+"""alone.py COMPILER INCLUDE_DIRECTORIES: every header compiles alone, and all compile together.
+
+Parsing the standard library takes nearly all the time. A header that includes one of BASES, directly
+or not, is therefore compiled with that base precompiled, which declares nothing it would lack otherwise.
+"""
+
+import functools
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+# Largest first.
+BASES = ["model/run_record.hpp", "model/schedule.hpp", "model/facts.hpp", "model/wire.hpp", "model/time.hpp"]
+
+
+@functools.cache
+def included_by(header: str) -> frozenset[str]:
+    direct = re.findall(r'^#include "(.+)"', (ROOT / header).read_text(encoding="utf-8"), re.MULTILINE)
+    return frozenset(direct).union(*map(included_by, direct))
+
+
+def main(compiler: str, directories: str) -> int:
+    command = [compiler, "-std=c++20", "-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror", f"-I{ROOT}"]
+    command += [f"-idirafter{directory}" for directory in directories.split(";") if directory]
+    folders = ("model", "protocols", "sim", "reports")
+    headers = sorted(str(path.relative_to(ROOT)) for folder in folders for path in (ROOT / folder).rglob("*.hpp"))
+
+    with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+
+        def precompile(base: str) -> str:
+            wrapper = Path(scratch, Path(base).name)
+            wrapper.write_text(f'#include "{base}"\n')
+            subprocess.run([*command, "-x", "c++-header", wrapper, "-o", f"{wrapper}.gch"], check=True)
+            return f"-include{wrapper}"
+
+        def compiles(together: list[str]) -> bool:
+            base = [flag for base, flag in precompiled.items() if base in included_by(together[0])][:1]
+            source = "".join(f'#include "{header}"\n' for header in together)
+            check = [*command, *base, "-fsyntax-only", "-x", "c++", "-"]
+            return subprocess.run(check, input=source, text=True).returncode == 0
+
+        precompiled = dict(zip(BASES, pool.map(precompile, BASES), strict=True))
+        # Together as well: two classes of one name would link, and run each other's functions.
+        results = list(pool.map(compiles, [headers, *([header] for header in headers)]))
+    print(f"{len(headers)} headers, {results.count(False)} failures")
+    return 0 if headers and all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))

@@ -1,0 +1,65 @@
+#include "sim/history/json.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+#include "tests/sim/history/histories.hpp"
+
+namespace rejoin::sim::history::testing {
+
+TEST_CASE("json: what is read is written again in one canonical form") {
+  CHECK(to_json(json(R"( { "b" : [1, -2, 0.5e-3, true, null], "a": {} } )")) ==
+        R"({"a":{},"b":[1,-2,0.5e-3,true,null]})");
+  CHECK(json("9223372036854775807").is_integer());
+  CHECK(to_json(json("9223372036854775808")) == "9223372036854775808");
+  // RFC 8259, section 7, has the G clef as its example of a surrogate pair.
+  CHECK(json(R"("\u00e9\u20ac\uD834\uDD1E\/\n")").as_text() == "\u00e9\u20ac\U0001D11E/\n");
+  CHECK(to_json(Datum::text("\"\\\x01\xff")) == "\"\\\"\\\\\\u0001\\\\xff\"");
+  CHECK(to_json(Datum::map({Datum::integer(1), Datum::set({})})) == R"({"1":[]})");
+}
+
+TEST_CASE("json: invalid text is rejected where it goes wrong") {
+  const std::pair<std::string, std::size_t> cases[] = {{"", 0},
+                                                       {"[1,]", 3},
+                                                       {"[1 2]", 3},
+                                                       {"01", 1},
+                                                       {"1.", 2},
+                                                       {"-", 1},
+                                                       {"nul", 0},
+                                                       {"{a:1}", 1},
+                                                       {"{\"a\" 1}", 5},
+                                                       {"\"a", 2},
+                                                       {"\"\\x\"", 2},
+                                                       {"\"\n\"", 1},
+                                                       {"\"\\u12\"", 3},
+                                                       {"\"\\uD834\"", 7},
+                                                       {"[{\"a\":1,\"a\":2}]", 1},
+                                                       {std::string(100'000, '['), 1'000}};
+  for (const auto& each : cases) {
+    CAPTURE(each.first.substr(0, 20));
+    const auto parsed = parse_json(each.first);
+    REQUIRE(!parsed.has_value());
+    CHECK(parsed.error().at == each.second);
+  }
+}
+
+TEST_CASE("datum: equality ignores the order of sets and maps, but not kinds") {
+  CHECK(Datum::set({json("2"), json("1"), json("2")}) == Datum::set({json("1"), json("2")}));
+  CHECK(json(R"({"a":1,"b":2})") == json(R"({"b":2,"a":1})"));
+  CHECK(json("[1,2]") != json("[2,1]"));
+  CHECK(json("1") != json("\"1\""));
+  CHECK(json("1") != json("true"));
+  CHECK(json("9") < json("10"));
+  CHECK(json("[1]") < json("[1,0]"));
+}
+
+TEST_CASE("datum: a long list is shown by its ends") {
+  std::vector<Datum> items;
+  items.reserve(100);
+  for (int i = 0; i < 100; ++i) items.push_back(Datum::integer(i));
+  CHECK(to_brief(Datum::list(items)) == "[0 1 2 ... 97 98 99]");
+  CHECK(to_brief(json(R"({"a":[1,null]})")) == R"({"a" [1 nil]})");
+}
+
+}  // namespace rejoin::sim::history::testing

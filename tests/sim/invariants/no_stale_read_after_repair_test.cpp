@@ -1,0 +1,102 @@
+#include "tests/sim/invariants/story.hpp"
+
+namespace no_stale_read_after_repair_test {
+
+using namespace rejoin;
+using namespace rejoin::sim;
+
+namespace {
+
+const std::string kName = "no-stale-read-after-repair";
+
+// Node-3 repairs the key's partition from then on until that time.
+Story& repair(Story& story, const Key& key, Duration from, Duration until) {
+  const PartitionId partition = story.world().partition_of_key(key);
+  story.at(from).tell(3, fact::RepairStarted{partition, {NodeId(1)}, "rejoin-sync"});
+  return story.at(until).tell(3, fact::RepairCompleted{partition, 1, 1, MonotonicTime(from)});
+}
+
+}  // namespace
+
+TEST_CASE("no-stale-read-after-repair accepts what was written after the repair started") {
+  Story story({kName});
+  story.cluster().at(10s).write(request(1, 1), "k");
+  const PartitionId partition = story.world().partition_of_key("k");
+  story.at(15s).tell(3, fact::RepairStarted{partition, {NodeId(1)}, "rejoin-sync"});
+  story.at(20s).write(request(1, 2), "k");
+  story.at(21s).tell(3, fact::RepairCompleted{partition, 1, 1, MonotonicTime(15s)});
+  story.direct_read(request(2, 1), "k", 3, {request(1, 1)});
+  CHECK(story.violations().empty());
+  CHECK(story.judged(kName) == 1);
+}
+
+TEST_CASE("no-stale-read-after-repair rejects a version from before the repair") {
+  Story story({kName});
+  story.cluster().at(10s).write(request(1, 1), "k").at(11s).write(request(1, 2), "k");
+  repair(story, "k", 15s, 21s);
+  story.at(30s).direct_read(request(2, 1), "k", 3, {request(1, 1)});
+  check_says(story, "node-3 reported " + to_name(story.world().partition_of_key("k")) +
+                        " repaired as of 15.000s, then answered a direct read of k at node-3 with "
+                        "\"v1.1\" (client-1/1), older than the write of \"v1.2\" (client-1/2) "
+                        "acknowledged at 11.001s");
+}
+
+TEST_CASE("no-stale-read-after-repair rejects a node that opens its gate without a repair") {
+  Story story({kName});
+  story.cluster().at(10s).write(request(1, 1), "k").at(20s);
+  story.tell(3, fact::GateOpened{story.world().partition_of_key("k"), true, MonotonicTime(19s)});
+  story.at(30s).direct_read(request(2, 1), "k", 3, {});
+  check_says(story, "node-3 served " + to_name(story.world().partition_of_key("k")) +
+                        " as if repaired since 19.000s, then answered a direct read of k at "
+                        "node-3 with NOT FOUND, older than the write of \"v1.1\" (client-1/1) "
+                        "acknowledged at 10.001s");
+}
+
+TEST_CASE("no-stale-read-after-repair rejects a node that says that it began earlier than it did") {
+  Story repaired({kName});
+  repaired.cluster().at(10s).write(request(1, 1), "k");
+  const PartitionId partition = repaired.world().partition_of_key("k");
+  repaired.at(15s).tell(3, fact::RepairStarted{partition, {NodeId(1)}, "rejoin-sync"});
+  repaired.at(21s).tell(3, fact::RepairCompleted{partition, 1, 1, MonotonicTime(9s)});
+  repaired.at(30s).direct_read(request(2, 1), "k", 3, {});
+  CHECK(repaired.violations().size() == 1);
+
+  Story never_begun({kName});
+  never_begun.cluster().at(10s).write(request(1, 1), "k");
+  never_begun.at(21s).tell(3, fact::RepairCompleted{partition, 1, 1, MonotonicTime(9s)});
+  never_begun.at(30s).direct_read(request(2, 1), "k", 3, {});
+  CHECK(never_begun.violations().size() == 1);
+}
+
+TEST_CASE("no-stale-read-after-repair rejects a gate that claims less than its node has to") {
+  Story started({kName});
+  started.cluster().at(10s).write(request(1, 1), "k").crash(3).at(20s).start(3);
+  const PartitionId partition = started.world().partition_of_key("k");
+  started.tell(3, fact::GateOpened{partition, true, MonotonicTime(1s)});
+  started.at(30s).direct_read(request(2, 1), "k", 3, {});
+  CHECK(started.violations().size() == 1);
+
+  Story admitted({kName});
+  admitted.cluster().members({1, 2}).at(10s).write(request(1, 1), "k").at(20s).members({1, 2, 3});
+  admitted.tell(3, fact::GateOpened{partition, true, MonotonicTime(1s)});
+  admitted.at(30s).direct_read(request(2, 1), "k", 3, {});
+  CHECK(admitted.violations().size() == 1);
+}
+
+TEST_CASE("no-stale-read-after-repair judges nobody who claimed nothing, or no longer") {
+  Story story({kName});
+  story.cluster().at(10s).write(request(1, 1), "k").at(20s);
+  const PartitionId partition = story.world().partition_of_key("k");
+  story.direct_read(request(2, 1), "k", 3, {});
+  story.tell(3, fact::GateOpened{partition, false, MonotonicTime(19s)});
+  story.direct_read(request(2, 2), "k", 3, {});
+  // Invoked before the claim was made.
+  story.begin_read(request(2, 3), "k", 3);
+  repair(story, "k", 21s, 22s).answer(request(2, 3), ResultKind::not_found);
+  story.crash(3).start(3).direct_read(request(2, 4), "k", 3, {});
+  repair(story, "k", 23s, 24s).map(2, {1, 2}, 3).direct_read(request(2, 5), "k", 3, {});
+  CHECK(story.judged(kName) == 0);
+  CHECK(story.violations().empty());
+}
+
+}  // namespace no_stale_read_after_repair_test
