@@ -57,8 +57,8 @@ test('a click on the stale read leads to the write that it missed', async () => 
   assert.equal(await page.locator('.missed').getAttribute('data-missed'), 'client-1/125');
   assert.match(await page.locator('.finding').textContent(), /never reached it/);
   await page.goBack();
-  await settle(page);
-  assert.equal(await view(page), 'strip');
+  // The hashchange event can arrive several frames later on a busy machine.
+  await page.locator('nav [aria-current][data-view=strip]').waitFor();
   await close();
 });
 
