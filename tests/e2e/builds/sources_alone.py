@@ -19,6 +19,7 @@ from lint import inputs
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = Path(sys.argv[1]).resolve()
 OPTIONS = [
+    "-DCMAKE_C_COMPILER=clang-16",
     "-DCMAKE_CXX_COMPILER=clang++-16",
     "-DCMAKE_CXX_COMPILER_LAUNCHER=env",  # clang rejects a header that was precompiled elsewhere
     "-DCMAKE_BUILD_TYPE=None",

@@ -49,8 +49,10 @@ def test_a_limit_of_the_host_is_not_blamed_on_the_program(simulator):
     script.chmod(0o755)
     limited = type(simulator)(script, simulator.directory)
     for command, limit in ("seq 300 | xargs touch", "ulimit -n"), ("truncate -s 1G a", "ulimit -f"):
+        if limit == "ulimit -n" and "UBSAN_OPTIONS" in os.environ:
+            continue  # UBSan opens a pipe to check an object's type, and reports an error if it cannot.
         done = limited.run(f"sh -c 'cd /data; {command}'", [{"at": "1s", "wait": True}], "--format", "json")
-        assert "host's limit" in done.stdout and limit in done.stdout, done.stdout
+        assert "host's limit" in done.stdout and limit in done.stdout, done.stdout + done.stderr
     same(limited.call(map_locked_memory, [{"at": "1s", "wait": True}]), ["mapped"])
 
 

@@ -133,7 +133,11 @@ Outcome signal_command(Linux& os, const GuestThread& thread, OpenFile& file, int
                        GuestAddress argument) {
   SignalOwner& settings = file.signal_settings();
   const auto value = static_cast<int>(argument);
-  ::f_owner_ex owner{};
+  // Not f_owner_ex, whose type is an enum: the guest may pass any number.
+  struct {
+    int type;
+    int pid;
+  } owner{};
   switch (command) {
     case F_GETOWN:
       return file.owner();
