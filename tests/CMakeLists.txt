@@ -195,7 +195,7 @@ rejoin_test("page: its TypeScript has no type errors" TIER extended STEPS node-m
   COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/types.sh)
 rejoin_test("page: in a browser, as the program writes it" TIER extended
   TARGETS rejoin PACKAGES chromium firefox-esr STEPS playground
-  PROPERTIES RUN_SERIAL TRUE ENVIRONMENT REJOIN=${rejoin}
+  PROPERTIES COST 300 ENVIRONMENT REJOIN=${rejoin}
   COMMAND ${PROJECT_SOURCE_DIR}/reports/page/test/lane.sh)
 
 # ---- The sources and the build -------------------------------------------------------------------
@@ -213,7 +213,7 @@ function(lint_test check claim)
 endfunction()
 lint_test(format "is right in new C++ files" PACKAGES clang-format-16)
 lint_test(clang-tidy "finds no mistake in new C++ files" WITH ${PROJECT_BINARY_DIR}/lint
-  PACKAGES clang-tidy-22 libbenchmark-dev libraft-dev libvalijson-dev PROPERTIES PROCESSORS 2)
+  PACKAGES clang-tidy-22 libbenchmark-dev libraft-dev libvalijson-dev PROPERTIES PROCESSORS 2 COST 400)
 lint_test(ruff "finds no mistake in new Python files" PACKAGES python3-venv)
 lint_test(mypy "accepts the types of new Python files" PACKAGES mypy)
 lint_test(shellcheck "finds no mistake in new shell scripts" PACKAGES shellcheck)

@@ -35,6 +35,14 @@ Schedule materialised(const tl::expected<Scenario, Diagnostics>& scenario, std::
   return *schedule;
 }
 
+// Without the positions in its file, which only error messages use.
+Bytes bytes_of(Schedule schedule) {
+  schedule.file.clear();
+  for (Step& step : schedule.timeline) step.where.clear();
+  for (auto& [name, bound] : schedule.expect.metrics) bound.where.clear();
+  return encode_schedule(schedule);
+}
+
 }  // namespace
 
 TEST_CASE("every scenario file of the project is right, for any seed") {
@@ -64,7 +72,7 @@ TEST_CASE("a schedule that is written and read back runs to the same digest, of 
       CHECK(to_yaml(again) == text);
       CHECK(again.seed == seed);
       // A run depends only on the canonical bytes, which are much cheaper to compare.
-      if (seed > 1 && encode_schedule(again) == encode_schedule(schedule)) continue;
+      if (seed > 1 && bytes_of(again) == bytes_of(schedule)) continue;
       const RunRecord first = run(test::shortened(schedule));
       const RunRecord second = run(test::shortened(again));
       CHECK(to_hex(first.digest) == to_hex(second.digest));
