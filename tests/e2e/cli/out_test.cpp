@@ -137,7 +137,7 @@ TEST_CASE("sarif has what is no expectation: a result for each way, at the step 
   const Json failed = results({"--no-expect", "--set", "trials=2", "--seed", "7"});
   REQUIRE(failed.size() >= 3);
   const std::string text = test::read_file(REJOIN_SOURCE_DIR "/" + kSeed);
-  const auto line = 1 + std::count(text.begin(), text.begin() + text.find("label: T5"), '\n');
+  const auto line = 1 + std::ranges::count(text.substr(0, text.find("label: T5")), '\n');
   std::set<std::string> rules;
   for (const Json& result : failed) {
     rules.insert(result["ruleId"]);

@@ -62,7 +62,7 @@ TEST_CASE("replicas-converge rejects replicas that agree on having lost a write"
 TEST_CASE("replicas-converge lists the keys that are lost, and says where they are left") {
   Story story({kName});
   story.cluster();
-  for (const std::uint64_t n : {1, 2, 3, 7}) {
+  for (const std::uint64_t n : {1U, 2U, 3U, 7U}) {
     const Key key = "key-" + std::to_string(n);
     story.write(request(1, n), key).put_durably({3}, key, request(1, n));
   }
