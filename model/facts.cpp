@@ -62,6 +62,31 @@ std::optional<std::string> said_by_system(const Fact& fact) {
   return std::nullopt;
 }
 
+constexpr FactSet kOnlyWording = fact_set<fact::ProcessHalted, fact::MessageRejected,
+                                          fact::RebalanceRefused, fact::ReplayMayDiffer>();
+
+template <class T>
+void put_without_wording(Writer& writer, const T& fact) {
+  [[maybe_unused]] const auto put = [&writer](const auto&... values) { (writer.put(values), ...); };
+  if constexpr (std::is_same_v<T, fact::FaultInjected>) {
+    put(fact.fault, fact.nodes, fact.peers);
+  } else if constexpr (std::is_same_v<T, fact::Logged>) {
+    put(fact.code.empty() ? fact.text : fact.code, fact.details);
+  } else if constexpr (std::is_same_v<T, fact::ProgramFailed>) {
+    put(fact.code.empty() ? fact.how : fact.code, fact.details);
+  } else if constexpr (std::is_same_v<T, fact::StorageCorrupt>) {
+    put(fact.file, fact.offset);
+  } else if constexpr (std::is_same_v<T, fact::NodeReady>) {
+    put(fact.ready);
+  } else if constexpr (std::is_same_v<T, fact::RepairFailed>) {
+    put(fact.partition, fact.rounds);
+  } else if constexpr (std::is_same_v<T, fact::HintEnded>) {
+    put(fact.owner, fact.key, fact.origin);
+  } else if constexpr (!kOnlyWording.contains(fact_index<T>())) {
+    writer.put(fact);
+  }
+}
+
 }  // namespace
 
 std::string_view name_of(const Fact& fact) {
@@ -117,7 +142,7 @@ std::string describe(const Fact& fact) {
 
 void encode_fact(Writer& writer, const Fact& fact) {
   writer.varint(fact.index());
-  std::visit([&writer](const auto& each) { writer.put(each); }, fact);
+  std::visit([&writer](const auto& each) { put_without_wording(writer, each); }, fact);
 }
 
 Bytes encode_fact(const Fact& fact) {

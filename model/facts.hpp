@@ -19,6 +19,8 @@
 #include <vector>
 
 #include "model/bit_set.hpp"
+#include "model/diagnosis.hpp"
+#include "model/fault_traits.hpp"
 #include "model/fields.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
@@ -38,6 +40,7 @@ struct ProcessStarted {
 };
 // By a fault.
 struct ProcessCrashed {
+  bool lost_power = true;  // otherwise the page cache survives
   REJOIN_FIELDS()
 };
 // By its own decision (a failed sync).
@@ -63,12 +66,14 @@ struct DiskRestored {
 struct FaultInjected {
   std::string fault;
   std::string target;
-  // The rest is in no digest: it follows from the step.
+
   std::string label{};
   bool lasts = false;  // until FaultEnded
   // The nodes that it may impair. With `peers`, only their links to those nodes.
   std::vector<NodeId> nodes{};
   std::optional<std::vector<NodeId>> peers{};
+  FaultTraits traits{};
+  std::vector<NodeId> singled_out{};  // by a parameter that selects only some of the nodes
   REJOIN_FIELDS(fault, target)
 };
 struct FaultEnded {
@@ -286,6 +291,8 @@ struct HookFired {
   ChangeReason reason{};
   REJOIN_FIELDS(partition, copy_from, copy_to, reason)
 };
+// In place of a mechanism, if staged rebalancing asks for the repair.
+inline constexpr const char* kCopyForMove = "rebalance";
 struct RepairStarted {
   PartitionId partition;
   std::vector<NodeId> sources;
@@ -440,6 +447,8 @@ struct LeadingShown {
 };
 struct Logged {
   std::string text;
+  std::string code{};  // empty if the text is a program's own
+  Diagnosis::Fields details{};
   REJOIN_FIELDS(text)
 };
 // Its program did what none may: it is killed.
@@ -447,6 +456,8 @@ struct ProgramFailed {
   std::string how;
   // The end of what it wrote to standard error. In no digest: it may hold addresses and times.
   std::string last_words{};
+  std::string code{};  // empty if the program itself reported the failure
+  Diagnosis::Fields details{};
   REJOIN_FIELDS(how)
 };
 // From now on a replay of the run may do something else.
@@ -532,7 +543,7 @@ class Observer {
 [[nodiscard]] std::string_view name_of(const Fact& fact);
 // One line: `BecameLeader{group: 1, term: 2}`.
 [[nodiscard]] std::string describe(const Fact& fact);
-// The canonical encoding that folds into the digest.
+// The canonical encoding that folds into the digest. It leaves out rejoin's own sentences.
 void encode_fact(Writer& writer, const Fact& fact);
 [[nodiscard]] Bytes encode_fact(const Fact& fact);
 

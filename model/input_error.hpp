@@ -13,6 +13,8 @@ namespace rejoin {
 inline constexpr std::string_view kMayBeMissingKey =
     "If an HTTP server reports a missing key this way, add 200 to `not-found`";
 
+inline constexpr const char* kNoValueInReply = "no-value-in-reply";  // the code of that line
+
 class InputError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;

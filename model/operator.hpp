@@ -38,6 +38,11 @@ struct Order {
   }
 };
 
+// The codes of the lines below. Their fields are `node` or `cluster`.
+inline constexpr const char* kMemberDeparted = "member-departed";
+inline constexpr const char* kOrderRejected = "order-rejected";
+inline constexpr const char* kClusterKnown = "cluster-known";
+
 // The leader logs one of these for an order. A refusal goes on with the reason.
 [[nodiscard]] inline std::string departed_line(NodeId node) {
   return to_name(node) + " is out of the cluster for good";

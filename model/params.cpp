@@ -357,7 +357,7 @@ tl::expected<ParamValue, std::string> parse_param(const ParamSpec& spec, const P
   }
   // A list where there may be none: an empty text is wrong for every type but text itself.
   if (spec.type == ParamType::text || spec.type == ParamType::folder) {
-    return wanted("one text, not a list");
+    return wanted("a single value");
   }
   return parse_scalar(spec, "");
 }

@@ -44,6 +44,17 @@ struct ParamSpec {
   std::string_view fallback;              // default, as a file would write it; empty: required
   std::string_view help;                  // one line
   std::vector<std::string_view> choices;  // of ParamType::choice
+  enum class Role : std::uint8_t {
+    other,
+    node_limit,  // it limits a node as a whole, so a scaled run divides it
+    pause,       // pending work may wait this long without being stuck
+  };
+  Role role = Role::other;
+
+  [[nodiscard]] ParamSpec as(Role given) && {
+    role = given;
+    return std::move(*this);
+  }
 };
 
 // A parameter whose type implies its unit.

@@ -12,6 +12,8 @@ std::string_view to_name(Verdict verdict) {
       return "vacuous";
     case Verdict::unbounded:
       return "unbounded";
+    case Verdict::unknown:
+      return "unknown";
   }
   return "?";
 }
@@ -32,6 +34,29 @@ std::string_view to_name(NodeState state) {
       return "evicted";
   }
   return "?";
+}
+
+void RunRecord::decide(Verdict result, Diagnosis why) {
+  verdict = result;
+  verdict_says = why.says;
+  reason = std::move(why);
+}
+
+void RunRecord::warn(Diagnosis warning) {
+  warnings.push_back(warning.says);
+  diagnoses.push_back(std::move(warning));
+}
+
+void RunRecord::add_unmet(Diagnosis miss) {
+  unmet.push_back(miss.says);
+  diagnoses.push_back(std::move(miss));
+}
+
+Diagnosis RunRecord::diagnosis_of(const std::string& entry) const {
+  for (const Diagnosis& each : diagnoses) {
+    if (each.says == entry) return each;
+  }
+  return {.code = "unspecified", .says = entry};
 }
 
 std::string never_served(const std::map<std::string, std::uint64_t>& served) {

@@ -10,12 +10,14 @@
 #include <string>
 #include <vector>
 
+#include "model/diagnosis.hpp"
 #include "model/diagram.hpp"
 #include "model/fields.hpp"
 #include "model/hash.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
+#include "model/scope.hpp"
 #include "model/time.hpp"
 
 namespace rejoin {
@@ -27,6 +29,7 @@ enum class Verdict : std::uint8_t {
   fail,       // an invariant broke unexpectedly, or an expectation was missed
   vacuous,    // an invariant that was to be checked never judged anything
   unbounded,  // the bound on events or virtual time was reached
+  unknown,    // nothing failed, but a check or the recovery phase reached its limit
 };
 [[nodiscard]] std::string_view to_name(Verdict verdict);
 
@@ -49,6 +52,9 @@ struct Violation {
   // The values that `says` mentions besides the node and the key, by stable names.
   std::map<std::string, std::string> fields{};
   Diagram diagram{};
+  // Another guarantee. If that one is withdrawn, the system admits this violation too.
+  std::string premise{};
+  bool is_guaranteed = false;  // the system guaranteed that this would not happen
 };
 
 enum class NodeState : std::uint8_t { alive, dead, offline, syncing, evicted, unstarted };
@@ -163,6 +169,16 @@ struct RunRecord {
   std::shared_ptr<const MeasuredTable> measured{};
   // How long the setup of the cluster took. `at` of steps counts from then on.
   Duration setup_time{};
+  VerdictScope scope{};
+  std::vector<std::string> guarantees{};  // the invariants that the system guaranteed in this run
+  Diagnosis reason{};                     // for the verdict
+  std::vector<Diagnosis> diagnoses{};     // of `warnings` and `unmet`
+
+  void decide(Verdict result, Diagnosis why);
+  void warn(Diagnosis warning);
+  void add_unmet(Diagnosis miss);
+  // Of an entry of `warnings` or `unmet`. Its code is `unspecified` if it was added as plain text.
+  [[nodiscard]] Diagnosis diagnosis_of(const std::string& entry) const;
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "model/bytes.hpp"
+#include "model/diagnosis.hpp"
 #include "model/env.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
@@ -80,7 +81,8 @@ inline constexpr std::string_view kWarningLine = "rejoin: warning: ";
 inline constexpr std::string_view kSuspectLine = "rejoin: possible input error: ";
 // Violation::code and Signature::what of such an error.
 inline constexpr std::string_view kInputError = "input-error";
-// Begins what such a violation says if the cluster could not be set up.
+// The code of the verdict, and the beginning of its text, if the cluster could not be set up.
+inline constexpr std::string_view kSetupFailed = "setup-failed";
 inline constexpr std::string_view kSetupError = "setup error: ";
 
 class Machine {
@@ -135,6 +137,9 @@ class Machine {
   virtual void log(std::string_view text) = 0;
   // From now on the same events may lead to something else. People read why.
   virtual void doubt(std::string_view why) = 0;
+  // Like log and fail. The digest and the signature take the code and fields instead of the text.
+  virtual void log_coded(const Diagnosis& line) { log(line.says); }
+  virtual void fail_coded(const Diagnosis& failure) { fail(failure.says); }
 };
 
 class Replica {
@@ -192,6 +197,9 @@ struct SystemSpec {
                                const Params& params) = nullptr;
   // If settings are placeholders: all of its commands and files, in which they are used.
   std::string (*templates)(const SystemOptions& options) = nullptr;
+  bool has_tcp = false;              // its nodes use the simulated Linux's network stack
+  bool has_large_datagrams = false;  // the default MTU does not apply
+  bool shares_process = false;       // a crash of its code takes the simulator along
 };
 
 using Systems = Registry<SystemSpec>;
@@ -209,6 +217,11 @@ std::unique_ptr<Replica> make_replica(Machine& machine, const SystemOptions& opt
 // Null: the built-in node.
 [[nodiscard]] inline const SystemSpec* spec_of(const SystemOptions& options) {
   return options.name.empty() ? nullptr : Systems::find(options.name);
+}
+
+[[nodiscard]] inline bool has_trait(const SystemOptions& options, bool SystemSpec::*trait) {
+  const SystemSpec* const spec = spec_of(options);
+  return spec != nullptr && spec->*trait;
 }
 
 }  // namespace rejoin

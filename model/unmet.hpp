@@ -9,17 +9,17 @@ namespace rejoin::unmet {
 inline constexpr Phrase kNeverFired{"step-never-fired", "step {cause} never fired{}"};
 inline constexpr Phrase kStepResult{"step-result", "step {cause} expected {}, but {}"};
 inline constexpr Phrase kOperatorStep{"operator-step", "operator step {cause} expected {}"};
-inline constexpr Phrase kMetric{"metric", "metric {cause} is {}, expected {}"};
+inline constexpr Phrase kMetric{"metric", "metric {cause} is {value}, expected {}"};
 inline constexpr Phrase kHeld{"invariant-held", "expected a violation of {cause}, but it held"};
 
 // The placeholders are the node and the time that it was given; for one that halted, also why.
 inline constexpr Phrase kCoreDown{"core-down",
-                                  "{}, of the core, is down {} after all faults have ended"};
+                                  "{node}, of the core, is down {} after all faults have ended"};
 inline constexpr Phrase kCoreRemoved{
-    "core-not-member", "{}, of the core, is no member {} after all faults have ended"};
+    "core-not-member", "{node}, of the core, is no member {} after all faults have ended"};
 inline constexpr Phrase kCoreUnrepaired{
     "core-not-repaired",
-    "{}, of the core, has not repaired all that it owns {} after all faults have ended"};
+    "{node}, of the core, has not repaired all that it owns {} after all faults have ended"};
 
 inline constexpr Phrase kAll[] = {kNeverFired, kStepResult,  kMetric,         kHeld,
                                   kCoreDown,   kCoreRemoved, kCoreUnrepaired, kOperatorStep};

@@ -62,6 +62,8 @@ rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/expl
     sim/explore/compare sim/explore/enumerate sim/explore/explain sim/explore/fuzz sim/explore/shrink
   LINK rejoin_play rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE}
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
+rejoin_suite(metamorphic MERGE_INTO explore FOLDERS oracles/metamorphic
+  LINK rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE})
 rejoin_suite(app MERGE_INTO explore FOLDERS sim/app e2e/cli e2e/compare oracles/digests rules/manual
   LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
   TARGETS rejoin rejoin_digest_table PACKAGES git
@@ -92,10 +94,14 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors measurements operator_steps preload primary raft_groups rebalancing
-    reconciliation)
+    reconciliation verdicts)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/oracles/metamorphic/commands.py ${rejoin})
+rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
+  TARGETS rejoin PACKAGES git COMMAND python3 -B ${here}/e2e/released/released.py ${rejoin})
 foreach(subject racing recommendations)
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})

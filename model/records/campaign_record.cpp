@@ -37,41 +37,57 @@ std::vector<std::string> never_judged(const CampaignRecord& record) {
   std::vector<std::string> out;
   if (!record.stopped.empty()) return out;
   for (const auto& [name, count] : record.judged) {
-    if (count == 0) out.push_back(name);
+    if (count == 0 && !record.scope.undecided.contains(name)) out.push_back(name);
   }
   return out;
 }
 
 std::string why_inconclusive(const CampaignRecord& record) {
   if (record.broke_off) return "the search stopped early: " + record.stopped;
+  if (record.unknown != 0 && record.groups.empty()) {
+    const auto& [name, gap] = *record.scope.undecided.begin();
+    return "no result for " + name + ", because " + gap.why + "; the first undecided seed is " +
+           std::to_string(record.first_unknown);
+  }
   const std::string never = never_served(record.served);
   if (!never.empty() && record.groups.empty()) {
     return "the search proves nothing: " + never + " in any seed";
   }
+  if (record.is_nemesis_idle && record.groups.empty())
+    return "the search proves nothing: the nemesis injected no fault in any seed";
   if (record.ran != 0 || record.stopped.empty()) return {};
   return "the search stopped before any seed had a result: " + record.stopped;
 }
 
 namespace {
 
+bool is_undecided(const CampaignRecord& record) {
+  return record.unknown != 0 ||
+         std::ranges::count(record.replayed, ReplayedFailure::Outcome::unknown,
+                            &ReplayedFailure::outcome) != 0;
+}
+
 bool found_failure(const CampaignRecord& record) {
-  const bool still = std::any_of(
-      record.replayed.begin(), record.replayed.end(),
-      [](const ReplayedFailure& each) { return each.outcome != ReplayedFailure::Outcome::mended; });
+  const bool still =
+      std::any_of(record.replayed.begin(), record.replayed.end(), [](const ReplayedFailure& each) {
+        return each.outcome != ReplayedFailure::Outcome::mended &&
+               each.outcome != ReplayedFailure::Outcome::unknown;
+      });
   return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still;
 }
 
 }  // namespace
 
 bool failed(const CampaignRecord& record) {
-  return found_failure(record) || !never_judged(record).empty() ||
+  return found_failure(record) || is_undecided(record) || !never_judged(record).empty() ||
          !why_inconclusive(record).empty();
 }
 
 std::string verdict_of(const CampaignRecord& record) {
   if (found_failure(record) || record.broke_off) return "fail";
   if (record.interrupted && record.ran == 0) return "interrupted";
-  if (!never_served(record.served).empty()) return "vacuous";
+  if (is_undecided(record)) return "unknown";
+  if (record.is_nemesis_idle || !never_served(record.served).empty()) return "vacuous";
   if (failed(record)) return "fail";
   const bool is_short = record.ran <= record.last_seed - record.first_seed;
   return record.interrupted && is_short ? "interrupted" : "pass";

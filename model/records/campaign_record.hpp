@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "model/scope.hpp"
 
 namespace rejoin {
 
@@ -31,6 +32,7 @@ struct ReplayedFailure {
     differs,         // not as it was saved: in another way
     mended,          // not at all
     no_longer_fits,  // there is nothing to run, or a step of it waits for what happens no more
+    unknown,         // a check reached its limit
   };
   std::string slug;
   std::string file;
@@ -38,6 +40,8 @@ struct ReplayedFailure {
   std::string says;       // what it broke, or why it does not fit
   std::string shrunk_to;  // by this campaign; empty: nothing was left to do
   std::string reproduce;  // the command that shows it; empty: it no longer fails
+  // It was saved under another simulation version, so a pass does not show a fix.
+  bool is_outdated = false;
 };
 
 // A saved failure that was not run, because it was found under other settings.
@@ -134,6 +138,10 @@ struct CampaignRecord {
   std::map<std::string, std::uint64_t> missed{};
   std::vector<std::string> warnings{};  // of runs: the first of each kind, after `seed N: `
   bool interrupted = false;             // by a signal
+  VerdictScope scope{};
+  std::uint64_t unknown = 0;  // seeds that neither passed nor failed
+  std::uint64_t first_unknown = 0;
+  bool is_nemesis_idle = false;  // the scenario has a nemesis, and it injected no fault in any seed
 };
 
 // Without turns if the failure is new.
@@ -141,13 +149,13 @@ struct CampaignRecord {
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was
 // stopped: more seeds might have.
 [[nodiscard]] std::vector<std::string> never_judged(const CampaignRecord& record);
-// Why it cannot pass even if no seed failed: it broke off, ran no seed at all, or no write or no
-// read ever succeeded. Empty: it can.
+// Why it cannot pass even if no seed failed: it broke off, ran no seed at all, has an undecided
+// seed, injected no fault, or no write or no read ever succeeded. Empty: it can.
 [[nodiscard]] std::string why_inconclusive(const CampaignRecord& record);
 // The verdict, for the exit status and every report: a seed failed, what was saved before still
 // does, an invariant was never judged, or the campaign is inconclusive.
 [[nodiscard]] bool failed(const CampaignRecord& record);
-// For reports: `pass`, `fail`, `vacuous` if the only fault is that no write or no read succeeded,
+// For reports: `pass`, `fail`, `unknown` or `vacuous` as why_inconclusive explains,
 // or `interrupted` if a signal ended it before its last seed and nothing had failed.
 [[nodiscard]] std::string verdict_of(const CampaignRecord& record);
 

@@ -30,6 +30,8 @@ std::string_view to_name(RunEnd end) {
       return "died";
     case RunEnd::vacuous:
       return "vacuous";
+    case RunEnd::unknown:
+      return "unknown";
     case RunEnd::skipped:
       return "skipped";
   }

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "model/fields.hpp"
+#include "model/release.hpp"
 #include "model/run_record.hpp"
 
 namespace rejoin {
@@ -75,6 +76,7 @@ enum class RunEnd : std::uint8_t {
   died,       // with its process; or the seed gave no schedule
   vacuous,    // no write or no read succeeded, and nothing explains that
   skipped,    // it was not run, because its candidate had lost or won already
+  unknown,    // a check or the recovery phase reached its limit
 };
 [[nodiscard]] std::string_view to_name(RunEnd end);
 
@@ -129,6 +131,7 @@ struct ComparisonBaseline {
   std::vector<ComparedRun> runs;   // metrics alone; in the order of a ComparisonRecord's
   // Saved by a version that measured some metrics differently.
   bool older_metrics = false;
+  int simulation_version = kSimulationVersion;
 };
 
 struct ComparisonRecord {

@@ -111,6 +111,7 @@ struct Explanation {
   std::string file{};
   std::uint64_t seed = 0;
   std::string verdict_says{};        // as `rejoin run` has it
+  bool is_unknown = false;           // that verdict is UNKNOWN
   std::vector<Failure> failures{};   // all of the run, in order of time
   std::optional<Failure> failure{};  // the one that is explained; none: the run does not fail
 

@@ -1,6 +1,5 @@
-// A phrase is a message template with a stable code: `step {step} never fired{}`. It serves the
-// parts of a run record that are plain text. The code that writes a message and the code that
-// identifies it share one template, so rewording the template does not change the code.
+// A phrase is a message template with a stable code: `step {step} never fired{}`. Only the
+// migration of old files matches text against one.
 #pragma once
 
 #include <initializer_list>
@@ -10,6 +9,7 @@
 #include <string_view>
 
 #include "model/check.hpp"
+#include "model/diagnosis.hpp"
 
 namespace rejoin {
 
@@ -30,6 +30,17 @@ struct Phrase {
       rest.remove_prefix(rest.find('}') + 1);
     }
     return out.append(rest);
+  }
+
+  // The same with the code, and the values of the named placeholders.
+  [[nodiscard]] Diagnosis with(std::initializer_list<std::string_view> values) const {
+    Diagnosis out{.code = std::string(code), .says = text(values)};
+    std::string_view rest = pattern;
+    for (const std::string_view value : values) {
+      rest.remove_prefix(rest.find('{') + 1);
+      if (rest.front() != '}') out.fields.emplace(rest.substr(0, rest.find('}')), value);
+    }
+    return out;
   }
 
   // The fields, if the whole message matches. Each placeholder takes as little as it can.

@@ -85,6 +85,7 @@ struct DetectorSpec {
   std::vector<std::string_view> unused{};  // keys of `membership` that have no effect on it
   // Why it cannot work with these options, as a sentence; empty if it can. May be null.
   std::string (*refuses)(const MembershipOptions& options, const Params& params) = nullptr;
+  std::uint64_t pair_bytes = 0;  // memory that each member needs for each other one
 };
 
 using Detectors = Registry<DetectorSpec>;

@@ -254,7 +254,8 @@ std::string refuses(const MembershipOptions& /*options*/, const Params& params) 
                 "mean gaps. Memory and traffic grow with the square of the cluster's size.",
      .interval = 1s,
      .unused = {"timeout", "failures", "every-member-checks", "ready-needs-map-members"},
-     .refuses = &refuses});
+     .refuses = &refuses,
+     .pair_bytes = 512});
 
 }  // namespace
 

@@ -38,7 +38,11 @@ class Bus final : public NodeBus {
   void post(LocalEvent event) override {
     if (const auto* identity = std::get_if<local::IdentityKnown>(&event)) {
       source_.incarnation = identity->incarnation;
-      if (fence != nullptr) publish(fact::Logged{cluster_line(fence->cluster())});
+      if (fence != nullptr) {
+        publish(fact::Logged{cluster_line(fence->cluster()),
+                             kClusterKnown,
+                             {{"cluster", std::to_string(fence->cluster().value)}}});
+      }
     }
     events_.push_back(std::move(event));
   }

@@ -87,7 +87,8 @@ bool Decommission::decide(Pending& pending) {
   const bool drains = pending.order.kind != Order::Kind::remove;
   const std::optional<Departure> known = departure_of(state(), node, pending.incarnation);
   if (known && (member == nullptr || member->incarnation > pending.incarnation)) {
-    parts_.bus.publish(fact::Logged{departed_line(node)});
+    parts_.bus.publish(
+        fact::Logged{departed_line(node), kMemberDeparted, {{"node", to_name(node)}}});
     return true;
   }
   // `remove` cuts a drain short.
@@ -96,7 +97,9 @@ bool Decommission::decide(Pending& pending) {
     // Whoever gives a conditional order expects that it may be refused.
     const bool is_expected = pending.order.kind == Order::Kind::leave_if_spare;
     parts_.bus.publish(
-        fact::Logged{std::string(is_expected ? "" : kWarningLine) + refusal_line(node) + why});
+        fact::Logged{std::string(is_expected ? "" : kWarningLine) + refusal_line(node) + why,
+                     kOrderRejected,
+                     {{"node", to_name(node)}}});
     return true;
   }
   propose(record_departure(state(), node, {.incarnation = pending.incarnation, .drains = drains}));

@@ -45,6 +45,7 @@ struct PlacementSpec {
   bool uses_previous = false;
   bool uses_capacities = false;
   bool is_staged = false;  // under Rebalance::automatic
+  bool uses_zones = false;
 };
 
 using Placements = Registry<PlacementSpec>;

@@ -230,7 +230,8 @@ std::string refuses(const PlacementInput& input, const Params& params) {
      .refuses = &refuses,
      .uses_previous = true,
      .uses_capacities = true,
-     .is_staged = true});
+     .is_staged = true,
+     .uses_zones = true});
 
 }  // namespace
 

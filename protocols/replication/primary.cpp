@@ -39,6 +39,10 @@ Settings settings_of(const NodeOptions& options, const Params& params) {
   return out;
 }
 
+Duration lease_of(const NodeOptions& options, const Params& params) {
+  return settings_of(options, params).lease;
+}
+
 std::string refuses(const NodeOptions& options, const Params& params) {
   const std::int64_t least = params.get<std::int64_t>("min_in_sync");
   const std::uint32_t copies = options.partitioning.replication;
@@ -164,10 +168,11 @@ std::vector<Condition> conditions() {
                      "copy, or stops following",
                      {"truncate", "copy", "stop"}),
           param_spec("copy_delay", ParamType::duration, "0s",
-                     "how long the primary waits before it starts a full copy"),
+                     "how long the primary waits before it starts a full copy")
+              .as(ParamSpec::Role::pause),
           param_spec("durable_log", ParamType::flag, "true",
                      "false keeps the log in memory, so that a restart needs a full copy")},
-     .promises = {"acknowledged-writes-survive", "replicas-converge"},
+     .promises = {"acknowledged-writes-survive", "primary-reads-fresh", "replicas-converge"},
      .conditions = conditions(),
      .refuses = &refuses,
      .make =
@@ -177,7 +182,9 @@ std::vector<Condition> conditions() {
      .force = &force_sole_primary,
      .has_leader = true,
      .mechanisms = {"delta-log"},
-     .preload = &Log::preload});
+     .preload = &Log::preload,
+     .replica_bytes = 2'000,
+     .lease = &lease_of});
 
 }  // namespace
 

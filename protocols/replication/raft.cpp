@@ -126,7 +126,9 @@ std::vector<Condition> conditions() {
      .force = &force,
      .has_leader = true,
      .models = {"register", "cas-register"},
-     .preload = &preload});
+     .preload = &preload,
+     .has_groups = true,
+     .replica_bytes = 6'000});
 
 }  // namespace
 

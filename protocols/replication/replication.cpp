@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/check.hpp"
+#include "protocols/versions/conflict.hpp"
 
 namespace rejoin {
 
@@ -22,7 +23,8 @@ std::string replication_problem(const NodeOptions& options) {
   if (spec.has_leader) {
     const StoreOptions& store = options.store;
     const std::string ordered = prefix + "puts all writes of a key in one order, so ";
-    if (store.conflict != "natural" && store.conflict != "lww" && store.conflict != "overwrite") {
+    const ConflictSpec* const rule = Conflicts::find(store.conflict);
+    if (rule != nullptr && !rule->keeps_latest) {
       return ordered + "there are no concurrent values for `conflict: " + store.conflict + "`";
     }
     if (tracks_causality(store.versions)) {

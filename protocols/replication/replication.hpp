@@ -64,6 +64,10 @@ struct ReplicationSpec {
   std::vector<std::string_view> mechanisms{};      // with a leader: the only ones that it can use
   std::vector<std::string_view> models{};          // the workloads that it serves
   void (*preload)(PreloadedDisk& disk) = nullptr;  // as that of a MechanismSpec
+  bool has_groups = false;  // each partition is a Raft group, whose log can restore the store
+  std::uint64_t replica_bytes = 0;  // memory for one replica of an empty partition
+  // How long a leader serves without hearing from the cluster. Null or zero: there is no limit.
+  Duration (*lease)(const NodeOptions& options, const Params& params) = nullptr;
 };
 
 using Replications = Registry<ReplicationSpec>;

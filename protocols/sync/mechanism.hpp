@@ -58,7 +58,7 @@ class Mechanism {
   [[nodiscard]] virtual bool repairs_on_change() const { return false; }
 };
 
-// What is known of a run before it runs. Conditions of promises are judged by it.
+// The settings of a run and the effects of its faults, which decide the conditions of guarantees.
 struct Terms {
   const NodeOptions& node;
   // With the weakest level of any write, and of any read that a coordinator serves.
@@ -69,7 +69,7 @@ struct Terms {
   Duration under_way = 15s;   // what was sent arrives so much later, or never
   // For how long nothing may have been repaired when the end of a run is judged.
   Duration settle_quiet = 2s;
-  // How many different nodes may crash or restart, lose power, or lose synced data.
+  // How many different nodes crash or restart, lose power, or lose synced data.
   std::uint32_t crashes = 0;
   std::uint32_t power_losses = 0;
   std::uint32_t disk_losses = 0;
@@ -104,6 +104,9 @@ struct MechanismSpec {
   bool exclusive = false;  // cannot be combined with another
   // Adds the state that it would have after the preloaded writes. May be null.
   void (*preload)(PreloadedDisk& disk) = nullptr;
+  bool keeps_hints = false;  // it holds writes for owners that missed them, and delivers them later
+  bool keeps_index = false;  // it has an entry in memory for every record
+  bool overwrites = false;   // it replaces records without comparing their versions
 };
 
 using Mechanisms = Registry<MechanismSpec>;

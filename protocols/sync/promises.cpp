@@ -54,6 +54,13 @@ std::string whose_text(const Guarantees& spec, const Condition& condition) {
 
 }  // namespace
 
+bool has_mechanism(const SyncOptions& sync, bool MechanismSpec::*trait) {
+  return std::ranges::any_of(sync.mechanisms, [trait](const SyncOptions::Mechanism& each) {
+    const MechanismSpec* const spec = Mechanisms::find(each.name);
+    return spec != nullptr && spec->*trait;
+  });
+}
+
 std::vector<const Condition*> conditions_of(const Guarantees& spec, std::string_view promise) {
   CHECK_THAT(contains(spec.promises, promise));
   std::vector<const Condition*> out;
@@ -181,10 +188,7 @@ Condition tombstones() {
               "longer than network.stream.reset-after",
           .met =
               [](const Terms& terms, const Params& /*params*/) {
-                const auto& chosen = terms.node.sync.mechanisms;
-                const bool hints = std::any_of(chosen.begin(), chosen.end(), [](const auto& each) {
-                  return each.name == "hinted-handoff";
-                });
+                const bool hints = has_mechanism(terms.node.sync, &MechanismSpec::keeps_hints);
                 switch (terms.node.store.tombstones) {
                   case TombstoneRule::keep:
                     return true;
@@ -222,7 +226,8 @@ Condition latest_shown() {
       .met =
           [](const Terms& terms, const Params& /*params*/) {
             const StoreOptions& store = terms.node.store;
-            return shows_all(store) || store.conflict == "natural" || store.conflict == "lww";
+            const ConflictSpec* const rule = Conflicts::find(store.conflict);
+            return shows_all(store) || rule == nullptr || rule->keeps_latest;
           },
       .promises = {"no-stale-read-after-repair"}};
 }
@@ -233,9 +238,7 @@ Condition no_blind_copy() {
           .says = "hook-copy is not also used",
           .met =
               [](const Terms& terms, const Params& /*params*/) {
-                const auto& chosen = terms.node.sync.mechanisms;
-                return std::none_of(chosen.begin(), chosen.end(),
-                                    [](const auto& each) { return each.name == "hook-copy"; });
+                return !has_mechanism(terms.node.sync, &MechanismSpec::overwrites);
               },
           .promises = about_age()};
 }

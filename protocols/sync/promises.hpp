@@ -11,6 +11,9 @@
 
 namespace rejoin {
 
+// Whether one of the chosen mechanisms has the trait.
+[[nodiscard]] bool has_mechanism(const SyncOptions& sync, bool MechanismSpec::*trait);
+
 // Of a mechanism or a replication strategy, which must outlive this.
 struct Guarantees {
   template <class Spec>

@@ -56,6 +56,7 @@ struct ConflictSpec {
   Value (*show)(const Value& state) = nullptr;
   // Whose operations a state holds, as far as anyone may ask.
   std::vector<RequestId> (*origins)(const Value& state) = nullptr;
+  bool keeps_latest = false;  // of two writes in a row, the second wins
 };
 
 using Conflicts = Registry<ConflictSpec>;

@@ -4,6 +4,7 @@
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
+#include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 
@@ -46,7 +47,7 @@ std::string markdown_of(const CampaignRecord& record) {
     }
     out += '\n';
   }
-  Texts items;
+  Texts items = ScopeReport{record.judged, record.scope, record.ran}.sentences();
   for (const ReplayedFailure& each : record.replayed) {
     items.push_back("saved failure " + problem_of(record, each).title + ": " + each.file);
   }

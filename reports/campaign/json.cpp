@@ -7,6 +7,7 @@
 #include "reports/campaign/project_history.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
+#include "reports/scope.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
@@ -48,6 +49,7 @@ Json record_json(const CampaignRecord& record) {
     return with_history(each.slug, {{"signature", each.slug},
                                     {"file", each.file},
                                     {"outcome", outcome_name(each.outcome)},
+                                    {"outdated", each.is_outdated},
                                     {"says", each.says},
                                     {"shrunk_to", each.shrunk_to},
                                     {"reproduce", each.reproduce}});
@@ -68,6 +70,10 @@ Json record_json(const CampaignRecord& record) {
           {"passed", record.passed},
           {"vacuous", record.vacuous},
           {"failed", record.failed},
+          {"unknown", record.unknown},
+          {"why_inconclusive", why_inconclusive(record)},
+          {"scope", ScopeReport{record.judged, record.scope, record.ran}.json()},
+          {"simulation_version", kSimulationVersion},
           {"left_ran", record.left_ran},
           {"left_failed", record.left_failed},
           {"events", record.events},
@@ -153,6 +159,7 @@ Json page_json(const CampaignRecord& record, std::string_view version) {
           {"inconclusive", failed(record) || verdict_of(record) == "interrupted"},
           {"why_inconclusive", record.broke_off ? "" : why_inconclusive(record)},
           {"regressions", regressions},
+          {"scope", ScopeReport{record.judged, record.scope, record.ran}.sentences()},
           {"failures", array_of(record.groups, page_failure_json)},
           {"rate", rate_json(record)},
           {"coverage", coverage},

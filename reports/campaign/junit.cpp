@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <set>
 
+#include "model/release.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
+#include "reports/scope.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
@@ -47,8 +49,11 @@ void add_cases(Suite& suite, const CampaignRecord& record) {
                           xml_text(fmt::format("{}\n", fmt::join(each.block, "\n")))));
   }
   for (const ReplayedFailure& each : record.replayed) {
-    if (each.outcome == ReplayedFailure::Outcome::mended)
+    if (each.is_outdated) {
+      skip("saved: " + each.slug, each.says);
+    } else if (each.outcome == ReplayedFailure::Outcome::mended) {
       suite.add("saved: " + each.slug, each.file);
+    }
   }
   if (verdict_of(record) == "interrupted") {
     skip("the remaining seeds", "the search was interrupted after " + result_text(record));
@@ -60,7 +65,13 @@ void add_cases(Suite& suite, const CampaignRecord& record) {
   }
   for (const Unreached& each : record.unreached)
     skip("reached: " + each.what, unreached_text(each));
-  suite.add(fmt::format("{} seeds that passed", record.passed - record.vacuous), record.file);
+  const std::uint64_t passed = record.is_nemesis_idle ? 0 : record.passed - record.vacuous;
+  suite.add(fmt::format("{} seeds that passed", passed), record.file);
+  suite.xml += fmt::format(
+      "    <system-out>{}\nSimulation version {}.</system-out>\n",
+      xml_text(fmt::format(
+          "{}", fmt::join(ScopeReport{record.judged, record.scope, record.ran}.sentences(), "\n"))),
+      kSimulationVersion);
 }
 
 }  // namespace

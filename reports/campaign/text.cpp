@@ -6,6 +6,7 @@
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/wording.hpp"
+#include "reports/scope.hpp"
 #include "reports/terminal/screen.hpp"
 #include "reports/values.hpp"
 
@@ -110,9 +111,9 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
                    result_text(record))},
       4, paint);
   Texts reasons;
-  if (verdict == "VACUOUS") {
-    reasons.push_back("The search proves nothing: " + never_served(record.served) +
-                      " in any seed.");
+  if (const std::string why = why_inconclusive(record);
+      !why.empty() && (verdict == "VACUOUS" || verdict == "UNKNOWN")) {
+    reasons.push_back(upper_case(why.substr(0, 1)) + why.substr(1) + ".");
   }
   if (!record.stopped.empty()) reasons.push_back("Stopped early: " + record.stopped + ".");
   for (const std::string& name : never_judged(record)) {
@@ -120,6 +121,15 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   }
   add(reasons, 3, failed(record) ? Paint::bad : Paint::plain);
   add(regression_texts(record), 2, Paint::bad);
+  // A failure needs the room for its cause, and several files share the screen.
+  if (!brief || record.groups.empty()) {
+    const ScopeReport scope{record.judged, record.scope, record.ran};
+    const std::size_t lines = options.files > 2 ? 1 : 5;
+    if (const std::string checked = scope.checked(); !checked.empty())
+      add({checked}, lines, Paint::plain);
+    for (const std::string& gap : scope.gaps())
+      add({gap}, std::min<std::size_t>(lines, 3), Paint::warn);
+  }
   if (brief && record.not_replayed.size() > 1) {
     add({not_replayed_text(record, false)}, 1, Paint::warn);
   } else if (!record.not_replayed.empty()) {

@@ -70,7 +70,10 @@ Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
   // "Still fails" would be wrong for a failure that was fixed in between.
   const bool is_back =
       saved.outcome == Replay::fails && history_in(record, saved.slug).has_returned();
-  const std::string title = is_back ? "fails again" : outcome_name(saved.outcome);
+  const std::string title = is_back ? "fails again"
+                            : saved.is_outdated
+                                ? "passes, but under another simulation version: search again"
+                                : outcome_name(saved.outcome);
   return with_block(
       {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved.slug,
       {{"shrunk to", saved.shrunk_to}, {"saved", saved.file}, {"reproduce", saved.reproduce}});
@@ -89,7 +92,8 @@ std::vector<Problem> problems_of(const CampaignRecord& record) {
     out.push_back({"judged: " + name, record.file, "never judged", "never checked", why, {why}});
   }
   if (const std::string why = why_inconclusive(record); !why.empty()) {
-    out.push_back({"the search", record.file, "inconclusive", "inconclusive", why, {why}});
+    const std::string type = verdict_of(record) == "unknown" ? "unknown" : "inconclusive";
+    out.push_back({"the search", record.file, type, type, why, {why}});
   }
   return out;
 }
@@ -102,6 +106,8 @@ std::string outcome_name(ReplayedFailure::Outcome outcome) {
       return "fails in another way";
     case Replay::mended:
       return "no longer fails";
+    case Replay::unknown:
+      return "is undecided";
     case Replay::no_longer_fits:
       break;
   }
@@ -111,6 +117,7 @@ std::string outcome_name(ReplayedFailure::Outcome outcome) {
 std::string result_text(const CampaignRecord& record) {
   std::string out = fmt::format("{}: {} of {} failed", seeds_text(record), grouped(record.failed),
                                 counted(record.ran, "seed"));
+  if (record.unknown != 0) out += fmt::format(", {} undecided", grouped(record.unknown));
   if (record.vacuous != 0) out += fmt::format(", {} proved nothing", grouped(record.vacuous));
   const auto still = std::ranges::count_if(record.replayed, [](const ReplayedFailure& each) {
     return each.outcome == Replay::fails || each.outcome == Replay::differs;

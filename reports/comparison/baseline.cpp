@@ -5,11 +5,20 @@
 #include <string>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "reports/comparison/parts.hpp"
 
 namespace rejoin::reports {
 
 namespace {
+
+// The metrics whose definition has been corrected since the baseline was saved.
+std::vector<std::string> corrected_since(const ComparisonBaseline& baseline) {
+  std::vector<std::string> out;
+  if (baseline.older_metrics) out = {"converged_after_ns", "min_copies"};
+  if (baseline.simulation_version < 2) out.emplace_back("lost_writes");
+  return out;
+}
 
 // Pairs the runs of the same seed that both have the metric. `before` starts at the baseline's
 // first seed.
@@ -24,10 +33,9 @@ BaselineSummary against(const ComparisonRecord& record, std::size_t strategy,
     const ComparedRun& run = record.run(strategy, cell, i);
     const ComparedRun& other = before[seed - baseline.first_seed];
     if (!metric_of(run, metric) || !metric_of(other, metric)) continue;
-    // Equal digests mean the same run: only the way of measuring it can have changed.
-    const bool remeasured = baseline.older_metrics && other.digest == run.digest;
+
     now.push_back(metric_of(run, metric));
-    then.push_back(metric_of(remeasured ? run : other, metric));
+    then.push_back(metric_of(other, metric));
   }
   BaselineSummary out{.strategy = record.strategies[strategy], .metric = metric, .cell = cell};
   if (now.empty()) return out;
@@ -94,10 +102,16 @@ void note_gaps(const ComparisonRecord& record, const std::set<std::string>& metr
     if (std::ranges::any_of(baseline.runs, has)) continue;
     notes.push_back("The baseline does not have the metric " + metric + ".");
   }
-  if (!baseline.older_metrics) return;
-  notes.emplace_back(
-      "An older version saved the baseline, and measured converged_after_ns and min_copies "
-      "differently. Runs with the same digest count as unchanged. Save the baseline again.");
+  const std::vector<std::string> corrected = corrected_since(baseline);
+  if (baseline.simulation_version == kSimulationVersion && corrected.empty()) return;
+  notes.push_back(
+      "The baseline is of simulation version " + std::to_string(baseline.simulation_version) +
+      ", and this is version " + std::to_string(kSimulationVersion) +
+      ", so a difference may come from rejoin itself. " +
+      (corrected.empty()
+           ? ""
+           : "It measured " + join_words(corrected) + " differently, so that is not compared. ") +
+      "Save the baseline again.");
 }
 
 }  // namespace
@@ -114,6 +128,7 @@ void compare_with_baseline(const ComparisonRecord& record, const std::set<std::s
       continue;
     }
     for (const std::string& metric : metrics) {
+      if (std::ranges::count(corrected_since(baseline), metric) != 0) continue;
       for (std::size_t cell = 0; cell < record.cells(); ++cell) {
         const auto same = std::ranges::find(baseline.cells, record.name_of(cell));
         if (same == baseline.cells.end()) continue;

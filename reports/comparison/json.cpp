@@ -111,6 +111,7 @@ Json strategy_json(const ComparisonRecord& record, const Analysis& analysis, std
           {"unbounded", failed(RunEnd::unbounded)},
           {"cut_short", failed(RunEnd::cut_short)},
           {"vacuous", failed(RunEnd::vacuous)},
+          {"unknown", failed(RunEnd::unknown)},
           {"broken", array_of(strategy.all.broken, broken_json)},
           {"summary", summaries(strategy.all)},
           {"cells", array_of(strategy.cells, summaries)},
@@ -287,7 +288,8 @@ Json document(const ComparisonRecord& record, const Analysis& analysis, Reader r
           {"rejoin", record.rejoin},
           {"commit", record.commit},
           {"fingerprint", record.fingerprint},
-          {"verdict", analysis.failed ? "fail" : "pass"},
+          {"verdict", verdict_of(record, analysis)},
+          {"simulation_version", kSimulationVersion},
           {"reasons", array_of(reasons_of(record, analysis), reason)},
           {"reference", record.strategies[record.reference]},
           {"first_seed", record.first_seed},
@@ -339,6 +341,7 @@ std::string baseline_json(const ComparisonRecord& record, const std::string& set
   const Json out = {{"kind", "rejoin-baseline"},
                     {"format", docs::kBaselineFormat},
                     {"metrics_version", docs::kMetricsVersion},
+                    {"simulation_version", kSimulationVersion},
                     {"scenario", record.scenario},
                     {"fingerprint", record.fingerprint},
                     {"settings_fingerprint", settings_fingerprint},
@@ -364,6 +367,7 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
     }
     ComparisonBaseline& baseline = out.baseline;
     baseline.older_metrics = file.value("metrics_version", 1) < docs::kMetricsVersion;
+    baseline.simulation_version = file.value("simulation_version", 1);
     file.at("scenario").get_to(out.scenario);
     file.at("fingerprint").get_to(out.fingerprint);
     out.settings_fingerprint = file.value("settings_fingerprint", "");

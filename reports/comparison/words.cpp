@@ -247,6 +247,8 @@ std::string_view what_ended(RunEnd end) {
       return "did not play the whole scenario";
     case RunEnd::unbounded:
       return "reached the bound on events or virtual time";
+    case RunEnd::unknown:
+      return "left a check undecided";
     case RunEnd::died:
       return "did not end";
     case RunEnd::vacuous:
@@ -320,9 +322,19 @@ RunPosition first_ending(const ComparisonRecord& record, std::size_t strategy, R
   return *std::ranges::find(runs, end, [](const RunPosition& each) { return each.run.end; });
 }
 
+std::string verdict_of(const ComparisonRecord& record, const Analysis& analysis) {
+  if (!analysis.failed) return "pass";
+  std::size_t undecided = 0;
+  for (const auto& each : analysis.strategies) undecided += each.all.failed.count(RunEnd::unknown);
+  for (const Confirmation& each : record.confirmations)
+    undecided += each.run.end == RunEnd::unknown ? 1U : 0U;
+  return undecided != 0 && undecided == reasons_of(record, analysis).size() ? "unknown" : "fail";
+}
+
 std::string headline_of(const ComparisonRecord& record, const Analysis& analysis) {
   const std::size_t count = record.strategies.size();
-  std::string out = fmt::format("{} {}: ", analysis.failed ? "FAIL" : "PASS", record.scenario);
+  std::string out =
+      fmt::format("{} {}: ", upper_case(verdict_of(record, analysis)), record.scenario);
   out += count == 1 || compares_systems(record) ? counted(count, record.subject)
                                                 : fmt::format("{} strategies", count);
   if (record.cells() > 1) out += " in " + counted(record.cells(), "configuration");

@@ -82,4 +82,7 @@ struct FailureReason {
 // `rejoin compare FILE --sync A,B ...`: repeats the comparison.
 [[nodiscard]] std::string compare_command(const ComparisonRecord& record);
 
+// `pass`, `fail`, or `unknown` if only undecided runs keep it from passing.
+[[nodiscard]] std::string verdict_of(const ComparisonRecord& record, const Analysis& analysis);
+
 }  // namespace rejoin::reports

@@ -171,8 +171,9 @@ ExplanationWords explanation_words(const Explanation& explanation,
   if (explanation.interrupted)
     out.notes.insert(out.notes.begin(), "Interrupted: only the finished parts are shown.");
   if (!explanation.failure) {
-    out.headline += explanation.interrupted
-                        ? " did not finish"
+    out.headline += explanation.interrupted ? " did not finish"
+                    : explanation.is_unknown
+                        ? " has the verdict UNKNOWN, so there is no failure to explain"
                         : " violates no invariant, so there is nothing to explain";
     if (explanation.interrupted) return out;
     out.failure = {"Verdict: " + explanation.verdict_says + "."};

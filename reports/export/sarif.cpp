@@ -31,6 +31,8 @@ const std::vector<SarifRule>& other_rules() {
       {"step-never-fired", "every step of the timeline fires",
        "A step waited for something that did not happen."},
       {"unbounded", "every run ends within its bounds on events and virtual time", ""},
+      {"unknown", "every check reaches a result",
+       "A check or the recovery phase reached its limit."},
       {"unmet", "the expectations of the file are met", ""},
       {"vacuous", "every run proves something",
        "An invariant had nothing to check, or a fault had no effect."}};
@@ -154,6 +156,9 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
     if (each.outcome == ReplayedFailure::Outcome::differs) {
       failure.signature += "-differs";
       failure.says = "a saved failure fails in another way: " + each.says;
+    } else if (each.outcome == ReplayedFailure::Outcome::unknown) {
+      failure.rule = "unknown";
+      failure.signature = "unknown-" + each.slug;
     } else if (each.outcome == ReplayedFailure::Outcome::no_longer_fits) {
       failure.rule = "no-longer-fits";
       failure.signature = "no-longer-fits-" + each.slug;

@@ -139,10 +139,9 @@ void add_measured(const Measurements& measurements, const Schedule& schedule, bo
   record.measured = std::make_shared<const MeasuredTable>(std::move(table));
   const std::vector<std::string> misses = measured_misses(trials);
   if (trials.size() > 1 || misses.empty()) return;
-  record.unmet.insert(record.unmet.end(), misses.begin(), misses.end());
-  if (record.verdict != Verdict::pass && record.verdict != Verdict::vacuous) return;
-  record.verdict = Verdict::fail;
-  record.verdict_says = misses.front();
+  for (const std::string& miss : misses) record.add_unmet({"measurement", miss});
+  if (record.verdict == Verdict::fail || record.verdict == Verdict::unbounded) return;
+  record.decide(Verdict::fail, {"measurement", misses.front()});
 }
 
 const MeasuredTable* measured_of(const std::vector<RunRecord>& trials) {

@@ -28,7 +28,8 @@ std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials
 
 Verdict worst_verdict(const std::vector<RunRecord>& trials) {
   if (trials.size() > 1 && !measured_misses(trials).empty()) return Verdict::fail;
-  for (const Verdict verdict : {Verdict::fail, Verdict::unbounded, Verdict::vacuous}) {
+  for (const Verdict verdict :
+       {Verdict::fail, Verdict::unbounded, Verdict::unknown, Verdict::vacuous}) {
     if (std::ranges::count(trials, verdict, &RunRecord::verdict) != 0) return verdict;
   }
   return Verdict::pass;
@@ -76,6 +77,7 @@ TrialSums sums_of(const std::vector<RunRecord>& trials) {
     sums.events += trial->events;
     sums.messages += trial->messages;
     sums.bytes += trial->bytes;
+    sums.scope.add(trial->scope);
     for (std::size_t p = 0; p < kPurposeCount; ++p) {
       sums.messages_by_purpose[p] += trial->messages_by_purpose[p];
       sums.bytes_by_purpose[p] += trial->bytes_by_purpose[p];

@@ -26,8 +26,8 @@ struct Spread {
 };
 
 [[nodiscard]] std::vector<const RunRecord*> in_seed_order(const std::vector<RunRecord>& trials);
-// The worst there was: fail, then unbounded, then vacuous, then pass. A measurement that
-// misses its expectation is a failure.
+// The worst there was: fail, then unbounded, then unknown, then vacuous, then pass. A measurement
+// that misses its expectation is a failure.
 [[nodiscard]] Verdict worst_verdict(const std::vector<RunRecord>& trials);
 // Of one run its own; of several hash128 over their digests (16 bytes each, big-endian) in order.
 [[nodiscard]] Hash128 digest_of(const std::vector<RunRecord>& trials);
@@ -44,6 +44,7 @@ struct TrialSums {
   std::map<std::string, std::uint64_t> judged;
   std::map<std::string, std::string> unjudged;  // in no trial; why, in the first
   std::map<std::string, std::uint64_t> injected;
+  VerdictScope scope;
 };
 [[nodiscard]] TrialSums sums_of(const std::vector<RunRecord>& trials);
 

@@ -3,11 +3,13 @@
 
 #include "reports/json.hpp"
 #include "model/check.hpp"
+#include "model/release.hpp"
 #include "reports/diagram.hpp"
 #include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/run_page.hpp"
+#include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
@@ -27,6 +29,11 @@ Json violation_json(const RunRecord& record, const Violation& violation) {
                        {"code", violation.code},
                        {"fields", violation.fields}},
                       violation);
+}
+
+Json diagnosis_json(const RunRecord& record, const std::string& entry) {
+  const Diagnosis found = record.diagnosis_of(entry);
+  return {{"code", found.code}, {"fields", found.fields}, {"says", entry}, {"seed", record.seed}};
 }
 
 Json transition_json(const RunRecord& record, const Transition& step) {
@@ -135,6 +142,8 @@ Json file_json(const std::vector<RunRecord>& trials) {
   for (const std::string& miss : measured_misses(trials)) {
     if (trials.size() > 1) out["unmet"].push_back(miss);
   }
+  out["simulation_version"] = kSimulationVersion;
+  out["scope"] = ScopeReport{sums.judged, sums.scope, trials.size()}.json();
   out["judged"] = sums.judged;
   out["unjudged"] = sums.unjudged;
   out["injected"] = sums.injected;
@@ -143,6 +152,8 @@ Json file_json(const std::vector<RunRecord>& trials) {
   out["reads"] = all(&RunRecord::reads, read_json);
   out["metrics"] = metrics_json(trials);
   out["warnings"] = all(&RunRecord::warnings, as_it_is);
+  out["warning_details"] = all(&RunRecord::warnings, diagnosis_json);
+  out["unmet_details"] = all(&RunRecord::unmet, diagnosis_json);
   if (const MeasuredTable* const table = measured_of(trials)) {
     out["measurements"] = array_of(table->rows, measured_json);
     out["published"] = table->source.empty()
@@ -160,6 +171,8 @@ Json file_json(const std::vector<RunRecord>& trials) {
     return Json{{"seed", trial->seed},
                 {"verdict", to_name(trial->verdict)},
                 {"says", trial->verdict_says},
+                {"code", trial->reason.code},
+                {"fields", trial->reason.fields},
                 {"digest", to_hex(trial->digest)}};
   });
   out["messages_by_purpose"] = purposes_json(sums.messages_by_purpose);

@@ -9,6 +9,7 @@
 #include "reports/run/aggregate.hpp"
 #include "reports/run/run_page.hpp"
 #include "reports/run/tables.hpp"
+#include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 
@@ -98,6 +99,8 @@ std::string one_run(const RunRecord& record) {
   std::string out =
       fmt::format("### {}, seed {}: {}\n\n{}\n\n", markdown_cell(record.scenario), record.seed,
                   to_name(record.verdict), markdown_cell(verdict_sentence(record)));
+  for (const std::string& line : ScopeReport{record.judged, record.scope}.sentences())
+    out += markdown_cell(line) + "\n\n";
   out += steps_of(record) + reads_of(record) + violations_of(record);
   std::vector<std::string> titles = {"sync",          "repair bytes", "bytes",
                                      "missing reads", "stale reads",  "digest"};

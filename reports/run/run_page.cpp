@@ -6,11 +6,13 @@
 #include <vector>
 
 #include "model/check.hpp"
+#include "model/release.hpp"
 #include "model/text/listing.hpp"
 #include "reports/diagram.hpp"
 #include "reports/json.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/transactions.hpp"
+#include "reports/scope.hpp"
 #include "sim/history/transport.hpp"
 
 namespace rejoin::reports {
@@ -327,6 +329,8 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
           {"seed", record.seed},
           {"verdict", to_name(record.verdict)},
           {"says", verdict_sentence(record)},
+          {"scope", ScopeReport{record.judged, record.scope}.sentences()},
+          {"simulation_version", kSimulationVersion},
           {"digest", to_hex(record.digest)},
           {"virtual_ns", ns(record.virtual_end)},
           {"sync", record.sync},
@@ -339,9 +343,10 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
 }  // namespace
 
 std::string verdict_sentence(const RunRecord& record) {
-  constexpr std::string_view kBroke = "broke ";  // the JSON keeps this released wording
-  if (record.verdict != Verdict::pass && record.verdict_says.starts_with(kBroke)) {
-    return "violated " + record.verdict_says.substr(kBroke.size());
+  // The JSON keeps the released wording, `broke`.
+  if (record.reason.code == "violated") {
+    const std::string detail = record.reason.field("detail");
+    return "violated " + record.reason.field("invariants") + (detail.empty() ? "" : ": " + detail);
   }
   if (record.verdict != Verdict::pass || record.violations.empty()) return record.verdict_says;
   static const std::map<std::string, std::string> kFailures = {

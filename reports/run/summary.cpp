@@ -12,6 +12,7 @@
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/run/transactions.hpp"
+#include "reports/scope.hpp"
 
 namespace rejoin::reports {
 
@@ -102,10 +103,18 @@ void add_maelstrom_lines(Screen& screen, const RunRecord& record) {
   if (!latencies.empty()) screen.add("Stable latency: " + latencies + ".", {});
 }
 
+// A failure needs the room for its cause.
+std::string checked_text(const std::vector<RunRecord>& trials) {
+  if (worst_verdict(trials) == Verdict::fail) return {};
+  const TrialSums sums = sums_of(trials);
+  return ScopeReport{sums.judged, sums.scope, trials.size()}.checked();
+}
+
 // Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
+  const TrialSums sums = sums_of(trials);
   std::map<std::string, std::uint64_t> effective;          // steps, by fault
-  std::vector<std::pair<std::string, std::size_t>> kinds;  // a warning, and how many end like it
+  std::vector<std::pair<Diagnosis, std::size_t>> kinds;    // a warning, and how many end like it
   std::map<std::string, std::size_t> by_ending;
   std::set<std::string> seen;
   for (const RunRecord& trial : trials) {
@@ -117,17 +126,17 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
       constexpr std::size_t kEnding = 24;  // the label and the fault come first, and differ
       const auto ending = warning.substr(warning.size() - std::min(warning.size(), kEnding));
       const auto [kind, is_new] = by_ending.try_emplace(ending, kinds.size());
-      if (is_new) kinds.emplace_back(warning, 0);
+      if (is_new) kinds.emplace_back(trial.diagnosis_of(warning), 0);
       ++kinds[kind->second].second;
     }
   }
   // Nondeterminism puts everything else in doubt.
   std::ranges::stable_partition(
-      kinds, [](const auto& kind) { return kind.first.find("replay") != std::string::npos; });
-  std::vector<std::string> out;
+      kinds, [](const auto& kind) { return kind.first.code == kReplayMayDiffer; });
+  std::vector<std::string> out = ScopeReport{sums.judged, sums.scope, trials.size()}.gaps();
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
-    out.push_back(count == 1 ? "Warning: " + warning
-                             : fmt::format("Warning (1 of {} similar): {}", count, warning));
+    out.push_back(count == 1 ? "Warning: " + warning.says
+                             : fmt::format("Warning (1 of {} similar): {}", count, warning.says));
   }
   if (kinds.size() > kWarningsInSummary) out.emplace_back("The full report lists more warnings.");
   const auto add_zeros = [&out](std::string_view title, const auto& counts) {
@@ -139,7 +148,8 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   };
   std::map<std::string, std::uint64_t> invariants;
   std::map<std::string, std::uint64_t> goals;
-  for (const auto& [name, count] : sums_of(trials).judged) {
+  for (const auto& [name, count] : sums.judged) {
+    if (sums.scope.undecided.contains(name)) continue;
     (is_search_goal(name) ? goals : invariants)[name] = count;
   }
   add_zeros("Invariants that had nothing to check", invariants);
@@ -164,11 +174,13 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   const bool is_single = trials.size() == 1;
   const Cell verdict = verdict_line(trials);
   const std::vector<std::string> caveats = caveats_of(trials);
+  const std::string checked = checked_text(trials);
   const auto make_head = [&](bool with_edges) {
     Screen out(options.width, options.colour);
     out.add(verdict.text, {.paint = verdict.paint, .least = 2, .most = 5});
     add_causes(out, trials, {.most = 4}, with_edges);
     add_maelstrom_lines(out, record);
+    if (!checked.empty()) out.add(checked, {.least = 2, .most = 5});
     for (const std::string& caveat : caveats) out.add(caveat, {.paint = Paint::warn});
     return out;
   };
@@ -219,6 +231,8 @@ std::string FileSummaries::add(const std::vector<RunRecord>& trials, const TextO
   for (const std::string& caveat : caveats) {
     screen.add(caveat, {.paint = Paint::warn, .indent = 2, .least = 0});
   }
+  if (const std::string checked = checked_text(trials); !checked.empty())
+    screen.add(checked, {.indent = 2, .least = 0});
   // A file that passed leaves room for the failures that may follow.
   const std::size_t reserved = passed ? std::min(spare_, 2 * kRowsForFailure) : 0;
   screen.fit(1 + std::min(spare_ - reserved, kRowsForFailure));

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "model/release.hpp"
 #include "reports/measured/measured.hpp"
 #include "reports/metric.hpp"
 #include "reports/run/aggregate.hpp"
@@ -12,6 +13,7 @@
 #include "reports/run/run_page.hpp"
 #include "reports/run/sections.hpp"
 #include "reports/run/transactions.hpp"
+#include "reports/scope.hpp"
 #include "reports/shell_word.hpp"
 
 namespace rejoin::reports {
@@ -332,6 +334,8 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   put_reads(page, record);
   put_violations(page, record);
   put_list(page, "Missed expectations", record.unmet, Paint::bad);
+  put_list(page, "Limits of this verdict", ScopeReport{record.judged, record.scope}.gaps(),
+           Paint::warn);
   put_list(page, "Warnings", record.warnings, Paint::warn);
   put_cost(page, record);
   put_invariants(page, record);
@@ -339,6 +343,7 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   put_log(page, record);
   page.section("Run");
   page.paragraph(fmt::format("digest {}", to_hex(record.digest)), 2);
+  page.paragraph(fmt::format("simulation version {}", kSimulationVersion), 2);
   page.paragraph(fmt::format("seed {}, {}, {} of virtual time in {:.1f} ms", record.seed,
                              counted(record.events, "event"), to_seconds_text(record.virtual_end),
                              static_cast<double>(record.wall_ns) / 1e6),

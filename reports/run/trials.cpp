@@ -10,6 +10,7 @@
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
 #include "reports/run/sections.hpp"
+#include "reports/scope.hpp"
 
 namespace rejoin::reports {
 
@@ -166,6 +167,10 @@ std::string text_report(const std::vector<RunRecord>& trials, const TextOptions&
   put_verdicts(page, ordered);
   put_violations(page, ordered);
   put_lines(page, "Missed expectations", ordered, &RunRecord::unmet, Paint::bad);
+  const TrialSums all = sums_of(trials);
+  const std::vector<std::string> gaps = ScopeReport{all.judged, all.scope, trials.size()}.gaps();
+  if (!gaps.empty()) page.section("Limits of this verdict");
+  for (const std::string& gap : gaps) page.paragraph("- " + gap, 2, 4, Paint::warn);
   put_lines(page, "Warnings", ordered, &RunRecord::warnings, Paint::warn);
   put_metrics(page, trials);
   const TrialSums sums = sums_of(trials);

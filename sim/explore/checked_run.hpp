@@ -15,7 +15,7 @@ namespace rejoin::sim {
 [[nodiscard]] inline RunRecord checked_run(const Schedule& schedule, const RunOptions& options,
                                            bool setup_may_fail = false) {
   RunRecord record = run(schedule, options);
-  if (setup_may_fail && record.verdict_says.starts_with(kSetupError)) return record;
+  if (setup_may_fail && record.reason.code == kSetupFailed) return record;
 #ifdef __cpp_exceptions  // the playground has none, and runs no external programs
   if (const Violation* const wrong = input_error_of(record)) {
     throw InputError(schedule.file + (schedule.file.empty() ? "" : ": ") + wrong->says);

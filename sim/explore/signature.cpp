@@ -91,18 +91,12 @@ void add_once(std::vector<Signature>& all, Signature one) {
 
 }  // namespace
 
-Signature signature_of_unmet(const std::string& missed) {
-  if (unmet::kNeverFired.match(missed))
-    return {.what = "step-never-fired", .role = {}, .shape = {}};
-  for (const Phrase& phrase : unmet::kAll) {
-    auto fields = phrase.match(missed);
-    if (!fields) continue;
-    return {.what = "unmet",
-            .role = {},
-            .shape = shape_of((*fields)[kFieldCause]),
-            .code = std::string(phrase.code)};
-  }
-  return {.what = "unmet", .role = {}, .shape = {}, .code = kCodeUnspecified};
+Signature signature_of_unmet(const Diagnosis& missed) {
+  if (missed.code == unmet::kNeverFired.code) return {.what = missed.code, .role = {}, .shape = {}};
+  return {.what = "unmet",
+          .role = {},
+          .shape = shape_of(missed.field(kFieldCause)),
+          .code = missed.code};
 }
 
 const Violation* violation_of(const Signature& signature, const RunRecord& record) {
@@ -114,8 +108,10 @@ const Violation* violation_of(const Signature& signature, const RunRecord& recor
 
 std::string sentence_of(const Signature& signature, const RunRecord& record) {
   if (const Violation* const violation = violation_of(signature, record)) return violation->says;
-  const auto missed = std::ranges::find(record.unmet, signature, signature_of_unmet);
-  return missed == record.unmet.end() ? record.verdict_says : *missed;
+  for (const std::string& missed : record.unmet) {
+    if (signature_of_unmet(record.diagnosis_of(missed)) == signature) return missed;
+  }
+  return record.verdict_says;
 }
 
 Signature signature_of(const Violation& violation) {
@@ -163,13 +159,14 @@ bool waits_for_program(const Signature& signature) {
 
 std::vector<Signature> signatures_of(const RunRecord& record) {
   std::vector<Signature> out;
-  if (record.verdict == Verdict::pass || record.verdict == Verdict::vacuous) return out;
+  if (record.verdict != Verdict::fail && record.verdict != Verdict::unbounded) return out;
   for (const Violation& violation : record.violations) {
     const bool counts_others = violation.code == kCodeMore && violation.fields.contains("count");
     if (violation.expected || counts_others || is_of_cut_end(violation, record)) continue;
     add_once(out, signature_of(violation));
   }
-  for (const std::string& missed : record.unmet) add_once(out, signature_of_unmet(missed));
+  for (const std::string& missed : record.unmet)
+    add_once(out, signature_of_unmet(record.diagnosis_of(missed)));
   if (record.verdict == Verdict::unbounded) {
     add_once(out, {.what = "unbounded", .role = {}, .shape = {}});
   }

@@ -47,7 +47,7 @@ struct Signature {
 // Of one violation.
 [[nodiscard]] Signature signature_of(const Violation& violation);
 // Of a message in RunRecord::unmet.
-[[nodiscard]] Signature signature_of_unmet(const std::string& missed);
+[[nodiscard]] Signature signature_of_unmet(const Diagnosis& missed);
 // Whether it was seen where the run was cut off by its bound: what is judged at the end (that
 // replicas agree, say) means nothing there.
 [[nodiscard]] bool is_of_cut_end(const Violation& violation, const RunRecord& record);

@@ -8,6 +8,7 @@
 #include "model/text/utf8.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/verdict.hpp"
 #include "sim/run/verify/canonical.hpp"
@@ -51,6 +52,8 @@ Trial without_setup(const RunRecord& record) {
   out.says = as_utf8(record.verdict_says, "?");
   out.digest = to_hex(record.digest);
   out.warnings = {out.says};
+  out.reason = kSetupFailed;
+  out.warning_codes = {out.reason};
   return out;
 }
 
@@ -176,17 +179,8 @@ tl::expected<Schedule, std::string> draw_runnable(const Scenario& scenario,
   return *std::move(schedule);
 }
 
-bool is_replay_warning(std::string_view warning) {
-  return warning.find("a replay of this run may differ: ") != std::string_view::npos;
-}
-
-bool is_setup_warning(std::string_view warning) {
-  if (warning.starts_with("seed ")) warning.remove_prefix(warning.find(": ") + 2);
-  return warning.starts_with(kSetupError);
-}
-
 bool Trial::may_differ() const {
-  return std::any_of(warnings.begin(), warnings.end(), is_replay_warning);
+  return std::ranges::count(warning_codes, kReplayMayDiffer) != 0;
 }
 
 bool Trial::shows(const Signature& signature) const {
@@ -208,10 +202,10 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
   if (counting.sightings == nullptr) counting.sightings = &seen;
   const os::CodeWitness code;
   RunRecord record = checked_run(schedule, counting, setup_may_fail);
-  if (is_setup_warning(record.verdict_says)) return without_setup(record);
+  if (record.reason.code == kSetupFailed) return without_setup(record);
   // A fault may defeat an operator's step in some seeds, but not in all.
   for (const FaultRecord& step : record.faults) {
-    if (step.may_miss || (step.fault != "run" && step.fault != "upgrade-program")) continue;
+    if (step.may_miss || Faults::find(step.fault)->traits.command.empty()) continue;
     record.judged["step \"" + step.label + '"'] = step.did != 0 && step.did == step.touched ? 1 : 0;
   }
   Trial out{.seed = schedule.seed,
@@ -235,7 +229,14 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
             .missed = std::move(record.missed),
             .warnings = std::move(record.warnings),
             .hashes = code.hashes(),
-            .setup_time = record.setup_time};
+            .setup_time = record.setup_time,
+            .scope = std::move(record.scope),
+            .reason = record.reason.code};
+  for (const std::string& warning : out.warnings)
+    out.warning_codes.push_back(record.diagnosis_of(warning).code);
+  for (const FaultRecord& step : record.faults) {
+    if (step.may_miss && step.touched != 0) ++out.drawn_faults;
+  }
   if (!record.violations.empty()) {
     out.first_violation =
         std::ranges::min(record.violations, {}, &Violation::at).at - record.setup_time;

@@ -71,6 +71,10 @@ struct Trial {
   os::CodeHashes hashes{};  // of the real programs and libraries that it ran
   Duration setup_time{};    // `began` and `first_violation` count from its end
   std::optional<MonotonicTime> first_violation{};
+  VerdictScope scope{};
+  std::string reason{};                      // the code of the verdict
+  std::vector<std::string> warning_codes{};  // one for each warning
+  std::uint64_t drawn_faults = 0;            // that a nemesis injected
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   // Whether it has warned that a replay may differ.
@@ -84,13 +88,8 @@ struct Trial {
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
                 variation, mutation, leads, served, missed, warnings, hashes, setup_time,
-                first_violation)
+                first_violation, scope, reason, warning_codes, drawn_faults)
 };
-
-// Whether it is the warning that a replay may differ.
-[[nodiscard]] bool is_replay_warning(std::string_view warning);
-// Whether it says that the cluster could not be set up, with or without `seed N: ` before it.
-[[nodiscard]] bool is_setup_warning(std::string_view warning);
 
 // The schedule that the variation draws, if it can be run; else the first problem.
 [[nodiscard]] tl::expected<Schedule, std::string> draw_runnable(

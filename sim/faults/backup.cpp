@@ -25,7 +25,8 @@ std::string says(const Params& params) {
      .needs_disk = true,
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = "it changes nothing without a `restore`"}});
+     .nemesis = {.exempt = "it changes nothing without a `restore`"},
+     .traits = {.is_harmless = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::backup

@@ -61,7 +61,8 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = damage_nemesis("1s..6s", "bits", "1..64")});
+     .nemesis = damage_nemesis("1s..6s", "bits", "1..64"),
+     .traits = {.fails_io = true, .misreports_disk = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::bit_rot

@@ -44,7 +44,8 @@ std::string says(const Params& params) {
                  .does = "message dropped",
                  .inject = inject,
                  .says = says,
-                 .nemesis = {.exempt = "while it lasts, no majority is fully connected"}});
+                 .nemesis = {.exempt = "while it lasts, no majority is fully connected"},
+                 .traits = {.ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::bridge

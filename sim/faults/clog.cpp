@@ -28,7 +28,8 @@ std::string says(const Params& params) {
                              .lasts = "100ms..3s",
                              .values = {{"from", "{ pick: [random, leader] }"},
                                         {"one_way", "{ pick: [true, false] }"}},
-                             .out = "from"}});
+                             .out = "from"},
+                 .traits = {.ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::clog

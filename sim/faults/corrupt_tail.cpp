@@ -40,7 +40,8 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = damage_nemesis({}, "bytes", "1B..200B")});
+     .nemesis = damage_nemesis({}, "bytes", "1B..200B"),
+     .traits = {.fails_io = true, .misreports_disk = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::corrupt_tail

@@ -40,7 +40,8 @@ std::string says(const Params& params) {
                  .lasts = "500ms..8s",
                  .values = {{"target", "{ pick: [random, minority, leader] }"},
                             {"of", "{ pick: [machine, process] }"}},
-                 .out = "target"}});
+                 .out = "target"},
+     .traits = {.is_outage = true, .ended_by_start = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::crash

@@ -54,7 +54,8 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = kPlacedByEnumerate}});
+     .nemesis = {.exempt = kPlacedByEnumerate},
+     .traits = {.stops_later = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::crash_at

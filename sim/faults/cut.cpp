@@ -27,7 +27,8 @@ std::string says(const Params& params) {
                              .lasts = "1s..6s",
                              .values = {{"from", "{ pick: [random, leader] }"},
                                         {"to", "{ pick: [nodes, random, majority] }"}},
-                             .out = "from"}});
+                             .out = "from"},
+                 .traits = {.is_outage = true, .ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::cut

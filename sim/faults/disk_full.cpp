@@ -30,7 +30,8 @@ std::string says(const Params& params) {
                  .lasts = "1s..6s",
                  .values = {{"target", "random"}, {"free", "0B..8KiB"}},
                  .out = "target",
-                 .after = NemesisSpec::After::restart}});
+                 .after = NemesisSpec::After::restart},
+     .traits = {.fails_io = true, .fills_disk = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::disk_full

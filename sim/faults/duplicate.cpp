@@ -24,7 +24,8 @@ std::string says(const Params& params) {
      .problem = needs_a_share,
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "5s..15s", .lasts = "2s..8s", .values = {{"share", "1%..30%"}}}});
+     .nemesis = {.every = "5s..15s", .lasts = "2s..8s", .values = {{"share", "1%..30%"}}},
+     .traits = {.is_harmless = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::duplicate

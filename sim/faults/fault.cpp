@@ -95,6 +95,21 @@ Injection ended_by(Kernel& kernel, std::vector<EffectId> effects, std::uint64_t 
 
 }  // namespace
 
+FaultTraits traits_of(const action::Inject& inject) {
+  const FaultSpec* const spec = Faults::find(inject.fault);
+  return spec == nullptr ? FaultTraits{} : spec->traits.with(inject.params);
+}
+
+FaultTraits traits_of(const Step& step) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  return inject == nullptr ? FaultTraits{} : traits_of(*inject);
+}
+
+bool any_fault(const Schedule& schedule, bool FaultTraits::*trait) {
+  return std::ranges::any_of(schedule.timeline,
+                             [trait](const Step& step) { return traits_of(step).*trait; });
+}
+
 std::uint64_t done_by(const Injection& injection, const Kernel& kernel) {
   if (injection.is_momentary()) return injection.touched;
   std::uint64_t done = injection.did ? injection.did() : 0;

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/fault_traits.hpp"
 #include "model/nemesis.hpp"
 #include "model/params.hpp"
 #include "model/random.hpp"
@@ -129,9 +130,16 @@ struct FaultSpec {
   std::string (*says)(const Params& params) = nullptr;
   // How a nemesis draws it.
   NemesisSpec nemesis{};
+  FaultTraits traits{};
 };
 
 using Faults = Registry<FaultSpec>;
+
+// All false unless it injects a registered fault.
+[[nodiscard]] FaultTraits traits_of(const action::Inject& inject);
+[[nodiscard]] FaultTraits traits_of(const Step& step);
+// Whether some step of the timeline has the trait.
+[[nodiscard]] bool any_fault(const Schedule& schedule, bool FaultTraits::*trait);
 
 // ---- For the plugins -----------------------------------------------------------------------
 

@@ -44,7 +44,8 @@ std::string says(const Params& params) {
                  .values = {{"from", "{ pick: [random, leader] }"},
                             {"period", "200ms..2s"},
                             {"share", "20%..60%"}},
-                 .out = "from"}});
+                 .out = "from"},
+     .traits = {.ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::flap

@@ -46,7 +46,8 @@ std::string says(const Params& params) {
      .inject = inject,
      .says = says,
      .nemesis = {.exempt = "it gives up whatever only the other members hold, so it is safe only "
-                           "when they are lost for good"}});
+                           "when they are lost for good"},
+     .traits = {.rolls_back = true, .founds_cluster = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::force_new_cluster

@@ -22,7 +22,8 @@ std::string says(const Params&) {
      .touches = "link",
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = "it only ends other faults, and drawn faults end by themselves"}});
+     .nemesis = {.exempt = "it only ends other faults, and drawn faults end by themselves"},
+     .traits = {.is_outage = true, .heals = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::heal

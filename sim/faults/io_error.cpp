@@ -43,7 +43,8 @@ std::string says(const Params& params) {
                             {"share", "{ pick: [1%, 10%, 100%] }"}},
                  .out = "target",
                  .after = NemesisSpec::After::restart,
-                 .restarts = true}});
+                 .restarts = true},
+     .traits = {.fails_io = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::io_error

@@ -40,7 +40,8 @@ std::string says(const Params& params) {
                  .lasts = "500ms..6s",
                  .values = {{"target", "{ pick: [random, leader, minority] }"},
                             {"direction", "{ pick: [both, in, out] }"}},
-                 .out = "target"}});
+                 .out = "target"},
+     .traits = {.is_outage = true, .ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::isolate

@@ -30,7 +30,8 @@ std::string says(const Params& params) {
      .claims = {{.thing = "process", .hold = Hold::renews}},
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "3s..12s", .values = {{"target", "{ pick: [random, majority] }"}}}});
+     .nemesis = {.every = "3s..12s", .values = {{"target", "{ pick: [random, majority] }"}}},
+     .traits = {.adds_member = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::join

@@ -44,7 +44,8 @@ std::string says(const Params& params) {
      .nemesis = {.every = "6s..20s",
                  .values = {{"target", "{ pick: [random, member, leader] }"},
                             {"keep_replicas", "true"},
-                            {"timeout", "10s"}}}});
+                            {"timeout", "10s"}}},
+     .traits = {.removes_member = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::leave

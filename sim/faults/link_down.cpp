@@ -37,7 +37,8 @@ std::string says(const Params& params) {
      .nemesis = {.every = "5s..20s",
                  .lasts = "500ms..8s",
                  .values = {{"link", "any-link"}},
-                 .alone = true}});
+                 .alone = true},
+     .traits = {.is_outage = true, .ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::link_down

@@ -30,7 +30,8 @@ std::string says(const Params& params) {
                  .values = {{"target", "random"}, {"share", "{ pick: [10%, 50%, 100%] }"}},
                  .out = "target",
                  .after = NemesisSpec::After::restart,
-                 .restarts = true}});
+                 .restarts = true},
+     .traits = {.fails_io = true, .misreports_disk = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::misdirected_read

@@ -27,7 +27,8 @@ std::string says(const Params& params) {
                  .problem = needs_a_share,
                  .inject = inject,
                  .says = says,
-                 .nemesis = damage_nemesis("1s..6s", "share", "{ pick: [10%, 100%] }")});
+                 .nemesis = damage_nemesis("1s..6s", "share", "{ pick: [10%, 100%] }"),
+                 .traits = {.fails_io = true, .misreports_disk = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::misdirected_write

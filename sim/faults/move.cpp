@@ -28,7 +28,8 @@ std::string says(const Params& params) {
      .claims = {{.thing = "process", .hold = Hold::renews}},
      .inject = inject,
      .says = says,
-     .nemesis = {.every = "15s..40s", .values = {{"target", "random"}}, .out = "target"}});
+     .nemesis = {.every = "15s..40s", .values = {{"target", "random"}}, .out = "target"},
+     .traits = {.changes_address = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::move

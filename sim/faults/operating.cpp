@@ -71,7 +71,9 @@ void stop_gracefully(Kernel& kernel, Agenda& agenda, Address host, const std::st
           kernel.publish(
               {.node = NodeId(host.value), .client = {}, .incarnation = {}},
               fact::Logged{std::string(kWarningLine) + to_name(host) + " did not stop within " +
-                           to_text(timeout) + ", and was killed"});
+                               to_text(timeout) + ", and was killed",
+                           "stop-timed-out",
+                           {{"node", to_name(host)}}});
         }
         (void)kernel.crash(host, CrashScope::process);
         then(was_alone);

@@ -37,13 +37,17 @@ void on_report(Orders& orders, const FactSource& source, const Fact& fact) {
   const auto* const logged = std::get_if<fact::Logged>(&fact);
   const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
   std::erase_if(orders.open, [&](NodeId node) {
+    const auto is_logged = [&](const char* code) {
+      return logged != nullptr && logged->code == code &&
+             logged->details.at("node") == to_name(node);
+    };
     // A leader that removes itself exits before it can answer.
     if ((halted != nullptr && source.node == node && is_departure(halted->reason)) ||
-        (logged != nullptr && logged->text == departed_line(node))) {
+        is_logged(kMemberDeparted)) {
       ++orders.departed;
       return true;
     }
-    return logged != nullptr && logged->text.find(refusal_line(node)) != std::string::npos;
+    return is_logged(kOrderRejected);
   });
 }
 

@@ -40,7 +40,8 @@ std::string says(const Params& params) {
      .nemesis = {.every = "6s..20s",
                  .lasts = "1s..8s",
                  .values = {{"one", "{ pick: [random, leader] }"}, {"other", "follower"}},
-                 .out = "one"}});
+                 .out = "one"},
+     .traits = {.ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::partial_partition

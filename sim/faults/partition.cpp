@@ -45,7 +45,8 @@ std::string says(const Params& params) {
                  .values = {{"groups",
                              "{ pick: [[[minority], [others]], "
                              "[[random], [others]], [[leader], [others]]] }"}},
-                 .out = "groups"}});
+                 .out = "groups"},
+     .traits = {.is_outage = true, .ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::partition

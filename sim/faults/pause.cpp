@@ -28,7 +28,8 @@ std::string says(const Params& params) {
                  .nemesis = {.every = "6s..20s",
                              .lasts = "200ms..6s",
                              .values = {{"target", "{ pick: [random, minority, leader] }"}},
-                             .out = "target"}});
+                             .out = "target"},
+                 .traits = {.is_outage = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::pause

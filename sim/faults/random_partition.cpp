@@ -43,7 +43,8 @@ std::string says(const Params& params) {
      .problem = needs_a_share,
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = "the hosts that it cuts off are not known in advance"}});
+     .nemesis = {.exempt = "the hosts that it cuts off are not known in advance"},
+     .traits = {.ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::random_partition

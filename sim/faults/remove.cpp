@@ -37,7 +37,8 @@ std::string says(const Params& params) {
      .nemesis = {.every = "15s..40s",
                  .values = {{"target", "random"}, {"timeout", "1s"}},
                  .out = "target",
-                 .after = NemesisSpec::After::replace}});
+                 .after = NemesisSpec::After::replace},
+     .traits = {.removes_member = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::remove

@@ -45,6 +45,10 @@ std::string says(const Params& params) {
   return what + (if_down ? ", " : " ") + std::string(wipe_of(params).says);
 }
 
+void refine(const Params& params, FaultTraits& traits) {
+  traits.is_outage = !params.has("wipe") || wipe_of(params).wipe != Wipe::half;
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "restart",
      .help = "restart a process, or start it if it is down",
@@ -58,13 +62,14 @@ std::string says(const Params& params) {
      .claims = {{.thing = "process", .hold = Hold::renews}},
      .inject = inject,
      .says = says,
-     .nemesis = {
-         .every = "8s..25s",
-         .values = {{"target", "random"},
-                    {"wipe", "{ pick: [false, true, consensus, data, half] }", "false"}},
-         .out = "target",
-         .after = NemesisSpec::After::replace,
-         .destroys = [](const Params& params) { return wipe_of(params).wipe != Wipe::none; }}});
+     .nemesis = {.every = "8s..25s",
+                 .values = {{"target", "random"},
+                            {"wipe", "{ pick: [false, true, consensus, data, half] }", "false"}},
+                 .out = "target",
+                 .after = NemesisSpec::After::replace,
+                 .destroys =
+                     [](const Params& params) { return wipe_of(params).wipe != Wipe::none; }},
+     .traits = {.is_outage = true, .starts = true, .refine = refine}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::restart

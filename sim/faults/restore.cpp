@@ -41,7 +41,8 @@ std::string says(const Params& params) {
      .inject = inject,
      .says = says,
      .nemesis = {.exempt = "a restored node has forgotten votes and entries that it acknowledged, "
-                           "which no consensus protocol tolerates"}});
+                           "which no consensus protocol tolerates"},
+     .traits = {.misreports_disk = true, .rolls_back = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::restore

@@ -41,7 +41,8 @@ std::string says(const Params& params) {
                  .problem = problem,
                  .inject = inject,
                  .says = says,
-                 .nemesis = {.exempt = "while it lasts, no majority is fully connected"}});
+                 .nemesis = {.exempt = "while it lasts, no majority is fully connected"},
+                 .traits = {.ended_by_heal = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::ring

@@ -149,7 +149,8 @@ std::string says(const Params& params) {
      .problem = problem,
      .inject = inject,
      .says = says,
-     .nemesis = {.exempt = "only the scenario knows what to run"}});
+     .nemesis = {.exempt = "only the scenario knows what to run"},
+     .traits = {.command = "command"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::run

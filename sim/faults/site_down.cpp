@@ -38,6 +38,10 @@ std::string says(const Params& params) {
   return "site " + params.get<std::string>("site") + (crashes ? " crashes" : " is cut off");
 }
 
+void refine(const Params& params, FaultTraits& traits) {
+  traits.ended_by_heal = params.has("mode") && params.get<std::string>("mode") != "crash";
+}
+
 [[maybe_unused]] const bool registered = Faults::add(
     {.name = "site-down",
      .help = "fail a whole site of the topology: crash its hosts, or isolate it",
@@ -60,7 +64,8 @@ std::string says(const Params& params) {
      .nemesis = {.every = "10s..30s",
                  .lasts = "500ms..8s",
                  .values = {{"site", "any-site"}, {"mode", "{ pick: [crash, isolate] }"}},
-                 .alone = true}});
+                 .alone = true},
+     .traits = {.is_outage = true, .refine = refine}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::site_down

@@ -78,7 +78,8 @@ std::string says(const Params& params) {
      .says = says,
      .nemesis = {.every = "15s..40s",
                  .values = {{"target", "random"}, {"version", "{ pick: [1, 2] }"}},
-                 .out = "target"}});
+                 .out = "target"},
+     .traits = {.is_rolling = true}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::upgrade

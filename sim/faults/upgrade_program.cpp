@@ -106,7 +106,8 @@ std::string says(const Params& params) {
          },
      .inject = inject,
      .says = says,
-     .nemesis = {.out = "target", .exempt = "only the scenario knows the other binary"}});
+     .nemesis = {.out = "target", .exempt = "only the scenario knows the other binary"},
+     .traits = {.is_rolling = true, .command = "program"}});
 
 }  // namespace
 }  // namespace rejoin::sim::faults::upgrade_program

@@ -1,51 +1,52 @@
 #include <algorithm>
 
-#include "sim/invariants/key_invariants.hpp"
+#include "sim/invariants/evidence.hpp"
 
 namespace rejoin::sim::invariants::acknowledged_writes_survive {
 
 namespace {
 
-class AcknowledgedWritesSurvive final : public AcknowledgedKeys {
-  void check(const World& world, const Key& /*key*/, const KeyHistory& history,
-             const std::vector<NodeId>& owners, MonotonicTime at, std::uint64_t event) override {
-    if (const Operation* lost = lost_write(world, history, owners)) {
-      report(at, event, finding(world, at, *lost, owners));
+class AcknowledgedWritesSurvive final : public Invariant {
+ public:
+  AcknowledgedWritesSurvive() : Invariant(FactSet{0}) {}
+
+  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
+    count_judgement(world.untouched_keys());
+    for (const auto& [key, history] : world.keys()) {
+      if (history.acknowledged.empty()) continue;
+      const std::vector<NodeId> owners = world.live_owners(history.partition);
+      const std::optional<LostWrite> loss = world.durability().loss_of(world, history, owners);
+      if (loss || !owners.empty()) count_judgement();
+      if (!loss) continue;
+      const FactTime when = loss->when.value_or(FactTime{at, event});
+      report(when.at, when.event, finding(world, at, *loss, owners));
     }
   }
 
-  // The newest acknowledged write that no live owner holds, nor anything that may replace it: a
-  // version that is not older, or the absence that a delete, newer or concurrent, leaves behind.
-  // Or the newest delete, when older values are all that is left.
-  static const Operation* lost_write(const World& world, const KeyHistory& history,
-                                     const std::vector<NodeId>& owners) {
-    for (const std::size_t newest : history.newest) {
-      const Operation* const write = &history.writes[newest];
-      if (write->kind == OperationKind::remove) {
-        if (!world.delete_survives(history, *write, owners)) return write;
-        continue;
-      }
-      const auto& operations = history.writes;
-      const bool deleted =
-          std::any_of(history.deletes.begin(), history.deletes.end(),
-                      [&](std::size_t d) { return !world.older(operations[d].id, write->id); });
-      const bool held = std::any_of(owners.begin(), owners.end(), [&](NodeId owner) {
-        const ShadowRecord* record = history.stored->remembered_by(world.node(owner));
-        if (record == nullptr || record->erased || record->seq > world.node(owner).durable_seq)
-          return false;
-        return record->any_origin([&](RequestId origin) {
-          return world.find_write(origin) != nullptr && !world.older(origin, write->id);
-        });
-      });
-      if (!held && !deleted) return write;
-    }
-    return nullptr;
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no partition with an acknowledged write had a live owner at the end";
   }
 
-  static Finding finding(const World& world, MonotonicTime at, const Operation& lost,
+ private:
+  static std::string how_lost(const LostWrite& loss, const std::vector<NodeId>& owners) {
+    if (!loss.skipped_by.is_none()) {
+      return to_name(loss.skipped_by) + " became primary without it, and overwrote the key";
+    }
+    if (loss.hidden_by.is_none()) {
+      return "at the end no live owner (" + list_text(owners) +
+             ") durably holds it or anything newer";
+    }
+    return "no live owner had it when the key was written again, and it never came back";
+  }
+
+  static Finding finding(const World& world, MonotonicTime at, const LostWrite& loss,
                          const std::vector<NodeId>& owners) {
+    const Operation& lost = *loss.write;
     Evidence evidence;
     evidence.add(lost);
+    if (loss.when && loss.skipped_by.is_none())
+      evidence.add(loss.when->at, lost.key, "no node has that version any more");
+    if (!loss.hidden_by.is_none()) evidence.add(*world.find_write(loss.hidden_by));
     for (const auto& [node, shadow] : world.nodes()) {
       const ShadowRecord* record = world.stored(node, lost.key);
       const bool owner = std::find(owners.begin(), owners.end(), node) != owners.end();
@@ -59,8 +60,7 @@ class AcknowledgedWritesSurvive final : public AcknowledgedKeys {
     return {.key = lost.key,
             .says = "the " + version_text(lost.id, world) + " of " + lost.key +
                     ", acknowledged to " + to_name(lost.id.client) + " at " +
-                    to_seconds_text(*lost.returned) + ", is lost: at the end no live owner (" +
-                    list_text(owners) + ") durably holds it or anything newer",
+                    to_seconds_text(*lost.returned) + ", is lost: " + how_lost(loss, owners),
             .evidence = evidence.lines(),
             .code = lost.kind == OperationKind::remove ? "delete-lost" : "write-lost",
             .fields = Details().write("write", lost).add("owners", owners).take()};
@@ -68,13 +68,17 @@ class AcknowledgedWritesSurvive final : public AcknowledgedKeys {
 };
 
 [[maybe_unused]] const bool registered = register_invariant<AcknowledgedWritesSurvive>(
-    "acknowledged-writes-survive", "the newest acknowledged version of a key is never lost",
-    "Checked at the end of the run, for each key that has an acknowledged write and a live owner "
-    "(an owner that is up and a member). At least one live owner must durably store the newest "
-    "acknowledged version, or a newer or concurrent one. If several versions are newest, this "
-    "applies to each. A deleted key needs no copy, but if an owner still or again stores the "
+    "acknowledged-writes-survive", "an acknowledged write is never lost",
+    "Checked throughout the run. A write is lost when no running node has it, or a newer or "
+    "concurrent version, and it never "
+    "comes back. It is also lost when a new primary lacks it and overwrites its key. Writes after "
+    "the loss do not hide it. An operation with an unknown outcome may have taken effect. In an "
+    "external system, a read must confirm such a loss. At the end of the run, a live owner (one "
+    "that is up and a member) must durably store the newest acknowledged version of each key, "
+    "unless no owner is live. A deleted key needs no copy, but if an owner still or again stores "
+    "the "
     "deleted value, another owner must have a record of the delete.",
-    true);
+    true, {}, {.finds_lost_writes = true});
 
 }  // namespace
 

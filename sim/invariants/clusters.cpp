@@ -1,6 +1,7 @@
 #include "sim/invariants/clusters.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "model/operator.hpp"
 
@@ -8,7 +9,8 @@ namespace rejoin::sim {
 
 void Clusters::absorb(MonotonicTime at, NodeId node, const Fact& fact) {
   if (const auto* logged = std::get_if<fact::Logged>(&fact)) {
-    const ClusterId cluster = cluster_in_line(logged->text);
+    if (logged->code != kClusterKnown) return;
+    const ClusterId cluster(std::strtoull(logged->details.at("cluster").c_str(), nullptr, 10));
     if (cluster.is_none()) return;
     if (followed_.is_none()) followed_ = cluster;
     assign(node, cluster);

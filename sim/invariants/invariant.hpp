@@ -53,9 +53,11 @@ struct Finding {
   std::string code{};
   std::map<std::string, std::string> fields{};  // see Details in evidence.hpp
   Diagram diagram{};
+  std::string premise{};
+  std::string role{};  // if the node has been through more since then
 };
 
-// What judges of liveness must know of the end of a run, and no fact tells.
+// What invariants must know of a run, mostly of its end, and no fact tells.
 struct Aftermath {
   // Whether the faults are over and two nodes that are up can talk to each other, both ways. None:
   // everybody can talk to everybody.
@@ -66,6 +68,9 @@ struct Aftermath {
   MonotonicTime recovery_began{};
   bool is_healed = true;               // the recovery phase has ended the faults
   std::vector<NodeId> without_data{};  // nodes with a capacity of 0
+  // These two are known from the start. Whether messages from one node to another are cut off now:
+  std::function<bool(NodeId, NodeId)> is_cut{};
+  Duration lease{};  // ReplicationSpec::lease
 };
 
 class Invariant {
@@ -90,6 +95,8 @@ class Invariant {
   [[nodiscard]] FactSet interests() const { return interests_; }
   [[nodiscard]] bool sees_twins() const { return sees_twins_; }
   [[nodiscard]] std::uint64_t judged() const { return judged_; }
+  // Why it could not finish, as a clause. Empty if it could.
+  [[nodiscard]] const std::string& undecided() const { return undecided_; }
   // Of one that never judged: what the run lacked, as a clause (`no leader lost a majority`).
   [[nodiscard]] virtual std::string why_vacuous() const { return {}; }
   // What some run of a search has to reach, and how often this one did: see is_search_goal.
@@ -97,7 +104,7 @@ class Invariant {
   // Whether only a leader can bring about what at_end checks. It is then not called if the voters
   // have lost their majority for good.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
-  // When the recovery phase begins, and before at_end.
+  // At the start, when the recovery phase begins, and before at_end.
   void know(const Aftermath& aftermath) { aftermath_ = aftermath; }
   // `invariant` is left empty: the name is the registry's.
   [[nodiscard]] const std::vector<Violation>& violations() const { return violations_; }
@@ -106,7 +113,8 @@ class Invariant {
     for (; noted_ < violations_.size(); ++noted_) {
       Violation& violation = violations_[noted_];
       const auto node = world.nodes().find(violation.node);
-      if (node != world.nodes().end()) violation.role = role_of(node->second);
+      if (node != world.nodes().end() && violation.role.empty())
+        violation.role = role_of(node->second);
     }
   }
   // Violations beyond kViolationsMax, which were not kept.
@@ -114,6 +122,10 @@ class Invariant {
 
  protected:
   void count_judgement(std::uint64_t count = 1) { judged_ += count; }
+  // For a check that has run out of its budget. The verdict is UNKNOWN, unless something fails.
+  void leave_undecided(std::string why) {
+    if (undecided_.empty()) undecided_ = std::move(why);
+  }
   // From the recovery phase on.
   [[nodiscard]] const Aftermath& aftermath() const { return aftermath_; }
   [[nodiscard]] bool can_talk(NodeId a, NodeId b) const {
@@ -144,6 +156,8 @@ class Invariant {
     violation.code = finding.code.empty() ? kCodeUnspecified : std::move(finding.code);
     violation.fields = std::move(finding.fields);
     violation.diagram = std::move(finding.diagram);
+    violation.premise = std::move(finding.premise);
+    violation.role = std::move(finding.role);
   }
   // For a checker that limits and groups its violations itself.
   void report(Violation violation) { violations_.push_back(std::move(violation)); }
@@ -160,6 +174,14 @@ class Invariant {
   std::size_t noted_ = 0;
   std::set<std::pair<NodeId, Key>> reported_;
   Aftermath aftermath_;
+  std::string undecided_;
+};
+
+struct InvariantTraits {
+  bool keeps_history = false;  // it needs memory for every operation
+  bool finds_lost_writes = false;
+  // As a guarantee, it does not fail a file that expects the violation of another invariant.
+  bool yields_to_expected = false;
 };
 
 struct InvariantSpec {
@@ -170,6 +192,7 @@ struct InvariantSpec {
   std::vector<ParamSpec> params;  // each with a default: a mechanism may promise it by name alone
   // Params are complete.
   std::unique_ptr<Invariant> (*make)(const Params& params) = nullptr;
+  InvariantTraits traits{};
 };
 
 using Invariants = Registry<InvariantSpec>;
@@ -179,7 +202,8 @@ using Invariants = Registry<InvariantSpec>;
 // T is made from its parameters, if it has any.
 template <class T>
 bool register_invariant(std::string_view name, std::string_view help, std::string_view details,
-                        bool liveness = false, std::vector<ParamSpec> params = {}) {
+                        bool liveness = false, std::vector<ParamSpec> params = {},
+                        InvariantTraits traits = {}) {
   return Invariants::add({name, help, details, liveness, std::move(params),
                           [](const Params& given) -> std::unique_ptr<Invariant> {
                             if constexpr (std::is_constructible_v<T, const Params&>) {
@@ -187,7 +211,8 @@ bool register_invariant(std::string_view name, std::string_view help, std::strin
                             } else {
                               return std::make_unique<T>();
                             }
-                          }});
+                          },
+                          traits});
 }
 
 }  // namespace rejoin::sim

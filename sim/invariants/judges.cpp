@@ -101,7 +101,7 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
   return fact;
 }
 
-void Judges::begin_recovery(const Aftermath& aftermath) {
+void Judges::inform(const Aftermath& aftermath) {
   for (const Judge& judge : judges_) judge.invariant->know(aftermath);
 }
 
@@ -140,6 +140,7 @@ std::vector<Violation> Judges::violations() const {
       rest.event = found.back().event;
       rest.says = "and " + count_text(more, "more violation") + " of the same kind";
       rest.code = kCodeMore;
+      rest.premise = found.back().premise;
       rest.fields = Details().add("count", more).take();
       all.push_back(std::move(rest));
     }
@@ -177,6 +178,18 @@ std::map<std::string, std::string> Judges::unjudged() const {
     const bool is_blind = judge.invariant->interests() == 0 && !world_.shows_stores();
     out[judge.name] = is_blind ? "the system does not report what its nodes store"
                                : judge.invariant->why_vacuous();
+  }
+  return out;
+}
+
+VerdictScope::Gaps Judges::undecided() const {
+  VerdictScope::Gaps out;
+  for (const Judge& judge : judges_) {
+    const std::string& why = judge.invariant->undecided();
+    if (!why.empty()) out.try_emplace(judge.name, VerdictScope::Gap{"check-incomplete", why});
+  }
+  for (const Judge& judge : judges_) {
+    if (!judge.invariant->violations().empty()) out.erase(judge.name);
   }
   return out;
 }

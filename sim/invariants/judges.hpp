@@ -48,7 +48,7 @@ class Judges {
   // Once, when the run has settled; no fact may follow.
   // The latest Invariant::waits_until.
   [[nodiscard]] MonotonicTime waits_until();
-  void begin_recovery(const Aftermath& aftermath);
+  void inform(const Aftermath& aftermath);
   void at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath = {});
 
   [[nodiscard]] const World& world() const { return world_; }
@@ -58,6 +58,9 @@ class Judges {
   [[nodiscard]] std::map<std::string, std::uint64_t> judged() const;
   // What the run lacked for each that never judged, by registered name.
   [[nodiscard]] std::map<std::string, std::string> unjudged() const;
+  // The invariants that ran out of their budget, and found no violation.
+  [[nodiscard]] VerdictScope::Gaps undecided() const;
+
   [[nodiscard]] const std::vector<const WorkloadChecker*>& workloads() const { return workloads_; }
 
  private:

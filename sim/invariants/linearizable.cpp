@@ -2,8 +2,10 @@
 #include <map>
 #include <optional>
 
+#include "sim/history/linearizability/registers.hpp"
 #include "sim/history/linearizability/search.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/plain_history.hpp"
 
 namespace rejoin::sim::invariants::linearizable {
 
@@ -13,7 +15,8 @@ class Linearizable final : public Invariant {
  public:
   explicit Linearizable(const Params& params)
       : Invariant(fact_set<fact::OperationInvoked, fact::OperationReturned>()),
-        limits_{.cache_words_max = params.get<Size>("memory").bytes / 8} {}
+        limits_{.cache_words_max = params.get<Size>("memory").bytes / 8},
+        params_(with_defaults(params, history::registers::checker_params())) {}
 
   void after(const FactEvent& event, const World& world) override {
     if (const auto* invoked = std::get_if<fact::OperationInvoked>(&event.fact)) {
@@ -37,22 +40,7 @@ class Linearizable final : public Invariant {
       // What reads before it writes was told of later than it began.
       std::stable_sort(history.operations.begin(), history.operations.end(),
                        [](const Observed& a, const Observed& b) { return a.invoked < b.invoked; });
-      const std::vector<Call> calls = calls_of(history, world);
-      for (std::size_t i = 0; i < calls.size(); ++i) count_judgement();
-      const Linearization found = linearize(calls, limits_);
-      switch (found.verdict) {
-        case Linearizability::linearizable:
-          break;
-        case Linearizability::not_linearizable:
-          // Of those that are only counted nobody asks for a witness.
-          report(at, event,
-                 violations().size() < kViolationsMax ? refuted(key, history, calls, world)
-                                                      : Finding{.key = key});
-          break;
-        case Linearizability::undecided:
-          report(at, event, undecided(key, history, found));
-          break;
-      }
+      check(key, history, world, {at, event});
     }
   }
 
@@ -61,11 +49,7 @@ class Linearizable final : public Invariant {
   }
 
  private:
-  struct Observed {
-    Operation operation;
-    std::uint64_t invoked = 0;  // in the order of facts
-    std::optional<std::uint64_t> returned{};
-  };
+  using Observed = ObservedOperation;
   struct KeyOperations {
     std::vector<Observed> operations;  // as they were told of; at the end in order of invocation
     std::uint64_t answers = 0;         // of reads
@@ -137,36 +121,37 @@ class Linearizable final : public Invariant {
       history.settled = place->second;
   }
 
-  // A register holds one value: who is given several, or one that nobody wrote, is told what no
-  // register ever held.
-  static std::vector<Call> calls_of(const KeyOperations& history, const World& world) {
-    std::map<RequestId, std::uint64_t> versions;
-    for (const Observed& each : history.operations) {
-      if (each.operation.kind == OperationKind::write) {
-        versions.emplace(each.operation.id, versions.size() + 1);
-      }
+  // Values are named by their writes. A read of several values, or of one that nobody wrote, gets
+  // a name that no write has.
+  static history::MicroOp micro_op_of(const Operation& operation, const World& world) {
+    const auto name = [](RequestId write) { return history::Datum::text(to_name(write)); };
+    if (operation.kind == OperationKind::remove) return {.function = "delete"};
+    if (operation.kind == OperationKind::write)
+      return {.function = "write", .input = name(operation.id)};
+    if (operation.result != ResultKind::value) return {.function = "read"};
+    const std::optional<RequestId> write = only_value(operation, world);
+    return {.function = "read", .output = write ? name(*write) : history::Datum::text("?")};
+  }
+
+  void check(const Key& key, const KeyOperations& all, const World& world, FactTime end) {
+    history::History plain = history_of_requests();
+    plain.operations.reserve(all.operations.size());
+    for (const Observed& each : all.operations) {
+      plain.operations.push_back(each.as_op(micro_op_of(each.operation, world)));
     }
-    const std::uint64_t unknown = versions.size() + 1;
-    std::vector<Call> calls;
-    for (const Observed& each : history.operations) {
-      Call& call = calls.emplace_back();
-      call.invoked = each.invoked;
-      call.returned = each.returned;
-      const Operation& operation = each.operation;
-      if (operation.kind == OperationKind::remove) {
-        call.kind = CallKind::remove;
-      } else if (operation.kind == OperationKind::write) {
-        call.kind = CallKind::write;
-        call.version = versions.at(operation.id);
-      } else {
-        call.kind = CallKind::read;
-        if (operation.result != ResultKind::value) continue;
-        const std::optional<RequestId> seen = only_value(operation, world);
-        const auto version = seen ? versions.find(*seen) : versions.end();
-        call.version = version == versions.end() ? unknown : version->second;
+    const auto describe = [&](const std::vector<Call>& calls, const auto& operations) {
+      // Further violations are only counted, and need no witness.
+      if (violations().size() >= kViolationsMax) return report(end.at, end.event, {.key = key});
+      KeyOperations checked;
+      for (const history::Op* const op : operations) {
+        checked.operations.push_back(
+            all.operations[static_cast<std::size_t>(op - plain.operations.data())]);
       }
-    }
-    return calls;
+      report(end.at, end.event, refuted(key, checked, calls, world));
+    };
+    const history::Report result = history::registers::check_and_describe(plain, params_, describe);
+    count_judgement(result.checked);
+    leave_undecided(result.undecided);
   }
 
   // Tombstones next to it are no values.
@@ -254,21 +239,8 @@ class Linearizable final : public Invariant {
     return {.name = to_name(operation.id), .process = text.client, .lines = {std::move(line)}};
   }
 
-  static Finding undecided(const Key& key, const KeyOperations& history,
-                           const Linearization& found) {
-    Evidence evidence;
-    evidence.add(history.operations.front().operation);
-    return {.key = key,
-            .says = undecided_text(key, history.operations.size(), found),
-            .evidence = evidence.lines(),
-            .code = "undecided",
-            .fields = Details()
-                          .add("operations", history.operations.size())
-                          .add("configurations", found.configurations)
-                          .take()};
-  }
-
   SearchLimits limits_;
+  Params params_;
   std::map<Key, KeyOperations> keys_;
   std::map<RequestId, std::size_t> places_;  // in its key's operations
   std::map<RequestId, Operation> refused_;   // changes
@@ -281,10 +253,11 @@ class Linearizable final : public Invariant {
     "sets-keep-elements instead. An unacknowledged write or delete may have taken effect at any "
     "time, or never. Rejected and unanswered reads are ignored. A read that returns several "
     "values, or a value that no client wrote, is a violation. If the search runs out of memory for "
-    "a key, that is also a violation, reported as undecided. The evidence is a minimal set of "
+    "a key, the verdict is UNKNOWN. The evidence is a minimal set of "
     "conflicting operations.",
     false,
-    {param_spec("memory", ParamType::size, "128MiB", "memory limit of the search for each key")});
+    {param_spec("memory", ParamType::size, "128MiB", "memory limit of the search for each key")},
+    {.keeps_history = true});
 
 }  // namespace
 

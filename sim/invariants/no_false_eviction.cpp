@@ -22,8 +22,8 @@ class NoFalseEviction final : public Invariant {
         proposed_[appended->index] = event.at;
       }
     } else if (const auto* injected = std::get_if<fact::FaultInjected>(&event.fact)) {
-      if (injected->fault == "duplicate" || injected->fault == "backup") return;
-      if (injected->fault == "leave" || injected->fault == "remove") {
+      if (injected->traits.is_harmless || injected->traits.heals) return;
+      if (injected->traits.removes_member) {
         for (const NodeId node : injected->nodes)
           wiped_.emplace(node, world.node(node).incarnation);
         return;
@@ -38,7 +38,7 @@ class NoFalseEviction final : public Invariant {
     } else if (is_any<fact::ProcessStarted>(event.fact)) {
       // A crash lasts until its step is ended, even if another step has restarted the node.
       for (Fault& each : faults_) {
-        if (each.fact.fault != "crash" || each.until != kForever) continue;
+        if (!each.fact.traits.ended_by_start || each.until != kForever) continue;
         std::erase(each.fact.nodes, event.source.node);
       }
     } else {

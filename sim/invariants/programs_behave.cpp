@@ -5,7 +5,6 @@
 #include "model/system.hpp"
 #include "model/value_name.hpp"
 #include "sim/invariants/evidence.hpp"
-#include "sim/invariants/program_failures.hpp"
 
 namespace rejoin::sim::invariants::programs_behave {
 
@@ -20,6 +19,7 @@ class InputCheck {
       // The latest one is the most likely to concern a key that exists.
       if (!is_missed_ && logged->text.starts_with(kSuspectLine)) {
         suspect_ = logged->text.substr(kSuspectLine.size());
+        may_be_missing_key_ = logged->code == kNoValueInReply;
       }
     } else if (const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact)) {
       if (!is_cleared_ && invoked->operation.kind == OperationKind::remove) {
@@ -45,7 +45,7 @@ class InputCheck {
     if (operation.kind != OperationKind::read || operation.result == ResultKind::unavailable)
       return;
     is_cleared_ = writer_of(operation.value).has_value();
-    if (has_faults_ && suspect_.ends_with(kMayBeMissingKey)) return;
+    if (has_faults_ && may_be_missing_key_) return;
     const auto write = acknowledged_.find(operation.key);
     if (!suspect_.empty() && write != acknowledged_.end() && write->second <= operation.invoked &&
         !removed_.contains(operation.key)) {
@@ -54,6 +54,7 @@ class InputCheck {
   }
 
   std::string suspect_;
+  bool may_be_missing_key_ = false;
   bool has_faults_ = false;
   bool is_cleared_ = false;                    // a read has returned a written value
   bool is_missed_ = false;                     // a read should have
@@ -85,7 +86,9 @@ class ProgramsBehave final : public Invariant {
       if (end != 0) evidence.add(event.at, node, "wrote: " + std::string(rest.substr(0, end)));
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
-    ProgramFailure failure = program_failure_of(failed->how);
+    Diagnosis failure{.code = failed->code, .fields = failed->details};
+    if (failure.code.empty())
+      failure = {.code = kCodeReported, .fields = {{kFieldCause, failed->how}}};
     report(event, {.node = event.source.node,
                    .says = node + ": " + failed->how,
                    .evidence = evidence.lines(),

@@ -13,23 +13,6 @@ namespace rejoin::sim::invariants::raft_acknowledged_entries_survive {
 
 namespace {
 
-// Faults after which a disk may not hold, or not show, what it said was synced.
-constexpr std::array<std::string_view, 6> kUntrue = {
-    "bit-rot", "corrupt-tail", "lost-sync", "misdirected-read", "misdirected-write", "restore"};
-
-// The nodes that a fault names; none when it names nobody by name.
-std::vector<NodeId> named_in(std::string_view text) {
-  constexpr std::string_view kPrefix = "node-";
-  std::vector<NodeId> out;
-  for (std::size_t at = text.find(kPrefix); at != text.npos; at = text.find(kPrefix, at + 1)) {
-    std::uint32_t number = 0;
-    const char* const digits = text.data() + at + kPrefix.size();
-    const auto parsed = std::from_chars(digits, text.data() + text.size(), number);
-    if (parsed.ec == std::errc{}) out.emplace_back(number);
-  }
-  return out;
-}
-
 // What a server has acknowledged shows where a leader commits by its copy. How far its log goes is
 // kept as one index, so that a snapshot takes nothing away from what is known.
 class RaftAcknowledgedEntriesSurvive final : public Invariant {
@@ -41,10 +24,11 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
                      fact::LogRecovered, fact::FaultInjected, fact::PartitionDropped>(),
             true) {}
 
-  void before(const FactEvent& event, const World& world) override {
+  void before(const FactEvent& event, const World& /*world*/) override {
     const NodeId node = event.source.node;
     if (const auto* fault = std::get_if<fact::FaultInjected>(&event.fact)) {
-      return distrust(*fault, world);
+      if (fault->traits.misreports_disk) untrue_.insert(fault->nodes.begin(), fault->nodes.end());
+      return;
     }
     // Of a twin nobody knows on which of the two disks an entry is that the name has acknowledged.
     if (event.source.twin) doubled_.insert(node);
@@ -120,14 +104,6 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     if (!server.incarnation.is_none()) server.acknowledged = LogIndex();
     server.incarnation = now;
     return server;
-  }
-
-  void distrust(const fact::FaultInjected& fault, const World& world) {
-    if (std::find(kUntrue.begin(), kUntrue.end(), fault.fault) == kUntrue.end()) return;
-    const std::vector<NodeId> named = named_in(fault.target);
-    untrue_.insert(named.begin(), named.end());
-    if (!named.empty()) return;
-    for (const auto& [node, shadow] : world.nodes()) untrue_.insert(node);
   }
 
   void sync(NodeId node, std::uint64_t completed) {

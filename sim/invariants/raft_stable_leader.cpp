@@ -17,12 +17,15 @@ constexpr Duration kWindow = 10s;
 class RaftStableLeader final : public Invariant {
  public:
   RaftStableLeader()
-      : Invariant(RaftShadow::kInterests | fact_set<fact::FaultInjected, fact::MembersApplied>()) {}
+      : Invariant(RaftShadow::kInterests |
+                  fact_set<fact::FaultInjected, fact::FaultEnded, fact::MembersApplied>()) {}
 
   void before(const FactEvent& event, const World& world) override {
     if (watch_ && event.at > watch_->healed + kWindow) close();
     if (const auto* fault = std::get_if<fact::FaultInjected>(&event.fact)) {
-      on_fault(event, *fault, world);
+      on_fault(event, *fault);
+    } else if (const auto* ended = std::get_if<fact::FaultEnded>(&event.fact)) {
+      if (cuts_.erase(ended->label) != 0 && cuts_.empty() && !watch_) open(event, world);
     } else if (const auto* lost = std::get_if<fact::LostLeadership>(&event.fact)) {
       if (watch_ && lost->group == kClusterGroup && event.source.node == watch_->leader) {
         tell(event, "stepped-down", "stepped down from term " + std::to_string(lost->term.value));
@@ -60,7 +63,6 @@ class RaftStableLeader final : public Invariant {
     Term term;
     MonotonicTime led_since{};
     MonotonicTime healed{};
-    std::string target;
   };
 
   static bool majority_is_up(const World& world) {
@@ -70,10 +72,9 @@ class RaftStableLeader final : public Invariant {
     return static_cast<std::size_t>(up) * 2 > members.size();
   }
 
-  void on_fault(const FactEvent& event, const fact::FaultInjected& fault, const World& world) {
-    if (fault.fault == "heal") {
-      if (!watch_) open(event, fault, world);
-    } else if (fault.fault != "restart") {
+  void on_fault(const FactEvent& event, const fact::FaultInjected& fault) {
+    if (fault.traits.ended_by_heal && !fault.nodes.empty()) cuts_.insert(fault.label);
+    if (!fault.traits.heals && !fault.traits.starts) {
       // Whatever else is injected may cost the leader its quorum.
       give_up("another fault followed within " + to_text(kWindow) + " of the heal");
       last_fault_ = event.at;
@@ -82,7 +83,7 @@ class RaftStableLeader final : public Invariant {
 
   // The leader in the highest term counts as that of a majority when a majority elected it since
   // the last fault, or when no fault came for so long that it would have stepped down.
-  void open(const FactEvent& event, const fact::FaultInjected& fault, const World& world) {
+  void open(const FactEvent& event, const World& world) {
     const NodeId leader = world.leader();
     const ShadowServer* server = shadow_.find(kClusterGroup, leader);
     if (leader.is_none() || !world.node(leader).member || server == nullptr || !server->leads) {
@@ -103,7 +104,7 @@ class RaftStableLeader final : public Invariant {
           to_text(kStanding) + " after it";
       return;
     }
-    watch_ = Watch{leader, server->leads_term, server->leads_since, event.at, fault.target};
+    watch_ = Watch{leader, server->leads_term, server->leads_since, event.at};
   }
 
   void give_up(std::string why) {
@@ -124,7 +125,7 @@ class RaftStableLeader final : public Invariant {
     evidence
         .add(watch.led_since, to_name(watch.leader),
              "becomes leader of term " + std::to_string(watch.term.value))
-        .add(watch.healed, "network", watch.target.empty() ? "heals" : watch.target)
+        .add(watch.healed, "network", "the network heals")
         .add(event.at, to_name(watch.leader), how);
     report(event,
            {.node = watch.leader,
@@ -138,6 +139,7 @@ class RaftStableLeader final : public Invariant {
   }
 
   RaftShadow shadow_;
+  std::set<std::string> cuts_;  // the labels of those in force
   std::optional<Watch> watch_;
   std::optional<MonotonicTime> last_fault_;
   std::string lacked_ = "no step healed the network";  // of the last heal, if there was one
@@ -145,7 +147,8 @@ class RaftStableLeader final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<RaftStableLeader>(
     "raft-stable-leader", "a minority that was cut off does not depose the leader when it returns",
-    "Checked for 10 s after each `heal`, provided that at that moment the leader of the highest "
+    "Checked for 10 s after the last cut link is restored, provided that at that moment the leader "
+    "of the highest "
     "term is a member, a majority of the members is up, and the leader either was elected after "
     "the last fault or has led for 5 s since it. The leader must not step down or be replaced. The "
     "check ends early if the leader crashes or is removed, if a majority is no longer up, or if "

@@ -259,6 +259,7 @@ class ReplicasConverge final : public Invariant {
           each.copies, [&](const Copy& copy) { return copy.live != each.copies.front().live; });
     });
     if (differing != 0) out.fields["differing"] = std::to_string(differing);
+    if (differing == 0) out.premise = "acknowledged-writes-survive";
     out.says = std::string("at the end no live replica ") +
                (deletes == lost.size() ? "knows of the last acknowledged delete of "
                 : deletes == 0         ? "holds the last acknowledged write of "
@@ -314,8 +315,7 @@ class ReplicasConverge final : public Invariant {
     "on no live replica. Each includes counts and examples. If this invariant is only a guarantee, "
     "and the strategy "
     "does not guarantee acknowledged-writes-survive for the run, a loss on which all replicas "
-    "agree is a "
-    "warning instead.",
+    "agree is reported as uncovered instead.",
     true);
 
 }  // namespace

@@ -12,8 +12,9 @@ void Voters::absorb(const FactSource& source, const Fact& fact) {
   if (const auto* applied = std::get_if<fact::EntryApplied>(&fact)) {
     if (configurations_.size() > 1 && applied->group == kClusterGroup) apply(*applied);
   } else if (const auto* recovered = std::get_if<fact::LogRecovered>(&fact)) {
-    if (!configurations_.empty() || recovered->group != kClusterGroup) return;
-    if (recovered->voters.empty()) return;
+    if (recovered->group != kClusterGroup || recovered->voters.empty()) return;
+    std::erase(lost_, fact::RaftServer{source.node, source.incarnation});
+    if (!configurations_.empty()) return;
     configurations_.push_back({recovered->last, recovered->term, recovered->voters});
     for (const NodeId node : std::exchange(wiped_early_, {})) lose(node);
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {

@@ -7,7 +7,7 @@
 // Invariants:
 // 1. A configuration counts from when a leader appends it (dissertation 4.1), beside the last
 //    committed one, until it is committed or overwritten.
-// 2. A server is lost from a wipe or a corruption of its disk until it takes part in Raft again.
+// 2. A server is lost from a wipe or a corruption of its disk until it has its log again.
 // 3. A system that publishes no configuration always has its majority.
 #pragma once
 

@@ -29,7 +29,7 @@ void register_invariant_of(const history::Workload& workload) {
   add(workload.invariant, workload.help,
       "Checked at the end of a run that has a workload with the matching `model`. "
       "`rejoin list workloads` describes the models.",
-      false, {});
+      false, {}, {});
 }
 
 [[maybe_unused]] const bool registered_workloads =
@@ -111,7 +111,7 @@ void WorkloadChecker::at_end(const World& /*world*/, MonotonicTime at, std::uint
   } else if (result_.undecided.empty()) {
     count_judgement(result_.checked);
   } else {
-    result_.notes.push_back(why_vacuous());  // a search over many seeds shows only warnings
+    leave_undecided(result_.undecided);
   }
   for (Violation& violation : std::exchange(result_.violations, {})) {
     violation.at = at;
@@ -122,7 +122,7 @@ void WorkloadChecker::at_end(const World& /*world*/, MonotonicTime at, std::uint
 
 std::string WorkloadChecker::why_vacuous() const {
   return result_.undecided.empty() ? result_.why_unchecked
-                                   : std::string(kResultIsUnknown) + result_.undecided;
+                                   : "the result is unknown, because " + result_.undecided;
 }
 
 }  // namespace rejoin::sim

@@ -16,9 +16,6 @@
 
 namespace rejoin::sim {
 
-// How `why_vacuous` begins if a search ran out of its budget.
-inline constexpr std::string_view kResultIsUnknown = "the result is unknown, because ";
-
 struct WorkloadUse {
   const history::Workload* workload = nullptr;
   Params params{};

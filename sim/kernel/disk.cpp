@@ -84,6 +84,7 @@ Disk::Requested Disk::request(MonotonicTime now, std::uint32_t index, const Pend
   }
   busy_until_ = std::max(now, busy_until_) + transfer;
   file.last_done = std::max<MonotonicTime>(busy_until_ + delay, file.last_done + 1ns);
+  if (file.last_done - now > kSlowOperation) slow_until_ = std::max(slow_until_, file.last_done);
   file.pending.push_back(pending);
   return {
       .done_at = file.last_done, .file = index, .ordinal = pending.ordinal, .sync = pending.sync};
@@ -280,6 +281,7 @@ std::optional<DurableWrite> Disk::settle_process(File& file) {
 }
 
 std::vector<DurableWrite> Disk::crash(CrashScope scope) {
+  slow_until_ = {};
   std::vector<DurableWrite> writes;
   // By name: the order of files_ is that of first use, which is as good, but this one is stable.
   for (const auto& [name, index] : names_) {

@@ -170,6 +170,10 @@ class Disk {
   // What a machine that lost power now would find at least: durable files and their bytes.
   [[nodiscard]] std::map<std::string, Bytes> durable_files() const;
 
+  // When the last operation ends that takes longer than kSlowOperation.
+  static constexpr Duration kSlowOperation = 100ms;
+  [[nodiscard]] MonotonicTime slow_until() const { return slow_until_; }
+
  private:
   using Range = std::pair<std::size_t, std::size_t>;  // from, to
   // What a file holds from one replace or remove to the next.
@@ -308,6 +312,7 @@ class Disk {
   std::uint64_t bytes_written_ = 0;
   std::uint64_t bytes_read_ = 0;
   MonotonicTime busy_until_{};  // of the bus: transfers queue, latencies overlap
+  MonotonicTime slow_until_{};
 };
 
 }  // namespace rejoin::sim

@@ -186,7 +186,7 @@ bool Host::crash(CrashScope scope) {
     return true;
   }
   if (!is_up()) return false;
-  request_stop(fact::ProcessCrashed{}, scope);
+  request_stop(fact::ProcessCrashed{scope == CrashScope::machine}, scope);
   return true;
 }
 

@@ -86,7 +86,7 @@ void Host::crash_if_tripped(const Crossing& crossing) {
   const std::optional<Wire> wire = cross(crossing);
   if (!wire) return;
   wires_->dying = wire->tripwire.process_only ? CrashScope::process : CrashScope::machine;
-  request_stop(fact::ProcessCrashed{}, *wires_->dying);
+  request_stop(fact::ProcessCrashed{*wires_->dying == CrashScope::machine}, *wires_->dying);
   // As a pending start, which another crash cancels: who kills the host meanwhile keeps it down.
   (void)schedule_start({}, wire->tripwire.lasts);
   wires_->crashed_by = wire->id;

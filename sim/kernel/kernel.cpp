@@ -296,6 +296,14 @@ bool Kernel::is_diskless(Address host) const {
   return found == nullptr || found->spec().diskless;
 }
 
+MonotonicTime Kernel::disks_slow_until() const {
+  MonotonicTime latest{};
+  for (const Address host : hosts()) {
+    if (is_up(host)) latest = std::max(latest, impl_->find(host)->disk().slow_until());
+  }
+  return latest;
+}
+
 Address Kernel::move(Address host, std::uint64_t key) {
   Host* const found = impl_->find(host);
   if (found == nullptr || found->spec().node.is_none()) return {};

@@ -218,6 +218,8 @@ class Kernel {
   // The names of its backups, oldest first.
   [[nodiscard]] std::vector<std::string> backups_of(Address host) const;
   [[nodiscard]] bool is_diskless(Address host) const;
+  // The latest Disk::slow_until of the running hosts.
+  [[nodiscard]] MonotonicTime disks_slow_until() const;
   // Of the host that runs the node (never of its twin), and of the client's.
   [[nodiscard]] Address address_of(NodeId node) const;
   [[nodiscard]] Address address_of(ClientId client) const;

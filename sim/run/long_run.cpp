@@ -1,4 +1,7 @@
 #include "sim/run/long_run.hpp"
+#include "protocols/replication/replication.hpp"
+#include "protocols/sync/promises.hpp"
+#include "sim/invariants/invariant.hpp"
 
 #include <algorithm>
 #include <string_view>
@@ -37,13 +40,6 @@ bool omits_history(const Schedule& schedule) {
   return operations > kKeptMax && is_long_run(schedule);
 }
 
-bool is_outage(const action::Inject& inject) {
-  constexpr std::string_view kOutages[] = {"crash",     "cut",   "heal",    "isolate",  "link-down",
-                                           "partition", "pause", "restart", "site-down"};
-  return std::ranges::count(kOutages, inject.fault) != 0 &&
-         !(inject.params.has("wipe") && to_text(inject.params.all().at("wipe")) == "half");
-}
-
 // The constants are fitted to the runs of bench/production_bench.cpp.
 RunEstimate estimate_run(const Schedule& schedule) {
   constexpr std::uint64_t kCopyBytes = 170;      // in the store and its snapshot
@@ -57,10 +53,14 @@ RunEstimate estimate_run(const Schedule& schedule) {
   if (!is_long_run(schedule)) return {};
   const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
   const NodeOptions& node = schedule.node;
-  const bool is_raft = node.replication.name == "raft";
+  const ReplicationSpec& replication = replication_of(node);
   const bool has_index =
-      is_raft || std::ranges::count(node.sync.mechanisms, "merkle", &SyncOptions::Mechanism::name);
-  const bool keeps_history = is_raft || std::ranges::count(schedule.check, "linearizable") != 0;
+      replication.has_groups || has_mechanism(node.sync, &MechanismSpec::keeps_index);
+  const auto keeps_operations = [](std::string_view name) {
+    return Invariants::find(name)->traits.keeps_history;
+  };
+  const bool keeps_history = std::ranges::any_of(replication.promises, keeps_operations) ||
+                             std::ranges::any_of(schedule.check, keeps_operations);
   const std::uint64_t copies = schedule.preload.keys.count / scale *
                                std::min(node.partitioning.replication, schedule.cluster.nodes);
   RunEstimate out{.data_bytes = copies * (kCopyBytes + (has_index ? kIndexBytes : 0)),
@@ -73,8 +73,7 @@ RunEstimate estimate_run(const Schedule& schedule) {
     const std::uint64_t reads =
         read == workload->mix.end() ? 0 : operations * read->second.ppm / 1'000'000;
     out.operations_bytes +=
-        (operations - reads) *
-            (kWriteBytes + (node.replication.name == "quorum" ? 0 : kLoggedBytes)) +
+        (operations - reads) * (kWriteBytes + (replication.has_leader ? kLoggedBytes : 0)) +
         reads * kReadBytes +
         (keeps_history ? std::min(operations, 3 * (operations - reads)) * kHistoryBytes : 0);
     out.time += kOperationTime * static_cast<std::int64_t>(operations);

@@ -14,10 +14,6 @@ namespace rejoin::sim {
 // Whether it is long, and has so many operations in workloads that its history leaves them out.
 [[nodiscard]] bool omits_history(const Schedule& schedule);
 
-// Whether the fault only stops, starts or disconnects nodes. A disk then keeps what it has synced,
-// or loses all of it.
-[[nodiscard]] bool is_outage(const action::Inject& inject);
-
 // Rough needs of a run, at its scale. They are zero unless it is long.
 struct RunEstimate {
   std::uint64_t data_bytes = 0;        // of memory, for the preloaded keys

@@ -9,7 +9,9 @@
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
+#include "protocols/replication/replication.hpp"
 #include "sim/invariants/judges.hpp"
+#include "sim/kernel/network/network.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
 #include "sim/run/metrics/costs.hpp"
 #include "sim/run/observers/activity.hpp"
@@ -18,8 +20,10 @@
 #include "sim/run/observers/recorder.hpp"
 #include "sim/run/observers/sampler.hpp"
 #include "sim/run/scaling.hpp"
+#include "sim/run/scope.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
+#include "sim/run/timeline/recovery_progress.hpp"
 #include "sim/run/timeline/setup.hpp"
 #include "sim/run/timeline/timeline.hpp"
 #include "sim/run/verdict.hpp"
@@ -40,7 +44,7 @@ RunRecord describe_run(const Schedule& schedule) {
   record.about = schedule.about;
   record.seed = schedule.seed;
   record.profile = schedule.profile;
-  if (schedule.node.replication.name != "quorum") record.replicate = schedule.node.replication.name;
+  if (replication_of(schedule.node).has_leader) record.replicate = schedule.node.replication.name;
   record.sync = sync_name(schedule.node.sync);
   record.versions = to_name(schedule.node.store.versions);
   record.system = words_of(schedule.cluster.system);
@@ -59,10 +63,13 @@ class Runner final : public KernelListener {
         system_(system_of(schedule)),
         options_(options),
         record_(describe_run(schedule)),
-        judges_(system_->shape(), invariants_to_check(schedule, /*with_workloads=*/false),
+        judges_(system_->shape(),
+                invariants_to_check(schedule, *system_, system_->promises({}),
+                                    /*with_workloads=*/false),
                 schedule.check_params, workloads_of(schedule)),
         view_{.schedule = schedule, .kernel = kernel_, .world = judges_.world()},
         activity_(view_, record_),
+        scope_(view_, *system_),
         events_(options.events == nullptr
                     ? nullptr
                     : std::make_unique<EventRecorder>(view_, *options.events, options.messages)),
@@ -85,6 +92,12 @@ class Runner final : public KernelListener {
     for (const auto& [node, capacity] : schedule.cluster.capacities) {
       if (capacity == 0) aftermath_.without_data.push_back(node);
     }
+    aftermath_.is_cut = [this](NodeId from, NodeId to) {
+      return kernel_.network().is_cut(kernel_.address_of(from), kernel_.address_of(to));
+    };
+    if (const auto lease = replication_of(schedule.node).lease)
+      aftermath_.lease = lease(schedule.node, replication_params(schedule.node));
+    judges_.inform(aftermath_);
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
   }
   ~Runner() override {
@@ -118,6 +131,7 @@ class Runner final : public KernelListener {
     const Fact& fact = judges_.on_fact(at, event, source, told);
     observers_.after_fact(at, source, fact);
     timeline_.on_fact(at, source, fact);
+    if (progress_) progress_->on_fact(at, source, fact);
     if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) {
       const ClusterState* const state = system_->cluster_state();
       is_aborted_ = is_aborted_ || (state != nullptr && state->ends_run()) || source.node.is_none();
@@ -135,6 +149,7 @@ class Runner final : public KernelListener {
     observers_.add(activity_);  // First, because its on_end completes the record.
     if (events_) observers_.add(*events_);
     observers_.add(recorder_);
+    observers_.add(scope_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
       observers_.add(cluster_metrics_.emplace(view_));
       if (options_.costs || Costs::are_needed_by(schedule_))
@@ -211,16 +226,18 @@ class Runner final : public KernelListener {
 
   End settle() {
     timeline_.dismiss();
+    progress_.emplace(view_);
     last_phase_.begin();
     aftermath_.recovery_began = kernel_.now();
     aftermath_.is_healed = schedule_.limits.heal;
     aftermath_.is_recovering = true;
-    judges_.begin_recovery(aftermath_);
+    judges_.inform(aftermath_);
     MonotonicTime until = kernel_.now() + schedule_.limits.settle;
     bool has_waited = false;  // for an invariant
     bool is_extended = false;
     while (true) {
       if (is_aborted_) return End::aborted;
+      progress_->watch_traffic();
       if (step_to_news(std::min(until, last_phase_.quiet_at()))) continue;
       const MonotonicTime next = kernel_.next_event_at();
       const bool is_over = next > until || (next > last_phase_.quiet_at() && last_phase_.is_over());
@@ -232,7 +249,10 @@ class Runner final : public KernelListener {
           last_phase_.restart_quiet();
           until = std::max(until, kernel_.now() + schedule_.limits.settle);
         } else {
-          break;
+          const MonotonicTime limit = std::max(until, kernel_.now());
+          const bool is_cut_short = next > until && last_phase_.would_go_on_after(limit);
+          if (!is_cut_short || !progress_->is_healthy_at(limit)) return End::settled;
+          return progress_->has_begun() ? End::recovering : End::cut_short;
         }
       }
       if (!within_bounds()) return bound();
@@ -258,17 +278,20 @@ class Runner final : public KernelListener {
   }
 
   void finish(End end) {
-    std::vector<std::string>& missed = options_.expectations ? record_.unmet : record_.warnings;
-    missed.insert(missed.begin(), timeline_.unmet().begin(), timeline_.unmet().end());
-    if (!timeline_.first_excused().empty()) record_.warnings.push_back(timeline_.first_excused());
+    for (const Diagnosis& missed : timeline_.unmet()) {
+      options_.expectations ? record_.add_unmet(missed) : record_.warn(missed);
+    }
+    if (!timeline_.first_excused().code.empty()) record_.warn(timeline_.first_excused());
     note_unfired();
     last_phase_.finish(record_);
     activity_.finish();
     // A run that was cut short has not given the system its time to recover.
-    if (end != End::settled) aftermath_.is_healed = false;
+    if (end != End::settled && end != End::recovering && end != End::cut_short)
+      aftermath_.is_healed = false;
     assume_periodic_syncs();
     judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
-    recorder_.finish(timeline_);
+    const std::uint64_t losses = view_.world.durability().keys_with_losses(view_.world);
+    recorder_.finish(timeline_, losses);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
     if (costs_) costs_->add_to(record_);
     if (schedule_.preload.scale > 1) {
@@ -283,6 +306,7 @@ class Runner final : public KernelListener {
       error.at = kernel_.now();
       error.says = std::string(kSetupError) + setup_.error();
       error.code = kInputError;
+      error.fields["setup"] = "failed";
     }
     // That a program failed explains what came after it.
     if (std::ranges::count(record_.violations, "programs-behave", &Violation::invariant) != 0) {
@@ -291,13 +315,16 @@ class Runner final : public KernelListener {
     for (const WorkloadChecker* const checker : judges_.workloads()) {
       const history::Report& result = checker->result();
       for (const auto& [name, value] : result.metrics) record_.metrics[name] = value;
-      record_.warnings.insert(record_.warnings.end(), result.notes.begin(), result.notes.end());
+      for (const std::string& note : result.notes) record_.warn({"checker-note", note});
     }
     if (const ClusterState* const state = system_->cluster_state()) state->add_to(record_);
     if (sampler_) sampler_->finish(record_);
     record_.judged = judges_.judged();
     record_.unjudged = judges_.unjudged();
+    record_.scope.undecided = judges_.undecided();
     omit_unused_assertions();
+    scope_.apply_guarantees(record_);
+    scope_.add_uncovered(record_, losses);
     record_.digest = kernel_.digest();
     record_.virtual_end = kernel_.now();
     record_.events = kernel_.events();
@@ -321,14 +348,14 @@ class Runner final : public KernelListener {
     for (const std::size_t step : unfired) {
       const Step& what = schedule_.timeline[step];
       record_.unfired.push_back(what.label);
-      std::string says =
-          unmet::kNeverFired.text({what.label, what.where.empty() ? "" : " (" + what.where + ")"});
+      Diagnosis missed =
+          unmet::kNeverFired.with({what.label, what.where.empty() ? "" : " (" + what.where + ")"});
       if (step == unfired.front()) {
-        says += ": " + std::string(why_unfired(what.trigger)) + "; " +
-                std::to_string(all - unfired.size()) + " of " + std::to_string(all) +
-                " steps were applied";
+        missed.says += ": " + std::string(why_unfired(what.trigger)) + "; " +
+                       std::to_string(all - unfired.size()) + " of " + std::to_string(all) +
+                       " steps were applied";
       }
-      record_.unmet.push_back(std::move(says));
+      record_.add_unmet(std::move(missed));
     }
   }
 
@@ -352,6 +379,7 @@ class Runner final : public KernelListener {
   Judges judges_;
   const RunView view_;
   Activity activity_;
+  ScopeObserver scope_;
   std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;
   std::unique_ptr<PhaseTracker> phases_;   // likewise
@@ -364,6 +392,7 @@ class Runner final : public KernelListener {
   Setup setup_;
   Timeline timeline_;
   LastPhase last_phase_;
+  std::optional<RecoveryProgress> progress_;
   Aftermath aftermath_;
   bool is_aborted_ = false;
 };

@@ -8,7 +8,9 @@
 
 #include "model/distribution.hpp"
 #include "protocols/replication/replication.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/run/long_run.hpp"
+#include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/layout.hpp"
 
 namespace rejoin::sim {
@@ -16,21 +18,14 @@ namespace rejoin::sim {
 namespace scaling {
 namespace {
 
-// Parameters of mechanisms that limit a node as a whole.
-constexpr std::string_view kSharedLimits[] = {"build_rate", "cap", "throttle", "visits"};
-
-// Metrics that are sums over the partitions, besides those with one of kProportionalPrefixes.
-constexpr std::string_view kProportional[] = {
-    "abandoned_operations", "acknowledged_writes",  "conflicts_lost",
-    "failed_operations",    "lost_writes",          "missing_keys",
-    "missing_reads",        "operations",           "operations_per_s",
-    "partitions_moved",     "phantom_reads",        "repair_bytes",
-    "repair_messages",      "repair_rounds",        "repair_cross_zone_bytes",
-    "resurrections",        "retained_peak_bytes",  "stale_copies_max",
-    "stale_key_ns",         "stale_keys",           "stale_reads",
-    "steady_day_bytes",     "tombstones_collected", "unavailable_reads"};
-constexpr std::string_view kProportionalPrefixes[] = {"disk_",  "foreground_", "hints_",
-                                                      "hooks_", "outage_",     "repairs_"};
+std::vector<std::string_view> params_of(const SyncOptions::Mechanism& mechanism,
+                                        ParamSpec::Role role) {
+  std::vector<std::string_view> names;
+  for (const ParamSpec& spec : Mechanisms::find(mechanism.name)->params) {
+    if (spec.role == role) names.push_back(spec.name);
+  }
+  return names;
+}
 
 // Zero means unlimited, and stays so.
 template <class Number>
@@ -38,9 +33,9 @@ void divide(Number& number, std::uint32_t scale) {
   if (number != 0) number = std::max<Number>(1, (number + scale / 2) / scale);
 }
 
-void divide_limits(Params& params, std::uint32_t scale) {
-  for (const std::string_view name : kSharedLimits) {
-    if (!params.has(name)) continue;
+void divide_limits(SyncOptions::Mechanism& mechanism, std::uint32_t scale) {
+  Params& params = mechanism.params;
+  for (const std::string_view name : params_of(mechanism, ParamSpec::Role::node_limit)) {
     ParamValue value = params.all().at(std::string(name));
     if (auto* const size = std::get_if<Size>(&value)) divide(size->bytes, scale);
     if (auto* const number = std::get_if<std::int64_t>(&value)) divide(*number, scale);
@@ -68,8 +63,9 @@ void slow_down_repairs(Schedule& schedule, std::uint32_t scale) {
   Duration timeout = std::min(sync.fetch_timeout, kNoCap / scale) * scale;
   // A probe for a hint must time out before the next, or its owner would seem to be back.
   for (const SyncOptions::Mechanism& each : sync.mechanisms) {
-    if (each.params.has("retry"))
-      timeout = std::min(timeout, each.params.get<Duration>("retry") / 2);
+    for (const std::string_view name : params_of(each, ParamSpec::Role::pause)) {
+      timeout = std::min(timeout, each.params.get<Duration>(name) / 2);
+    }
   }
   sync.fetch_timeout = std::max(sync.fetch_timeout, timeout);
   sync.retry_backoff = std::min(sync.retry_backoff, kNoCap / scale) * scale;
@@ -87,10 +83,10 @@ bool is_share(std::uint64_t full, std::uint64_t part, std::uint32_t scale) {
   return std::max(full, part * scale) - std::min(full, part * scale) <= full / 20;
 }
 
-bool keeps_limits(const Params& params, std::uint32_t scale) {
-  return std::ranges::all_of(kSharedLimits, [&](std::string_view name) {
-    if (!params.has(name)) return true;
-    const ParamValue& value = params.all().at(std::string(name));
+bool keeps_limits(const SyncOptions::Mechanism& mechanism, std::uint32_t scale) {
+  const auto limits = params_of(mechanism, ParamSpec::Role::node_limit);
+  return std::ranges::all_of(limits, [&](std::string_view name) {
+    const ParamValue& value = mechanism.params.all().at(std::string(name));
     std::uint64_t full = 0;
     if (const auto* const size = std::get_if<Size>(&value)) full = size->bytes;
     if (const auto* const number = std::get_if<std::int64_t>(&value))
@@ -127,7 +123,7 @@ std::uint64_t per_pair(std::uint64_t bytes, const Schedule& small, Counts counts
 // Followers poll their primary, and all members of a Raft group send each other heartbeats.
 std::int64_t full_poll_bytes(const Schedule& small, const PollBytes& polls) {
   const auto is_polled = [&small](NodeId node, NodeId primary) {
-    return node == primary || small.node.replication.name == "raft";
+    return node == primary || replication_of(small.node).has_groups;
   };
   return static_cast<std::int64_t>(per_pair(polls.peer, small, is_polled) +
                                    polls.partition * small.preload.scale);
@@ -165,7 +161,7 @@ std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t
     const bool scales = workload != nullptr
                             ? workload->keys.empty() && workload->model.empty() &&
                                   workload->rate_per_hour >= scale && !workload->keep
-                        : inject != nullptr ? is_outage(*inject)
+                        : inject != nullptr ? traits_of(*inject).is_outage
                                             : !std::holds_alternative<action::Operate>(step.action);
     if (scales) continue;
     return Complaint{.where = step.where,
@@ -180,7 +176,7 @@ std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t
 bool scales_well(const Schedule& schedule, std::uint32_t scale) {
   if (scaling_problem(schedule, scale)) return false;
   for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms) {
-    if (!scaling::keeps_limits(each.params, scale)) return false;
+    if (!scaling::keeps_limits(each, scale)) return false;
   }
   for (const Step& step : schedule.timeline) {
     const auto* const workload = std::get_if<action::Workload>(&step.action);
@@ -208,7 +204,7 @@ Schedule scaled_down(Schedule schedule) {
     scaling::divide(*number, scale);
   }
   for (auto& link : schedule.topology.links) scaling::divide(link.bandwidth_bytes_per_s, scale);
-  for (auto& each : schedule.node.sync.mechanisms) scaling::divide_limits(each.params, scale);
+  for (auto& each : schedule.node.sync.mechanisms) scaling::divide_limits(each, scale);
   if (!replication_of(schedule.node).has_leader) scaling::slow_down_repairs(schedule, scale);
   for (Step& step : schedule.timeline) {
     auto* const workload = std::get_if<action::Workload>(&step.action);
@@ -223,11 +219,10 @@ Schedule scaled_down(Schedule schedule) {
 void scale_up(const ScaledRun& run, RunRecord& record) {
   const std::uint32_t scale = run.schedule.preload.scale;
   for (auto& [name, value] : record.metrics) {
-    const auto starts_it = [&name = name](std::string_view prefix) {
-      return name.starts_with(prefix);
-    };
-    if (value && (std::ranges::count(scaling::kProportional, name) != 0 ||
-                  std::ranges::any_of(scaling::kProportionalPrefixes, starts_it))) {
+    const auto spec = std::ranges::find(metric_specs(), name, &MetricSpec::name);
+    if (spec == metric_specs().end() || spec->scaling == Scaling::unknown) {
+      value.reset();
+    } else if (value && spec->scaling == Scaling::proportional) {
       *value *= scale;
     }
   }
@@ -280,9 +275,11 @@ void scale_up(const ScaledRun& run, RunRecord& record) {
   add("same_zone_bytes", same * (scale - 1) + same_polls - excess_of(run.traffic.same_zone_bytes));
   add("cross_zone_bytes", cross * (scale - 1) + more_polls - same_polls - cross_excess);
   for (std::uint64_t& copies : record.staleness.copies_ns) copies *= scale;
-  record.warnings.push_back("only 1 in " + std::to_string(scale) +
-                            " partitions was simulated (preload.scale): metrics are estimates for "
-                            "the full size, and all other counts are those of the model");
+  record.warn({"scaled-run",
+               "only 1 in " + std::to_string(scale) +
+                   " partitions was simulated (preload.scale): metrics are estimates for the full "
+                   "size, and all other counts are those of the model",
+               {{"scale", std::to_string(scale)}}});
 }
 
 }  // namespace rejoin::sim

@@ -14,6 +14,7 @@
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/workload_checker.hpp"
+#include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
@@ -26,15 +27,29 @@ std::string quantity(const std::string& name, std::int64_t value) {
   return name.ends_with("_ns") ? to_text(Duration(value)) : std::to_string(value);
 }
 
-void check_metrics(const Schedule& schedule, RunRecord& record) {
+VerdictScope::Gap still_recovering(const Schedule& schedule) {
+  return {"settle-limit", "the cluster was still recovering after " +
+                              to_text(schedule.limits.settle) + " (limits.settle)"};
+}
+
+// Counts only grow, but the state of the stores can still improve.
+bool may_reach(const std::string& metric, std::optional<std::int64_t> value, std::int64_t limit) {
+  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  return value < limit || (spec != metric_specs().end() && spec->of == MetricOf::stores);
+}
+
+void check_metrics(const Schedule& schedule, End end, RunRecord& record) {
   for (const auto& [name, bound] : schedule.expect.metrics) {
     const auto found = record.metrics.find(name);
     const std::optional<std::int64_t> value =
         found == record.metrics.end() ? std::nullopt : found->second;
     const auto miss = [&](std::string_view what, std::int64_t limit) {
-      record.unmet.push_back(
-          unmet::kMetric.text({name, value ? quantity(name, *value) : "unknown",
-                               std::string(what) + " " + quantity(name, limit)}));
+      if ((end == End::recovering || end == End::cut_short) && may_reach(name, value, limit)) {
+        record.scope.undecided.try_emplace(name, still_recovering(schedule));
+        return;
+      }
+      record.add_unmet(unmet::kMetric.with({name, value ? quantity(name, *value) : "unknown",
+                                            std::string(what) + " " + quantity(name, limit)}));
     };
     if (bound.at_least && (!value || *value < *bound.at_least)) miss("at least", *bound.at_least);
     if (bound.at_most && (!value || *value > *bound.at_most)) miss("at most", *bound.at_most);
@@ -56,7 +71,7 @@ void check_steps(const Schedule& schedule, RunRecord& record) {
     const std::string got = std::string(to_name(first->kind)) + " of " + first->key + " got " +
                             std::string(to_name(first->result)) +
                             (wrong > 1 ? " (and " + std::to_string(wrong - 1) + " more)" : "");
-    record.unmet.push_back(unmet::kStepResult.text({step.label, to_name(*operate->expect), got}));
+    record.add_unmet(unmet::kStepResult.with({step.label, to_name(*operate->expect), got}));
   }
 }
 
@@ -70,8 +85,8 @@ void check_violations(const Schedule& schedule, RunRecord& record) {
     seen.insert(violation.invariant);
   }
   for (const std::string& name : expected) {
-    if (!seen.contains(name)) {
-      record.unmet.push_back(unmet::kHeld.text({name}));
+    if (!seen.contains(name) && !record.scope.undecided.contains(name)) {
+      record.add_unmet(unmet::kHeld.with({name}));
     }
   }
 }
@@ -92,10 +107,7 @@ std::vector<std::string> vacuous(const Schedule& schedule, const RunRecord& reco
     if (!never || allowed(name)) continue;
     const auto why = record.unjudged.find(name);
     const bool has_reason = why != record.unjudged.end() && !why->second.empty();
-    if (has_reason && why->second.starts_with(kResultIsUnknown)) {
-      out.push_back(name + ": " + why->second);
-      continue;
-    }
+
     out.push_back(name + " had nothing to check" + (has_reason ? " (" + why->second + ")" : ""));
   }
   std::map<std::string, std::vector<std::string>> idle;  // labels of steps, by reason
@@ -122,43 +134,41 @@ bool reads(const Schedule& schedule) {
   });
 }
 
-// An unmet condition of a guarantee explains why its invariant was violated.
-void warn_of_conditions(const System& system, RunRecord& record) {
-  for (const Promise& promise : system.promises()) {
-    if (promise.unmet.empty()) continue;
-    if (std::ranges::count(record.violations, promise.invariant, &Violation::invariant) == 0)
-      continue;
-    record.warnings.push_back(
-        promise.mechanism + " guarantees " + promise.invariant +
-        " only under a condition that this run does not meet: " + join(promise.unmet, "; "));
+// The checks at the end of a run that was still recovering prove nothing against the system.
+void defer_to_recovery(const Schedule& schedule, const std::vector<std::string>& except,
+                       RunRecord& record) {
+  const VerdictScope::Gap gap = still_recovering(schedule);
+  const auto is_early = [&](const Violation& each) {
+    const InvariantSpec* const spec = Invariants::find(each.invariant);
+
+    return spec != nullptr && spec->liveness && each.event >= record.events &&
+           std::ranges::count(except, each.invariant) == 0;
+  };
+  for (const Violation& each : record.violations) {
+    if (is_early(each)) record.scope.undecided.try_emplace(each.invariant, gap);
   }
+  std::erase_if(record.violations, is_early);
+  const auto is_of_recovery = [&record](const std::string& missed) {
+    const std::string code = record.diagnosis_of(missed).code;
+    return code == unmet::kCoreDown.code || code == unmet::kCoreRemoved.code ||
+           code == unmet::kCoreUnrepaired.code;
+  };
+  if (std::erase_if(record.unmet, is_of_recovery) != 0)
+    record.scope.undecided.try_emplace("must-recover", gap);
 }
 
-// The guarantee of convergence holds under weaker conditions than that of durability. Replicas that
-// agree on an older value keep it, if the strategy admits that this run may lose writes.
-void excuse_admitted_losses(const Schedule& schedule, const System& system, RunRecord& record) {
-  const std::string name = "replicas-converge";
-  const auto is_agreed_loss = [&name](const Violation& each) {
-    return each.invariant == name && each.code == "lost-everywhere" &&
-           !each.fields.contains("differing");
-  };
-  if (std::ranges::none_of(record.violations, is_agreed_loss) ||
-      std::ranges::count(schedule.check, name) != 0 ||
-      std::ranges::count(schedule.expect.violates, name) != 0)
-    return;
-  std::string admission;
-  for (const Promise& promise : system.promises()) {
-    if (promise.invariant != "acknowledged-writes-survive") continue;
-    if (promise.unmet.empty()) return;
-    admission = promise.mechanism + " guarantees " + promise.invariant + " only if " +
-                join(promise.unmet, "; ");
+Diagnosis why_passed(const Schedule& schedule, const RunRecord& record,
+                     const std::vector<std::string>& vacuous) {
+  if (!record.violations.empty()) {
+    const std::string names = join(schedule.expect.violates);
+    return {"as-expected", "broke " + names + ", as expected", {{"invariants", names}}};
   }
-  if (admission.empty()) return;
-  if (std::ranges::count(schedule.check, "acknowledged-writes-survive") == 0) {
-    record.warnings.push_back(std::ranges::find_if(record.violations, is_agreed_loss)->says + "; " +
-                              admission);
-  }
-  std::erase_if(record.violations, is_agreed_loss);
+  const VerdictScope& scope = record.scope;
+  std::string says = scope.withdrawn.empty() && scope.uncovered.empty()
+                         ? "every invariant held"
+                         : "the checked invariants held";
+  if (scope.uncovered.contains("lost_writes")) says += ", but acknowledged writes were lost";
+  return {"held", vacuous.empty() ? says : says + "; " + join(vacuous)};
 }
 
 // The default placement changes owners at once, which is not obvious from a stale quorum read.
@@ -171,17 +181,19 @@ void warn_of_rebalancing(const Schedule& schedule, RunRecord& record) {
     return each.invariant == "no-stale-read" && !each.code.starts_with("direct-") && !each.expected;
   });
   if (!has_missed || schedule.cluster.nodes <= schedule.node.partitioning.replication) return;
-  record.warnings.emplace_back(
-      "partitions changed owners before their data was copied, so quorums need not overlap; "
-      "`cluster.rebalance: staged` prevents that");
+  record.warn(
+      {"immediate-rebalance",
+       "partitions changed owners before their data was copied, so quorums need not overlap; "
+       "`cluster.rebalance: staged` prevents that"});
 }
 
 // Drops the violations that follow from an input error. False: there is no such error.
 bool blame_input(RunRecord& record) {
   const Violation* const found = input_error_of(record);
   if (found == nullptr) return false;
-  record.verdict = Verdict::fail;
-  record.verdict_says = (found->says.starts_with(kSetupError) ? "" : "input error: ") + found->says;
+  const bool is_of_setup = found->fields.contains("setup");
+  record.decide(Verdict::fail, {std::string(is_of_setup ? kSetupFailed : kInputError),
+                                (is_of_setup ? "" : "input error: ") + found->says});
   std::erase_if(record.violations,
                 [](const Violation& each) { return each.invariant != "programs-behave"; });
   return true;
@@ -193,10 +205,11 @@ void blame_failed_program(RunRecord& record) {
     return each.invariant == "programs-behave" && !each.node.is_none();
   });
   if (found == record.violations.end()) return;
-  record.verdict_says = found->says + "; after that, " + record.verdict_says;
-  if (found->expected) return;
-  record.verdict = Verdict::fail;
-  record.verdict_says = "broke programs-behave: " + record.verdict_says;
+  const std::string says = found->says + "; after that, " + record.verdict_says;
+  if (found->expected) return record.decide(record.verdict, {record.reason.code, says});
+  record.decide(Verdict::fail, {"violated",
+                                "broke " + found->invariant + ": " + says,
+                                {{"invariants", found->invariant}, {"detail", says}}});
   // The run was cut short, so checks at its end prove nothing.
   std::erase_if(record.violations, [&record](const Violation& each) {
     return each.invariant != "programs-behave" && each.at >= record.virtual_end &&
@@ -207,17 +220,23 @@ void blame_failed_program(RunRecord& record) {
 }  // namespace
 
 std::vector<std::string> invariants_to_check(const Schedule& schedule, bool with_workloads) {
-  std::set<std::string> names(schedule.check.begin(), schedule.check.end());
   const auto system = system_of(schedule);
+  return invariants_to_check(schedule, *system, system->promises({}), with_workloads);
+}
+
+std::vector<std::string> invariants_to_check(const Schedule& schedule, const System& system,
+                                             const std::vector<Promise>& promises,
+                                             bool with_workloads) {
+  std::set<std::string> names(schedule.check.begin(), schedule.check.end());
   if (schedule.limits.promises) {
-    for (const Promise& promise : system->promises()) {
+    for (const Promise& promise : promises) {
       if (promise.unmet.empty()) names.insert(promise.invariant);
     }
   } else {
     std::erase_if(names, [](const std::string& name) { return Invariants::find(name)->liveness; });
   }
   if (!names.empty() && reads(schedule)) names.emplace("answers-name-their-writes");
-  for (std::string& name : system->always_checked()) names.insert(std::move(name));
+  for (std::string& name : system.always_checked()) names.insert(std::move(name));
   for (const WorkloadUse& use : workloads_of(schedule)) {
     if (with_workloads) names.emplace(use.workload->invariant);
   }
@@ -241,9 +260,8 @@ const Violation* input_error_of(const RunRecord& record) {
 void credit_samples(RunRecord& record) {
   const bool has_none =
       std::ranges::all_of(record.samples, [](auto& each) { return each.empty(); });
-  if (has_none || record.verdict_says != "inconclusive: " + std::string(kNothingChecked)) return;
-  record.verdict = Verdict::pass;
-  record.verdict_says = "measured; " + std::string(kNothingChecked);
+  if (has_none || record.reason.code != "nothing-checked") return;
+  record.decide(Verdict::pass, {"measured", "measured; " + std::string(kNothingChecked)});
 }
 
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record) {
@@ -253,17 +271,18 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
     std::erase_if(record.violations,
                   [](const Violation& each) { return each.invariant != "programs-behave"; });
     record.unmet.clear();
+    record.scope = {};
   }
-  const std::unique_ptr<System> system = system_of(schedule);
-  excuse_admitted_losses(schedule, *system, record);
+  if (end == End::recovering) defer_to_recovery(schedule, {}, record);
+  // Nothing suggests that a violation which the file expects would have gone away.
+  if (end == End::cut_short) defer_to_recovery(schedule, schedule.expect.violates, record);
   if (expectations) {
     check_violations(schedule, record);
-    check_metrics(schedule, record);
+    check_metrics(schedule, end, record);
     check_steps(schedule, record);
   }
-  const std::vector<std::string> idle = system->doubts();
-  record.warnings.insert(record.warnings.end(), idle.begin(), idle.end());
-  warn_of_conditions(*system, record);
+  for (std::string& doubt : system_of(schedule)->doubts())
+    record.warn({"doubtful-setting", std::move(doubt)});
   warn_of_rebalancing(schedule, record);
   std::set<std::string> broken;
   for (const Violation& violation : record.violations) {
@@ -271,27 +290,32 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
   }
   const std::vector<std::string> empty = vacuous(schedule, record);
   if (end == End::out_of_time || end == End::out_of_events) {
-    record.verdict = Verdict::unbounded;
-    record.verdict_says =
-        "the run did not end within its limit of " +
-        (end == End::out_of_time
-             ? to_text(schedule.limits.virtual_time) + " (limits.virtual-time)"
-             : std::to_string(schedule.limits.events) + " events (limits.events)");
+    const bool is_time = end == End::out_of_time;
+    const std::string limit = is_time ? "limits.virtual-time" : "limits.events";
+    const std::string value = is_time ? to_text(schedule.limits.virtual_time)
+                                      : std::to_string(schedule.limits.events) + " events";
+    record.decide(Verdict::unbounded,
+                  {"run-limit",
+                   "the run did not end within its limit of " + value + " (" + limit + ")",
+                   {{"limit", limit}}});
     blame_failed_program(record);
   } else if (!broken.empty()) {
-    record.verdict = Verdict::fail;
-    record.verdict_says = "broke " + join(broken);
+    record.decide(Verdict::fail,
+                  {"violated", "broke " + join(broken), {{"invariants", join(broken)}}});
   } else if (!record.unmet.empty()) {
-    record.verdict = Verdict::fail;
-    record.verdict_says = record.unmet.front();
+    record.decide(Verdict::fail, record.diagnosis_of(record.unmet.front()));
+  } else if (!record.scope.undecided.empty()) {
+    const auto& [name, gap] = *record.scope.undecided.begin();
+    record.decide(
+        Verdict::unknown,
+        {gap.code, "no result for " + name + ", because " + gap.why, {{"invariant", name}}});
   } else if (!empty.empty() && !schedule.expect.nothing) {
-    record.verdict = Verdict::vacuous;
-    record.verdict_says = "inconclusive: " + join(empty);
+    const bool is_only_unchecked =
+        empty.size() == 1 && record.judged.empty() && schedule.expect.metrics.empty();
+    record.decide(Verdict::vacuous, {is_only_unchecked ? "nothing-checked" : "no-evidence",
+                                     "inconclusive: " + join(empty)});
   } else {
-    record.verdict = Verdict::pass;
-    record.verdict_says = record.violations.empty()
-                              ? "every invariant held" + (empty.empty() ? "" : "; " + join(empty))
-                              : "broke " + join(schedule.expect.violates) + ", as expected";
+    record.decide(Verdict::pass, why_passed(schedule, record, empty));
   }
 }
 

@@ -7,6 +7,7 @@
 
 #include "model/run_record.hpp"
 #include "model/schedule.hpp"
+#include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
 
@@ -16,15 +17,28 @@ namespace rejoin::sim {
 [[nodiscard]] std::vector<std::string> invariants_to_check(const Schedule& schedule,
                                                            bool with_workloads = true);
 
+[[nodiscard]] std::vector<std::string> invariants_to_check(const Schedule& schedule,
+                                                           const System& system,
+                                                           const std::vector<Promise>& promises,
+                                                           bool with_workloads = true);
+
 // The invariants that must have something to check: those in `check`, and those of models.
 [[nodiscard]] std::vector<std::string> required_invariants(const Schedule& schedule);
 
 // `aborted`: a failure of a program has ended the run early.
-enum class End : std::uint8_t { settled, out_of_time, out_of_events, aborted };
+// `recovering`: limits.settle has ended the run while the system was making progress.
+// `cut_short`: it was too short to tell whether the system would make any.
+enum class End : std::uint8_t {
+  settled,
+  recovering,
+  cut_short,
+  out_of_time,
+  out_of_events,
+  aborted
+};
 
-// Marks expected violations, lists what was missed, warns of settings that nothing uses and of what
-// was broken because a condition of its promise is not met, and decides. `expectations` false:
-// nothing is expected, every violation fails.
+// Marks expected violations, lists what was missed, warns of settings that nothing uses, and
+// decides. `expectations` false: nothing is expected, every violation fails.
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record);
 
 // A mistake in the scenario that only the run could show, such as a `value` pointer that matches

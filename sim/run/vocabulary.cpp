@@ -31,6 +31,7 @@ std::vector<Vocabulary::Plugin> plugins_of() {
       plugin.destroys = spec.destroys;
       plugin.of_builtin_node = spec.of_builtin_node;
       plugin.nemesis = spec.nemesis;
+      plugin.traits = spec.traits;
       if (spec.problem != nullptr) plugin.problem = spec.problem;
     }
     if constexpr (std::is_same_v<Spec, SystemSpec>) {

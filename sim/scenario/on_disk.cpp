@@ -139,6 +139,22 @@ std::string absolute_path(const std::string& path) {
   return error ? path : out.string();
 }
 
+std::string repository_of(const std::string& directory) {
+  std::error_code error;
+  for (fs::path at = canonical_path(absolute_path(directory)); at.has_relative_path();
+       at = at.parent_path()) {
+    if (fs::exists(at / ".git", error)) return at.string();
+  }
+  return {};
+}
+
+std::string path_in_repository(const std::string& directory) {
+  const std::string top = directory.empty() ? "" : repository_of(directory);
+  return top.empty()
+             ? ""
+             : fs::path(canonical_path(absolute_path(directory))).lexically_relative(top).string();
+}
+
 tl::expected<std::string, Unreadable> read_from_disk(const std::string& file, bool typed) {
   std::error_code ignored;
   if (fs::is_directory(file, ignored)) {

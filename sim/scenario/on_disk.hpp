@@ -13,6 +13,11 @@ namespace rejoin::sim {
 [[nodiscard]] std::string canonical_path(const std::string& path);
 [[nodiscard]] std::string absolute_path(const std::string& path);
 
+// The top of the git work tree that contains the directory, and its path from there. Both are empty
+// outside one.
+[[nodiscard]] std::string repository_of(const std::string& directory);
+[[nodiscard]] std::string path_in_repository(const std::string& directory);
+
 struct Unreadable {
   std::string message;
   std::string hint;  // which file may have been meant; may be empty

@@ -30,15 +30,37 @@ void drop_read_first(const Tree& file, Tree& settings) {
   if (Tree* const client = settings.find("client")) client->erase("read-first");
 }
 
+bool is_of_override(const Mark& mark) {
+  return mark.source != nullptr && mark.source->lines.empty();
+}
+
+// Parameters merge only with those of the same plugin.
+bool is_other_plugin(const Entry& preset, const Tree& said) {
+  const bool holds_plugin =
+      preset.key == "replicate" || preset.key == "detector" || preset.key == "placement";
+  return holds_plugin && said.find(preset.value.entries.front().key) == nullptr;
+}
+
+// Keys end up in the order file, preset, overrides, on which the fingerprints of baselines depend.
 void put_under(Tree& file, const Tree& settings) {
+  const auto is_added = [](const Entry& each) { return is_of_override(each.mark); };
+  const auto first_added = std::ranges::find_if(file.entries, is_added);
+  Tree added = make_map({first_added, file.entries.end()});
+  file.entries.erase(first_added, file.entries.end());
   for (const Entry& entry : settings.entries) {
+    if (const Tree* const value = added.find(entry.key)) {
+      file.entries.push_back({entry.key, value->mark, *value});
+      added.erase(entry.key);
+    }
     Tree* const said = file.find(entry.key);
     if (said == nullptr) {
       file.entries.push_back(entry);
-    } else if (said->is_map() && entry.value.is_map()) {
+    } else if (said->is_map() && entry.value.is_map() && !is_pick(*said) &&
+               !is_other_plugin(entry, *said)) {
       put_under(*said, entry.value);
     }
   }
+  file.entries.insert(file.entries.end(), added.entries.begin(), added.entries.end());
 }
 
 // The file may change the parameters of a preset's strategy, with a note, but not the strategy.
@@ -51,6 +73,7 @@ void check_strategy(Tree& file, const Tree& settings, const Entry& preset,
   const Entry& strategy = wanted->entries.front();
   const Tree* const params = said->find(strategy.key);
   if (params == nullptr) {
+    if (is_of_override(said->mark)) return;
     problems.add(preset.mark,
                  "the preset `" + preset.key + "` needs `replicate: " + strategy.key +
                      "`, but the scenario has another strategy",
@@ -59,6 +82,7 @@ void check_strategy(Tree& file, const Tree& settings, const Entry& preset,
     return;
   }
   for (const Entry& param : params->entries) {
+    if (is_of_override(param.value.mark)) continue;
     notes.push_back("`replicate." + strategy.key + "." + param.key +
                     "` of the scenario overrides the preset `" + preset.key + "`");
   }
@@ -137,7 +161,8 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
           entry.mark, "the preset `" + preset->name + "` takes no parameters",
           "set them on its mechanisms: [" + preset->name + ", MECHANISM: { PARAMETER: VALUE }]");
     }
-    std::optional<Tree> settings = parse_yaml("preset " + preset->name, preset->settings, problems);
+    std::optional<Tree> settings =
+        parse_yaml(kPresetSource + preset->name, preset->settings, problems);
     if (!settings) continue;
     for (Tree& mechanism : normal_sync(*settings->find("sync")).items) {
       mechanism.entries[0].mark = entry.mark;
@@ -166,6 +191,31 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
     put_under(file, settings);
   }
   return notes;
+}
+
+std::vector<std::string> apply_layers(Tree& file, const std::vector<Override>& overrides,
+                                      const Vocabulary& vocabulary, Problems& problems) {
+  // These may name mechanisms that the preset brings, so they wait for it.
+  std::vector<const Override*> of_mechanisms;
+  const auto expand = [&](Tree& tree) {
+    std::vector<std::string> notes = expand_presets(tree, vocabulary, problems);
+    for (const Override* const change : std::exchange(of_mechanisms, {}))
+      apply_override(tree, *change, vocabulary, problems);
+    return notes;
+  };
+  for (const Override& change : overrides) {
+    const bool is_of_sync = same_name(change.path.substr(0, change.path.find('.')), "sync");
+    if (is_of_sync && change.path.find('.') != std::string::npos) {
+      of_mechanisms.push_back(&change);
+      continue;
+    }
+    if (is_of_sync && !of_mechanisms.empty()) {
+      Tree replaced = file;  // only for its errors
+      expand(replaced);
+    }
+    apply_override(file, change, vocabulary, problems);
+  }
+  return expand(file);
 }
 
 }  // namespace rejoin::sim

@@ -15,4 +15,11 @@ namespace rejoin::sim {
 std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary,
                                         Problems& problems);
 
+// Settings are layers: the preset, the file, and then the overrides in their order. The preset is
+// the one that the last layer names, so a replaced one leaves nothing behind. Returns its notes.
+[[nodiscard]] std::vector<std::string> apply_layers(Tree& file,
+                                                    const std::vector<Override>& overrides,
+                                                    const Vocabulary& vocabulary,
+                                                    Problems& problems);
+
 }  // namespace rejoin::sim

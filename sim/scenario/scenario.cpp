@@ -13,6 +13,7 @@
 #include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/path.hpp"
 #include "sim/scenario/presets.hpp"
+#include "sim/scenario/relocation.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 #include "sim/scenario/yaml/pick.hpp"
 #include "sim/scenario/yaml/tree.hpp"
@@ -32,6 +33,7 @@ struct Scenario::Impl {
   ComparisonQuestion question;
   Measurements measurements;
   std::vector<std::string> notes;
+  std::vector<Diagnosis> warnings;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Undrawn> undrawn;
 };
@@ -144,6 +146,7 @@ class Loader {
     }
     check_format(*tree, problems_, notes_);
     use_stored_names(*tree, problems_);
+    relocate_saved_failure(*tree, file, notes_);
     files_.push_back(*std::move(tree));
     const Tree* const extends = files_.back().find("extends");
     if (extends == nullptr) return;
@@ -209,6 +212,9 @@ void check_all(Scenario::Impl& impl, Problems& problems) {
     if (problems.empty()) impl.measurements = reader.read_measurements(impl.tree, schedule);
     if (rounds == 1) impl.undrawn = Undrawn{std::move(schedule), reader.nemesis()};
     notes.insert(reader.notes().begin(), reader.notes().end());
+    for (const Diagnosis& each : reader.warnings()) {
+      if (std::ranges::count(impl.warnings, each) == 0) impl.warnings.push_back(each);
+    }
   }
   impl.notes.insert(impl.notes.end(), notes.begin(), notes.end());
 }
@@ -229,6 +235,9 @@ const std::vector<std::string>& Scenario::notes() const {
   return impl_->notes;
 }
 
+const std::vector<Diagnosis>& Scenario::warnings() const {
+  return impl_->warnings;
+}
 const std::vector<Threshold>& Scenario::thresholds() const {
   return impl_->thresholds;
 }
@@ -249,10 +258,10 @@ bool Scenario::has(std::string_view key) const {
   return impl_->tree.find(key) != nullptr;
 }
 
-std::string Scenario::resolved() const {
+std::string Scenario::resolved(bool with_origins) const {
   Tree tree = impl_->tree;
-  if (!impl_->about.empty()) tree.set("about", make_scalar(impl_->about, tree.mark));
-  return print_yaml(in_order(tree));
+  if (!impl_->about.empty()) tree.set("about", make_scalar(impl_->about));
+  return with_origins ? print_with_origins(in_order(tree)) : print_yaml(in_order(tree));
 }
 
 const Tree& Scenario::tree() const {
@@ -356,16 +365,17 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
     const std::string about = opening_comment(*tree->mark.source);
     if (!about.empty()) tree->set("about", make_scalar(about, tree->mark));
   }
-  // Before each override: it may be about a mechanism that a preset has brought.
-  std::vector<std::string> caveats = expand_presets(*tree, vocabulary, problems);
-  const std::string story = overrides.empty() ? "" : story_of(*tree);
+
+  Tree unchanged;
+  if (!overrides.empty()) {
+    Problems replaced;  // the overrides may remove their cause
+    unchanged = *tree;
+    (void)expand_presets(unchanged, vocabulary, replaced);
+  }
+  const std::string story = overrides.empty() ? "" : story_of(unchanged);
   const Tree* const own_sync = tree->find("sync");
   const Tree sync = own_sync == nullptr ? make_list({}) : *own_sync;
-  for (const Override& change : overrides) {
-    apply_override(*tree, change, vocabulary, problems);
-    std::vector<std::string> named = expand_presets(*tree, vocabulary, problems);
-    if (change.path == "sync" || !named.empty()) caveats = std::move(named);
-  }
+  const std::vector<std::string> caveats = apply_layers(*tree, overrides, vocabulary, problems);
   if (!is_keyed && gives_keys_to_model(*tree)) {
     if (auto keyed = read_with(file, text, vocabulary, overrides, true)) return keyed;
   }

@@ -13,6 +13,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "model/diagnosis.hpp"
 #include "model/measurement.hpp"
 #include "model/records/comparison_record.hpp"
 #include "model/schedule.hpp"
@@ -77,7 +78,8 @@ class Scenario {
   // False: overrides change what its description tells of, and schedules say so instead of it.
   [[nodiscard]] bool is_as_described() const;
   // The merged file as YAML: what `validate --resolved` prints. Reads back as the same scenario.
-  [[nodiscard]] std::string resolved() const;
+  // `with_origins` adds comments that name the file, preset or flag of each value.
+  [[nodiscard]] std::string resolved(bool with_origins = false) const;
   // The same with the file's own description, even where overrides have made it wrong: to tell
   // whether two scenarios are one.
   [[nodiscard]] std::string merged() const;
@@ -85,6 +87,8 @@ class Scenario {
 
   // What was taken for granted of what the files do not say, a sentence each.
   [[nodiscard]] const std::vector<std::string>& notes() const;
+  // About forms that are valid, but probably not what their author meant.
+  [[nodiscard]] const std::vector<Diagnosis>& warnings() const;
   // What the file asks of a comparison. No run is judged by them.
   [[nodiscard]] const std::vector<Threshold>& thresholds() const;
   [[nodiscard]] const ComparisonQuestion& question() const;

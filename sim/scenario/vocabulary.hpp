@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/fault_traits.hpp"
 #include "model/nemesis.hpp"
 #include "model/params.hpp"
 #include "model/schedule.hpp"
@@ -39,6 +40,7 @@ struct Vocabulary {
     // Of detectors: their own defaults for keys of `membership`, and the keys that they ignore.
     Params field_defaults = {};
     std::vector<std::string> unused_fields = {};
+    FaultTraits traits = {};
   };
   // A name for several mechanisms and what goes with them.
   struct Preset {

@@ -347,11 +347,11 @@ TEST_CASE("a baseline of an older version opens, and a corrected metric is no re
   const Analysis same = analyse(record);
   CHECK_FALSE(same.failed);
   const std::string text = comparison_text(record, same, {.width = 400});
-  CHECK(has(text, "12 of 12 measurements unchanged"));
+  CHECK(has(text, "converged_after_ns and min_copies differently"));
   CHECK(has(text, "does not have the metric stale_copies_max"));
   CHECK(has(text, "Save the baseline again"));
-  for (std::size_t i = 0; i < 8; ++i) record.runs[i].digest = "5678";
-  CHECK(figure(analyse(record), "copy", "converged_after_ns").change == Change::worse);
+  for (std::size_t i = 0; i < 8; ++i) record.runs[i].metrics["repair_bytes"] = 1 << 30;
+  CHECK(figure(analyse(record), "copy", "repair_bytes").change == Change::worse);
 }
 
 TEST_CASE("the interval of an exponent follows Student's t beyond 30 degrees of freedom") {

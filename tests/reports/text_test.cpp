@@ -95,7 +95,7 @@ RunRecord extreme(std::uint32_t nodes) {
     record.warnings.push_back(words + number);
     record.judged["idle-" + number] = 0;
   }
-  record.warnings.emplace_back("a replay of this run may differ: it read a real clock");
+  record.warn({kReplayMayDiffer, "a replay of this run may differ: it read a real clock"});
   record.faults.push_back({.label = "rain", .fault = "loss", .unit = "link", .of = "link"});
   return record;
 }

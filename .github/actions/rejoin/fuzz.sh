@@ -133,6 +133,11 @@ if [ -n "$first" ]; then
   summary=${GITHUB_STEP_SUMMARY:+--out${IFS}markdown=$GITHUB_STEP_SUMMARY}
   # shellcheck disable=SC2086
   "$program" run $first $summary || status=$?
+  # The search writes the JUnit and SARIF files. An invalid file would keep it from starting.
+  for file in $first; do
+    [ "$status" -le 1 ] || "$program" validate "$file" >/dev/null 2>&1 || continue
+    set -- "$@" --regression "$file"
+  done
 fi
 searched=0
 # shellcheck disable=SC2086

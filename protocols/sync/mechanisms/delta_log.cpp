@@ -13,7 +13,7 @@ constexpr std::string_view kName = "delta-log";
 std::string refuses(const NodeOptions& options, const Params& params) {
   if (params.get<Size>("backlog").bytes == 0) return "backlog must be at least 1B";
   // A leader orders the writes itself, and uses only the backlog.
-  if (options.replication.name != "quorum") return {};
+  if (options.replication.name != ReplicationOptions().name) return {};
   if (options.store.versions != VersionScheme::none) return pace_refusal(options, params);
   return "it needs `versions`, or replicas could overwrite each other's changes forever";
 }

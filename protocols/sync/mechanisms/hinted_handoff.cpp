@@ -50,9 +50,11 @@ std::vector<ParamSpec> params() {
        .unit = "hints",
        .fallback = "100000",
        .help = "most hints that a node stores; further hints are dropped and counted",
-       .choices = {}},
+       .choices = {},
+       .role = ParamSpec::Role::node_limit},
       param_spec("throttle", ParamType::size, "1MiB",
-                 "bytes of hints that a node replays per second; 0B is unlimited"),
+                 "bytes of hints that a node replays per second; 0B is unlimited")
+          .as(ParamSpec::Role::node_limit),
       param_spec("throttle_shared", ParamType::flag, "false",
                  "divide the throttle by the number of other members, so that it limits what one "
                  "node receives from all of them"),
@@ -65,31 +67,33 @@ std::vector<ParamSpec> params() {
                  "`incarnation` drops them",
                  {"node", "incarnation"}),
       param_spec("retry", ParamType::duration, "10s",
-                 "time between attempts to reach an unresponsive owner")};
+                 "time between attempts to reach an unresponsive owner")
+          .as(ParamSpec::Role::pause)};
 }
 
-[[maybe_unused]] const bool registered = Mechanisms::add({
-    .name = kName,
-    .help =
-        "The coordinator stores writes for owners that are away, and replays them when they return",
-    .details =
-        "The coordinator stores a write as a hint when an owner does not acknowledge it within "
-        "coordinator.timeout, is known to be unresponsive, or is not a member. It sends the hint "
-        "when it hears from the owner again, so a short outage costs only the writes that were "
-        "missed. Hints do not cover writes that no coordinator saw fail: writes from before a "
-        "coordinator crashed, writes beyond the window or the cap, writes made while the owner was "
-        "not in the map, and the contents of a lost disk. A returning node counts as repaired at "
-        "once. Hints for a former owner go to the current owners, and are kept until it owns the "
-        "key again. Without versions, a late hint replaces newer data. If tombstones are "
-        "collected, it can bring deleted keys back. The mechanism therefore guarantees nothing by "
-        "itself, although replicas converge after outages shorter than the window if none of this "
-        "happens. (Cassandra: 3 h, 1 MiB/s shared, a round every 10 s; Dynamo, section 4.6.)",
-    .params = params(),
-    .promises = {},
-    .refuses = &refuses,
-    .make = &make,
-    .exclusive = false,
-});
+[[maybe_unused]] const bool registered = Mechanisms::add(
+    {.name = kName,
+     .help = "The coordinator stores writes for owners that are away, and replays them when they "
+             "return",
+     .details =
+         "The coordinator stores a write as a hint when an owner does not acknowledge it within "
+         "coordinator.timeout, is known to be unresponsive, or is not a member. It sends the hint "
+         "when it hears from the owner again, so a short outage costs only the writes that were "
+         "missed. Hints do not cover writes that no coordinator saw fail: writes from before a "
+         "coordinator crashed, writes beyond the window or the cap, writes made while the owner "
+         "was "
+         "not in the map, and the contents of a lost disk. A returning node counts as repaired at "
+         "once. Hints for a former owner go to the current owners, and are kept until it owns the "
+         "key again. Without versions, a late hint replaces newer data. If tombstones are "
+         "collected, it can bring deleted keys back. The mechanism therefore guarantees nothing by "
+         "itself, although replicas converge after outages shorter than the window if none of this "
+         "happens. (Cassandra: 3 h, 1 MiB/s shared, a round every 10 s; Dynamo, section 4.6.)",
+     .params = params(),
+     .promises = {},
+     .refuses = &refuses,
+     .make = &make,
+     .exclusive = false,
+     .keeps_hints = true});
 
 }  // namespace
 

@@ -51,29 +51,30 @@ std::string refuses(const NodeOptions& options, const Params& /*params*/) {
          std::string(to_name(options.store.versions)) + ") are meant to prevent";
 }
 
-[[maybe_unused]] const bool registered = Mechanisms::add({
-    .name = kName,
-    .help =
-        "When a partition moves to a node, copies it from the old owners and overwrites blindly",
-    .details =
-        "Runs only in the partition-change hook. A node that returns to the same partitions gets "
-        "no hook and stays stale, as does a node whose outage was too short to be detected. The "
-        "copy replaces the node's data even if that is newer: a write that arrives during the copy "
-        "can be lost, and with several sources the last one merged wins. It works only if "
-        "partitions move to nodes that never held them, and no client writes in the meantime.",
-    .params = {param_spec("sources", ParamType::choice, "all",
-                          "old owners to copy from: the first that answers, a majority, or all",
-                          {"first", "quorum", "all"}),
-               param_spec("order", ParamType::choice, "arrival",
-                          "the order in which copies from several sources overwrite each other: "
-                          "order of arrival, or order in the old map with its primary first",
-                          {"arrival", "map"})},
-    .promises = {},
-    .repairs = [](const Params& /*params*/) { return true; },
-    .refuses = &refuses,
-    .make = &make,
-    .exclusive = false,
-});
+[[maybe_unused]] const bool registered = Mechanisms::add(
+    {.name = kName,
+     .help =
+         "When a partition moves to a node, copies it from the old owners and overwrites blindly",
+     .details =
+         "Runs only in the partition-change hook. A node that returns to the same partitions gets "
+         "no hook and stays stale, as does a node whose outage was too short to be detected. The "
+         "copy replaces the node's data even if that is newer: a write that arrives during the "
+         "copy "
+         "can be lost, and with several sources the last one merged wins. It works only if "
+         "partitions move to nodes that never held them, and no client writes in the meantime.",
+     .params = {param_spec("sources", ParamType::choice, "all",
+                           "old owners to copy from: the first that answers, a majority, or all",
+                           {"first", "quorum", "all"}),
+                param_spec("order", ParamType::choice, "arrival",
+                           "the order in which copies from several sources overwrite each other: "
+                           "order of arrival, or order in the old map with its primary first",
+                           {"arrival", "map"})},
+     .promises = {},
+     .repairs = [](const Params& /*params*/) { return true; },
+     .refuses = &refuses,
+     .make = &make,
+     .exclusive = false,
+     .overwrites = true});
 
 }  // namespace
 

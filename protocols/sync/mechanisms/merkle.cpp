@@ -63,30 +63,31 @@ std::vector<ParamSpec> params() {
        .unit = "records/s",
        .fallback = "1000000",
        .help = "speed at which a tree is built; comparisons wait for it; 0 builds it at once",
-       .choices = {}});
+       .choices = {},
+       .role = ParamSpec::Role::node_limit});
   return out;
 }
 
-[[maybe_unused]] const bool registered = Mechanisms::add({
-    .name = kName,
-    .help = "Compares Merkle trees between replicas, and exchanges the records that differ",
-    .details =
-        "Each replica keeps a hash tree over its records in a partition. Two replicas compare the "
-        "roots, then the children of nodes that differ, down to the keys. Bytes and rounds grow "
-        "with the number of differences and the depth of the tree, and hardly with the amount of "
-        "data. A returning node compares before it counts as repaired (on-return). All nodes also "
-        "compare periodically, which repairs undetected differences. Without versions, the "
-        "mechanism cannot tell which of two values is newer, and keeps the fetched one. Trees use "
-        "memory, and each write updates one. (Cassandra: depth up to 20; Riak: 2^20 segments, "
-        "width 1024; Garage: every 10 minutes.)",
-    .params = params(),
-    .promises = comparison_promises(),
-    .conditions = comparison_conditions(false),
-    .repairs = &compares_on_return,
-    .refuses = &refuses,
-    .make = &make,
-    .exclusive = false,
-});
+[[maybe_unused]] const bool registered = Mechanisms::add(
+    {.name = kName,
+     .help = "Compares Merkle trees between replicas, and exchanges the records that differ",
+     .details =
+         "Each replica keeps a hash tree over its records in a partition. Two replicas compare the "
+         "roots, then the children of nodes that differ, down to the keys. Bytes and rounds grow "
+         "with the number of differences and the depth of the tree, and hardly with the amount of "
+         "data. A returning node compares before it counts as repaired (on-return). All nodes also "
+         "compare periodically, which repairs undetected differences. Without versions, the "
+         "mechanism cannot tell which of two values is newer, and keeps the fetched one. Trees use "
+         "memory, and each write updates one. (Cassandra: depth up to 20; Riak: 2^20 segments, "
+         "width 1024; Garage: every 10 minutes.)",
+     .params = params(),
+     .promises = comparison_promises(),
+     .conditions = comparison_conditions(false),
+     .repairs = &compares_on_return,
+     .refuses = &refuses,
+     .make = &make,
+     .exclusive = false,
+     .keeps_index = true});
 
 }  // namespace
 

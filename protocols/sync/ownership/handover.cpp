@@ -106,7 +106,7 @@ void Handover::copy(const Move& move) {
        .sources = std::move(sources),
        .rule = SourceRule::each,
        .claims = false,
-       .mechanism = "rebalance",
+       .mechanism = fact::kCopyForMove,
        .on_end = [this, partition, epoch](PassEnd end) { on_copied(partition, epoch, end); }});
 }
 

@@ -11,7 +11,7 @@ import type { HistoryData } from './views/history';
 export type PageData =
   RunData | ExplanationData | ComparisonData | CampaignData | HistoryData | CheckData;
 
-export type Verdict = 'pass' | 'fail' | 'vacuous' | 'unbounded';
+export type Verdict = 'pass' | 'fail' | 'vacuous' | 'unbounded' | 'unknown';
 
 /** One run of one scenario. */
 export interface RunData {
@@ -23,6 +23,8 @@ export interface RunData {
   about: string;
   seed: number;
   verdict: Verdict;
+  /** What was checked and what was not, in sentences. */
+  scope?: string[];
   /** The verdict in a sentence. */
   says: string;
   /** 32 hex digits. */
@@ -464,6 +466,7 @@ export interface CampaignData {
   /** It did not pass, even if no seed failed. */
   inconclusive?: boolean;
   why_inconclusive?: string;
+  scope?: string[];
   /** Failures that were fixed and have returned. */
   regressions?: { signature: string; story: string }[];
   failures: {

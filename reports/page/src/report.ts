@@ -81,6 +81,7 @@ function headline(data: PageData): HTMLElement {
       h('span', { class: `verdict ${data.verdict}` }, data.verdict),
       h('h1', {}, data.scenario),
       h('p', {}, data.says),
+      data.scope?.length ? h('small', { class: 'scope' }, data.scope.join(' ')) : null,
     );
   if (data.kind === 'check') return check_headline(data);
   if (data.kind === 'history') return history_headline(data);

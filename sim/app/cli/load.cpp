@@ -33,9 +33,9 @@ std::string text_of(const sim::Diagnostics& diagnostics) {
 }
 
 // Once: `compare` loads a file for every strategy and value.
-void print_note(const std::string& note) {
+void print_note(const std::string& note, const std::string& kind = "note") {
   static std::set<std::string> told;
-  if (told.insert(note).second) print_error("note: " + escape_line(with_excerpts(note)) + "\n");
+  if (told.insert(note).second) print_error(kind + ": " + escape_line(with_excerpts(note)) + "\n");
 }
 
 // Not a warning of each run, because it says nothing about the run, and many CI hosts get it.
@@ -56,6 +56,9 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
   auto scenario = sim::load_scenario(file, vocabulary(), overrides);
   if (!scenario) return tl::unexpected(text_of(scenario.error()));
   for (const std::string& note : scenario->notes()) print_note(note);
+  if (seeds != Seeds::run_here) {
+    for (const Diagnosis& each : scenario->warnings()) print_note(each.says, "warning");
+  }
   if (seeds != Seeds::run_here && !scenario->measurements().all.empty()) {
     print_note("only `rejoin run` takes the measurements of " + file);
   }

@@ -124,6 +124,7 @@ ExitStatus execute(const ExplainCommand& command) {
                                  " trials, and this is only the first. --seed chooses another.");
   }
   if (!report(command, *explanation, arguments, *outputs)) return ExitStatus::own_failure;
+  if (explanation->is_unknown && !explanation->failure) return ExitStatus::not_as_expected;
   return explanation->interrupted ? ExitStatus::interrupted : ExitStatus::as_expected;
 }
 
@@ -216,6 +217,7 @@ const bool kRegistered = Commands::add(
                    "Explain another failure, with fewer runs."},
                   {"explain no-stale-read", "Describe this invariant."}},
      .exits = {{ExitStatus::as_expected, "The failure was explained, or the run does not fail."},
+               {ExitStatus::not_as_expected, "The verdict of the run is UNKNOWN."},
                {ExitStatus::bad_input, "Invalid input."},
                {ExitStatus::replays_differ, "Two runs of the scenario differ."},
                {ExitStatus::interrupted, "Interrupted; the finished parts were reported."}},

@@ -11,6 +11,7 @@
 #include "model/hash.hpp"
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
+#include "protocols/replication/replication.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
 #include "reports/html.hpp"
@@ -25,6 +26,7 @@
 #include "sim/app/outputs/seed_line.hpp"
 #include "sim/app/search/chronicle.hpp"
 #include "sim/app/search/fingerprint.hpp"
+#include "sim/app/search/regressions.hpp"
 #include "sim/app/search/spread.hpp"
 #include "sim/run/systems/system.hpp"
 
@@ -91,7 +93,7 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   const std::string& replicate = schedule.node.replication.name;
   return {.wrong = {},
           .system = sim::words_of(schedule.cluster.system),
-          .sync = replicate == "quorum" ? sync_of(schedule) : replicate};
+          .sync = replication_of(schedule.node).has_leader ? replicate : sync_of(schedule)};
 }
 
 // Drawing a seed may fail by what the seed picked: that is a finding of the campaign. What is wrong
@@ -270,6 +272,8 @@ ExitStatus status_of(const sim::MasterFailure& failure) {
 
 ExitStatus execute(const FuzzCommand& command) {
   if (!command.chunk.empty()) return fuzz_chunk(command);
+  const auto regressions = load_for_workers({.files = command.regressions});
+  if (!regressions) return fail_with(regressions.error());
   auto searches = prepare(command);
   if (!searches) return fail_with(searches.error());
   auto opened =
@@ -305,6 +309,18 @@ ExitStatus execute(const FuzzCommand& command) {
     if (result.interrupted) status = ExitStatus::interrupted;
     if (result.interrupted || outputs.failure()) break;
   }
+  for (const Job& job : *regressions) {
+    if (status == ExitStatus::interrupted) break;
+    const CampaignRecord& record = records.emplace_back(run_regression(job));
+    if (!failed(record)) continue;
+    status = std::max(status, ExitStatus::not_as_expected);
+    const std::string line =
+        escape_line(
+            reports::upper_case(verdict_of(record)) + " regression " + job.file + ": " +
+            (record.groups.empty() ? why_inconclusive(record) : record.groups.front().says)) +
+        "\n";
+    outputs.takes_standard_output() ? print_error(line) : print(line);
+  }
   outputs.write(kFormats, records);
   const char* const summary = std::getenv("GITHUB_STEP_SUMMARY");
   if (command.outputs.find("github") != nullptr && summary != nullptr && *summary != '\0') {
@@ -321,7 +337,12 @@ Flags declare_flags() {
                Flag{"--guide", "GUIDE",
                     "random runs each seed as drawn; coverage mutates runs that reached rare "
                     "states (default: coverage where it is known to be better)"}
-                   .with_choices({"random", "coverage"})} +
+                   .with_choices({"random", "coverage"}),
+               Flag{"--regression", "FILE",
+                    "Also run FILE once, unchanged and with its expectations, and add it to the "
+                    "reports"}
+                   .repeatable()
+                   .completed_by(complete_files)} +
          search_flags("Start no new seed after this much real time, such as 10m; shrinking follows",
                       "Save failures here, and first rerun those already saved (default: "
                       "results/fuzz/SCENARIO)") +
@@ -364,8 +385,9 @@ void check_chunk(Args& args, const FuzzCommand& command) {
   const std::string why =
       "cannot be combined with --chunk, which only writes the tally of its seeds";
   args.forbid({"--on"}, why, "--chunk-size N sets the number of seeds in a chunk");
-  args.forbid(
-      {"--exitfirst", "--max-failures", "--max-time", "--save-dir", "--no-shrink", "--open"}, why);
+  args.forbid({"--exitfirst", "--max-failures", "--max-time", "--save-dir", "--no-shrink", "--open",
+               "--regression"},
+              why);
   if (command.selection.files.size() > 1) args.fail("--chunk takes one scenario file");
   for (const auto& [format, file] : command.outputs.all) {
     if (format.name == "jsonl" && file.empty()) continue;
@@ -395,6 +417,7 @@ Action read_flags(Args& args) {
   } else {
     args.forbid({"--restart"}, "needs --on", "--on " + join_words(sim::engine_names(), "or"));
   }
+  command.regressions = args.all("--regression");
   command.verbose = args.has("--verbose");
   return [command] { return execute(command); };
 }

@@ -18,6 +18,7 @@ struct FuzzCommand : SearchCommand {
   std::optional<Spread> spread{};  // none: the seeds run on this machine
   std::string chunk{};             // the file for the tally of one chunk; empty: a whole campaign
   bool verbose = false;
+  std::vector<std::string> regressions = {};
 };
 
 [[nodiscard]] sim::FuzzOptions search_options(const SearchCommand& command, const Job& job);

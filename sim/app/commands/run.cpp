@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <set>
 
+#include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "protocols/sync/mechanism.hpp"
 #include "protocols/sync/preset.hpp"
@@ -147,8 +148,8 @@ bool asks_for(const RunCommand& command, const Formats<Record>& formats) {
 // A library of somebody else that crashes would take this process along, without a word: it is
 // tried in another one first. None: it did not crash, or there is no library.
 std::optional<std::string> crash_of(const Job& job, const RunCommand& command) {
-  const std::string system = job.schedule(job.first_seed).cluster.system.name;
-  if (system != "library") return std::nullopt;
+  const SystemOptions system = job.schedule(job.first_seed).cluster.system;
+  if (!has_trait(system, &SystemSpec::shares_process)) return std::nullopt;
   sim::Workers worker({.count = 1}, sim::trial_work({.dispatch = guarded_dispatch()}));
   for (std::uint32_t trial = 0; trial < job.trials; ++trial) {
     const std::uint64_t seed = job.first_seed + trial;
@@ -179,7 +180,15 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     RunRecord& record = found.record;
     record.file = job.file;
     const std::string other_code = code ? sim::code_difference(job.scenario, code->hashes()) : "";
-    if (!other_code.empty()) record.warnings.insert(record.warnings.begin(), other_code);
+    for (const Diagnosis& warning : job.scenario.warnings()) record.warn(warning);
+    const std::string other_version =
+        sim::version_difference(job.scenario, record.verdict == Verdict::pass);
+    for (const Diagnosis& warning : {Diagnosis{"other-simulation-version", other_version},
+                                     Diagnosis{"code-changed", other_code}}) {
+      if (warning.says.empty()) continue;
+      record.warnings.insert(record.warnings.begin(), warning.says);
+      record.diagnoses.push_back(warning);
+    }
     const std::string which = job.file + ", seed " + std::to_string(seed) + ": ";
     if (found.failure) print_error(error_text(which + *found.failure));
     if (found.difference) print_error(error_text(which + *found.difference));

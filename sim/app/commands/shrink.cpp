@@ -94,6 +94,11 @@ ExitStatus execute(const ShrinkCommand& command) {
   if (!answer) {
     return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
   }
+  if (const sim::Trial trial = sim::trial_of(schedule.seed, *answer);
+      trial.verdict == Verdict::unknown) {
+    print(escape_line("UNKNOWN " + job.file + ": " + trial.says) + "\n");
+    return ExitStatus::not_as_expected;
+  }
   const auto signature = signature_to_keep(sim::trial_of(schedule.seed, *answer), job.file,
                                            command.selection.expectations);
   if (!signature) return fail_with(signature.error());

@@ -10,18 +10,21 @@
 namespace rejoin::app::validate_command {
 namespace {
 
-ExitStatus validate(const Words& files, bool resolved) {
+ExitStatus validate(Selection selection, bool resolved) {
   ExitStatus status = ExitStatus::as_expected;
-  for (const std::string& file : files) {
-    const auto jobs = load({.files = {file}});
+  for (const std::string& file : std::exchange(selection.files, {})) {
+    selection.files = {file};
+    const auto jobs = load(selection);
     if (!jobs) {
       print_error(jobs.error());
       status = ExitStatus::bad_input;
       continue;
     }
     const Job& job = jobs->front();
+    for (const Diagnosis& each : job.scenario.warnings())
+      print_error("warning: " + escape_line(each.says) + "\n");
     if (resolved) {
-      print(job.scenario.resolved());
+      print(job.scenario.resolved(true));
       continue;
     }
     const Schedule schedule = job.schedule(job.first_seed);
@@ -36,13 +39,15 @@ ExitStatus validate(const Words& files, bool resolved) {
 }
 
 Flags declare_flags() {
-  return {file_argument(),
-          {"--resolved", "", "Print the file merged with all files that it extends"}};
+  return Flags{file_argument()} + change_flags() +
+         Flags{{"--resolved", "",
+                "Print the merged settings, and the file, preset or flag that gave each one"}};
 }
 
 Action read_flags(Args& args) {
-  check_file_count(args, args.all("FILE"));
-  return std::bind_front(validate, args.all("FILE"), args.has("--resolved"));
+  const Selection selection = read_changes(args, args.all("FILE"));
+  check_file_count(args, selection.files);
+  return std::bind_front(validate, selection, args.has("--resolved"));
 }
 
 const bool kRegistered = Commands::add(
@@ -52,7 +57,8 @@ const bool kRegistered = Commands::add(
      .summary = "Check scenario files without running them",
      .details = "Each error is shown with its line, its column and the values that are allowed.",
      .examples = {{"validate t0-t5", "Report every error in the file."},
-                  {"validate t0-t5 --resolved", "Print it merged with the files that it extends."}},
+                  {"validate t0-t5 --resolved --sync kafka",
+                   "Show where each setting comes from."}},
      .exits = {{ExitStatus::as_expected, "All files are valid."},
                {ExitStatus::bad_input, "A file is invalid or cannot be read."}},
      .flags = declare_flags,

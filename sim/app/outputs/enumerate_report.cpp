@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/text/listing.hpp"
+#include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -105,21 +106,27 @@ Json result_json(const sim::Space& space, const sim::Enumeration& result) {
                         {"shrunk_to", result.kept[i].shrunk_to},
                         {"reproduce", reproduce(result.kept[i])}});
   }
+  const bool is_unknown = progress.failed == 0 && progress.unknown != 0;
   const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();
-  return {{"verdict", is_vacuous        ? "vacuous"
-                      : result.failed() ? "fail"
-                                        : "pass"},
-          {"exhausted", result.exhausted},
-          {"ran", progress.ran},
-          {"resumed_at", result.resumed_at},
-          {"stopped", result.stopped},
-          {"failed", progress.failed},
-          {"diverged", progress.diverged},
-          {"expected", progress.expected},
-          {"judged", progress.judged},
-          {"served", progress.served},
-          {"wall_seconds", result.seconds},
-          {"failures", failures}};
+  return {
+      {"verdict", is_unknown        ? "unknown"
+                  : is_vacuous      ? "vacuous"
+                  : result.failed() ? "fail"
+                                    : "pass"},
+      {"exhausted", result.exhausted},
+      {"ran", progress.ran},
+      {"resumed_at", result.resumed_at},
+      {"stopped", result.stopped},
+      {"failed", progress.failed},
+      {"unknown", progress.unknown},
+      {"scope",
+       reports::ScopeReport{progress.checked, progress.scope, progress.ran, "schedules"}.json()},
+      {"diverged", progress.diverged},
+      {"expected", progress.expected},
+      {"judged", progress.judged},
+      {"served", progress.served},
+      {"wall_seconds", result.seconds},
+      {"failures", failures}};
 }
 
 }  // namespace
@@ -216,14 +223,24 @@ std::string enumeration_text(const sim::Space& space, const sim::Enumeration& re
   for (const std::string& name : result.never_judged) {
     verdict += "; " + name + " had nothing to check in any schedule";
   }
+  if (progress.unknown != 0)
+    verdict += "; in " + counted(progress.unknown, "schedule") + ", " + progress.why_unknown;
   if (!result.never_served.empty()) verdict += "; " + result.never_served + " in any schedule";
+  const bool is_unknown = progress.failed == 0 && progress.unknown != 0;
   const bool is_vacuous = progress.failed == 0 && !result.never_served.empty();
-  const char* const word = is_vacuous         ? "VACUOUS"
+  const char* const word = is_unknown         ? "UNKNOWN"
+                           : is_vacuous       ? "VACUOUS"
                            : result.failed()  ? "FAIL"
                            : result.exhausted ? "PASS"
                                               : "INCOMPLETE";
   const Paint paint = result.failed() ? Paint::bad : result.exhausted ? Paint::good : Paint::warn;
   page.paragraph(fmt::format("{}: {} ({:.1f} s).", word, verdict, result.seconds), 0, 0, paint);
+  if (progress.failed == 0) {
+    for (const std::string& line :
+         reports::ScopeReport{progress.checked, progress.scope, progress.ran, "schedules"}
+             .sentences())
+      page.paragraph(line);
+  }
   if (result.resumed_at != 0) {
     page.paragraph("Resumed after " + counted(result.resumed_at, "schedule") + ".");
   }

@@ -28,8 +28,9 @@ int line_of_step(const Job& job, const RunRecord& record, MonotonicTime at) {
 }
 
 std::vector<sim::Signature> failures_of(const RunRecord& record) {
-  if (record.verdict != Verdict::vacuous) return sim::signatures_of(record);
-  return {{.what = "vacuous", .role = {}, .shape = {}}};
+  if (record.verdict != Verdict::vacuous && record.verdict != Verdict::unknown)
+    return sim::signatures_of(record);
+  return {{.what = std::string(to_name(record.verdict)), .role = {}, .shape = {}}};
 }
 
 void add_failures(const Finished& done, std::vector<reports::SarifFailure>& out) {

@@ -8,6 +8,7 @@
 
 #include "model/text/printable.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/replication/replication.hpp"
 #include "sim/app/cli/commands.hpp"
 #include "sim/run/descriptions.hpp"
 
@@ -170,7 +171,7 @@ void TraceFilter::Known::add(const Schedule& schedule) {
   nodes = std::max(nodes, schedule.cluster.nodes);
   clients = std::max(clients, schedule.cluster.clients);
   preloaded.push_back(schedule.preload.keys);
-  if (schedule.node.replication.name == "raft") {
+  if (replication_of(schedule.node).has_groups) {
     groups = std::max(groups, schedule.node.partitioning.partitions + 1);
   }
   for (const Step& step : schedule.timeline) {

@@ -20,7 +20,6 @@ namespace {
 
 constexpr std::size_t kLastWords = 10;
 constexpr std::string_view kOwnLine = "rejoin: ";  // of the log, written by no program
-constexpr std::string_view kInexact = "a replay of this run may differ: ";  // of its warnings
 
 // `@` is the port. The plainest first; then those of known stores.
 struct UsualForms {
@@ -232,8 +231,8 @@ tl::expected<ProgramLook, std::string> look_at_program(const std::string& comman
     Listening heard;
     const auto record = trials.run({}, "  - { label: look, at: 5s, wait: true }\n", heard);
     if (!record) return tl::unexpected(record.error());
-    for (const std::string& warning : record->warnings) {
-      if (warning.starts_with(kInexact)) out.inexact = warning.substr(kInexact.size());
+    for (const Diagnosis& warning : record->diagnoses) {
+      if (warning.code == kReplayMayDiffer) out.inexact = warning.field("why");
     }
     for (std::string& line : heard.lines) {
       if (!line.starts_with(kOwnLine)) out.lines.push_back(std::move(line));

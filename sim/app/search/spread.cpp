@@ -7,6 +7,7 @@
 
 #include "model/check.hpp"
 #include "model/hash.hpp"
+#include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
 #include "sim/app/cli/shell.hpp"
@@ -86,7 +87,7 @@ std::string node_command(const RemoteWork& work, const sim::EngineOptions& engin
 
 bool runs_real_program(const sim::Scenario& scenario) {
   const auto system = [](const Schedule& schedule) { return schedule.cluster.system.name; };
-  return describe_schedule(scenario, system) == "program";
+  return has_trait({.name = describe_schedule(scenario, system)}, &SystemSpec::has_tcp);
 }
 
 }  // namespace

@@ -20,8 +20,9 @@ struct Judged {
 };
 
 bool is_inconclusive(const sim::Trial& trial) {
-  return trial.verdict == Verdict::vacuous || trial.breaks("no-schedule") ||
-         trial.breaks("step-never-fired") || trial.breaks("unbounded");
+  return trial.verdict == Verdict::vacuous || trial.verdict == Verdict::unknown ||
+         trial.breaks("no-schedule") || trial.breaks("step-never-fired") ||
+         trial.breaks("unbounded");
 }
 
 // `found`: the signature's name, `broke`: its first part, as the file says.

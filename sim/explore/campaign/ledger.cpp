@@ -262,7 +262,7 @@ void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project)
     if (each.outcome == ReplayedFailure::Outcome::fails) {
       fails[each.slug] = true;
       sight(each.slug, each.says, 0);
-    } else if (each.outcome == ReplayedFailure::Outcome::mended) {
+    } else if (each.outcome == ReplayedFailure::Outcome::mended && !each.is_outdated) {
       fails.try_emplace(each.slug, false);
       file_passes.insert(each.slug);
     }

@@ -70,27 +70,25 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
   if (record.verdict == Verdict::vacuous && !never_served(record.served).empty()) {
     out.end = RunEnd::vacuous;
   }
+  if (record.verdict == Verdict::unknown) out.end = RunEnd::unknown;
   out.verdict = record.verdict;
   out.says = out.end == RunEnd::cut_short ? record.unmet.front() : record.verdict_says;
   out.digest = to_hex(record.digest);
-  std::set<std::string> promised;
-  if (schedule.limits.promises) {
-    for (const Promise& promise : promises_of(schedule)) {
-      if (promise.unmet.empty()) promised.insert(promise.invariant);
-    }
-    // A system of somebody's own promises what its file asks for.
-    if (!schedule.cluster.system.name.empty()) {
-      for (const std::string& name : invariants_to_check(schedule)) promised.insert(name);
-    }
+  std::set<std::string> promised(record.guarantees.begin(), record.guarantees.end());
+  // An external system guarantees what its file asks for.
+  const bool promises_all = schedule.limits.promises && !schedule.cluster.system.name.empty();
+  if (promises_all) {
+    for (const std::string& name : invariants_to_check(schedule)) promised.insert(name);
   }
   out.length = record.virtual_end.time_since_epoch();
   out.promises = promised.size();
   for (const auto& [name, times] : record.judged) {
     if (times != 0 && promised.contains(name)) ++out.promises_checked;
   }
-  std::set<std::string> broken;
-  for (const Violation& violation : record.violations) broken.insert(violation.invariant);
-  for (const std::string& name : broken) out.broken.push_back({name, promised.contains(name)});
+  std::map<std::string, bool> broken;
+  for (const Violation& each : record.violations)
+    broken[each.invariant] |= promises_all || each.is_guaranteed;
+  for (const auto& [name, is_promised] : broken) out.broken.push_back({name, is_promised});
   if (out.end == RunEnd::whole) {
     out.metrics = record.metrics;
     out.staleness = record.staleness;

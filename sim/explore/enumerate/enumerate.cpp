@@ -30,6 +30,9 @@ Outcome run_one(const Space& space, std::uint64_t index, RunOptions options) {
   options.verdict_only = true;
   RunRecord record = checked_run(schedule, options);
   Outcome out;
+  out.trial.scope = record.scope;
+  out.trial.verdict = record.verdict;
+  out.trial.says = record.verdict_says;
   out.trial.judged = std::move(record.judged);
   out.trial.served = std::move(record.served);
   out.trial.signatures = signatures_of(record);
@@ -127,9 +130,13 @@ class Enumerator {
     const Trial& trial = outcome.trial;
     const Schedule& file = space_.origin().schedule;
     ++progress_.ran;
+    progress_.scope.add(trial.scope);
+    if (trial.verdict == Verdict::unknown && progress_.unknown++ == 0)
+      progress_.why_unknown = trial.says;
     progress_.diverged += outcome.diverged ? 1U : 0U;
     const std::vector<std::string> required = required_invariants(file);
     for (const auto& [name, count] : trial.judged) {
+      progress_.checked[name] += count;
       const bool is_due = std::ranges::count(required, name) != 0 && !file.expect.nothing &&
                           std::ranges::count(file.expect.vacuous, name) == 0;
       if (is_due) progress_.judged[name] += count;

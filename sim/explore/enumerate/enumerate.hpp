@@ -40,7 +40,12 @@ struct EnumerationProgress {
   std::map<std::string, std::uint64_t> expected;
   std::map<std::string, std::uint64_t> judged;    // of `check`, unless expected to be vacuous
   std::map<std::string, std::uint64_t> served{};  // as in RunRecord
-  REJOIN_FIELDS(fingerprint, ran, failed, diverged, groups, expected, judged, served)
+  std::uint64_t unknown = 0;                      // schedules
+  std::string why_unknown{};                      // of the first
+  VerdictScope scope{};
+  std::map<std::string, std::uint64_t> checked{};  // like `judged`, with the guarantees
+  REJOIN_FIELDS(fingerprint, ran, failed, diverged, groups, expected, judged, served, unknown,
+                why_unknown, scope, checked)
 };
 
 [[nodiscard]] std::string progress_file_in(const std::string& folder);
@@ -64,7 +69,8 @@ struct Enumeration {
   std::optional<std::string> trouble;     // a failure of our own, as a sentence
 
   [[nodiscard]] bool failed() const {
-    return progress.failed != 0 || !never_judged.empty() || !never_served.empty();
+    return progress.failed != 0 || progress.unknown != 0 || !never_judged.empty() ||
+           !never_served.empty();
   }
 };
 

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "model/check.hpp"
 #include "model/roles.hpp"
 #include "model/text/listing.hpp"
 #include "model/wire.hpp"
+#include "sim/run/observers/observer.hpp"
 
 namespace rejoin::sim {
 
@@ -33,10 +35,20 @@ struct PlainStep {
   std::string label;
   MonotonicTime began{};
   MonotonicTime completed{};
-  std::string what;
-  REJOIN_FIELDS(label, began, completed, what)
+  std::vector<NodeId> singled_out;
+  REJOIN_FIELDS(label, began, completed, singled_out)
 };
 using PlainRun = std::vector<PlainStep>;
+
+struct TargetObserver final : RunObserver {
+  std::map<std::string, std::vector<NodeId>> by_step;
+
+  [[nodiscard]] FactSet interests() const override { return fact_set<fact::FaultInjected>(); }
+  void after_fact(MonotonicTime /*at*/, const FactSource& /*source*/, const Fact& fact) override {
+    const auto& injected = std::get<fact::FaultInjected>(fact);
+    by_step[injected.label] = injected.singled_out;
+  }
+};
 
 tl::expected<MonotonicTime, SpaceRefusal> edge_of(const std::string& text, bool is_end,
                                                   const PlainRun& plain) {
@@ -57,10 +69,10 @@ tl::expected<MonotonicTime, SpaceRefusal> edge_of(const std::string& text, bool 
 std::vector<NodeId> distinct_nodes(Schedule schedule, const SpaceBounds& bounds,
                                    const PlainRun& plain) {
   schedule.about.clear();
-  std::string text = to_yaml(schedule);
-  for (const PlainStep& step : plain) text += step.what + '\n';
+  const std::string text = to_yaml(schedule);
   constexpr std::string_view kPrefix = "node-";
   std::set<NodeId> out;
+  for (const PlainStep& step : plain) out.insert(step.singled_out.begin(), step.singled_out.end());
   for (std::size_t at = text.find(kPrefix); at != text.npos; at = text.find(kPrefix, at + 1)) {
     const std::size_t end = text.find_first_not_of("0123456789", at + kPrefix.size());
     out.insert(node_from_name(std::string_view(text).substr(at, end - at)));
@@ -155,8 +167,11 @@ tl::expected<SpaceOrigin, SpaceRefusal> origin_of(const Schedule& schedule,
   }
   Workers worker({.count = 1, .patience = options.patience}, [&](ByteView /*task*/) {
     counting::PlainRun out;
-    for (const Transition& row : run(schedule, options.run).transitions) {
-      out.push_back({row.label, row.at, row.completed, row.what});
+    counting::TargetObserver targets;
+    RunOptions observed = options.run;
+    observed.observers.push_back(&targets);
+    for (const Transition& row : run(schedule, observed).transitions) {
+      out.push_back({row.label, row.at, row.completed, targets.by_step[row.label]});
     }
     return encode(out);
   });

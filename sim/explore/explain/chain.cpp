@@ -85,8 +85,8 @@ class ChainMaker {
       add_messages(*operation);
       if (!run_.record.shows_keys) add_missing_sync(*operation);
     }
-    const Diagnosis diagnosis = diagnose();
-    for (const Diagnosis::Cause& cause : diagnosis.causes)
+    const ReadDiagnosis diagnosis = diagnose();
+    for (const ReadDiagnosis::Cause& cause : diagnosis.causes)
       remark(Rank::essential, cause.at, "lost", cause.says);
     add_facts();
     if (operations_.empty()) {
@@ -223,7 +223,7 @@ class ChainMaker {
   }
 
   // Of the last stale read that the failure names. If it names no read, of a write that is lacking.
-  [[nodiscard]] Diagnosis diagnose() const {
+  [[nodiscard]] ReadDiagnosis diagnose() const {
     std::vector<const Operation*> latest(operations_.rbegin(), operations_.rend());
     for (const Operation* read : latest) {
       const auto stale = all_.stale_reads.find(read->id);
@@ -237,7 +237,7 @@ class ChainMaker {
       return mentions(failure_.says, to_name(each->id));
     });
     for (const Operation* write : latest) {
-      Diagnosis out = why_nodes_lack(*run_.log, *write, *violation);
+      ReadDiagnosis out = why_nodes_lack(*run_.log, *write, *violation);
       if (!out.summary.empty()) return out;
     }
     return {};
@@ -301,12 +301,9 @@ class ChainMaker {
 
   // A cut that `heal` has ended is taken back once more when the timeline ends.
   [[nodiscard]] bool was_healed(const fact::FaultEnded& ended, MonotonicTime at) const {
-    const auto& steps = run_.record.transitions;
-    const bool is_last =
-        std::ranges::none_of(steps, [at](const Transition& step) { return step.at > at; });
-    return is_last && Faults::find(ended.fault)->kind == FaultClass::network &&
+    return Faults::find(ended.fault)->traits.ended_by_heal &&
            std::ranges::any_of(run_.record.faults, [&](const FaultRecord& fault) {
-             return fault.fault == "heal" && fired_at(fault.label) > fired_at(ended.label);
+             return Faults::find(fault.fault)->traits.heals && fired_at(fault.label) == at;
            });
   }
 

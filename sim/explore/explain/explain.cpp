@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "sim/explore/explain/lab.hpp"
 #include "sim/explore/explain/recording.hpp"
@@ -192,7 +193,7 @@ class Inquiry {
                             .after = passes[event],
                             .what = told[i].what};
     }
-    if (schedule_.cluster.system.name == "program") {
+    if (has_trait(schedule_.cluster.system, &SystemSpec::has_tcp)) {
       out_.notes.emplace_back(
           "A real program seeds its thread order and random bytes when it starts, so reseeding "
           "changes them only at its next start. Its network and disk change at once.");
@@ -254,6 +255,7 @@ tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule
                   .file = schedule.file,
                   .seed = schedule.seed,
                   .verdict_says = lab.original().verdict_says,
+                  .is_unknown = lab.original().is_unknown,
                   .failures = lab.original().failures,
                   .failure = explaining::failure_to_explain(lab.original(), options),
                   .weathers = options.weathers};

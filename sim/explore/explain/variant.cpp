@@ -20,13 +20,12 @@ bool is_expectation(const std::string& name) {
 
 // Of a sentence of RunRecord::unmet. Empty for a violation that was expected and stayed away: that
 // is nothing which happened.
-std::string name_of_unmet(const std::string& says) {
-  if (unmet::kNeverFired.match(says)) return "step-never-fired";
-  if (unmet::kHeld.match(says)) return "";
-  for (const Phrase& phrase : {unmet::kStepResult, unmet::kMetric}) {
-    if (const auto fields = phrase.match(says)) return "expect-" + fields->at("cause");
-  }
-  return "unmet";
+std::string name_of_unmet(const Diagnosis& missed) {
+  if (missed.code == unmet::kNeverFired.code) return missed.code;
+  if (missed.code == unmet::kHeld.code) return "";
+  const bool is_expected =
+      missed.code == unmet::kStepResult.code || missed.code == unmet::kMetric.code;
+  return is_expected ? "expect-" + missed.field("cause") : "unmet";
 }
 
 // Only the first of a row of steps: those behind it may yet get what they wait for.
@@ -61,7 +60,7 @@ Summary summary_of(const RunRecord& record) {
               .events = record.events,
               .verdict_says = record.verdict_says,
               .digest = to_hex(record.digest)};
-  if (record.verdict_says.starts_with(kSetupError)) {
+  if (record.reason.code == kSetupFailed) {
     out.unfired.clear();
     out.failures = {{.name = "a setup error", .says = record.verdict_says}};
     return out;
@@ -80,11 +79,13 @@ Summary summary_of(const RunRecord& record) {
     out.failures.push_back({.name = name, .says = says, .at = out.end, .event = record.events});
   };
   if (record.verdict == Verdict::unbounded) add_at_end("unbounded", record.verdict_says);
-  for (const std::string& says : record.unmet) add_at_end(name_of_unmet(says), says);
+  for (const std::string& says : record.unmet)
+    add_at_end(name_of_unmet(record.diagnosis_of(says)), says);
   for (const auto& [name, count] : record.judged) {
-    if (count == 0) out.unjudged.push_back(name);
+    if (count == 0 || record.scope.undecided.contains(name)) out.unjudged.push_back(name);
   }
   out.setup_time = record.setup_time;
+  out.is_unknown = record.verdict == Verdict::unknown;
   for (const Transition& step : record.transitions) {
     out.fired[step.label] = {.at = step.at, .what = step.what};
   }

@@ -48,8 +48,9 @@ struct Summary {
   std::string verdict_says{};
   std::string digest{};  // empty: the run took its process along
   Duration setup_time{};
-  REJOIN_FIELDS(failures, unjudged, fired, unfired, pinned, end, events, verdict_says, digest,
-                setup_time)
+  bool is_unknown = false;
+  REJOIN_FIELDS(is_unknown, failures, unjudged, fired, unfired, pinned, end, events, verdict_says,
+                digest, setup_time)
 
   [[nodiscard]] const Explanation::Failure* find(const std::string& name) const;
 };

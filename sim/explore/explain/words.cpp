@@ -7,6 +7,7 @@
 #include "model/text/printable.hpp"
 #include "reports/run/transactions.hpp"
 #include "sim/explore/explain/recording.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
 
@@ -46,7 +47,8 @@ struct Deed {
   }
   Text operator()(const fact::FaultInjected& f) const { return f.target; }
   Text operator()(const fact::FaultEnded& f) const {
-    return "step " + f.label + (f.fault == "crash" ? " ends with a restart" : " ends");
+    return "step " + f.label +
+           (Faults::find(f.fault)->traits.ended_by_start ? " ends with a restart" : " ends");
   }
   Text operator()(const fact::StorageCorrupt& f) const {
     return "finds " + f.file + " corrupt: " + f.what;

@@ -13,10 +13,12 @@
 #include <sstream>
 #include <tuple>
 
+#include "model/release.hpp"
 #include "model/text/printable.hpp"
 #include "model/text/utf8.hpp"
 #include "sim/explore/fuzz/beside.hpp"
 #include "sim/explore/fuzz/migration.hpp"
+#include "sim/scenario/on_disk.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace rejoin::sim {
@@ -151,6 +153,10 @@ std::string failure_file(const Schedule& schedule, const Provenance& from,
   if (!from.flags.empty()) found += "  flags: " + in_quotes(from.flags) + "\n";
   if (from.minimal) found += "  minimal: true\n";
   found += "  rejoin: " + from.version + "\n";
+  found += "  simulation-version: " + std::to_string(kSimulationVersion) + "\n";
+  if (const std::string place = path_in_repository(from.folder);
+      !place.empty() && yaml.find("folder: ") != std::string::npos)
+    found += "  directory: " + in_quotes(place) + "\n";
   if (!from.commit.empty()) found += "  commit: " + from.commit + "\n";
   if (!from.hashes.empty()) found += "  hashes:\n";
   for (const auto& [path, hash] : from.hashes) {

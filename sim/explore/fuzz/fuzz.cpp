@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "model/input_error.hpp"
+#include "model/system.hpp"
 #include "sim/explore/fuzz/saved_failures.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/coverage.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::sim {
 
@@ -42,6 +44,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     record.commit = options.commit;
     record.first_seed = options.seeds.first;
     record.last_seed = options.seeds.last;
+    for (const Diagnosis& each : scenario.warnings()) file_warnings_.push_back(each.says);
+    const Tree* const nemesis = scenario.tree().find("nemesis");
+    has_nemesis_ = nemesis != nullptr && nemesis->text != "none";
   }
 
   FuzzResult run() {
@@ -50,6 +55,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     run_seeds();
     result_.record.seconds = seconds_since(started_);
     tally_.fill(result_.record);
+    result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0;
     if (options_.shrinks) shrink_all();
     if (no_process()) fail("cannot start a process for the runs");
     if (journal_.failure()) fail(*journal_.failure());
@@ -58,6 +64,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     throw_setup_error();
     for (Group& group : groups_) result_.record.groups.push_back(std::move(group.report));
     std::vector<std::string>& warnings = result_.record.warnings;
+    warnings.insert(warnings.begin(), file_warnings_.begin(), file_warnings_.end());
     warnings.insert(warnings.begin(), saved_.warnings().begin(), saved_.warnings().end());
     for (Saved& saved : saved_.replayed())
       result_.record.replayed.push_back(std::move(saved.report));
@@ -74,7 +81,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     take(trial);
     // A setup that fails in each of the first seeds is unlikely to work in later ones.
     constexpr std::uint64_t kSetupAttempts = 5;
-    setup_errors_ += is_setup_warning(trial.says) ? 1U : 0U;
+    setup_errors_ += trial.reason == kSetupFailed ? 1U : 0U;
     if (setup_errors_ == kSetupAttempts && tally_.ran == kSetupAttempts) {
       result_.record.stopped = "the setup failed in every seed";
       return false;
@@ -147,15 +154,15 @@ class Fuzz final : public CampaignListener, public ChunkListener {
 
   // A search with a setup error never passes, but the error must not hide a failure.
   void throw_setup_error() {
-    const std::vector<std::string>& warnings = result_.record.warnings;
-    const auto error = std::ranges::find_if(warnings, is_setup_warning);
+    const auto error = std::ranges::find_if(
+        tally_.warning_codes, [](const auto& each) { return each.second == kSetupFailed; });
     const auto fails = [](const Saved& saved) {
       return saved.report.outcome != ReplayedFailure::Outcome::mended;
     };
-    if (error == warnings.end() || !groups_.empty() ||
+    if (error == tally_.warning_codes.end() || !groups_.empty() ||
         std::ranges::any_of(saved_.replayed(), fails))
       return;
-    throw InputError(options_.file + ": " + *error);
+    throw InputError(options_.file + ": " + tally_.warnings.at(error->first));
   }
 
   // ---- What was saved before ----
@@ -413,6 +420,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   SavedFailures saved_;
   std::vector<Group> groups_;
   SeedTally tally_;
+  bool has_nemesis_ = false;
+  std::vector<std::string> file_warnings_;
   std::uint64_t setup_errors_ = 0;
   std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
   FuzzResult result_;

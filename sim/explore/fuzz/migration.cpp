@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "model/text/phrase.hpp"
+#include "sim/explore/fuzz/old_program_failures.hpp"
 #include "sim/invariants/codes.hpp"
-#include "sim/invariants/program_failures.hpp"
 
 namespace rejoin::sim {
 
@@ -116,6 +116,22 @@ bool is_listed(std::span<const std::string_view> names, std::string_view name) {
   return std::ranges::find(names, name) != names.end();
 }
 
+Diagnosis old_unmet(const std::string& says) {
+  constexpr Phrase kOldUnmet[] = {
+      {"step-never-fired", "step {cause} never fired{}"},
+      {"step-result", "step {cause} expected {}, but {}"},
+      {"metric", "metric {cause} is {}, expected {}"},
+      {"invariant-held", "expected a violation of {cause}, but it held"},
+      {"core-down", "{}, of the core, is down {}"},
+      {"core-not-member", "{}, of the core, is no member {}"},
+      {"core-not-repaired", "{}, of the core, has not repaired {}"},
+      {"operator-step", "operator step {cause} expected {}"}};
+  for (const Phrase& phrase : kOldUnmet) {
+    if (auto fields = phrase.match(says)) return {std::string(phrase.code), says, *fields};
+  }
+  return {kCodeUnspecified, says};
+}
+
 // The invariant and the role.
 Violation violation_of_slug(std::string_view slug) {
   slug.remove_suffix(kSlugHashLength);
@@ -141,7 +157,7 @@ std::optional<Signature> migrated_signature(std::string_view slug, const std::st
   if (!is_slug(slug) || says.empty()) return std::nullopt;
   Violation violation = violation_of_slug(slug);
   const std::string& what = violation.invariant;
-  if (what == "unmet") return signature_of_unmet(says);
+  if (what == "unmet") return signature_of_unmet(old_unmet(says));
   if (what == "no-schedule") return Signature{.what = what, .role = {}, .shape = {}};
   std::string_view family = what;
   if (is_listed(kOldStaleReads, what)) family = "*";

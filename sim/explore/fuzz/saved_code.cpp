@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "model/release.hpp"
 #include "model/system.hpp"
 #include "model/text/printable.hpp"
 #include "sim/scenario/yaml/tree.hpp"
@@ -66,6 +67,17 @@ std::string code_difference(const Scenario& saved, const os::CodeHashes& replaye
            " where the saved one used " + some_files(unused);
   }
   return out.empty() ? out : out + ", so the run may take another course";
+}
+
+std::string version_difference(const Scenario& saved, bool passes) {
+  const Tree* const found = saved.tree().find("found");
+  if (found == nullptr || found->find("rejoin") == nullptr) return {};
+  const Tree* const recorded = found->find("simulation-version");
+  const std::string then = recorded == nullptr ? "1" : printable(recorded->text);
+  const std::string now = std::to_string(kSimulationVersion);
+  if (then == now) return {};
+  return "this failure was saved under simulation version " + then + ", and this is version " +
+         now + (passes ? ", so a pass does not show that it is fixed; search again" : "");
 }
 
 }  // namespace rejoin::sim

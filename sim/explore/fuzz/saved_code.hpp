@@ -24,4 +24,7 @@ namespace rejoin::sim {
 // is no such reason, or if the scenario is not a saved failure.
 [[nodiscard]] std::string code_difference(const Scenario& saved, const os::CodeHashes& replayed);
 
+// The warning for a failure that was saved under another simulation version; otherwise empty.
+[[nodiscard]] std::string version_difference(const Scenario& saved, bool passes);
+
 }  // namespace rejoin::sim

@@ -72,8 +72,8 @@ void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
     return;
   }
   const Trial trial = trial_of(schedule.seed, *answer);
+  const auto scenario = load_scenario(saved.file, vocabulary_);
   if (!trial.hashes.empty()) {
-    const auto scenario = load_scenario(saved.file, vocabulary_);
     const std::string difference = scenario ? code_difference(*scenario, trial.hashes) : "";
     if (!difference.empty()) warnings_.push_back("saved failure " + saved.slug + ": " + difference);
   }
@@ -99,8 +99,13 @@ void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
     const bool fits = other->what != "step-never-fired";
     out.report.outcome = fits ? Outcome::differs : Outcome::no_longer_fits;
     out.report.says = trial.says_of(*other);
+  } else if (trial.verdict == Verdict::unknown) {
+    out.report.outcome = Outcome::unknown;
+    out.report.says = trial.says;
   } else {
     out.report.outcome = Outcome::mended;
+    out.report.says = scenario ? version_difference(*scenario, true) : "";
+    out.report.is_outdated = !out.report.says.empty();
   }
   out.schedule = schedule;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/system.hpp"
 #include "sim/explore/fuzz/guide.hpp"
 
 namespace rejoin::sim {
@@ -26,6 +27,8 @@ void sum_by_name(const SeedTally::Counts& counts, SeedTally::Counts& sums) {
 template <class Part>
 void sum_into_tally(const Part& part, SeedTally& tally) {
   tally.events += part.events;
+  tally.scope.add(part.scope);
+  tally.drawn_faults += part.drawn_faults;
   sum_by_name(part.judged, tally.judged);
   tally.unjudged.insert(part.unjudged.begin(), part.unjudged.end());
   sum_by_name(part.injected, tally.injected);
@@ -49,12 +52,15 @@ SeedTally::Failure& tallied_failure(SeedTally& tally, const Signature& signature
 void SeedTally::add(const Trial& trial) {
   ++ran;
   if (trial.verdict == Verdict::vacuous) ++vacuous;
+  if (trial.verdict == Verdict::unknown && unknown++ == 0) first_unknown = trial.seed;
   if (trial.failed()) failing.push_back(trial.seed);
   sum_into_tally(trial, *this);
   count_seed(trial.reached, reached);
   count_seed(trial.messages_sent, messages_sent);
-  for (const std::string& warning : trial.warnings) {
-    warnings.try_emplace(shape_of(warning), "seed " + std::to_string(trial.seed) + ": " + warning);
+  for (std::size_t i = 0; i < trial.warnings.size(); ++i) {
+    const std::string shape = shape_of(trial.warnings[i]);
+    warnings.try_emplace(shape, "seed " + std::to_string(trial.seed) + ": " + trial.warnings[i]);
+    if (i < trial.warning_codes.size()) warning_codes.try_emplace(shape, trial.warning_codes[i]);
   }
   tally_guidance(trial, *this);
   add_failures(trial);
@@ -63,6 +69,9 @@ void SeedTally::add(const Trial& trial) {
 void SeedTally::add(const SeedTally& later) {
   ran += later.ran;
   vacuous += later.vacuous;
+  if (unknown == 0) first_unknown = later.first_unknown;
+  unknown += later.unknown;
+  warning_codes.insert(later.warning_codes.begin(), later.warning_codes.end());
   failing.insert(failing.end(), later.failing.begin(), later.failing.end());
   sum_into_tally(later, *this);
   sum_by_name(later.reached, reached);
@@ -84,7 +93,10 @@ void SeedTally::add_failures(const Trial& trial) {
 void SeedTally::fill(CampaignRecord& record) const {
   record.ran = ran;
   record.failed = failing.size();
-  record.passed = ran - failing.size();
+  record.passed = ran - failing.size() - unknown;
+  record.unknown = unknown;
+  record.first_unknown = first_unknown;
+  record.scope = scope;
   record.vacuous = vacuous;
   record.events = events;
   record.failing = failing;
@@ -103,7 +115,8 @@ void SeedTally::fill(CampaignRecord& record) const {
   // The brief report shows only the first warning, and these qualify every finding.
   for (const bool is_urgent : {true, false}) {
     for (const auto& [shape, first] : warnings) {
-      if ((is_replay_warning(first) || is_setup_warning(first)) == is_urgent)
+      const std::string code = warning_codes.contains(shape) ? warning_codes.at(shape) : "";
+      if ((code == kReplayMayDiffer || code == kSetupFailed) == is_urgent)
         record.warnings.push_back(first);
     }
   }

@@ -42,6 +42,11 @@ struct SeedTally {
   Counts served;
   Counts missed;
   std::map<std::string, std::string> warnings;  // the first of each shape, with its seed
+  std::map<std::string, std::string> warning_codes;  // by shape
+  VerdictScope scope;
+  std::uint64_t unknown = 0;
+  std::uint64_t first_unknown = 0;
+  std::uint64_t drawn_faults = 0;
 
   // Each takes what comes after all that was added so far.
   void add(const Trial& trial);
@@ -54,7 +59,7 @@ struct SeedTally {
   friend bool operator==(const SeedTally&, const SeedTally&) = default;
   REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
                 reached, messages_sent, struck_in, phases_entered, mutations, served, missed,
-                warnings)
+                warnings, warning_codes, scope, unknown, first_unknown, drawn_faults)
 };
 
 }  // namespace rejoin::sim

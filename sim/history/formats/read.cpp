@@ -13,9 +13,19 @@ namespace {
 
 enum class Syntax : std::uint8_t { edn, json, text };
 
+// The first position from `at` on that is neither white space nor in a comment of JSON lines.
+std::size_t skip_comments(std::string_view text, std::size_t at) {
+  while (true) {
+    at = std::min(text.find_first_not_of(" \t\n", at), text.size());
+    const std::string_view rest = text.substr(at);
+    if (!rest.starts_with("//") && !rest.starts_with("# ") && !rest.starts_with("#\n")) return at;
+    at = text.find('\n', at);
+  }
+}
+
 // By the first record: `{"` is JSON. Any other map, a comment or a tag is EDN.
 Syntax syntax_of(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\n,[(");
+  const std::size_t first = text.find_first_not_of(" \t\n,[(", skip_comments(text, 0));
   if (first == std::string_view::npos) return Syntax::edn;
   if (std::string_view("{;#^])").find(text[first]) == std::string_view::npos) return Syntax::text;
   const std::size_t key = text.find_first_not_of(" \t\n", first + 1);
@@ -65,9 +75,7 @@ class JsonRecords {
   }
 
  private:
-  void skip_space() {
-    at_ = std::min(draft_.text.find_first_not_of(" \t\n", at_), draft_.text.size());
-  }
+  void skip_space() { at_ = skip_comments(draft_.text, at_); }
   bool take(char c) {
     if (at_ == draft_.text.size() || draft_.text[at_] != c) return false;
     ++at_;

@@ -307,7 +307,8 @@ class Explanation {
   const Op& breaker_;
 };
 
-Report check_keys(const History& history, const Params& params, bool has_texts) {
+Report check_keys(const History& history, const Params& params, bool has_texts,
+                  const Describe& describe = {}) {
   Rules rules{.history = history,
               .has_texts = has_texts,
               .limits = {.cache_words_max = params.get<Size>("memory").bytes / 8}};
@@ -328,6 +329,8 @@ Report check_keys(const History& history, const Params& params, bool has_texts) 
     if (found.verdict == Linearizability::linearizable) continue;
     if (found.verdict == Linearizability::undecided) {
       if (++undecided == 1) out.undecided = undecided_text(key, checked.calls.size(), found);
+    } else if (describe) {
+      describe(checked.calls, checked.operations);
     } else {
       out.violations.push_back(Explanation(rules, checked).violation(key));
     }
@@ -357,6 +360,10 @@ std::string form_problem(const MicroOp& micro_op, bool of_output) {
 
 Report check_values(const History& history, const Params& params) {
   return check_keys(history, params, false);
+}
+
+Report check_and_describe(const History& history, const Params& params, const Describe& describe) {
+  return check_keys(history, params, false, describe);
 }
 
 Report check_texts(const History& history, const Params& params) {

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "sim/history/linearizability/search.hpp"
 #include "sim/history/workload.hpp"
 
 namespace rejoin::sim::history::registers {
@@ -25,6 +27,11 @@ inline constexpr Function kCas{
 [[nodiscard]] std::string form_problem(const MicroOp& micro_op, bool of_output);
 
 [[nodiscard]] Report check_values(const History& history, const Params& params);
+// The same, for a caller that words its own violations. There is one operation for each call.
+using Describe =
+    std::function<void(const std::vector<Call>& calls, const std::vector<const Op*>& operations)>;
+[[nodiscard]] Report check_and_describe(const History& history, const Params& params,
+                                        const Describe& describe);
 // All values are texts, which `append` extends. A key without a value holds the empty text.
 [[nodiscard]] Report check_texts(const History& history, const Params& params);
 

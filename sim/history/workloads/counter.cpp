@@ -154,7 +154,10 @@ class CounterChecker final : public convergence::Checker {
   }
 
   void check_read(const Object& object, const Op& read, const View& view) {
-    const Sum value = read.micro_ops.front().output.as_integer();
+    const Datum& output = read.micro_ops.front().output;
+    if (!output.is_nil() && !output.is_integer())
+      return report_sum(object, read, view, "a counter holds a number");
+    const Sum value = output.as_integer();
     if (value == view.least() || value == view.most()) return;
     const std::string bounds =
         "between " + sum_text(view.least()) + " and " + sum_text(view.most());

@@ -192,7 +192,10 @@ class SetChecker final : public convergence::Checker {
       if (!is_read(*op)) continue;
       const Read& current = *read++;
       if (!may_report(*op) || report_unexpected(object, current)) continue;
-      const bool is_final = object.is_final(*op);
+      // A read at a consistency level may miss an unacknowledged element that another read has
+      // shown.
+      const bool has_level = object.is_strict && !op->is_final && op->level != kUnstatedConsistency;
+      const bool is_final = object.is_final(*op) && !has_level;
       if (!is_final && !object.is_strict) continue;
       mark(current);
       if (const Element* const lost =

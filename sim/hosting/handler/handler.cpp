@@ -95,9 +95,10 @@ class Handler final : public Replica {
     is_reusable_ = is_reusable_ || done->is_reusable;
   }
 
-  void fail(const std::string& what, std::string_view type) {
+  void fail(Diagnosis failure, std::string_view type) {
     is_reusable_ = false;
-    machine_.fail(what + " (told of a " + std::string(type) + ")\n" + program_->last_words());
+    failure.says += " (told of a " + std::string(type) + ")\n" + program_->last_words();
+    machine_.fail_coded(failure);
   }
 
   Machine& machine_;

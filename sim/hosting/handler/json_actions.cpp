@@ -211,15 +211,16 @@ std::string ticket_of(const SystemRequest& request) {
   return out;
 }
 
-tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& machine,
-                                          JsonNames& names) {
+tl::expected<JsonAnswer, Diagnosis> act(std::string_view answer, Machine& machine,
+                                        JsonNames& names) {
   reject_deep_json(answer, "the handler");
   const JsonValue actions = JsonValue::parse(answer, nullptr, false);
   if (!actions.is_array()) {
     return tl::unexpected(
-        "it answered `" + cut(answer) +
-        "`, which is no list of actions in JSON, such as [[\"send\", 2, \"vote\", "
-        "7]]; what is for people goes to standard error");
+        Diagnosis{"invalid-output",
+                  "it answered `" + cut(answer) +
+                      "`, which is no list of actions in JSON, such as [[\"send\", 2, \"vote\", "
+                      "7]]; what is for people goes to standard error"});
   }
   JsonAnswer out;
   std::optional<history::Datum> exact;
@@ -231,14 +232,16 @@ tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& mach
   for (; index < actions.size(); ++index) {
     const JsonValue& action = actions[index];
     if (!action.is_array() || action.empty() || !action.front().is_string()) {
-      return tl::unexpected("it asked for `" + cut(dumped(action)) +
-                            "`, which is no action: one is a list that begins with its name, such "
-                            "as [\"arm\", \"beat\", 50]");
+      return tl::unexpected(
+          Diagnosis{"invalid-call",
+                    "it asked for `" + cut(dumped(action)) +
+                        "`, which is no action: one is a list that begins with its name, such "
+                        "as [\"arm\", \"beat\", 50]"});
     }
     const auto& name = action.front().get_ref<const std::string&>();
     const auto& specs = action_specs();
     const auto spec = std::ranges::find(specs, name, &ActionSpec::name);
-    if (spec == specs.end()) return tl::unexpected(unknown_action(name));
+    if (spec == specs.end()) return tl::unexpected(Diagnosis{"invalid-call", unknown_action(name)});
     Call call{action, machine,      names,
               out,    exact_action, action.size() <= spec->arguments.size() + 1};
     for (std::size_t i = 0; i < spec->arguments.size(); ++i) {
@@ -248,7 +251,8 @@ tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& mach
     if (out.failure) return out;
     if (call.is_valid) continue;
     if (call.problem.empty()) call.problem = "`" + name + "` is " + std::string(spec->usage);
-    return tl::unexpected("it asked for `" + cut(dumped(action)) + "`, but " + call.problem);
+    return tl::unexpected(Diagnosis{
+        "invalid-call", "it asked for `" + cut(dumped(action)) + "`, but " + call.problem});
   }
   return out;
 }

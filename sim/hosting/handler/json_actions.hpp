@@ -32,8 +32,8 @@ struct JsonAnswer {
 
 // Does all of it, in order. The error says which is wrong and what is allowed; what stood before it
 // has been done.
-[[nodiscard]] tl::expected<JsonAnswer, std::string> act(std::string_view answer, Machine& machine,
-                                                        JsonNames& names);
+[[nodiscard]] tl::expected<JsonAnswer, Diagnosis> act(std::string_view answer, Machine& machine,
+                                                      JsonNames& names);
 
 // A request as a handler names it: by a text that any node may answer to. That of a transaction
 // includes the number of its micro-operations, so that any node can check the outputs.

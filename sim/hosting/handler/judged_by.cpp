@@ -94,7 +94,7 @@ class JudgedBy final : public Invariant {
     Program program(options_);
     const auto answer = program.tell_all(lines_);
     count_judgement();
-    if (!answer) return no_verdict(at, event, answer.error(), program);
+    if (!answer) return no_verdict(at, event, answer.error().says, program);
     std::vector<JsonValue> wrong;
     std::istringstream lines(answer->text);
     for (std::string line; std::getline(lines, line);) {

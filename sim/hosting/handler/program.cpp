@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/hosting/exit_diagnosis.hpp"
 #include "sim/os/file.hpp"
 
 namespace rejoin::sim {
@@ -29,9 +30,7 @@ constexpr std::size_t kLastWords = 4'096;
 // Of one command, idle: more than the nodes of most clusters.
 constexpr std::size_t kKeptMax = 16;
 
-// The errors of Program enter facts and digests, and program_failures.cpp matches their text.
-constexpr std::string_view kNoProcess = "no process can be made for it";
-constexpr std::string_view kEndedWell = "it ended (exit status 0)";
+constexpr std::string_view kNoProcess = "cannot start a process for it";
 
 // For one that did not answer once: what hangs on one node hangs on the others, too.
 constexpr std::chrono::seconds kPatienceAfterHang{1};
@@ -95,12 +94,13 @@ void Program::end() {
   process_.reset();
 }
 
-tl::expected<std::string_view, std::string> Program::ask(std::string_view line) {
-  if (!process_) return tl::unexpected(std::string(kNoProcess));
+tl::expected<std::string_view, Diagnosis> Program::ask(std::string_view line) {
+  if (!process_) return tl::unexpected(Diagnosis{"not-started", std::string(kNoProcess)});
   if (!is_silent()) {
     if (answer_.empty() && next_byte() == 0) return tl::unexpected(why_dead());
     end();
-    return tl::unexpected(std::string("it wrote more than one line for one event"));
+    return tl::unexpected(
+        Diagnosis{"invalid-output", std::string("it wrote more than one line for one event")});
   }
   if (!socket_.send_all(as_bytes(line))) return tl::unexpected(why_dead());
   for (std::size_t looked = 0;;) {
@@ -116,8 +116,8 @@ tl::expected<std::string_view, std::string> Program::ask(std::string_view line) 
   }
 }
 
-tl::expected<LastAnswer, std::string> Program::tell_all(std::string_view text) {
-  if (!process_) return tl::unexpected(std::string(kNoProcess));
+tl::expected<LastAnswer, Diagnosis> Program::tell_all(std::string_view text) {
+  if (!process_) return tl::unexpected(Diagnosis{"not-started", std::string(kNoProcess)});
   bool is_open = true;
   while (is_open && !text.empty()) {
     // It may write while it still reads: then neither waits for the other.
@@ -141,16 +141,18 @@ tl::expected<LastAnswer, std::string> Program::tell_all(std::string_view text) {
     if (!heard) return tl::unexpected(heard.error());
     more = *heard != 0;
   }
-  const std::string how = why_dead();
-  return LastAnswer{.text = std::move(answer_), .is_well = how == kEndedWell, .how = how};
+  const Diagnosis how = why_dead();
+  return LastAnswer{
+      .text = std::move(answer_), .is_well = how.field("status") == "0", .how = how.says};
 }
 
 // How much more it has written; 0: it has closed its end.
-tl::expected<std::size_t, std::string> Program::hear() {
+tl::expected<std::size_t, Diagnosis> Program::hear() {
   if (answer_.size() > kAnswerMax) {
     end();
-    return tl::unexpected("its answer is longer than " + std::to_string(kAnswerMax >> 20U) +
-                          " MiB, and has no end");
+    return tl::unexpected(Diagnosis{
+        "invalid-output",
+        "its answer is longer than " + std::to_string(kAnswerMax >> 20U) + " MiB, and has no end"});
   }
   if (has_hung(options_)) wait_at_most(socket_.get(), kPatienceAfterHang);
   std::array<char, 16 * 1024> chunk;
@@ -161,11 +163,13 @@ tl::expected<std::size_t, std::string> Program::hear() {
 }
 
 // Its own patience is named, however long this one was given: a run that is repeated says the same.
-std::string Program::give_up() {
+Diagnosis Program::give_up() {
   end();
   if (!has_hung(options_)) hung().push_back(options_);
-  return "it did not answer within " + std::to_string(options_.patience.count()) +
-         " s of real time";
+  const std::string seconds = std::to_string(options_.patience.count());
+  return {"no-answer",
+          "it did not answer within " + seconds + " s of real time",
+          {{"seconds", seconds}}};
 }
 
 // 0: it has closed its end; -1: it has written nothing.
@@ -180,14 +184,12 @@ bool Program::is_silent() {
 }
 
 // It has closed its end, and is about to end, or stays without being heard.
-std::string Program::why_dead() {
+Diagnosis Program::why_dead() {
   socket_.close();
   const auto status = process_->wait_for(std::chrono::seconds(1));
   end();
-  if (!status) return "it closed its standard output";
-  if (status->signal == 0) return "it ended (" + status->text() + ")";
-  return "it ended (signal " + std::to_string(status->signal) + ", " + ::strsignal(status->signal) +
-         ")";
+  if (!status) return {"closed-output", "it closed its standard output"};
+  return exit_diagnosis(status->code, status->signal);
 }
 
 std::string Program::last_words() const {

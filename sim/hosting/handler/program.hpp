@@ -15,6 +15,7 @@
 #include <string_view>
 #include <tl/expected.hpp>
 
+#include "model/diagnosis.hpp"
 #include "model/params.hpp"
 #include "sim/os/descriptor.hpp"
 #include "sim/os/subprocess.hpp"
@@ -46,9 +47,9 @@ class Program {
   [[nodiscard]] const ProgramOptions& options() const { return options_; }
   // `line` ends with a newline; the answer comes without, and is good until the next. The error
   // says what it did instead: `it ended (exit status 1)`. Then it is dead.
-  [[nodiscard]] tl::expected<std::string_view, std::string> ask(std::string_view line);
+  [[nodiscard]] tl::expected<std::string_view, Diagnosis> ask(std::string_view line);
   // All that there is to tell, and then the end of its standard input. Then it is dead.
-  [[nodiscard]] tl::expected<LastAnswer, std::string> tell_all(std::string_view text);
+  [[nodiscard]] tl::expected<LastAnswer, Diagnosis> tell_all(std::string_view text);
   // It lives, and has written nothing but answers.
   [[nodiscard]] bool is_silent();
   // The end of what it wrote to standard error, in whole lines.
@@ -56,10 +57,10 @@ class Program {
   void forget_words() { errors_.clear(); }
 
  private:
-  [[nodiscard]] tl::expected<std::size_t, std::string> hear();
+  [[nodiscard]] tl::expected<std::size_t, Diagnosis> hear();
   [[nodiscard]] int next_byte() const;
-  [[nodiscard]] std::string give_up();
-  [[nodiscard]] std::string why_dead();
+  [[nodiscard]] Diagnosis give_up();
+  [[nodiscard]] Diagnosis why_dead();
   void end();
 
   ProgramOptions options_;

@@ -58,7 +58,9 @@ Machine& of(rejoin_machine* calls) {
 
 std::string_view name_of(rejoin_machine* calls, const char* call, const char* name) {
   if (name != nullptr) return name;
-  of(calls).fail("it called `" + std::string(call) + "` with a null pointer for a name");
+  of(calls).fail_coded({"invalid-call",
+                        "it called `" + std::string(call) + "` with a null pointer for a name",
+                        {{"call", std::string(call)}}});
   return {};
 }
 
@@ -72,17 +74,25 @@ SystemRequest request_of(const rejoin_request& request) {
 
 void answer_outputs(rejoin_machine* calls, const rejoin_request* request,
                     const rejoin_datum* outputs, std::size_t count) {
-  if (request == nullptr) return of(calls).fail("it called `answer_outputs` without a request");
+  if (request == nullptr)
+    return of(calls).fail_coded({"invalid-call",
+                                 "it called `answer_outputs` without a request",
+                                 {{"call", "answer_outputs"}}});
   const auto list =
       from_c({.type = REJOIN_LIST, .integer = 0, .text = {}, .items = outputs, .count = count});
-  if (!list) return of(calls).fail("it called `answer_outputs` with " + list.error());
+  if (!list)
+    return of(calls).fail_coded({"invalid-call",
+                                 "it called `answer_outputs` with " + list.error(),
+                                 {{"call", "answer_outputs"}}});
   of(calls).answer(request_of(*request),
                    {.result = ResultKind::ok, .value = history::to_json(*list)});
 }
 
 void answer(rejoin_machine* calls, const rejoin_request* request, int result, rejoin_text value,
             std::uint32_t node) {
-  if (request == nullptr) return of(calls).fail("it called `answer` without a request");
+  if (request == nullptr)
+    return of(calls).fail_coded(
+        {"invalid-call", "it called `answer` without a request", {{"call", "answer"}}});
   const SystemRequest asked = request_of(*request);
   switch (result) {
     case REJOIN_OK:
@@ -98,8 +108,8 @@ void answer(rejoin_machine* calls, const rejoin_request* request, int result, re
     case REJOIN_ASK:
       return of(calls).answer(asked, {.instead = NodeId(node)});
     default:
-      of(calls).fail("it answered a request with " + std::to_string(result) +
-                     ", which is no result of rejoin_system.h");
+      of(calls).fail_coded({"invalid-call", "it answered a request with " + std::to_string(result) +
+                                                ", which is no result of rejoin_system.h"});
   }
 }
 
@@ -275,7 +285,8 @@ class Library final : public Replica {
   Library& operator=(const Library&) = delete;
 
   void start() override {
-    if (loaded_.functions == nullptr) return machine_.machine->fail(loaded_.wrong);
+    if (loaded_.functions == nullptr)
+      return machine_.machine->fail_coded({"not-started", loaded_.wrong});
     note("its start");
     loaded_.functions->start(self_);
   }
@@ -368,7 +379,8 @@ std::string model_problem(const SystemOptions& options, std::string_view model,
      .make = [](Machine& machine, const SystemOptions& options) -> std::unique_ptr<Replica> {
        return std::make_unique<Library>(machine, options);
      },
-     .model_problem = model_problem});
+     .model_problem = model_problem,
+     .shares_process = true});
 
 }  // namespace
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "model/text/printable.hpp"
+#include "sim/hosting/exit_diagnosis.hpp"
 #include "sim/hosting/file_keeper.hpp"
 #include "sim/hosting/real/filesystem/export.hpp"
 #include "sim/hosting/real/filesystem/path_resolution.hpp"
@@ -179,19 +180,28 @@ std::string ending_of(int status) {
 }
 
 void GuestNode::on_exit(const GuestProcess& process, int status) {
-  if (process.is_main) return on_server_exit("it", status);
+  if (process.is_main) return on_server_exit({}, status);
   check_host_limits();
-  on_failure("the client program ended (" + ending_of(status) + ")");
+  on_failure({"client-ended",
+              "the client program ended (" + ending_of(status) + ")",
+              {{"ending", ending_of(status)}}});
 }
 
-void GuestNode::on_server_exit(const std::string& who, int status) {
+void GuestNode::on_server_exit(const std::string& process, int status) {
   os_->freeze();
   check_host_limits();
   const std::string how = ending_of(status);
   // To stop is right for who cannot write.
   if (storage_.has_failed()) return machine_.halt("the program ended (" + how + ")");
-  on_failure(who + " ended (" + how + ")" +
-             (status == 0 ? ": a server has to stay, and in the foreground" : ""));
+  Diagnosis failure =
+      exit_diagnosis(WEXITSTATUS(status), WIFSIGNALED(status) ? WTERMSIG(status) : 0);
+  if (!process.empty()) {
+    failure = {"process-ended",
+               "its process `" + process + "` ended (" + how + ")",
+               {{"cause", process}, {"ending", how}}};
+  }
+  if (status == 0) failure.says += ": a server has to stay, and in the foreground";
+  on_failure(failure);
 }
 
 void GuestNode::on_crash(const GuestProcess& process, int signal) {
@@ -200,13 +210,14 @@ void GuestNode::on_crash(const GuestProcess& process, int signal) {
                            ": a child process (" + printable(process.program) +
                            ") died of signal " + std::to_string(signal) + ", " +
                            ::strsignal(signal);
-  if (crashes_.insert(line).second) machine_.log(line);
+  if (crashes_.insert(line).second)
+    machine_.log_coded({"child-crashed", line, {{"signal", std::to_string(signal)}}});
 }
 
-void GuestNode::on_failure(std::string_view what) {
-  std::string text(what);
-  for (const std::string& line : last_lines_) (text += '\n') += line;
-  machine_.fail(text);
+void GuestNode::on_failure(const Diagnosis& what) {
+  Diagnosis failure = what;
+  for (const std::string& line : last_lines_) (failure.says += '\n') += line;
+  machine_.fail_coded(failure);
 }
 
 void GuestNode::on_code_file(const std::string& path, int host_file) {
@@ -232,7 +243,8 @@ void GuestNode::advance() {
 void GuestNode::check_host_limits() {
   const std::string_view limit = Contents::take_host_limit();
   if (!limit.empty())
-    on_failure("the simulator has reached the host's limit on " + std::string(limit));
+    on_failure(
+        {"host-limit", "the simulator has reached the host's limit on " + std::string(limit)});
 }
 
 void GuestNode::go_on() {
@@ -240,8 +252,9 @@ void GuestNode::go_on() {
   check_host_limits();
   if (storage_.held_bytes() > os_->options().memory_bytes) {
     os_->fail(
-        "it has written more to files than its `memory`, and a simulated disk keeps them in real "
-        "memory");
+        {"out-of-memory",
+         "it has written more to files than its `memory`, and a simulated disk keeps them in real "
+         "memory"});
   }
   const Nanoseconds next = os_->next_event();
   if (next == kNever) {

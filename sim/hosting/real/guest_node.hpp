@@ -54,7 +54,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   void on_line(std::string_view line) final;
   void on_exit(const GuestProcess& process, int status) override;
   void on_crash(const GuestProcess& process, int signal) final;
-  void on_failure(std::string_view what) final;
+  void on_failure(const Diagnosis& what) final;
   void on_code_file(const std::string& path, int host_file) final;
   void on_reported(std::string_view line) final;
   void on_inexact(std::string_view why) final;
@@ -76,7 +76,7 @@ class GuestNode : public Replica, public Resident, public LinuxListener {
   // As sync(2). `done` is called like the action of `after`.
   void sync_disk(std::function<void(bool is_ok)> done);
   // A server has ended that should have stayed. `who` is the subject of a sentence.
-  void on_server_exit(const std::string& who, int status);
+  void on_server_exit(const std::string& process, int status);  // empty: the main one
 
  protected:
   // What its machine had kept is there: its programs start.

@@ -43,8 +43,9 @@ std::vector<std::string> commands_of(Machine& machine, const SystemOptions& opti
       steps.push_back(*inject);
   }
   for (const action::Inject& step : steps) {
-    if (step.fault == "run") out.push_back(step.params.get<std::string>("command"));
-    if (step.fault == "upgrade-program") out.push_back(step.params.get<std::string>("program"));
+    for (const char* const param : {"command", "program"}) {
+      if (step.params.has(param)) out.push_back(to_text(step.params.all().at(param)));
+    }
   }
   return out;
 }
@@ -76,13 +77,14 @@ class ProgramNode final : public GuestNode {
     const std::string client = text_param(options(), "client");
     if (!client.empty()) {
       client_ =
-          std::make_unique<ClientProgram>([this](const std::string& what) { on_failure(what); });
+          std::make_unique<ClientProgram>([this](const Diagnosis& what) { on_failure(what); });
       const std::string problem = client_->start(os(), command_of(client));
-      if (!problem.empty()) return on_failure("the client program: " + problem);
+      if (!problem.empty()) return on_failure({"not-started", "the client program: " + problem});
     }
     leader_watch_.start();
     if (requests_.dollars_disagree()) {
-      machine().log(std::string(kSuspectLine) + requests_.dollar_notes().front());
+      machine().log_coded(
+          {"ambiguous-placeholder", std::string(kSuspectLine) + requests_.dollar_notes().front()});
     }
     await_ready();
   }
@@ -138,9 +140,11 @@ class ProgramNode final : public GuestNode {
     found = found.substr(0, found.find_first_not_of(kNumber));
     const std::string tried = std::exchange(tried_, {}).substr(number);
     if (found == tried) return;
-    machine().log(
-        fmt::format("{}the program is of version {}, and what the scenario says was seen with {}",
-                    kWarningLine, found, tried));
+    machine().log_coded(
+        {"other-version",
+         fmt::format("{}the program is of version {}, and what the scenario says was seen with {}",
+                     kWarningLine, found, tried),
+         {{"found", std::string(found)}, {"tried", tried}}});
   }
 
   void refuse(const SystemRequest& request) override {
@@ -170,9 +174,11 @@ class ProgramNode final : public GuestNode {
     const Duration within = options().params.get<Duration>("listens_within");
     if (supervisor_.is_interfered_with()) launched_ = now();
     if (!has_listened_ && now() - launched_ > within.count()) {
-      return on_failure("nobody listens on port " + std::to_string(port) + " after " +
-                        rejoin::to_text(within) + " (`listens-within`); open are " +
-                        network().tcp().open_ports());
+      return on_failure({"not-listening",
+                         "nobody listens on port " + std::to_string(port) + " after " +
+                             rejoin::to_text(within) + " (`listens-within`); open are " +
+                             network().tcp().open_ports(),
+                         {{"port", std::to_string(port)}}});
     }
     arm_own(kAskReadyEvery);
   }
@@ -355,7 +361,8 @@ std::vector<ParamSpec> params() {
      .doubts = doubts,
      .model_problem = model_problem,
      .templates =
-         [](const SystemOptions& options) { return templates_of(options, kCommandParams); }});
+         [](const SystemOptions& options) { return templates_of(options, kCommandParams); },
+     .has_tcp = true});
 
 }  // namespace
 

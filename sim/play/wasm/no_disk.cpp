@@ -11,6 +11,12 @@ bool is_on_disk(const std::string& /*file*/) {
 std::string canonical_path(const std::string& path) {
   return path;
 }
+std::string repository_of(const std::string& /*directory*/) {
+  return {};
+}
+std::string path_in_repository(const std::string& /*directory*/) {
+  return {};
+}
 std::string absolute_path(const std::string& path) {
   return path;
 }

@@ -1,4 +1,5 @@
 #include "sim/run/metrics/convergence.hpp"
+#include "sim/faults/fault.hpp"
 
 #include <algorithm>
 #include <string>
@@ -6,31 +7,11 @@
 
 namespace rejoin::sim {
 
-namespace {
-
-// The faults that Network::heal ends.
-bool is_ended_by_heal(const action::Inject& inject) {
-  constexpr std::string_view kCuts[] = {"bridge",
-                                        "clog",
-                                        "cut",
-                                        "flap",
-                                        "isolate",
-                                        "link-down",
-                                        "partial-partition",
-                                        "partition",
-                                        "random-partition",
-                                        "ring"};
-  if (inject.fault == "site-down") return inject.params.get<std::string>("mode") != "crash";
-  return std::ranges::find(kCuts, inject.fault) != std::end(kCuts);
-}
-
-}  // namespace
-
 void Convergence::on_injected(const Step& step) {
   last_fault_ = injected_;
-  const auto& inject = std::get<action::Inject>(step.action);
-  if (is_ended_by_heal(inject)) healable_.insert(step.label);
-  if (inject.fault == "heal") healed_.merge(healable_);
+  const FaultTraits traits = traits_of(step);
+  if (traits.ended_by_heal) healable_.insert(step.label);
+  if (traits.heals) healed_.merge(healable_);
 }
 
 void Convergence::on_fault(MonotonicTime at, const Fact& fact) {

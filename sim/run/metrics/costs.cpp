@@ -4,6 +4,7 @@
 #include <numeric>
 #include <variant>
 
+#include "sim/faults/fault.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/metrics.hpp"
 
@@ -37,11 +38,11 @@ void Costs::on_injected(const Step& step, const std::string& /*says*/, const Inj
   if (injection.touched == 0) return;
   const MonotonicTime now = run_.kernel.now();
   if (is_steady_) end_steady_state();
-  const std::string& fault = std::get<action::Inject>(step.action).fault;
-  has_only_crashes_ = has_only_crashes_ && (fault == "crash" || fault == "restart");
+  const FaultTraits fault = traits_of(step);
+  has_only_crashes_ = has_only_crashes_ && (fault.ended_by_start || fault.starts);
   // Any fault may lead to a removal, and so to a repair.
-  begin_repair(now, fault == "heal");
-  if (fault == "heal") look_at_all(now);
+  begin_repair(now, fault.heals);
+  if (fault.heals) look_at_all(now);
 }
 
 void Costs::in_steady_state(MonotonicTime at, const Fact& fact) {

@@ -19,8 +19,17 @@ enum class MetricOf : std::uint8_t {
   cost,      // the built-in node in a comparison, with `preload`, or if `expect` names it
 };
 
+// How a run of a part of the partitions estimates the metric for all of them (scaling.hpp).
+enum class Scaling : std::uint8_t {
+  unknown,  // it has no value in such a run
+  same,
+  proportional,  // a sum over the partitions
+  traffic,       // computed from the traffic of each purpose
+};
+
 struct MetricSpec {
   std::string_view name;
+  Scaling scaling{};
   std::string_view help;  // one line
   MetricOf of = MetricOf::any;
 };

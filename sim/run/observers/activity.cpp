@@ -22,10 +22,12 @@ constexpr std::uint64_t kEnoughAttempts = 50;
 // A client that a partition leaves out although it places others. Empty if there is none.
 std::string client_in_no_group(const Step& step, const ClusterOptions& cluster) {
   const auto* const inject = std::get_if<action::Inject>(&step.action);
-  if (inject == nullptr || inject->fault != "partition") return {};
+  if (inject == nullptr) return {};
   Selectors hosts;
-  for (const Selectors& group : inject->params.get<std::vector<Selectors>>("groups")) {
-    hosts.insert(hosts.end(), group.begin(), group.end());
+  for (const auto& [name, value] : inject->params.all()) {
+    const auto* const groups = std::get_if<std::vector<Selectors>>(&value);
+    if (groups == nullptr) continue;
+    for (const Selectors& group : *groups) hosts.insert(hosts.end(), group.begin(), group.end());
   }
   const auto has = [&](Selector::Kind kind) {
     return std::ranges::count(hosts, kind, &Selector::kind) != 0;
@@ -133,9 +135,10 @@ void Activity::on_end(const RunRecord& /*record*/) {
   for (const auto& [name, outcomes] : functions_) note_served(name, outcomes, Excuse::nemesis);
   const std::string never = never_served(record_.served);
   if (record_.verdict != Verdict::pass || never.empty() || schedule_.expect.nothing) return;
-  record_.warnings.push_back(
-      never + (only_functions ? ", possibly because of faults or too few attempts"
-                              : ", possibly because of faults that the nemesis injected"));
+  record_.warn(
+      {"never-served",
+       never + (only_functions ? ", possibly because of faults or too few attempts"
+                               : ", possibly because of faults that the nemesis injected")});
 }
 
 void Activity::finish() {
@@ -148,16 +151,20 @@ void Activity::finish() {
   for (const Step& step : schedule_.timeline) {
     const std::string bridge = client_in_no_group(step, schedule_.cluster);
     if (bridge.empty()) continue;
-    record_.warnings.push_back("step " + step.label + " puts " + bridge +
-                               " in no group, so it reaches every node; `others` has only nodes");
+    record_.warn({"client-in-no-group",
+                  "step " + step.label + " puts " + bridge +
+                      " in no group, so it reaches every node; `others` has only nodes",
+                  {{"step", step.label}, {"client", bridge}}});
   }
 
   // Whether programs can show a leader, System::doubts says before they run.
   const SystemSpec* const spec = spec_of(schedule_.cluster.system);
   if (spec == nullptr || spec->is_program || shows_leader_) return;
   if (const Step* const step = first_step_at_leader(schedule_)) {
-    record_.warnings.push_back("step " + step->label +
-                               " targets `leader`, but no node ever reported whether it leads");
+    record_.warn(
+        {"no-leader-shown",
+         "step " + step->label + " targets `leader`, but no node ever reported whether it leads",
+         {{"step", step->label}}});
   }
 }
 

@@ -101,6 +101,7 @@ class CausalLog : public TraceSink {
   CausalLog(const Schedule& schedule, Scope scope);
 
   [[nodiscard]] const NodeOptions& options() const { return options_; }
+  [[nodiscard]] bool keeps_hints() const { return keeps_hints_; }
   // As of the last event.
   [[nodiscard]] const World& world() const { return world_; }
   // The last kFactsMax facts up to Scope::facts_until.
@@ -135,6 +136,7 @@ class CausalLog : public TraceSink {
   NodeOptions options_;
   Scope scope_;
   std::shared_ptr<const System> system_;
+  bool keeps_hints_ = system_->keeps_hints();
   World world_;
   std::deque<Noted> facts_;
   std::map<Key, Copies> copies_;

@@ -22,10 +22,9 @@ unsigned needs_met_by(const Schedule& schedule) {
       if (claim.hold == Hold::kills || claim.hold == Hold::renews) out |= kNeedsCrashes;
     }
   }
-  if (system_of(schedule)->repairs()) out |= kNeedsRepairs;
-  for (const SyncOptions::Mechanism& mechanism : schedule.node.sync.mechanisms) {
-    if (mechanism.name == "hinted-handoff") out |= kNeedsHints;
-  }
+  const auto system = system_of(schedule);
+  if (system->repairs()) out |= kNeedsRepairs;
+  if (system->keeps_hints()) out |= kNeedsHints;
   const TombstoneRule rule = schedule.node.store.tombstones;
   if (rule == TombstoneRule::grace || rule == TombstoneRule::after_repair ||
       rule == TombstoneRule::all_ack) {
@@ -40,6 +39,7 @@ unsigned needs_met_by(const Schedule& schedule) {
 Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
                     const Traffic& traffic) {
   Reached out;
+  const bool has_groups = system_of(schedule)->has_groups();
   const unsigned met = needs_met_by(schedule);
   for (std::size_t i = 0; i < counts.size(); ++i) {
     const bool is_reachable = (kMilestones[i].needs & ~met) == 0;
@@ -51,7 +51,7 @@ Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
     if (!is_sent && ((met & kNeedsBuiltin) == 0 || spec.kind == kOwnMessage)) continue;
     const bool is_of_groups = spec.name == "NodeHeartbeat" || spec.name == "ReplicaRequest" ||
                               spec.name == "ReplicaReply";
-    if (is_of_groups && schedule.node.replication.name != "raft") continue;
+    if (is_of_groups && !has_groups) continue;
     out.messages.emplace(spec.name, is_sent ? 1U : 0U);
   }
   return out;

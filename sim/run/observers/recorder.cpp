@@ -128,7 +128,9 @@ void Recorder::on_injected(const Step& step, const std::string& says, const Inje
   // A fault that may miss makes no entry by missing.
   if (injection.touched != 0 || inject.may_miss) return;
   record_.injected.try_emplace(inject.fault, 0);
-  record_.warnings.push_back(step.label + ": " + says + ": the fault found nothing to act on");
+  record_.warn({"fault-without-target",
+                step.label + ": " + says + ": the fault found nothing to act on",
+                {{"step", step.label}}});
 }
 
 void Recorder::add_effects(const Timeline& timeline) {
@@ -136,9 +138,10 @@ void Recorder::add_effects(const Timeline& timeline) {
     FaultRecord& fault = record_.faults[index];
     fault.did = timeline.done_by(step);
     if (fault.touched == 0 || fault.did != 0 || fault.may_miss || timeline.is_unmet(step)) continue;
-    record_.warnings.push_back(fault.label + ": " +
-                               record_.transitions[row_of_step_.at(step)].what +
-                               ": the fault had no effect");
+    record_.warn({"fault-without-effect",
+                  fault.label + ": " + record_.transitions[row_of_step_.at(step)].what +
+                      ": the fault had no effect",
+                  {{"step", fault.label}}});
   }
 }
 
@@ -208,15 +211,19 @@ void Recorder::note(MonotonicTime at, const FactSource& source, const Fact& fact
     }
     const NodeId host = source.client.is_none() ? source.node : client_machine(source.client);
     record_.log.push_back({.at = at, .node = host, .text = logged->text});
-    if (logged->text.starts_with(kWarningLine)) warn(logged->text.substr(kWarningLine.size()));
+    if (logged->text.starts_with(kWarningLine)) {
+      warn({logged->code.empty() ? "reported" : logged->code,
+            logged->text.substr(kWarningLine.size()), logged->details});
+    }
   } else if (const auto* const differs = std::get_if<fact::ReplayMayDiffer>(&fact)) {
-    warn("a replay of this run may differ: " + differs->why);
+    warn({kReplayMayDiffer,
+          "a replay of this run may differ: " + differs->why,
+          {{"why", differs->why}}});
   }
 }
 
-void Recorder::warn(const std::string& warning) {
-  std::vector<std::string>& all = record_.warnings;
-  if (std::find(all.begin(), all.end(), warning) == all.end()) all.push_back(warning);
+void Recorder::warn(const Diagnosis& warning) {
+  if (std::ranges::count(record_.warnings, warning.says) == 0) record_.warn(warning);
 }
 
 // False unless the fact is about an operation that the history leaves out.
@@ -382,30 +389,6 @@ void Recorder::set_metric(const std::string& name, std::uint64_t value) {
   record_.metrics[name] = static_cast<std::int64_t>(value);
 }
 
-// Of concurrent acknowledged writes one stays; the others are conflicts lost. When none stays, the
-// key's last write is lost.
-void Recorder::count_lost() {
-  if (!world_.shows_stores()) return count_unread();
-  std::vector<NodeId> up;
-  for (const auto& [id, node] : world_.nodes()) {
-    if (node.up) up.push_back(id);
-  }
-  for (const auto& [key, history] : world_.keys()) {
-    if (history.newest.empty()) continue;
-    std::uint64_t held = 0;
-    const Operation* removed = nullptr;
-    for (const std::size_t newest : history.newest) {
-      const Operation* const write = &history.writes[newest];
-      if (write->kind == OperationKind::remove) removed = write;
-      held += world_.copies(history, *write) != 0 ? 1U : 0U;
-    }
-    if (held == 0) {
-      const bool gone = removed == nullptr || !world_.delete_survives(history, *removed, up);
-      if (gone) ++counts_["lost_writes"];
-    }
-  }
-}
-
 // Nobody knows what a program holds but those who read it.
 void Recorder::count_unread() {
   std::map<Key, const Operation*> last;
@@ -448,7 +431,7 @@ void Recorder::count_conflicts() {
   }
 }
 
-void Recorder::finish(const Timeline& timeline) {
+void Recorder::finish(const Timeline& timeline, std::uint64_t keys_with_losses) {
   add_effects(timeline);
   const Traffic& traffic = kernel_.traffic();
   record_.messages = traffic.messages;
@@ -458,7 +441,7 @@ void Recorder::finish(const Timeline& timeline) {
   if (!verdict_only_) {
     take_late_rows();
     add_answers();
-    add_metrics();
+    add_metrics(keys_with_losses);
   }
   // An operation that reads before it writes is reported later than it began.
   if (!std::ranges::is_sorted(record_.history, {}, &Operation::invoked)) {
@@ -466,9 +449,13 @@ void Recorder::finish(const Timeline& timeline) {
   }
 }
 
-void Recorder::add_metrics() {
+void Recorder::add_metrics(std::uint64_t keys_with_losses) {
   const Traffic& traffic = kernel_.traffic();
-  count_lost();
+  if (world_.shows_stores()) {
+    counts_["lost_writes"] = keys_with_losses;
+  } else {
+    count_unread();
+  }
   count_conflicts();
   for (const NodeSnapshot& snapshot : row()) {
     counts_["stale_keys"] += snapshot.stale_keys;

@@ -43,7 +43,7 @@ class Recorder final : public RunObserver {
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
   void on_expired(const Step& step) override;
   // Before the verdict: the effects of faults, traffic and metrics.
-  void finish(const Timeline& timeline);
+  void finish(const Timeline& timeline, std::uint64_t keys_with_losses);
 
  private:
   [[nodiscard]] std::size_t index_of(const Step& step) const {
@@ -64,9 +64,8 @@ class Recorder final : public RunObserver {
   void keep_history(MonotonicTime at, const Fact& fact);
   [[nodiscard]] bool count_streamed(MonotonicTime at, const Fact& fact);
   void add_effects(const Timeline& timeline);
-  void add_metrics();
-  void warn(const std::string& warning);
-  void count_lost();
+  void add_metrics(std::uint64_t keys_with_losses);
+  void warn(const Diagnosis& warning);
   void count_unread();
   void note_overruled(const fact::RecordWritten& written);
   void count_conflicts();

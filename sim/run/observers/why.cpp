@@ -14,7 +14,7 @@ namespace rejoin::sim {
 namespace why {
 namespace {
 
-using Cause = Diagnosis::Cause;
+using Cause = ReadDiagnosis::Cause;
 using Copy = CausalLog::Copy;
 using Instant = CausalLog::Instant;
 using Noted = CausalLog::Noted;
@@ -387,10 +387,8 @@ class Replica {
       return "; the hint that " + hint->who + " kept for it ended at " + seconds(hint->at) + ": " +
              std::get<fact::HintEnded>(hint->fact).how;
     }
-    const bool got_no_hint =
-        hint == nullptr && !said_outside && !ever_had() && during_write(outside) &&
-        std::ranges::any_of(log_.options().sync.mechanisms,
-                            [](const auto& each) { return each.name == "hinted-handoff"; });
+    const bool got_no_hint = hint == nullptr && !said_outside && !ever_had() &&
+                             during_write(outside) && log_.keeps_hints();
     return (got_no_hint ? "; it was not a member then, so no hint was stored for it" : "") +
            (", and " + Text(kNothingSince));
   }
@@ -477,10 +475,11 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
 }  // namespace
 }  // namespace why
 
-Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Operation& missed) {
+ReadDiagnosis why_read_missed(const CausalLog& log, const Operation& read,
+                              const Operation& missed) {
   if (missed.id.client.is_none())
     return {.summary = why::of_preloaded(log.world(), missed, read.served_by)};
-  Diagnosis out{.summary = why::opening(missed) + "; "};
+  ReadDiagnosis out{.summary = why::opening(missed) + "; "};
   if (!log.world().shows_stores() || log.read(read.id).returned.at != read.returned) {
     out.summary += why::kUnknown;
     out.summary += log.world().shows_stores()
@@ -504,9 +503,10 @@ Diagnosis why_read_missed(const CausalLog& log, const Operation& read, const Ope
   return out;
 }
 
-Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write, const Violation& violation) {
+ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
+                             const Violation& violation) {
   constexpr std::size_t kNodesMax = 5;
-  Diagnosis out;
+  ReadDiagnosis out;
   if (!log.world().shows_stores() || !changes_key(write.kind)) return out;
   if (write.id.client.is_none())
     return {.summary = why::of_preloaded(log.world(), write, violation.node)};

@@ -34,7 +34,7 @@ struct WrongRead {
   Key key;
 };
 
-struct Diagnosis {
+struct ReadDiagnosis {
   struct Cause {
     MonotonicTime at{};
     std::string says;
@@ -44,12 +44,12 @@ struct Diagnosis {
 };
 
 // `read` has returned, and `missed` is a write of its key.
-[[nodiscard]] Diagnosis why_read_missed(const CausalLog& log, const Operation& read,
-                                        const Operation& missed);
+[[nodiscard]] ReadDiagnosis why_read_missed(const CausalLog& log, const Operation& read,
+                                            const Operation& missed);
 // Why the violation's node, or else the owners, lacked the write at the time of the violation.
 // Empty if they had it, or if the system does not show what its nodes store.
-[[nodiscard]] Diagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
-                                       const Violation& violation);
+[[nodiscard]] ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
+                                           const Violation& violation);
 
 // The summary of why_read_missed, for the one case that needs no log: the node was down long enough
 // to miss the only write of the key, and nothing repairs. Empty in every other case. `down` is the

@@ -11,7 +11,9 @@
 #include "protocols/replication/replication.hpp"
 #include "protocols/store/preloaded_disk.hpp"
 #include "protocols/sync/mechanism.hpp"
+#include "protocols/sync/promises.hpp"
 #include "protocols/versions/conflict.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/run/long_run.hpp"
 #include "sim/run/scaling.hpp"
 #include "sim/run/systems/cluster.hpp"
@@ -42,24 +44,9 @@ std::optional<OperationMessage> read_as(OperationMessage::Kind kind, ByteView by
   return out;
 }
 
-bool forces_new_cluster(const Step& step) {
-  const auto* const inject = std::get_if<action::Inject>(&step.action);
-  return inject != nullptr && inject->fault == "force-new-cluster";
-}
-
-bool retires_member(const Step& step) {
-  const auto* const inject = std::get_if<action::Inject>(&step.action);
-  return inject != nullptr && (inject->fault == "leave" || inject->fault == "remove");
-}
-
-bool fills_disk(const Step& step) {
-  const auto* const inject = std::get_if<action::Inject>(&step.action);
-  return inject != nullptr && inject->fault == "disk-full";
-}
-
 bool may_found_cluster(const Schedule& schedule) {
   return schedule.node.membership.found_after != kNoLimit ||
-         std::ranges::any_of(schedule.timeline, forces_new_cluster);
+         any_fault(schedule, &FaultTraits::founds_cluster);
 }
 
 Complaint no_first_writes(const std::string& where) {
@@ -73,7 +60,8 @@ class BuiltinNode final : public System {
   explicit BuiltinNode(const Schedule& schedule)
       : schedule_(schedule),
         options_(schedule.node),
-        may_found_cluster_(may_found_cluster(schedule)) {}
+        may_found_cluster_(may_found_cluster(schedule)),
+        retires_members_(any_fault(schedule, &FaultTraits::removes_member)) {}
 
   void add_nodes(Kernel& kernel, bool* /*dispatching*/) const override {
     std::vector<Founder> founders;
@@ -113,7 +101,8 @@ class BuiltinNode final : public System {
   [[nodiscard]] ClusterShape shape() const override {
     ClusterShape out{.nodes = schedule_.cluster.nodes,
                      .partitions = options_.partitioning.partitions,
-                     .copies = options_.partitioning.replication};
+                     .copies = options_.partitioning.replication,
+                     .replays_log = replication_of(options_).has_groups};
     if (!is_long_run(schedule_)) return out;
     out.preload = schedule_.preload;
     if (!out.preload.empty())
@@ -121,7 +110,7 @@ class BuiltinNode final : public System {
     out.forgets_after = std::min<Duration>(schedule_.client.timeout, kNoCap / 4) * 2 + 1min;
     out.disks_may_lie = std::ranges::any_of(schedule_.timeline, [](const Step& step) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
-      return inject != nullptr && !is_outage(*inject);
+      return inject != nullptr && !traits_of(*inject).is_outage;
     });
     return out;
   }
@@ -150,17 +139,23 @@ class BuiltinNode final : public System {
     const bool removes = options_.membership.remove_after != kNoLimit;
     const bool may_change = std::ranges::any_of(schedule_.timeline, [removes](const Step& step) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
-      return inject != nullptr && (removes || inject->fault == "restart" ||
-                                   inject->fault == "move" || inject->fault == "join");
+      const FaultTraits fault = traits_of(step);
+      return inject != nullptr &&
+             (removes || fault.starts || fault.changes_address || fault.adds_member);
     });
-    // Every member keeps a window of arrival times for every other one.
-    constexpr std::uint64_t kAccrualPairBytes = 512;
-    const bool is_accrual = options_.membership.detector == "phi-accrual";
-    return nodes *
-           (kNodeBytes + kPartitionBytes * options_.partitioning.partitions +
-            (may_change ? kPairBytes * nodes : 0) + (is_accrual ? kAccrualPairBytes * nodes : 0));
+    const std::uint64_t pair_bytes =
+        (may_change ? kPairBytes : 0) + Detectors::find(options_.membership.detector)->pair_bytes;
+    const std::uint64_t partitions = options_.partitioning.partitions;
+    const std::uint64_t replicas =
+        partitions * std::min<std::uint64_t>(options_.partitioning.replication, nodes);
+    return nodes * (kNodeBytes + kPartitionBytes * partitions + pair_bytes * nodes) +
+           replicas * replication_of(options_).replica_bytes;
   }
 
+  [[nodiscard]] bool keeps_hints() const override {
+    return has_mechanism(options_.sync, &MechanismSpec::keeps_hints);
+  }
+  [[nodiscard]] bool has_groups() const override { return replication_of(options_).has_groups; }
   [[nodiscard]] bool repairs() const override {
     return has_repair(schedule_) || replication_of(options_).has_leader;
   }
@@ -179,16 +174,8 @@ class BuiltinNode final : public System {
     return std::nullopt;
   }
 
-  [[nodiscard]] std::vector<Promise> promises() const override {
-    std::vector<Promise> out = promises_of(schedule_);
-    const auto rolls_back = [](const Step& step) {
-      const auto* const inject = std::get_if<action::Inject>(&step.action);
-      return forces_new_cluster(step) || (inject != nullptr && inject->fault == "restore");
-    };
-    if (std::ranges::none_of(schedule_.timeline, rolls_back)) return out;
-    // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
-    for (Promise& promise : out) promise.unmet.emplace_back("no `restore` or `force-new-cluster`");
-    return out;
+  [[nodiscard]] std::vector<Promise> promises(const Damage& damage) const override {
+    return promises_of(schedule_, damage);
   }
   [[nodiscard]] std::vector<std::string> always_checked() const override {
     if (!may_found_cluster_) return {};
@@ -228,9 +215,7 @@ class BuiltinNode final : public System {
         complain("unknown mechanism " + mechanism.name);
       }
     }
-    const bool keeps_hints =
-        std::ranges::count(mechanisms, "hinted-handoff", &SyncOptions::Mechanism::name) != 0;
-    if (options_.coordinator.sloppy && !keeps_hints) {
+    if (options_.coordinator.sloppy && !keeps_hints()) {
       complain(
           "with coordinator.sloppy a write is stored for an owner that is down, but no "
           "mechanism would deliver it later",
@@ -251,8 +236,7 @@ class BuiltinNode final : public System {
         complain("`preload` needs the first map to know the owners",
                  "cluster.founded-with-map: true");
       }
-      if (schedule_.disk.capacity_bytes != 0 ||
-          std::ranges::any_of(schedule_.timeline, fills_disk)) {
+      if (schedule_.disk.capacity_bytes != 0 || any_fault(schedule_, &FaultTraits::fills_disk)) {
         complain("with `preload`, a disk cannot be full: its capacity does not count sized values",
                  "remove disk.capacity and disk-full, or write the data with a step");
       }
@@ -290,7 +274,7 @@ class BuiltinNode final : public System {
   // founder may be left.
   [[nodiscard]] std::vector<Address> seeds_of(NodeId node) const {
     std::uint32_t count = founder_count(schedule_);
-    if (std::ranges::any_of(schedule_.timeline, retires_member)) count = schedule_.cluster.nodes;
+    if (retires_members_) count = schedule_.cluster.nodes;
     if (options_.membership.join_through_founder) count = 1;
     std::vector<Address> seeds;
     for (std::uint32_t n = 1; n <= count && seeds.size() < kSeedsMax; ++n) {
@@ -355,6 +339,7 @@ class BuiltinNode final : public System {
   const Schedule& schedule_;
   const NodeOptions& options_;
   bool may_found_cluster_;
+  bool retires_members_;
   mutable std::shared_ptr<Commons> commons_;  // of the nodes that add_nodes made
 };
 

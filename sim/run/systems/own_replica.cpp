@@ -183,7 +183,9 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   }
   void arm(std::uint64_t timer, Duration after) override {
     if (!note("arm", timer, static_cast<std::uint64_t>(after.count()))) return;
-    if (timer == kNoTimer) return fail("it armed timer 2^64 - 1, the one number that no timer has");
+    if (timer == kNoTimer)
+      return fail_coded(
+          {"invalid-call", "it armed timer 2^64 - 1, the one number that no timer has"});
     env_.arm(TimerId(timer), env_.now() + std::max(after, Duration{}));
   }
   void disarm(std::uint64_t timer) override {
@@ -208,8 +210,11 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   void answer(const SystemRequest& request, const SystemAnswer& answer) override {
     if (!note("answer", std::string_view(to_name(request.id)), answer)) return;
     if (answer.result == ResultKind::none && address_of(answer.instead).is_none()) {
-      return fail("it told " + to_name(request.id.client) + " to ask node " +
-                  std::to_string(answer.instead.value) + ", and there is none");
+      return fail_coded(
+          {"unknown-redirect",
+           "it told " + to_name(request.id.client) + " to ask node " +
+               std::to_string(answer.instead.value) + ", and there is none",
+           {{"client", to_name(request.id.client)}, {"to", std::to_string(answer.instead.value)}}});
     }
     if (!answer.redirect.empty()) {
       (*options_.redirects)[{request.id, request.attempt + 1, answer.instead}] = answer.redirect;
@@ -230,14 +235,18 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     has_ended_ = true;
     env_.halt(reason);
   }
-  void fail(std::string_view what) override {
+  void fail(std::string_view what) override { fail_coded({.says = std::string(what)}); }
+  void fail_coded(const Diagnosis& failure) override {
+    const std::string_view what = failure.says;
     if (!note("fail", what)) return;
     if (std::exchange(has_ended_, true)) return;
     // What it said last stands behind a line of its own.
     const std::size_t end = std::min(what.find('\n'), what.size());
-    publish(fact::ProgramFailed{
-        .how = with_excerpts(what.substr(0, end)),
-        .last_words = std::string(what.substr(std::min(end + 1, what.size())))});
+    publish(
+        fact::ProgramFailed{.how = with_excerpts(what.substr(0, end)),
+                            .last_words = std::string(what.substr(std::min(end + 1, what.size()))),
+                            .code = failure.code,
+                            .details = failure.fields});
     // The run ends instead, because a client has to stay.
     if (!is_client_machine(options_.self)) env_.halt(what.substr(0, end));
   }
@@ -258,6 +267,10 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   }
   void log(std::string_view text) override {
     if (note("log", text)) publish(fact::Logged{std::string(text)});
+  }
+  void log_coded(const Diagnosis& line) override {
+    if (note("log", std::string_view(line.says)))
+      publish(fact::Logged{line.says, line.code, line.fields});
   }
   void show_assertion(const fact::Asserted& assertion) override { publish(assertion); }
   void doubt(std::string_view why) override {
@@ -290,8 +303,9 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     at_once_ = now == last_ ? at_once_ + 1 : 1;
     last_ = now;
     if (at_once_ > kAtOnceMax) {
-      return fail("it never lets time pass: " + std::to_string(kAtOnceMax) +
-                  " events of it at one instant, the last of them " + what());
+      return fail_coded({"livelock", "it never lets time pass: " + std::to_string(kAtOnceMax) +
+                                         " events of it at one instant, the last of them " +
+                                         what()});
     }
     const Outside outside(*this);
     event(*replica_);
@@ -305,8 +319,9 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     const auto [a, b] = std::mismatch(first.begin(), first.end(), second.begin(), second.end());
     if (a == first.end() && b == second.end()) return;
     const auto text = [](auto at, auto end) { return at == end ? "nothing more" : *at; };
-    fail("it does not always do the same: told twice of " + what + ", it asked for " +
-         text(a, first.end()) + " and for " + text(b, second.end()));
+    fail_coded({"nondeterministic", "it does not always do the same: told twice of " + what +
+                                        ", it asked for " + text(a, first.end()) + " and for " +
+                                        text(b, second.end())});
   }
 
   // Records a call of the replica, and returns whether to carry it out.
@@ -319,8 +334,10 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   void send_by(Transport transport, NodeId to, std::string_view kind, std::string body) {
     const Address address = address_of(to);
     if (address.is_none()) {
-      return fail("it sent `" + std::string(kind) + "` to node " + std::to_string(to.value) +
-                  ", and there is none");
+      return fail_coded({"unknown-destination",
+                         "it sent `" + std::string(kind) + "` to node " + std::to_string(to.value) +
+                             ", and there is none",
+                         {{"message", std::string(kind)}, {"to", std::to_string(to.value)}}});
     }
     // The n-th of its name to that node is the same draw in another schedule.
     const std::uint64_t what = mix(hash64(kind), to.value);

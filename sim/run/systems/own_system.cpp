@@ -136,7 +136,8 @@ class OwnSystem final : public System {
   }
   // Maelstrom's messages travel as datagrams, but have no size limit.
   [[nodiscard]] NetworkOptions network(NetworkOptions given) const override {
-    if (options_.name == "maelstrom" && given.mtu_bytes == NetworkOptions{}.mtu_bytes) {
+    if (has_trait(options_, &SystemSpec::has_large_datagrams) &&
+        given.mtu_bytes == NetworkOptions{}.mtu_bytes) {
       given.mtu_bytes = 0;
     }
     return given;
@@ -168,14 +169,14 @@ class OwnSystem final : public System {
     if (spec_ == nullptr) return {};
     std::vector<std::string> out;
     if (spec_->doubts != nullptr) out = spec_->doubts(options_);
-    if (spec_->name == "program" && schedule_.network.stream != StreamOptions{}) {
+    if (spec_->has_tcp && schedule_.network.stream != StreamOptions{}) {
       out.emplace_back(
           "`network.stream` affects only the connections of rejoin's clients: programs have the "
           "TCP "
           "of Linux, with its timeouts");
     }
     const std::uint64_t mtu = schedule_.network.mtu_bytes;
-    if (spec_->name == "program" && mtu != 0 && mtu < 1'500) {
+    if (spec_->has_tcp && mtu != 0 && mtu < 1'500) {
       out.emplace_back(
           "`network.mtu` is below 1500B, so full TCP segments of programs are dropped");
     }
@@ -254,8 +255,8 @@ class OwnSystem final : public System {
     if (const auto* inject = std::get_if<action::Inject>(&step.action)) {
       const FaultSpec* const fault = Faults::find(inject->fault);
       // No preset draws `join` here, but any system can have a node that starts later.
-      if (fault != nullptr && fault->of_builtin_node && fault->name != "join") {
-        const bool has_counterpart = fault->name == "upgrade" && spec_->name == kProgramSystem;
+      if (fault != nullptr && fault->of_builtin_node && !fault->traits.adds_member) {
+        const bool has_counterpart = fault->traits.is_rolling && spec_->name == kProgramSystem;
         complain(inject->fault + " is for the built-in node",
                  has_counterpart ? "upgrade-program" : "another fault");
       }

@@ -78,7 +78,8 @@ class NodeTally {
   std::uint64_t unnamed_ = 0;
 };
 
-void count_losses(const Schedule& schedule, Terms& terms) {
+Damage possible_damage(const Schedule& schedule) {
+  Damage out{.clocks_agree = clocks_agree(schedule)};
   NodeTally crashes(schedule.cluster.nodes);
   NodeTally power = crashes;
   NodeTally disks = crashes;
@@ -87,35 +88,37 @@ void count_losses(const Schedule& schedule, Terms& terms) {
     const FaultSpec* const fault = inject == nullptr ? nullptr : Faults::find(inject->fault);
     if (fault == nullptr) continue;
     const Params& params = inject->params;
-    if (inject->fault == "slow-disk" || inject->fault == "backup") continue;
-    const auto& wipes = fault->nemesis.destroys;
-    if (fault->destroys || (wipes != nullptr && wipes(params))) disks.add(params);
-    terms.disks_lie = terms.disks_lie || (fault->destroys && fault->kind == FaultClass::disk);
+    if (fault->traits.adds_member) continue;
+    if (destroys_data(*inject)) disks.add(params);
+    out.disks_lie = out.disks_lie || (fault->destroys && fault->kind == FaultClass::disk);
     // A node whose disk fails halts.
-    const bool stops = fault->kind == FaultClass::disk ||
+    const bool stops = fault->traits.fails_io || fault->traits.stops_later ||
                        std::ranges::any_of(fault->claims, [](const Claim& claim) {
                          return claim.hold == Hold::kills || claim.hold == Hold::cycles ||
                                 claim.hold == Hold::renews;
                        });
-    if (!stops && inject->fault != "crash-at") continue;
+    if (!stops) continue;
     crashes.add(params);
     if (!params.has("of") || crash_scope_of(params) == CrashScope::machine) power.add(params);
   }
-  terms.crashes = crashes.count();
-  terms.power_losses = power.count();
-  terms.disk_losses = disks.count();
+  out.crashes = crashes.count();
+  out.power_losses = power.count();
+  out.disk_losses = disks.count();
+  return out;
 }
 
-Terms terms_of(const Schedule& schedule, const ClientOptions& weakest) {
-  Terms terms{.node = schedule.node,
-              .client = weakest,
-              .clocks_agree = clocks_agree(schedule),
-              .direct_reads = reads_directly(schedule),
-              .owners_change = schedule.cluster.nodes > schedule.node.partitioning.replication,
-              .under_way = schedule.network.stream.reset_after,
-              .settle_quiet = schedule.limits.settle_quiet};
-  count_losses(schedule, terms);
-  return terms;
+Terms terms_of(const Schedule& schedule, const ClientOptions& weakest, const Damage& damage) {
+  return {.node = schedule.node,
+          .client = weakest,
+          .clocks_agree = damage.clocks_agree,
+          .direct_reads = reads_directly(schedule),
+          .owners_change = schedule.cluster.nodes > schedule.node.partitioning.replication,
+          .under_way = schedule.network.stream.reset_after,
+          .settle_quiet = schedule.limits.settle_quiet,
+          .crashes = damage.crashes,
+          .power_losses = damage.power_losses,
+          .disk_losses = damage.disk_losses,
+          .disks_lie = damage.disks_lie};
 }
 
 }  // namespace
@@ -139,9 +142,19 @@ ClientOptions weakest_client(const Schedule& schedule) {
   return out;
 }
 
+bool destroys_data(const action::Inject& inject) {
+  const FaultSpec& fault = *Faults::find(inject.fault);
+  return fault.destroys ||
+         (fault.nemesis.destroys != nullptr && fault.nemesis.destroys(inject.params));
+}
+
 std::vector<Promise> promises_of(const Schedule& schedule) {
+  return promises_of(schedule, possible_damage(schedule));
+}
+
+std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage) {
   const ClientOptions client = weakest_client(schedule);
-  const Terms terms = terms_of(schedule, client);
+  const Terms terms = terms_of(schedule, client, damage);
   std::vector<Promise> out;
   const auto add = [&](const std::string& name, const Guarantees& spec, const Params& params) {
     for (const std::string_view invariant : spec.promises) {
@@ -149,8 +162,13 @@ std::vector<Promise> promises_of(const Schedule& schedule) {
       promise.mechanism = name;
       promise.invariant = invariant;
       for (const Condition* each : unmet_conditions(spec, invariant, terms, params)) {
+        if (promise.unmet.empty()) promise.first_unmet = each->name;
         promise.unmet.emplace_back(each->says);
       }
+      if (!damage.is_rolled_back) continue;
+      // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
+      if (promise.unmet.empty()) promise.first_unmet = "no-rollback";
+      promise.unmet.emplace_back("no `restore` or `force-new-cluster`");
     }
   };
   const ReplicationSpec* const replication = Replications::find(schedule.node.replication.name);
@@ -168,7 +186,7 @@ std::vector<Promise> promises_of(const Schedule& schedule) {
 bool would_promise(const Schedule& schedule, std::string_view name, const Params& params,
                    std::string_view invariant) {
   const ClientOptions client = weakest_client(schedule);
-  const Terms terms = terms_of(schedule, client);
+  const Terms terms = terms_of(schedule, client, possible_damage(schedule));
   const MechanismSpec* const spec = Mechanisms::find(name);
   return spec != nullptr && promises(*spec, invariant, terms, params);
 }

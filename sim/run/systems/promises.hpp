@@ -20,7 +20,22 @@ struct Promise {
   std::string mechanism;
   std::string invariant;
   std::vector<std::string> unmet;
+  std::string first_unmet{};  // the name of that condition
 };
+
+// The effects of faults on which guarantees depend. The fields are those of Terms.
+struct Damage {
+  std::uint32_t crashes = 0;
+  std::uint32_t power_losses = 0;
+  std::uint32_t disk_losses = 0;
+  bool disks_lie = false;
+  bool clocks_agree = true;
+  bool is_rolled_back = false;  // FaultTraits::rolls_back
+};
+
+[[nodiscard]] bool destroys_data(const action::Inject& inject);
+[[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage);
+// Before the run: with the most damage that the faults can do.
 [[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule);
 // Whether mechanism `name`, with these parameters, would promise it in this schedule.
 [[nodiscard]] bool would_promise(const Schedule& schedule, std::string_view name,

@@ -65,6 +65,9 @@ class System {
 
   // Whether its nodes repair partitions.
   [[nodiscard]] virtual bool repairs() const { return false; }
+  [[nodiscard]] virtual bool keeps_hints() const { return false; }
+  // Whether its partitions are Raft groups.
+  [[nodiscard]] virtual bool has_groups() const { return false; }
   // None if the message serves no operation, is corrupt, or cannot be interpreted.
   [[nodiscard]] virtual std::optional<OperationMessage> interpret(MessageKind /*kind*/,
                                                                   ByteView /*frame*/) const {
@@ -72,7 +75,7 @@ class System {
   }
 
   // Invariants that its parts promise, beside those that a file asks for.
-  [[nodiscard]] virtual std::vector<Promise> promises() const { return {}; }
+  [[nodiscard]] virtual std::vector<Promise> promises(const Damage& /*damage*/) const { return {}; }
   // Invariants that are judged whatever a file asks for.
   [[nodiscard]] virtual std::vector<std::string> always_checked() const { return {}; }
   // What is right, and does less than one may think: a sentence each.

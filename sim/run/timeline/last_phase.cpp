@@ -23,6 +23,7 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
   Past& past = past_[source.node];
   if (std::holds_alternative<fact::ProcessStarted>(fact)) {
     past.started = true;
+    past.corrupt = false;
     past.halted.clear();
     past.failed.clear();
     past.active.clear();
@@ -37,11 +38,12 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
     if (wiped->part == "all") past.corrupt = false;
   } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
     past.active.insert(started->partition);
-    past.moving.erase(started->partition);
-    if (started->mechanism == "rebalance") past.moving.insert(started->partition);
+    past.optional.erase(started->partition);
+    if (!started->claims || started->mechanism == fact::kCopyForMove)
+      past.optional.insert(started->partition);
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     past.active.erase(failed->partition);
-    if (past.moving.erase(failed->partition) == 0) past.failed.insert(failed->partition);
+    if (past.optional.erase(failed->partition) == 0) past.failed.insert(failed->partition);
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
     past.active.erase(completed->partition);
     past.failed.erase(completed->partition);
@@ -75,18 +77,61 @@ void LastPhase::restart_quiet() {
 bool LastPhase::is_over() {
   // Without a fact nothing has changed, and a large cluster is not looked at for each event.
   if (looked_at_ == world_.order()) return false;
-  if (revive() || is_stale_node_repairing()) {
+  if (revive() || is_stale_node_repairing() || is_hint_due()) {
     quiet_from_ = kernel_.now();
     return false;
   }
+  if (const MonotonicTime done = kernel_.disks_slow_until();
+      schedule_.limits.heal && done > std::max(quiet_from_, world_.last_change())) {
+    quiet_from_ = done;
+    return false;
+  }
   looked_at_ = world_.order();
+  return has_recovered();
+}
+
+bool LastPhase::would_go_on_after(MonotonicTime limit) const {
+  return quiet_at() > limit || !has_recovered() || is_stale_node_repairing() || is_hint_due() ||
+         (schedule_.limits.heal && kernel_.disks_slow_until() > limit);
+}
+
+bool LastPhase::is_hint_due() const {
+  return std::ranges::any_of(world_.durability().hints(), [this](const auto& entry) {
+    const Durability::Hint& hint = entry.first;
+    const Operation* const write = world_.find_write(hint.write);
+    if (write == nullptr || !world_.node(hint.holder).up) return false;
+    const PartitionId partition = world_.partition_of_key(write->key);
+    // A hint for a former owner goes to all present ones.
+    const bool has_moved = !world_.map().owns(hint.owner, partition);
+    const auto covers = [&](RequestId held) {
+      return held == hint.write || world_.older(hint.write, held);
+    };
+    return std::ranges::any_of(world_.live_owners(partition), [&](NodeId owner) {
+      const ShadowRecord* const record = world_.remembered(owner, write->key);
+      return (has_moved || owner == hint.owner) &&
+             (record == nullptr || !record->any_origin(covers)) && can_talk(hint.holder, owner);
+    });
+  });
+}
+
+// An evicted node may bring back writes that no owner has.
+bool LastPhase::awaits_rejoin() const {
+  if (!schedule_.limits.heal || !schedule_.node.membership.rejoin_when_removed) return false;
+  const auto is_evicted = [this](const auto& each) {
+    return each.second.state() == NodeState::evicted && !world_.clusters().is_foreign(each.first);
+  };
+  return std::ranges::any_of(world_.nodes(), is_evicted) &&
+         world_.durability().keys_with_losses(world_) != 0;
+}
+
+bool LastPhase::has_recovered() const {
   // A follower catches up by itself, and may have to wait for a full copy.
   const auto catches_up = [](const auto& each) { return !each.second.repairing.empty(); };
   if (replication_of(schedule_.node).has_leader &&
       std::ranges::any_of(world_.nodes(), catches_up)) {
     return false;
   }
-  return !somebody_lags() && world_.map().moves.empty() &&
+  return !somebody_lags() && !awaits_rejoin() && world_.map().moves.empty() &&
          std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
 }
 
@@ -136,8 +181,9 @@ bool LastPhase::revive() {
     if (kernel_.is_up(host) || past.tries == kTriesMax) continue;
     ++past.tries;
     // Of other systems nobody knows that they replace a node whose disk is lost.
-    const bool wipe = schedule_.cluster.system.name.empty() &&
-                      (past.corrupt || (past.tries == kTriesMax && !past.halted.empty()));
+    const bool wipe =
+        schedule_.cluster.system.name.empty() &&
+        ((past.corrupt && past.tries > 1) || (past.tries == kTriesMax && !past.halted.empty()));
     if (!kernel_.start(host, {.wipe = wipe ? Wipe::all : Wipe::none})) continue;
     started_.push_back(to_name(node) + (wipe ? " (on an empty disk)" : ""));
     any = true;
@@ -167,16 +213,18 @@ void LastPhase::warn_of_outsiders(RunRecord& record, bool must_recover) const {
     if (node.up && !node.member && !fails_anyway) outside.push_back(id);
   }
   if (outside.empty()) return;
-  record.warnings.push_back(list_text(outside) + (outside.size() == 1 ? " is" : " are") +
-                            " up, but not in the cluster at the end of the run");
+  record.warn({"outside-cluster",
+               list_text(outside) + (outside.size() == 1 ? " is" : " are") +
+                   " up, but not in the cluster at the end of the run",
+               {{"nodes", list_text(outside)}}});
 }
 
 void LastPhase::finish(RunRecord& record) const {
   if (!begun_) return;
   const std::string lost = world_.voters().lost_majority();
   if (!lost.empty()) {
-    record.warnings.push_back(lost +
-                              ": no leader can be elected again, so recovery is not checked");
+    record.warn(
+        {"majority-lost", lost + ": no leader can be elected again, so recovery is not checked"});
   }
   const bool must_recover = schedule_.limits.promises && lost.empty();
   warn_of_outsiders(record, must_recover);
@@ -200,7 +248,7 @@ void LastPhase::finish(RunRecord& record) const {
                                            : unmet::kCoreUnrepaired;
     std::string after = to_seconds_text(MonotonicTime(kernel_.now() - began_));
     if (!shadow.up && !halted.empty()) after.insert(0, "(" + halted + ") ");
-    record.unmet.push_back(lacks.text({to_name(node), after}));
+    record.add_unmet(lacks.with({to_name(node), after}));
   }
 }
 

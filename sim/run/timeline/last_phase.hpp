@@ -3,9 +3,8 @@
 //
 // Invariants:
 // 1. Without a core (Limits::core) nothing is started: the dead stay dead.
-// 2. A core node comes back on its own disk, unless it has found that disk corrupt (StorageCorrupt)
-//    or stops by itself twice: then on an empty one, as an operator would do it. It is tried so
-//    often and no more.
+// 2. A core node comes back on its own disk. If it then finds that disk corrupt (StorageCorrupt),
+//    or stops by itself twice, it gets an empty one, as from an operator.
 // 3. With a core, quiet means besides that each node of it is up, a member, and has no repair left.
 // 4. Where faults end, nobody who is up lags behind the leader's log when it is over, unless its
 //    time was up.
@@ -14,6 +13,8 @@
 //    longer of the core.
 // 7. Once faults are over, the quiet time starts again if it ends while a node with stale copies is
 //    repairing. A slow pass of anti-entropy changes nothing until it reaches the stale key.
+// 8. It also starts again after a slow disk operation, and while a hint waits for a reachable owner
+//    that lacks its write.
 #pragma once
 
 #include <cstdint>
@@ -45,6 +46,8 @@ class LastPhase final : public RunObserver {
   [[nodiscard]] MonotonicTime quiet_at() const;
   // Whether the run is over, when the next event is later than that. May start nodes of the core.
   [[nodiscard]] bool is_over();
+  // Whether a longer limits.settle would have let the run continue.
+  [[nodiscard]] bool would_go_on_after(MonotonicTime limit) const;
   // The cluster has to be quiet for limits.settle_quiet from now on.
   void restart_quiet();
   // Whether all faults are over and these two, which are up, can talk to each other, both ways.
@@ -60,12 +63,15 @@ class LastPhase final : public RunObserver {
     bool corrupt = false;            // what it read back was not what it wrote
     std::string halted{};            // why this process stopped by itself
     std::set<PartitionId> failed{};  // repairs that failed and were not completed since
-    std::set<PartitionId> moving{};  // the last copy was for a move, which the map keeps track of
+    std::set<PartitionId> optional{};  // the last repair was a periodic pass, or a copy for a move
     std::set<PartitionId> active{};  // repairs under way, including periodic passes
     std::uint32_t tries = 0;
   };
 
   bool revive();
+  [[nodiscard]] bool is_hint_due() const;
+  [[nodiscard]] bool awaits_rejoin() const;
+  [[nodiscard]] bool has_recovered() const;
   void warn_of_outsiders(RunRecord& record, bool must_recover) const;
   [[nodiscard]] bool somebody_lags() const;
   [[nodiscard]] bool is_stale_node_repairing() const;

@@ -250,7 +250,7 @@ Targets find_targets(const FaultSpec& fault, const Params& params, const Moment&
   Moment now = moment;
   now.of_network = fault.kind == FaultClass::network;
   now.of_joined =
-      std::ranges::count(fault.claims, "process", &Claim::thing) != 0 && fault.name != "join";
+      std::ranges::count(fault.claims, "process", &Claim::thing) != 0 && !fault.traits.adds_member;
   for (const ParamSpec& spec : fault.params) {
     const std::string name(spec.name);
     if (spec.type == ParamType::hosts) {
@@ -288,14 +288,23 @@ bool withhold_unless_tolerated(Targets& targets, const Moment& moment) {
 
 void name_impaired(const Targets& targets, const Moment& moment, fact::FaultInjected& out) {
   const auto has = [&targets](std::string_view param) { return targets.hosts.contains(param); };
-  const auto nodes_at = [&](std::string_view param) {
-    const std::vector<Address>& hosts = targets.hosts.find(param)->second;
+  const auto nodes_among = [&](const std::vector<Address>& hosts) {
     std::vector<NodeId> nodes = all_nodes(moment);
     std::erase_if(nodes, [&](NodeId node) {
       return !std::ranges::binary_search(hosts, moment.kernel.address_of(node));
     });
     return nodes;
   };
+  const auto nodes_at = [&](std::string_view param) {
+    return nodes_among(targets.hosts.find(param)->second);
+  };
+  const auto single_out = [&](const std::vector<Address>& hosts) {
+    const std::vector<NodeId> nodes = nodes_among(hosts);
+    if (nodes.size() == moment.schedule.cluster.nodes) return;
+    out.singled_out.insert(out.singled_out.end(), nodes.begin(), nodes.end());
+  };
+  for (const auto& [param, hosts] : targets.hosts) single_out(hosts);
+  for (const auto& [param, sets] : targets.sets) std::ranges::for_each(sets, single_out);
   const bool is_link = has("from") && has("to");
   if (is_link || (has("one") && has("other"))) {
     out.nodes = nodes_at(is_link ? "from" : "one");

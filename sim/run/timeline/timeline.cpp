@@ -179,8 +179,11 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   if (inject.if_tolerated && withhold_unless_tolerated(targets, moment)) {
     says = "withheld, to keep a majority of the voters: " + says;
   }
-  fact::FaultInjected injected{
-      .fault = inject.fault, .target = says, .label = label, .lasts = fault->ends};
+  fact::FaultInjected injected{.fault = inject.fault,
+                               .target = says,
+                               .label = label,
+                               .lasts = fault->ends,
+                               .traits = fault->traits.with(inject.params)};
   name_impaired(targets, moment, injected);
   kernel_.publish({}, injected);
   FaultSite site{.kernel = kernel_,
@@ -195,6 +198,7 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   State& state = steps_[step];
   state.injection = fault->inject(site);
   observers_.notify(&RunObserver::on_injected, schedule_.timeline[step], says, state.injection);
+  if (injected.traits.heals) take_back_cuts();
   if (state.injection.touched == 0) {
     if (state.injection.end) state.injection.end();
     state.injection = {};
@@ -226,6 +230,13 @@ void Timeline::take_back(std::size_t step) {
                   fact::FaultEnded{.fault = inject.fault, .label = schedule_.timeline[step].label});
 }
 
+void Timeline::take_back_cuts() {
+  for (std::size_t step = 0; step < steps_.size(); ++step) {
+    if (steps_[step].injection.end && traits_of(schedule_.timeline[step]).ended_by_heal)
+      take_back(step);
+  }
+}
+
 void Timeline::take_back_all() {
   for (std::size_t step = 0; step < steps_.size(); ++step) {
     if (!steps_[step].injection.end) continue;
@@ -246,9 +257,9 @@ void Timeline::release_step(const std::string& unmet) {
   const Step& step = schedule_.timeline[acting_];
   if (!unmet.empty() && !std::get<action::Inject>(step.action).may_miss) {
     steps_[acting_].is_unmet = true;
-    unmet_.push_back(unmet::kOperatorStep.text({step.label, unmet}));
-  } else if (!unmet.empty() && first_excused_.empty()) {
-    first_excused_ = unmet::kOperatorStep.text({step.label, unmet});
+    unmet_.push_back(unmet::kOperatorStep.with({step.label, unmet}));
+  } else if (!unmet.empty() && first_excused_.code.empty()) {
+    first_excused_ = unmet::kOperatorStep.with({step.label, unmet});
   }
   after(0ns, [this, held = acting_] { complete(held); });
 }

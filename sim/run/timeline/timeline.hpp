@@ -57,10 +57,10 @@ class Timeline final : public Agenda {
   void hold_step() override { steps_[acting_].is_held = true; }
   void release_step(const std::string& unmet) override;
   // The expectations of operator steps that were missed.
-  [[nodiscard]] const std::vector<std::string>& unmet() const { return unmet_; }
+  [[nodiscard]] const std::vector<Diagnosis>& unmet() const { return unmet_; }
   [[nodiscard]] bool is_unmet(std::size_t step) const { return steps_[step].is_unmet; }
   // The first such miss of a step that may miss. Empty: none.
-  [[nodiscard]] const std::string& first_excused() const { return first_excused_; }
+  [[nodiscard]] const Diagnosis& first_excused() const { return first_excused_; }
   // Ends every fault that is in force and can be taken back.
   void take_back_all();
 
@@ -117,6 +117,7 @@ class Timeline final : public Agenda {
   void strike(std::size_t step, const action::Inject& inject);
   void expire(std::size_t step);
   void take_back(std::size_t step);
+  void take_back_cuts();
   void plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t key);
   // The event of a step, or (from 1) of an act of its fault. Among those of its instant its place
   // is by the label: another step moves nothing.
@@ -145,8 +146,8 @@ class Timeline final : public Agenda {
   std::size_t completed_ = 0;
   std::size_t spare_ = 0;  // steps that wait, and that nobody waits for
   std::uint64_t operations_open_ = 0;
-  std::vector<std::string> unmet_;
-  std::string first_excused_;
+  std::vector<Diagnosis> unmet_;
+  Diagnosis first_excused_;
 };
 
 }  // namespace rejoin::sim

@@ -143,7 +143,7 @@ class Finder {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
     if (inject == nullptr) return;
     const FaultSpec& fault = *Faults::find(inject->fault);
-    moves_ |= fault.name == "move";
+    moves_ |= fault.traits.changes_address;
     for (const Claim& claim : fault.claims) {
       if (!claim.unless.empty() && value_of(*inject, claim.unless) == claim.is) continue;
       // A fault of one file of a disk is about that file.
@@ -233,7 +233,7 @@ class Finder {
     for (const auto& [site, hosts] : sites_) out.insert(hosts.begin(), hosts.end());
     for (const Stated& each : stated_) {
       out.insert(each.reach.some.begin(), each.reach.some.end());
-      if (each.fault->name == "upgrade") apart = kNodesApart;
+      if (each.fault->traits.is_rolling) apart = kNodesApart;
     }
     const std::uint32_t nodes = schedule_.cluster.nodes;
     const auto add_nodes = [&](std::uint32_t from, std::uint32_t until) {
@@ -263,7 +263,7 @@ class Finder {
   // address, and with it another place in that order.
   [[nodiscard]] StepTime strikes_at(const Stated& stated, Address host) const {
     const StepTime begins = times_.of(stated.step);
-    if (stated.fault->name != "upgrade") return begins;
+    if (!stated.fault->traits.is_rolling) return begins;
     const Reach& reach = stated.reach;
     std::set<Address> before = reach.some;
     for (const std::set<Address>* site : reach.sites) before.insert(site->begin(), site->end());

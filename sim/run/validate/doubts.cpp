@@ -9,7 +9,10 @@
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/mechanism.hpp"
+#include "protocols/sync/promises.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/run/systems/layout.hpp"
+#include "sim/run/validate/unused.hpp"
 
 namespace rejoin::sim {
 
@@ -69,7 +72,7 @@ void add_tombstones(const Schedule& schedule, std::vector<std::string>& out) {
 // What puts one value in place of another without knowing which is newer.
 void add_blind(const Schedule& schedule, std::vector<std::string>& out) {
   const auto& chosen = schedule.node.sync.mechanisms;
-  const bool copies = std::ranges::count(chosen, "hook-copy", &SyncOptions::Mechanism::name) != 0;
+  const bool copies = has_mechanism(schedule.node.sync, &MechanismSpec::overwrites);
   for (const SyncOptions::Mechanism& each : chosen) {
     const MechanismSpec* const spec = Mechanisms::find(each.name);
     if (spec == nullptr || std::ranges::count(spec->conditions, "versions", &Condition::name) == 0)
@@ -141,7 +144,8 @@ std::optional<std::string> placement_warning(const Schedule& schedule) {
   std::vector<NodeId> nodes;
   for (std::uint32_t n = 1; n <= schedule.cluster.nodes; ++n) nodes.emplace_back(n);
   const PartitioningOptions& options = schedule.node.partitioning;
-  if (options.placement == "zone-aware") return std::nullopt;
+  const PlacementSpec* const placement = Placements::find(options.placement);
+  if (placement != nullptr && placement->uses_zones) return std::nullopt;
   const auto map = make_map(Epoch{}, options, std::move(nodes), nullptr, layout_of(schedule));
   if (!map) return std::nullopt;
   using Level = TopologyOptions::Kind;
@@ -158,6 +162,7 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
   std::vector<std::string> out;
   if (replication_of(schedule.node).has_leader) {
     add_levels(schedule, out);
+    add_unused_settings(schedule, out);
   } else {
     add_blind(schedule, out);
     add_gate(schedule, out);
@@ -176,7 +181,7 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
   }
   const auto is_leave = [](const Step& step) {
     const auto* const inject = std::get_if<action::Inject>(&step.action);
-    return inject != nullptr && inject->fault == "leave";
+    return traits_of(step).removes_member && !Faults::find(inject->fault)->destroys;
   };
   if (schedule.node.sync.mechanisms.empty() && !is_staged(partitioning_of(schedule.node)) &&
       schedule.cluster.nodes > schedule.node.partitioning.replication &&

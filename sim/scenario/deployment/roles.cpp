@@ -156,6 +156,12 @@ void ScheduleReader::read_roles(const Tree& cluster, const Tree& roles) {
       role.serves = has_requests ? role_keys::has_requests(systems[i]) : role.holds_data;
     }
     out.system = {.role = role.name, .roles = members};
+    if (systems[i].entries.empty()) {
+      problems_.add(mark_of(roles, role.name, roles.mark),
+                    "the role `" + role.name + "` needs a program, a handler or a library",
+                    "add one to the role, or to `cluster.system` for all roles");
+      continue;
+    }
     read_system(systems[i]);
     role.system = out.system;
   }

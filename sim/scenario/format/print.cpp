@@ -1,6 +1,7 @@
 #include "sim/scenario/format/print.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "model/params.hpp"
@@ -122,6 +123,39 @@ void print_value(const Tree& tree, std::size_t indent, std::size_t used, std::st
   }
 }
 
+void collect_sources(const Tree& tree, std::set<std::string>& files, Mark& first) {
+  for (const Entry& entry : tree.entries) {
+    // A step's label only says which step a later layer changes.
+    if (entry.key != "label") collect_sources(entry.value, files, first);
+  }
+  for (const Tree& item : tree.items) collect_sources(item, files, first);
+  if (!tree.entries.empty() || !tree.items.empty() || tree.mark.source == nullptr) return;
+  if (files.empty()) first = tree.mark;
+  files.insert(tree.mark.source->file);
+}
+
+// A value takes one line if it fits, and all of it comes from one place.
+void print_origins(const std::string& head, const Tree& tree, std::size_t indent,
+                   std::string& out) {
+  std::set<std::string> files;
+  Mark first;
+  collect_sources(tree, files, first);
+  const std::string line = std::string(indent, ' ') + head + " " + flow(tree);
+  const bool is_leaf = tree.entries.empty() && tree.items.empty();
+  if (is_leaf || (files.size() <= 1 && line.size() <= kColumns)) {
+    std::string origin = files.empty() ? "" : "  # " + escape_line(*files.begin());
+    if (first.line != 0 && !first.source->lines.empty() &&
+        !files.begin()->starts_with(kPresetSource))
+      origin += ":" + std::to_string(first.line);
+    out += line + origin + "\n";
+    return;
+  }
+  out += std::string(indent, ' ') + head + "\n";
+  for (const Entry& entry : tree.entries)
+    print_origins(scalar_text(entry.key) + ":", entry.value, indent + 2, out);
+  for (const Tree& item : tree.items) print_origins("-", item, indent + 2, out);
+}
+
 }  // namespace
 
 Tree in_order(const Tree& file) {
@@ -142,6 +176,13 @@ Tree in_order(const Tree& file) {
     for (Tree& step : entry.value.items) sort_keys(step, kStepOrder);
   }
   return out;
+}
+
+std::string print_with_origins(const Tree& file) {
+  std::string out;
+  for (const Entry& entry : file.entries)
+    print_origins(scalar_text(entry.key) + ":", entry.value, 0, out);
+  return out + "# All other settings have their defaults.\n";
 }
 
 std::string print_flow(const Tree& value) {

@@ -13,6 +13,8 @@ namespace rejoin::sim {
 [[nodiscard]] Tree in_order(const Tree& file);
 // YAML that reads back as the same tree: lines of at most 100 columns where that can be.
 [[nodiscard]] std::string print_yaml(const Tree& file);
+// The same, with a comment after each value that names where it was written.
+[[nodiscard]] std::string print_with_origins(const Tree& file);
 // One value in one line, as an override has it.
 [[nodiscard]] std::string print_flow(const Tree& value);
 // What a schedule has beyond its profile's defaults.

@@ -149,9 +149,16 @@ void ScheduleReader::wrong(const Tree& value, std::string_view name, std::string
   // A pick that could not be resolved was complained about already.
   if (is_pick(value)) return;
   if (hint.empty() && value.is_map()) hint = hint_for_map(value);
+  // If a map or a list is wanted, its size is what is wrong with it.
+  std::string given = found(value);
+  if ((value.is_map() || value.is_list()) && wanted.find(given) != std::string_view::npos) {
+    const std::size_t size = value.entries.size() + value.items.size();
+    given = size == 0 ? "an empty one"
+                      : "one with " + count_text(size, value.is_map() ? "key" : "item");
+  }
   problems_.add(value.mark,
                 "`" + written_name(value.alias.empty() ? name : value.alias) + "` takes " +
-                    std::string(wanted) + ", not " + found(value),
+                    std::string(wanted) + ", not " + given,
                 std::move(hint));
 }
 

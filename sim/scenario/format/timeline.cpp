@@ -9,6 +9,7 @@
 #include "model/text/lookalikes.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/hints/respell.hpp"
+#include "sim/scenario/hints/short_form.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 
 namespace rejoin::sim {
@@ -423,6 +424,7 @@ Action ScheduleReader::read_action(const Entry& entry) {
   if (const auto* fault = find_plugin(vocabulary_.faults, entry.key)) {
     action::Inject inject{.fault = fault->name,
                           .params = read_params(entry.value, *fault, entry.mark, true)};
+    if (auto warning = misleading_short_form(entry, *fault)) warnings_.push_back(*warning);
     faults_.push_back({entry.mark, fault, inject.params, marks_of(entry.value, *fault)});
     return inject;
   }

@@ -426,7 +426,7 @@ class Drawer {
     const After after = strike.fault.plugin->nemesis.after;
     if (after == After::replace) {
       if (!destroys(strike.fault, values)) return;
-      if (strike.fault.plugin->name == "remove") {
+      if (strike.fault.plugin->traits.removes_member) {
         // A running node exits only once its removal is committed, which may take an election.
         const std::string join = label + "-join";
         put(join, over + kUntilJoin,

@@ -9,36 +9,62 @@ namespace rejoin::sim {
 
 namespace {
 
-// When the step fires, at the earliest; exact when `exact`.
-MonotonicTime earliest(const Schedule& schedule, std::size_t step, bool& exact) {
-  Duration since{};
-  exact = true;
-  for (std::size_t s = step + 1; s-- > 0;) {
-    const Trigger& trigger = schedule.timeline[s].trigger;
-    if (const auto* at = std::get_if<trigger::At>(&trigger)) return at->time + since;
-    exact = false;
-    if (const auto* after = std::get_if<trigger::After>(&trigger)) since += after->delay;
-  }
-  return MonotonicTime(since);
+FaultTraits declared_traits(const Step& step, const Vocabulary& vocabulary) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  const auto* const plugin =
+      inject == nullptr ? nullptr : find_plugin(vocabulary.faults, inject->fault);
+  return plugin == nullptr ? FaultTraits{} : plugin->traits.with(inject->params);
 }
 
-// Whether a later step ends what `inject` (of that label) does to these nodes.
-bool is_end(const Step& later, const std::string& label, const action::Inject& inject,
-            const NodesHit& hit, const Schedule& schedule) {
-  if (const auto* end = std::get_if<action::End>(&later.action)) return end->label == label;
-  const auto* other = std::get_if<action::Inject>(&later.action);
-  if (other == nullptr) return false;
-  if (other->fault == "heal") return inject.fault == "partition" || inject.fault == "cut";
-  if (other->fault != "restart" || inject.fault != "crash" || !other->params.has("target")) {
-    return false;
+bool completes_at_once(const Step& step, const Vocabulary& vocabulary) {
+  if (const auto* operate = std::get_if<action::Operate>(&step.action)) return operate->background;
+  if (const auto* load = std::get_if<action::Workload>(&step.action)) return load->background;
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  const auto* const plugin =
+      inject == nullptr ? nullptr : find_plugin(vocabulary.faults, inject->fault);
+  return plugin == nullptr || plugin->fault_class != "operator";
+}
+
+struct FiringTime {
+  MonotonicTime earliest{};
+  bool is_exact = true;
+};
+
+std::vector<FiringTime> firing_times(const Schedule& schedule, const Vocabulary& vocabulary) {
+  std::vector<FiringTime> out;
+  FiringTime time;
+  for (const Step& step : schedule.timeline) {
+    if (const auto* at = std::get_if<trigger::At>(&step.trigger)) {
+      time = {.earliest = at->time};
+    } else if (const auto* after = std::get_if<trigger::After>(&step.trigger)) {
+      time.earliest += after->delay;
+    } else if (!std::holds_alternative<trigger::Next>(step.trigger)) {
+      time.is_exact = false;
+    }
+    out.push_back(time);
+    time.is_exact = time.is_exact && completes_at_once(step, vocabulary);
   }
-  const NodesHit started = nodes_hit(ParamValue(other->params.get<Selectors>("target")), schedule);
-  return std::ranges::includes(started.nodes, hit.nodes) && hit.roving == 0;
+  return out;
+}
+
+// Whether `later` ends what the fault of `step` does to these nodes.
+bool is_end(const Step& later, const Step& step, const NodesHit& hit, const Schedule& schedule,
+            const Vocabulary& vocabulary) {
+  if (const auto* end = std::get_if<action::End>(&later.action)) return end->label == step.label;
+  const FaultTraits other = declared_traits(later, vocabulary);
+  if (other.heals) return declared_traits(step, vocabulary).ended_by_heal;
+  if (!other.starts || !declared_traits(step, vocabulary).ended_by_start) return false;
+  const Params& params = std::get<action::Inject>(later.action).params;
+  if (!params.has("target")) return false;
+  const NodesHit started = nodes_hit(params.all().at("target"), schedule);
+  return started.nodes.size() == schedule.cluster.nodes ||
+         (std::ranges::includes(started.nodes, hit.nodes) && hit.roving == 0);
 }
 
 // Once an operator's steps may have left fewer members than a partition has replicas, nobody can be
 // spared.
-std::vector<Held> held_by_operator(const Schedule& schedule) {
+std::vector<Held> held_by_operator(const Schedule& schedule, const Vocabulary& vocabulary,
+                                   const std::vector<FiringTime>& times) {
   const ClusterOptions& cluster = schedule.cluster;
   const std::size_t founders = cluster.founders == 0 ? cluster.nodes : cluster.founders;
   std::size_t gone = 0;
@@ -46,12 +72,11 @@ std::vector<Held> held_by_operator(const Schedule& schedule) {
   for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
     const auto* inject = std::get_if<action::Inject>(&schedule.timeline[s].action);
     if (inject == nullptr || !inject->params.has("target")) continue;
-    const bool is_forced = inject->fault == "force-new-cluster";
-    if (!is_forced && inject->fault != "leave" && inject->fault != "remove") continue;
+    const FaultTraits traits = declared_traits(schedule.timeline[s], vocabulary);
+    if (!traits.founds_cluster && !traits.removes_member) continue;
     const NodesHit hit = nodes_hit(inject->params.all().find("target")->second, schedule);
-    gone += is_forced ? founders : hit.nodes.size() + hit.roving;
-    bool exact = false;
-    first = std::min(first, earliest(schedule, s, exact));
+    gone += traits.founds_cluster ? founders : hit.nodes.size() + hit.roving;
+    first = std::min(first, times[s].earliest);
   }
   if (gone == 0 || founders >= gone + schedule.node.partitioning.replication) return {};
   return {Held{.from = first, .roving = 1}};
@@ -60,33 +85,33 @@ std::vector<Held> held_by_operator(const Schedule& schedule) {
 }  // namespace
 
 std::vector<Held> held_by_timeline(const Schedule& schedule, const Vocabulary& vocabulary) {
-  std::vector<Held> out = held_by_operator(schedule);
+  const std::vector<FiringTime> times = firing_times(schedule, vocabulary);
+  std::vector<Held> out = held_by_operator(schedule, vocabulary, times);
   for (std::size_t s = 0; s < schedule.timeline.size(); ++s) {
     const auto* inject = std::get_if<action::Inject>(&schedule.timeline[s].action);
     if (inject == nullptr) continue;
     const Vocabulary::Plugin* const plugin = find_plugin(vocabulary.faults, inject->fault);
     if (plugin == nullptr || plugin->nemesis.out.empty()) continue;
     // A rollout has no known end, and holding all its nodes would leave the nemesis nothing to do.
-    if (inject->fault == "upgrade-program") continue;
+    if (plugin->traits.is_rolling && !plugin->traits.command.empty()) continue;
     const std::string param(plugin->nemesis.out);
     if (!inject->params.has(param)) continue;
     const NodesHit hit = nodes_hit(inject->params.all().find(param)->second, schedule);
-    bool exact = false;
-    Held held{.from = earliest(schedule, s, exact), .nodes = hit.nodes, .roving = hit.roving};
-    if (exact && inject->lasts) {
-      held.until = held.from + *inject->lasts;
-    } else if (!inject->lasts && plugin->ends) {
-      for (std::size_t later = s + 1; later < schedule.timeline.size(); ++later) {
-        if (!is_end(schedule.timeline[later], schedule.timeline[s].label, *inject, hit, schedule)) {
-          continue;
-        }
-        const MonotonicTime at = earliest(schedule, later, exact);
-        if (exact) held.until = at;
-        break;
-      }
-    } else if (exact && !plugin->ends) {
-      held.until = held.from;
+    Held held{.from = times[s].earliest, .nodes = hit.nodes, .roving = hit.roving};
+    if (times[s].is_exact && (inject->lasts || !plugin->ends))
+      held.until = held.from + inject->lasts.value_or(0s);
+    bool ends = inject->lasts || !plugin->ends;
+    for (std::size_t other = 0; other < times.size() && plugin->ends; ++other) {
+      const auto [at, is_exact] = times[other];
+      const bool follows =
+          other > s ? !is_exact || at >= held.from : times[s].is_exact && at > held.from;
+      if (!follows ||
+          !is_end(schedule.timeline[other], schedule.timeline[s], hit, schedule, vocabulary))
+        continue;
+      ends = true;
+      if (is_exact) held.until = std::min(held.until, at);
     }
+    if (ends && held.until == kForever) held.untimed = schedule.timeline[s].label;
     out.push_back(std::move(held));
   }
   return out;

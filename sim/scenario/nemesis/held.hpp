@@ -16,6 +16,7 @@ struct Held {
   MonotonicTime until = kForever;
   std::set<NodeId> nodes{};
   std::uint32_t roving = 0;
+  std::string untimed{};  // the label of its step, if that ends, but at an unknown time
 };
 
 [[nodiscard]] std::vector<Held> held_by_timeline(const Schedule& schedule,

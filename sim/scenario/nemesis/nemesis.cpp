@@ -229,7 +229,8 @@ class Reader {
       set_value(fault, "signal", make_scalar("KILL", entry.mark));
     }
     // A whole rollout would outlast its fault window, so each injection upgrades one node.
-    if (plugin->name == "upgrade-program" && out_.mode != Mode::unbounded) {
+    if (plugin->traits.is_rolling && !plugin->traits.command.empty() &&
+        out_.mode != Mode::unbounded) {
       set_value(fault, "target",
                 make_scalar(schedule_.cluster.roles.empty() ? "random" : "member", entry.mark));
     }

@@ -1,8 +1,10 @@
 // The `nemesis` section as part of a file: its steps join the timeline, and what a hostile world
 // asks of the end of a run is the default.
+#include <algorithm>
 #include <set>
 
 #include "sim/scenario/format/read.hpp"
+#include "sim/scenario/nemesis/held.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
 
 namespace rejoin::sim {
@@ -46,6 +48,20 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
   };
   if (!given("core")) schedule_.limits.core = {{.kind = Selector::Kind::nodes}};
   const bool unbounded = nemesis_->mode == Nemesis::Mode::unbounded;
+  const bool takes_nodes_out = std::ranges::any_of(nemesis_->faults, [](const NemesisFault& fault) {
+    const NemesisSpec& spec = fault.plugin->nemesis;
+    return !spec.out.empty() || spec.alone || spec.after != NemesisSpec::After::nothing;
+  });
+  if (nemesis_->mode == Nemesis::Mode::bounded && takes_nodes_out) {
+    for (const Held& held : held_by_timeline(schedule_, vocabulary_)) {
+      if (held.untimed.empty() || held.from >= nemesis_->until) continue;
+      warnings_.push_back({"untimed-fault",
+                           "the nemesis cannot know when the fault of step " + held.untimed +
+                               " ends, so it counts those nodes as down for good, and may take "
+                               "down no others; give that step, or the one that ends it, an `at`",
+                           {{"step", held.untimed}}});
+    }
+  }
   if (unbounded && !given("promises")) schedule_.limits.promises = false;
   if (unbounded && schedule_.limits.promises) {
     problems_.add(limits->find("promises")->mark,

@@ -162,6 +162,21 @@ Tree merge_clusters(const Tree& base, const Tree& over, const Vocabulary& vocabu
   return out;
 }
 
+// `NAME: false` removes an inherited fault. If NAME is no kind of fault, only the base explains it.
+Tree merge_nemeses(const Tree& base, const Tree& over, const Vocabulary& vocabulary) {
+  Tree out = merge_maps(base, over);
+  const Tree* const inherited = base.find("faults");
+  Tree* const faults = out.find("faults");
+  if (inherited == nullptr || faults == nullptr) return out;
+  std::erase_if(faults->entries, [&](const Entry& each) {
+    const Tree* const was = inherited->find(each.key);
+    return was != nullptr && was->find("fault") != nullptr &&
+           is_one_of(each.value.text, {"false", "none"}) &&
+           find_plugin(vocabulary.faults, each.key) == nullptr;
+  });
+  return out;
+}
+
 // { a: { b: value } } from a.b and a value.
 Tree nested(const std::vector<std::string>& path, std::size_t from, Tree value) {
   for (std::size_t i = path.size(); i > from; --i) {
@@ -269,6 +284,8 @@ Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Pro
       *old = entry.value;
     } else if (is_one_of(entry.key, {"cluster"})) {
       *old = merge_clusters(*old, entry.value, vocabulary);
+    } else if (is_one_of(entry.key, {"nemesis"})) {
+      *old = merge_nemeses(*old, entry.value, vocabulary);
     } else if (is_one_of(entry.key, {"replicate"})) {
       *old = merge_plugins(*old, entry.value);
     } else if (is_one_of(entry.key, {"membership"})) {

@@ -25,6 +25,9 @@ struct Source {
   std::vector<std::string> lines;  // empty for an override
 };
 
+// Source::file of a preset is this, and then its name.
+inline constexpr const char* kPresetSource = "preset ";
+
 struct Mark {
   std::shared_ptr<const Source> source;
   int line = 0;    // from 1; 0: the whole source

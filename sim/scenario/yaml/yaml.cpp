@@ -136,6 +136,29 @@ class Builder final : public YAML::EventHandler {
     }
     if (copied_bytes_ > kCopiedBytesMax) refuse(at, "more than 50 MB of text, aliases expanded");
   }
+  // Whether the key is three digits that directly follow a digit and a comma, and has no value.
+  static bool follows_separator(const Mark& at, const std::string& key) {
+    constexpr std::string_view kDigits = "0123456789";
+    if (std::min(key.find_first_not_of(kDigits), key.size()) != 3 || at.column < 3 || at.line < 1 ||
+        at.line > std::ssize(at.source->lines))
+      return false;
+    const std::string& line = at.source->lines[static_cast<std::size_t>(at.line - 1)];
+    const auto start = static_cast<std::size_t>(at.column - 1);
+    return start + key.size() <= line.size() && line[start - 1] == ',' &&
+           kDigits.find(line[start - 2]) != std::string_view::npos &&
+           line[start + key.size()] != ':';
+  }
+
+  // The word around the mark.
+  static std::string without_commas(const Mark& at) {
+    const std::string& line = at.source->lines[static_cast<std::size_t>(at.line - 1)];
+    const auto column = static_cast<std::size_t>(at.column - 1);
+    const std::size_t start = line.find_last_of(" {[", column) + 1;
+    std::string word = line.substr(start, line.find_first_of(" }]", column) - start);
+    std::erase(word, ',');
+    return word;
+  }
+
   void take_key(const Mark& at, const std::string& key) {
     count(at, 1);
     Frame& frame = frames_.back();
@@ -146,6 +169,12 @@ class Builder final : public YAML::EventHandler {
     if (key == "<<") {
       problems_.add(at, "merge keys (`<<`) are not supported",
                     "write `extends: FILE` to build on another file");
+    } else if (follows_separator(at, key)) {
+      if (!frame.skip) {
+        problems_.add(at, "a comma ends a value here, so numbers cannot have thousands separators",
+                      "did you mean `" + without_commas(at) + "`?");
+      }
+      frame.skip = true;
     } else if (frame.skip) {
       problems_.add(at, "duplicate key `" + key + "`",
                     "`-` and `_` are equivalent; remove one of the keys");

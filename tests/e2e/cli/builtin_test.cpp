@@ -18,7 +18,11 @@ namespace {
 using namespace test;
 namespace fs = std::filesystem;
 
-constexpr const char* kDigest = "99225918b0f5900f9d97555220cfb1c3";  // of T0 to T5
+std::string pinned_digest() {
+  const std::string all =
+      rejoin::test::read_file(REJOIN_SOURCE_DIR "/tests/oracles/digests/scenarios.txt");
+  return all.substr(all.find(" scenarios/seed/t0-t5.yaml") - 32, 32);
+}
 
 bool has(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
@@ -57,7 +61,7 @@ TEST_CASE("a built-in scenario runs by its name in an empty folder, as its file 
   const Elsewhere elsewhere;
   for (const char* const name : {"t0-t5", "seed/t0-t5", "builtin:t0-t5", "builtin:seed/t0-t5.yaml",
                                  "scenarios/seed/t0-t5.yaml"}) {
-    CHECK_MESSAGE(elsewhere.digest_of(name) == kDigest, name);
+    CHECK_MESSAGE(elsewhere.digest_of(name) == pinned_digest(), name);
   }
   CHECK(has(elsewhere.types("rejoin run --trace t0-t5 --until 1ms").out, "PASS t0-t5"));
   // A scenario without a name of its own has that of its file, which is in the digest.
@@ -107,7 +111,7 @@ TEST_CASE("a file of one's own goes before a built-in one of that name, unless t
   elsewhere.folder().write("t0-t5",
                            "format: 1\nname: mine\ntimeline:\n  - { write: { keys: key-1 } }\n");
   CHECK(elsewhere.types("rejoin run t0-t5").out.starts_with("VACUOUS mine, seed 1"));
-  CHECK(elsewhere.digest_of("builtin:t0-t5") == kDigest);
+  CHECK(elsewhere.digest_of("builtin:t0-t5") == pinned_digest());
   // Files that have an ending are looked for on the disk alone.
   CHECK(elsewhere.types("rejoin run t0-t5.yaml").err ==
         "t0-t5.yaml: error: cannot read `t0-t5.yaml`: No such file or directory\n"
@@ -121,15 +125,15 @@ TEST_CASE("a built-in scenario is extended, or copied and changed") {
   const Elsewhere elsewhere;
   elsewhere.folder().write("t0-t5.yaml", "format: 1\nextends: builtin:seed/t0-t5.yaml\n");
   elsewhere.folder().write("short.yaml", "format: 1\nname: t0-t5\nextends: builtin:t0-t5\n");
-  CHECK(elsewhere.digest_of("t0-t5.yaml") == kDigest);
-  CHECK(elsewhere.digest_of("short.yaml") == kDigest);
+  CHECK(elsewhere.digest_of("t0-t5.yaml") == pinned_digest());
+  CHECK(elsewhere.digest_of("short.yaml") == pinned_digest());
 
   const Finished copied = elsewhere.types("rejoin list scenarios t0-t5 > mine.yaml");
   CHECK(copied.status == 0);
   const std::string text = read_file(elsewhere.folder().path("mine.yaml"));
   CHECK_FALSE(has(text, "extends:"));
   CHECK(has(text, "$schema=schema.json\n"));
-  CHECK(elsewhere.digest_of("mine.yaml") == kDigest);
+  CHECK(elsewhere.digest_of("mine.yaml") == pinned_digest());
   CHECK(elsewhere.types("sed -i s/key-125/key-126/ mine.yaml").status == 0);
   CHECK(has(elsewhere.types("rejoin run mine.yaml").out, "answered NOT FOUND for key-126."));
   // A step that is left out is gone, whatever the scenario was made of.

@@ -446,9 +446,10 @@ TEST_CASE("shrink command: a node that does not recover is no missed expectation
   const std::string file = scratch.write("late.yaml", R"(format: 1
 timeline:
   - { label: idle, pause: node-2, for: 1ms }
-  - { label: down, at: 1s, crash: node-3 }
+  - { label: down, at: 1s, isolate: node-3 }
   - { label: gone, when: { removed: node-3 } }
-limits: { core: nodes, settle: 1ms }
+membership: { rejoin-when-removed: false }
+limits: { core: nodes }
 )");
   const Finished shrunk = rejoin({"shrink", file});
   INFO(shrunk.err);

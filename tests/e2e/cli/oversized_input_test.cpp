@@ -118,6 +118,18 @@ TEST_CASE("every command rejects values that cannot fit, with the estimate") {
   check_ends(folder.rejoin({"validate", "s.yaml"}, kLimit), 2, "need about");
 }
 
+TEST_CASE("the estimate includes the replicas of each partition") {
+  const test::Workspace folder;
+  if (!starts_under_limit(folder)) return;
+  folder.write("s.yaml",
+               "format: 1\ncluster: { partitions: 16384, nodes: 9, replication: 9 }\n"
+               "timeline: [{ write: key-1 }]\n");
+  CHECK(folder.rejoin({"validate", "s.yaml"}, kLimit).status == 0);
+  for (const std::string setting : {"replicate=raft", "replicate=primary"}) {
+    check_ends(folder.rejoin({"validate", "s.yaml", "--set", setting}, kLimit), 2, "need about");
+  }
+}
+
 TEST_CASE("values that fit are not rejected" * doctest::test_suite("extended")) {
   const test::Workspace folder;
   if (!starts_under_limit(folder)) return;

@@ -306,7 +306,12 @@ TEST_CASE("validate says that the file of the README is right, and prints it mer
   const test::Finished again = test::rejoin({"validate", file, "--resolved"});
   CHECK(again.status == 0);
   CHECK(again.err.empty());
-  CHECK(again.out == merged.out);
+  CHECK(test::rejoin({"validate", file}).out.ends_with(right.out.substr(right.out.find(":"))));
+  const auto digest = [](const std::string& path) {
+    const std::string out = test::rejoin({"run", path}).out;
+    return out.substr(out.find("digest "), 39);
+  };
+  CHECK(digest(file) == digest(kSeed));
 }
 
 TEST_CASE("list names every kind, and a kind with its parameters and promises") {

@@ -151,7 +151,9 @@ class SecondCluster(Case):
         lost = ("at: 5s, crash: [node-2, node-3, node-4]", "at: 8s, force-new-cluster: node-1", "at: 12s, restart: [node-2, node-3, node-4]")
         for rebalance in ("immediate", "staged"):
             steps = scenario(*lost, "at: 20s, join: nodes", "at: 35s, write: key-1..key-40, expect: ok", END)
-            report = self.passing(steps, COPIES, f"cluster.rebalance={rebalance}")
+            # The survivor had only three quarters of the keys.
+            lossy = "expect.violates=[acknowledged-writes-survive]"
+            report = self.passing(steps, COPIES, f"cluster.rebalance={rebalance}", lossy)
             self.assertEqual(set(states(report).values()), {"alive"})
 
     def test_a_survivor_serves_what_it_holds_with_a_leader_too(self):

@@ -148,7 +148,8 @@ class Input(Case):
 
     def test_reports_name_the_strategy_and_what_overrides_a_preset(self):
         self.assertEqual(self.report(RETURN)["cluster"]["replicate"], "primary")
-        done = rejoin(*self.run_words(RETURN, [*primary(acks="primary"), "sync=kafka"]), "-v")
+        file = "replicate: { primary: { acks: primary } }\ntimeline: [write: key-1]"
+        done = rejoin(*self.run_words(file, ["sync=kafka"]), "-v")
         self.assertIn("replicate primary", done.stdout)
         self.assertIn("`replicate.primary.acks` of the scenario overrides the preset `kafka`", done.stderr)
         self.assertEqual(rejoin("explain", "delta-log").returncode, 0)

@@ -87,8 +87,8 @@ class Guarantees(Case):
         skewed = ("promises/acknowledged-writes-survive-without-agreeing-clocks", "sync={merkle: {period: 1s}}")
         self.assertEqual(self.broken(*skewed), {"acknowledged-writes-survive"})
         self.assertIn("replicas-converge", self.broken(*skewed, "check=[replicas-converge]"))
-        warnings = self.passing(*skewed, "check=[membership-agrees]", "expect.violates=[]")["warnings"]
-        self.assertIn("no live replica holds the last acknowledged write of 20 of 20 keys", " ".join(warnings))
+        scope = self.passing(*skewed, "check=[membership-agrees]", "expect.violates=[]")["scope"]
+        self.assertEqual(scope["uncovered"]["lost_writes"]["count"], 20)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 # dev_install.sh [BUILD]: `./dev install` leaves a complete program, which runs in an empty directory.
 # With BUILD, it installs that build instead of making an optimized one.
 set -euo pipefail
+digest=$(sed -n 's| scenarios/seed/t0-t5.yaml$||p' "$(dirname "$0")/../../oracles/digests/scenarios.txt")
 dev=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../dev")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -21,5 +22,5 @@ eval "$(grep 'export PATH' said)"
 
 mkdir empty
 cd empty
-rejoin run t0-t5 | grep -F 'digest 99225918b0f5900f9d97555220cfb1c3' || fail 'the digest differs'
+rejoin run t0-t5 | grep -F "digest $digest" || fail 'the digest differs'
 rejoin fuzz partition-rejoin --seeds 1..100

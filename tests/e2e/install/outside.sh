@@ -3,6 +3,7 @@
 #   outside.sh installed BUILD   from `cmake --install BUILD`
 #   outside.sh fetched SOURCE    from a git repository of what is in SOURCE now, by FetchContent
 set -euo pipefail
+digest=$(sed -n 's| scenarios/seed/t0-t5.yaml$||p' "$(dirname "$0")/../../oracles/digests/scenarios.txt")
 how=$1 from=$(realpath "$2") here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 # For one tree always the same folder: its name is in what is compiled, and ccache looks for that.
 work=${TMPDIR:-/tmp}/rejoin-$how-$(id -u)-$(cksum <<<"$from" | cut -d' ' -f1)
@@ -53,7 +54,7 @@ says() { # STATUS TEXT COMMAND...: it ends so, and says that
   grep -qF -e "$text" "$work/out" || fail "$* does not say '$text': $(tail -n 40 "$work/out")"
 }
 
-seed=$here/../../../scenarios/seed/t0-t5.yaml digest=99225918b0f5900f9d97555220cfb1c3
+seed=$here/../../../scenarios/seed/t0-t5.yaml
 says 0 "\"$digest\"" "$mine" run "$seed" --format json
 says 0 "$digest" "$work/build/replay" "$seed"
 for plugin in mechanisms/copy-back faults/power-cut invariants/no-empty-answer; do

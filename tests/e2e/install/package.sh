@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # package.sh BUILD: the Debian package of that build has what it must, and the program in it runs.
 set -euo pipefail
+digest=$(sed -n 's| scenarios/seed/t0-t5.yaml$||p' "$(dirname "$0")/../../oracles/digests/scenarios.txt")
 build=$(realpath "$1")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -26,4 +27,4 @@ for file in share/man/man1/rejoin.1 share/man/man1/rejoin-run.1 share/fish/vendo
 done
 mkdir "$work/empty"
 (cd "$work/empty" && "$work/root/usr/bin/rejoin" run t0-t5) |
-  grep -F 'digest 99225918b0f5900f9d97555220cfb1c3' || fail "its program runs differently"
+  grep -F "digest $digest" || fail "its program runs differently"

@@ -53,7 +53,7 @@ TEST_CASE("signature: what was expected, or passed, is no failure") {
   record.violations = {violation};
   CHECK(signatures_of(record).empty());
   record.verdict = Verdict::fail;
-  record.unmet = {"step T2 never fired (x.yaml:3:4)"};
+  record.add_unmet({"step-never-fired", "any words"});
   const auto found = signatures_of(record);
   REQUIRE(found.size() == 1);
   CHECK(found[0].what == "step-never-fired");
@@ -119,12 +119,11 @@ TEST_CASE("signature: codes decide what counts as a failure and what hides other
 }
 
 TEST_CASE("signature: an unmet expectation is identified by its kind and its subject") {
-  CHECK(signature_of_unmet("step look expected value, but read of a got none (and 2 more)") ==
+  CHECK(signature_of_unmet({"step-result", "any words", {{"cause", "look"}}}) ==
         Signature{"unmet", "", "look", "step-result"});
-  CHECK(signature_of_unmet("metric stale_reads is 4, expected at most 0") ==
+  CHECK(signature_of_unmet({"metric", "", {{"cause", "stale_reads"}, {"value", "4"}}}) ==
         Signature{"unmet", "", "stale_reads", "metric"});
-  CHECK(signature_of_unmet(
-            "node-1, of the core, is down (no space) 2s after all faults have ended") ==
+  CHECK(signature_of_unmet({"core-down", "", {{"node", "node-1"}}}) ==
         Signature{"unmet", "", "", "core-down"});
 }
 

@@ -14,7 +14,10 @@ TEST_CASE("acknowledged-writes-survive accepts one durable copy, or of something
   story.cluster().write(request(1, 1), "a").put_durably({2}, "a", request(1, 1));
   story.begin_write(request(2, 1), "b").write(request(1, 2), "b");
   story.put_durably({3}, "b", request(2, 1));
-  story.write(request(1, 3), "c").remove(request(1, 4), "c");
+  story.write(request(1, 3), "c")
+      .put(1, "c", request(1, 3))
+      .remove(request(1, 4), "c")
+      .drop(1, "c");
   story.begin_write(request(1, 5), "never acknowledged").end();
   CHECK(story.violations().empty());
   CHECK(story.judged(kName) == 3);
@@ -39,9 +42,9 @@ TEST_CASE("acknowledged-writes-survive rejects copies that are old, volatile, or
   story.write(request(1, 4), "volatile").put(1, "volatile", request(1, 4)).end();
   const std::vector<Violation> violations = story.violations();
   REQUIRE(violations.size() == 3);
-  CHECK(violations[0].key == "moved");
-  CHECK(violations[0].evidence.back().ends_with("but it does not own the key"));
-  CHECK(violations[1].key == "old");
+  CHECK(violations[1].key == "moved");
+  CHECK(violations[1].evidence.back().ends_with("but it does not own the key"));
+  CHECK(violations[0].key == "old");
   CHECK(violations[2].key == "volatile");
   CHECK(violations[2].evidence[2].ends_with("for volatile, not durably"));
 }
@@ -70,7 +73,8 @@ TEST_CASE(
   replaced.put_durably({3}, "k", request(2, 1)).end();
   CHECK(replaced.violations().empty());
   Story nothing({kName});
-  nothing.cluster().write(request(1, 1), "k").remove(request(1, 2), "k").end();
+  nothing.cluster().write(request(1, 1), "k").put(1, "k", request(1, 1));
+  nothing.remove(request(1, 2), "k").drop(1, "k").end();
   CHECK(nothing.violations().empty());
   CHECK(nothing.judged(kName) == 1);
 }
@@ -94,6 +98,67 @@ TEST_CASE("acknowledged-writes-survive rejects a delete whose only tombstone is 
   story.cluster().write(request(1, 1), "k").put_durably({1, 2, 3}, "k", request(1, 1));
   story.remove(request(1, 2), "k").put(1, "k", request(1, 2), {.deleted = true}).end();
   CHECK(story.violations().size() == 1);
+}
+
+TEST_CASE("acknowledged-writes-survive: an overwrite hides no loss, and is none by itself") {
+  const RequestId first = request(1, 1);
+  const RequestId second = request(1, 2);
+  Story story({kName});
+  story.cluster()
+      .begin_write(first, "k")
+      .put_durably({1}, "k", first)
+      .answer(first, ResultKind::ok);
+  const auto overwrite = [&] { story.write(second, "k").put_durably({2, 3}, "k", second); };
+  const auto wipe = [&] { story.at(5s).crash(1).tell(1, fact::DiskWiped{"all"}).at(6s); };
+  std::optional<Duration> lost_at;
+  SUBCASE("the only copy goes first") {
+    wipe();
+    overwrite();
+    lost_at = 5s;
+  }
+  SUBCASE("the key is deleted afterwards") {
+    wipe();
+    story.remove(second, "k");
+    lost_at = 5s;
+  }
+  SUBCASE("the only copy never returns") {
+    story.crash(1);
+    overwrite();
+    lost_at = 9s;
+  }
+  SUBCASE("the overwrite comes first") {
+    overwrite();
+    wipe();
+  }
+  SUBCASE("the only copy returns") {
+    story.crash(1);
+    overwrite();
+    story.start(1).recover(1, 1);
+  }
+  SUBCASE("a copy was in flight") {
+    wipe();
+    overwrite();
+    story.put(2, "k", first, {.stored = false});
+  }
+  SUBCASE("a hint has it") {
+    story.tell(2, fact::HintStored{NodeId(3), "k", first, 1});
+    wipe();
+    overwrite();
+  }
+  SUBCASE("a write with an unknown outcome has replaced it") {
+    story.begin_write(second, "k").put_durably({2}, "k", second).abandon(second);
+    wipe();
+  }
+  SUBCASE("only a deposed primary has it") {
+    story.tell(1, fact::BecamePrimary{story.world().partition_of_key("k"), 1});
+    story.at(4s).tell(2, fact::BecamePrimary{story.world().partition_of_key("k"), 2});
+    overwrite();
+    lost_at = 4s;
+  }
+  story.at(9s).end();
+  REQUIRE(story.violations().size() == (lost_at ? 1 : 0));
+  CHECK(story.world().durability().keys_with_losses(story.world()) == story.violations().size());
+  if (lost_at) CHECK(story.violations().front().at.time_since_epoch() / 1s == *lost_at / 1s);
 }
 
 }  // namespace acknowledged_writes_survive_test

@@ -1,10 +1,8 @@
 // Codes and fields of violations, and messages in the cases where they are easily untrue.
 #include <filesystem>
 #include <fstream>
-#include <regex>
 
 #include "sim/invariants/evidence.hpp"
-#include "sim/invariants/program_failures.hpp"
 #include "tests/sim/invariants/raft_facts.hpp"
 #include "tests/sim/invariants/story.hpp"
 
@@ -24,23 +22,6 @@ Violation first_of(const Story& story) {
 
 bool says(const Story& story, std::string_view part) {
   return first_of(story).says.find(part) != std::string::npos;
-}
-
-// With adjacent string literals joined.
-std::string hosting_source() {
-  std::string out;
-  for (const char* folder : {REJOIN_SOURCE_DIR "/sim/hosting", REJOIN_SOURCE_DIR "/sim/run"}) {
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
-      if (entry.path().extension() != ".cpp") continue;
-      std::ifstream in(entry.path());
-      for (std::string line; in >> std::ws && std::getline(in, line);) {
-        const bool continues = out.ends_with('"') && line.starts_with('"');
-        if (continues) out.pop_back();
-        out += line.substr(continues ? 1 : 0);
-      }
-    }
-  }
-  return out;
 }
 
 }  // namespace
@@ -75,29 +56,6 @@ TEST_CASE("codes: violations beyond the limit are counted in a field") {
   }
   CHECK(story.violations().back().code == "more");
   CHECK(story.violations().back().fields == Fields{{"count", "2"}});
-}
-
-TEST_CASE("codes: failures of a hosted program") {
-  const ProgramFailure exited = program_failure_of("it ended (exit status 3) (told of a start)");
-  CHECK(exited.code == "exited");
-  CHECK(exited.fields == Fields{{"status", "3"}});
-  CHECK(program_failure_of("it ended (signal 6, Aborted)").fields.at("cause") == "Aborted");
-  const ProgramFailure own = program_failure_of("my peer did not answer");
-  CHECK(own.code == "reported");
-  CHECK(own.fields == Fields{{"cause", "my peer did not answer"}});
-}
-
-// If this fails, a message was reworded: add its new form to the table, with the same code.
-TEST_CASE("codes: the table of program failures matches the messages of the hosting code") {
-  const std::string source = hosting_source();
-  const std::regex between(R"(\{\w*\}|\()");
-  for (const Phrase& phrase : program_failure_phrases()) {
-    const std::string pattern(phrase.pattern);
-    for (std::sregex_token_iterator at(pattern.begin(), pattern.end(), between, -1), end; at != end;
-         ++at) {
-      CHECK_MESSAGE(source.find(at->str()) != std::string::npos, pattern);
-    }
-  }
 }
 
 TEST_CASE("messages: a read of a value that no client wrote did not return NOT FOUND") {

@@ -47,7 +47,7 @@ TEST_CASE("counters-add-up accepts the sum, and either side of what is under way
   for (const char* const seen : {"3", "13", "2", "12"}) {
     read(story, request(3, static_cast<std::uint64_t>(story.judged(kName) + 1)), seen);
   }
-  CHECK(story.violations().empty());
+  CHECK(story.end().violations().empty());
   CHECK(story.judged(kName) == 5);
 }
 
@@ -57,10 +57,10 @@ TEST_CASE("counters-add-up rejects an increment that is lost, and one that is co
     story.cluster().at(1s);
     count(story, request(1, 1), "5");
     read(story, request(3, 1), seen);
-    REQUIRE(story.violations().size() == 1);
-    CHECK(story.violations().front().says ==
-          "a read of k at level quorum returned \"" + std::string(seen) +
-              "\", but the increments that it could have seen add up to between 5 and 5");
+    REQUIRE(story.end().violations().size() == 1);
+    CHECK(story.violations().front().says.ends_with(
+        "returned " + std::string(seen) +
+        ", but the increments that it could have seen add up to 5"));
   }
 }
 
@@ -69,9 +69,9 @@ TEST_CASE("counters-add-up asks a read at level one for nothing that its replica
   story.cluster().at(1s);
   count(story, request(1, 1), "5", Consistency::one);
   read(story, request(3, 1), "0", Consistency::one);
-  CHECK(story.violations().empty());
   read(story, request(3, 2), "6", Consistency::one);
-  CHECK(story.violations().size() == 1);
+  REQUIRE(story.end().violations().size() == 1);
+  CHECK(story.violations().front().fields.at("value") == "6");
 }
 
 TEST_CASE("counters-add-up does not judge what is no counter") {

@@ -36,7 +36,7 @@ TEST_CASE("linearizable accepts registers, unknown outcomes, and reads without a
   story.remove(request(1, 5), "k").read(request(1, 6), "k", kQuorum, {request(1, 5)});
   story.write(request(1, 7), "another, which nobody reads").end();
   CHECK(story.violations().empty());
-  CHECK(story.judged(kName) == 8);
+  CHECK(story.judged(kName) == 6);
 }
 
 TEST_CASE("linearizable rejects a read of what was overwritten, and names no more than it takes") {
@@ -140,8 +140,8 @@ TEST_CASE("linearizable reports a key that it cannot decide, and never passes it
     story.read(request(20, 1), "k", kQuorum, {request(1, 1)});
     story.read(request(20, 2), "k", kQuorum, {request(2, 1)}).end();
     const std::vector<Violation> violations = story.violations();
-    REQUIRE(violations.size() == 1);
-    return violations.front().says;
+    REQUIRE(violations.size() + story.undecided().size() == 1);
+    return violations.empty() ? story.undecided().at(kName).why : violations.front().says;
   };
   CHECK(told({.bytes = 1'024}).starts_with("linearizability of k is undecided"));
   CHECK(told({.bytes = 1'048'576}).starts_with("Not linearizable: "));

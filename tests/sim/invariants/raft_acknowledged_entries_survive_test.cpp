@@ -95,17 +95,18 @@ TEST_CASE("raft-acknowledged-entries-survive does not judge a node that has a tw
 }
 
 TEST_CASE("raft-acknowledged-entries-survive does not judge a disk that a fault made lie") {
-  const auto lied = [](const std::string& whose) {
+  const auto lied = [](NodeId whose, bool misreports) {
     Story story = three_entries();
-    story.tell(0,
-               fact::FaultInjected{"lost-sync", "the disk of " + whose + " loses what it syncs"});
+    story.tell(0, fact::FaultInjected{.fault = "any",
+                                      .target = "",
+                                      .nodes = {whose},
+                                      .traits = {.misreports_disk = misreports}});
     story.crash(2).start(2).tell(2, recovers(0, 1, 1));
     return story.violations().size();
   };
-  CHECK(lied("node-2") == 0);
-  CHECK(lied("the leader (node-2)") == 0);
-  CHECK(lied("all nodes") == 0);
-  CHECK(lied("node-21") == 1);
+  CHECK(lied(NodeId(2), true) == 0);
+  CHECK(lied(NodeId(3), true) == 1);
+  CHECK(lied(NodeId(2), false) == 1);
 }
 
 }  // namespace raft_acknowledged_entries_survive_test

@@ -12,7 +12,13 @@ namespace {
 const std::string kName = "raft-stable-leader";
 
 Fact fault(const std::string& name, const std::string& target = "") {
-  return fact::FaultInjected{name, target};
+  if (name == "heal") return fact::FaultEnded{"partition", "partition"};
+  return fact::FaultInjected{
+      .fault = name,
+      .target = target,
+      .label = name,
+      .nodes = {NodeId(3)},
+      .traits = {.ended_by_heal = name == "partition", .starts = name == "restart"}};
 }
 
 // node-1 leads term 1 while node-3 is cut off, from 10 s to 20 s.

@@ -42,7 +42,7 @@ TEST_CASE("sets-keep-elements accepts what was added, with and without what is u
   begin(story, request(2, 2), OperationKind::discard, "a");
   read(story, request(3, 4), "b");
   read(story, request(3, 5), "a, b");
-  CHECK(story.violations().empty());
+  CHECK(story.end().violations().empty());
   CHECK(story.judged(kName) == 5);
 }
 
@@ -52,17 +52,15 @@ TEST_CASE("sets-keep-elements rejects an element that is lost, and one that nobo
   add(lost, request(1, 1), "a");
   add(lost, request(1, 2), "b");
   read(lost, request(3, 1), "b");
-  REQUIRE(lost.violations().size() == 1);
-  CHECK(lost.violations().front().says ==
-        "a read of k at level quorum returned {b}, which lacks \"a\", which was added and never "
-        "discarded");
+  REQUIRE(lost.end().violations().size() == 1);
+  CHECK(lost.violations().front().says.find(
+            "lacks \"a\", although its addition was acknowledged") != std::string::npos);
   Story extra({kName});
   extra.cluster().at(1s);
   add(extra, request(1, 1), "a");
   read(extra, request(3, 1), "a, x");
-  REQUIRE(extra.violations().size() == 1);
-  CHECK(extra.violations().front().says ==
-        "a read of k at level quorum returned {a, x}, which has \"x\", which was never added");
+  REQUIRE(extra.end().violations().size() == 1);
+  CHECK(extra.violations().front().says.ends_with("has \"x\", although it was never added"));
 }
 
 TEST_CASE("sets-keep-elements rejects an empty answer for a set that has elements") {
@@ -70,7 +68,7 @@ TEST_CASE("sets-keep-elements rejects an empty answer for a set that has element
   story.cluster().at(1s);
   add(story, request(1, 1), "a");
   read(story, request(3, 1), "");
-  CHECK(story.violations().size() == 1);
+  CHECK(story.end().violations().size() == 1);
 }
 
 }  // namespace sets_keep_elements_test

@@ -80,8 +80,10 @@ class Story {
   Story& read(RequestId id, const Key& key, Consistency level, std::vector<RequestId> observed);
 
   // ---- Verdict ---------------------------------------------------------------------------------
+  void inform(const Aftermath& aftermath) { judges_.inform(aftermath); }
   Story& end(const Aftermath& aftermath = {});
   std::vector<Violation> violations() const;
+  VerdictScope::Gaps undecided() const { return judges_.undecided(); }
   std::uint64_t judged(const std::string& invariant) const;
   // What the run lacked for one that never judged.
   std::string lacked(const std::string& invariant) const;

@@ -83,6 +83,10 @@ TEST_CASE("a core that does not come back in time is missed, unless nothing is p
   schedule.check = {"raft-election-safety"};
   schedule.timeline.back().trigger = trigger::At{MonotonicTime(40s)};  // it has been removed
   schedule.timeline[1].action = action::Wait{};
+  CHECK(run(schedule).reason.code == "settle-limit");
+  schedule.limits.settle = 30s;
+  schedule.timeline[0].action = inject("isolate", NodeId(3));
+  schedule.node.membership.rejoin_when_removed = false;
   const RunRecord record = run(schedule);
   CHECK(record.verdict == Verdict::fail);
   REQUIRE_FALSE(record.unmet.empty());

@@ -194,7 +194,7 @@ TEST_CASE("model: a run does not pass without a final read of every node") {
   const RunRecord record = run(schedule_of(file_of(
       "  - { workload: { model: set, operations: 20 } }\n"
       "  - { after: 1s, crash: node-2 }\n  - { workload: { model: set, final: true } }\n")));
-  CHECK(record.verdict == Verdict::vacuous);
+  CHECK(record.verdict == Verdict::unknown);
   CHECK(record.verdict_says.c_str() == doctest::Contains("no final read succeeded for node-2"));
 }
 

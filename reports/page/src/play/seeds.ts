@@ -77,7 +77,7 @@ export class Seeds {
     );
     this.grid.append(...squares);
     let shrinking: Promise<void> | undefined;
-    let [failed, vacuous] = [0, 0];
+    let [failed, vacuous, unknown] = [0, 0, 0];
     for (const square of squares) {
       const setup = changed(searched, 'seed', square.value);
       const trial = await this.searcher.ask({ ask: 'trial', setup });
@@ -93,7 +93,8 @@ export class Seeds {
       square.onchange = show;
       failed += Number(trial.failed);
       vacuous += Number(trial.verdict === 'vacuous');
-      this.tally.textContent = `${failed} of ${trial.seed} seeds failed${vacuous ? `; in ${vacuous} a check had nothing to verify` : ''}.`;
+      unknown += Number(trial.verdict === 'unknown');
+      this.tally.textContent = `${failed} of ${trial.seed} seeds failed${vacuous ? `; in ${vacuous} a check had nothing to verify` : ''}${unknown ? `; ${unknown} undecided` : ''}.`;
       if (!trial.failed || shrinking) continue;
       show();
       this.finding.append(

@@ -168,6 +168,7 @@ export const campaign: Make<CampaignData> = (data) => {
         data.failures.length ? 'Failures' : data.inconclusive ? 'No verdict' : 'No failures',
       ),
       data.why_inconclusive ? h('p', {}, `No verdict, because ${data.why_inconclusive}.`) : null,
+      ...(data.scope ?? []).map((line) => h('p', { class: 'scope' }, line)),
       ...failures,
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,
       data.rate.length ? rate : null,

@@ -186,9 +186,9 @@ void Caller::conclude(const SystemRequest& request, const Reply& reply) {
   has_found_value_ = has_found_value_ || result == ResultKind::value;
   // Replies for missing keys are alike, so a few suffice to show one for a key that exists.
   constexpr std::size_t kMismatchesMax = 10;
-  if (!reply.mismatch.empty() && !has_found_value_ && mismatches_.size() < kMismatchesMax &&
-      mismatches_.insert(reply.mismatch).second) {
-    machine_.log(std::string(kSuspectLine) + reply.mismatch);
+  if (!reply.mismatch.says.empty() && !has_found_value_ && mismatches_.size() < kMismatchesMax &&
+      mismatches_.insert(reply.mismatch.says).second) {
+    machine_.log_coded({reply.mismatch.code, std::string(kSuspectLine) + reply.mismatch.says});
   }
   if (result == ResultKind::unavailable) {
     if (is_running_()) note("a client was refused: " + reply.why);
@@ -210,7 +210,8 @@ NodeId Caller::node_named(const std::string& host) const {
 
 void Caller::note(const std::string& line) {
   constexpr std::size_t kNotesMax = 10;
-  if (notes_.size() < kNotesMax && notes_.insert(line).second) machine_.log("rejoin: " + line);
+  if (notes_.size() < kNotesMax && notes_.insert(line).second)
+    machine_.log_coded({"client-note", "rejoin: " + line});
 }
 
 }  // namespace rejoin::sim::real

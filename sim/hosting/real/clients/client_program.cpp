@@ -70,7 +70,8 @@ void ClientProgram::read(std::string_view line) {
   reject_deep_json(line, "the client program");
   const auto json = nlohmann::json::parse(line, nullptr, false);
   const auto fail = [&](std::string_view why) {
-    failure_("the client program wrote " + json_text(line) + ", " + std::string(why));
+    failure_({"invalid-client-output",
+              "the client program wrote " + json_text(line) + ", " + std::string(why)});
   };
   if (!json.is_object() || !json.contains("id") || !json["id"].is_number_unsigned()) {
     return fail("and not an answer such as {\"id\":7,\"result\":\"ok\"}");

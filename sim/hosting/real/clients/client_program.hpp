@@ -25,7 +25,7 @@ namespace rejoin::sim::real {
 class ClientProgram {
  public:
   using Answer = std::function<void(const SystemAnswer&)>;
-  using Failure = std::function<void(const std::string& what)>;
+  using Failure = std::function<void(const Diagnosis& what)>;
   explicit ClientProgram(Failure failure) : failure_(std::move(failure)) {}
 
   // What does not let it start; empty: nothing.

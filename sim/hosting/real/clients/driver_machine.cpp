@@ -21,7 +21,7 @@ class DriverMachine final : public GuestNode {
  private:
   void launch() override {
     const std::string problem = driver_.start(os(), command_of(options().deployment.driver));
-    if (!problem.empty()) on_failure("the client program: " + problem);
+    if (!problem.empty()) on_failure({"not-started", "the client program: " + problem});
   }
   void forget_programs() override {}  // clients never crash
   [[nodiscard]] bool is_ready() const override { return has_programs(); }
@@ -30,7 +30,7 @@ class DriverMachine final : public GuestNode {
                 [this, request](const SystemAnswer& answer) { machine().answer(request, answer); });
   }
 
-  ClientProgram driver_{[this](const std::string& what) { on_failure(what); }};
+  ClientProgram driver_{[this](const Diagnosis& what) { on_failure(what); }};
   // It has no named processes: it only tells the setup when the driver runs.
   Supervisor supervisor_{
       *this, [this] { return is_ready() ? Operable::Stage::ready : Operable::Stage::starting; }};

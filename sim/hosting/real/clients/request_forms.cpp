@@ -31,15 +31,16 @@ std::optional<std::string> pointer_to_written(const nlohmann::json& json, int de
   return std::nullopt;
 }
 
-std::string describe_mismatch(const std::string& pointer, std::string_view content,
-                              const nlohmann::json& json) {
+Diagnosis describe_mismatch(const std::string& pointer, std::string_view content,
+                            const nlohmann::json& json) {
   const std::string says = "`value: " + excerpt(pointer) + "` matches no value in the reply " +
                            printable(excerpt(content, "`")) + ". ";
-  if (writer_of(std::string(content))) return says + "The whole reply is the value: drop `value`";
+  if (writer_of(std::string(content)))
+    return {"value-elsewhere", says + "The whole reply is the value: drop `value`"};
   if (const auto found = pointer_to_written(json); found && !found->empty()) {
-    return says + "The value is at `" + printable(excerpt(*found)) + "`";
+    return {"value-elsewhere", says + "The value is at `" + printable(excerpt(*found)) + "`"};
   }
-  return says + std::string(kMayBeMissingKey);
+  return {kNoValueInReply, says + std::string(kMayBeMissingKey)};
 }
 
 }  // namespace

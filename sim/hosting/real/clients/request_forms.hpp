@@ -72,7 +72,7 @@ struct Reply {
   // The request had no effect and is to be repeated there.
   std::optional<Route> redirect{};
   std::string why{};       // of a refusal, a redirect or an unknown outcome, for people
-  std::string mismatch{};  // a sentence, if `value_at` matched no value in the reply
+  Diagnosis mismatch{};    // if `value_at` matched no value in the reply
   // Of RequestForm::invoke, if it succeeded: one for each invocation.
   std::vector<history::Datum> outputs{};
 

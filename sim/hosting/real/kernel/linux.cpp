@@ -354,7 +354,9 @@ bool Linux::handle(GuestThread& thread, const GuestStop& stop) {
     case Kind::spins:
       return on_spin(thread, stop.spin);
     case Kind::hangs:
-      fail("system call " + name_of_call(thread.call.number) + " does not return");
+      fail({"system-call-hangs",
+            "system call " + name_of_call(thread.call.number) + " does not return",
+            {{"cause", name_of_call(thread.call.number)}}});
       return false;
     case Kind::ended:
       on_end(thread, stop.status);
@@ -363,7 +365,7 @@ bool Linux::handle(GuestThread& thread, const GuestStop& stop) {
   return false;
 }
 
-void Linux::fail(const std::string& what) {
+void Linux::fail(const Diagnosis& what) {
   if (std::exchange(is_over_, true)) return;
   listener_.on_failure(what);
 }

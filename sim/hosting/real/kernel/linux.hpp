@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/diagnosis.hpp"
 #include "sim/hosting/real/descriptors/open_file.hpp"
 #include "sim/hosting/real/filesystem/file_system.hpp"
 #include "sim/hosting/real/kernel/futexes.hpp"
@@ -66,7 +67,7 @@ class LinuxListener {
   // A process that a program started has died of a fault signal, such as SIGSEGV, which no other
   // process had sent to it.
   virtual void on_crash(const GuestProcess& process, int signal) = 0;
-  virtual void on_failure(std::string_view what) = 0;
+  virtual void on_failure(const Diagnosis& what) = 0;
   // A program runs code of this file: an executable, a script or a library. `host_file` is open.
   virtual void on_code_file(const std::string& path, int host_file) = 0;
   // The process is about to write to its standard output or error.
@@ -181,7 +182,7 @@ class Linux {
   [[nodiscard]] const Network& network() const { return network_; }
   [[nodiscard]] LinuxListener& listener() { return listener_; }
   [[nodiscard]] std::uint64_t random();
-  void fail(const std::string& what);
+  void fail(const Diagnosis& what);
   // For pipes, sockets and other files without a name.
   [[nodiscard]] std::uint64_t next_anonymous_inode() { return ++last_anonymous_inode_; }
 

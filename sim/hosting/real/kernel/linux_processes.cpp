@@ -181,7 +181,9 @@ void Linux::adopt(GuestThread& maker, ::pid_t real) {
   }
   ready_.push_back(&made);
   if (living_ > kThreadsMax) {
-    fail("it has more than " + std::to_string(kThreadsMax) + " threads and processes");
+    fail({"too-many-threads",
+          "it has more than " + std::to_string(kThreadsMax) + " threads and processes",
+          {{"limit", std::to_string(kThreadsMax)}}});
   }
 }
 

@@ -223,9 +223,9 @@ bool Linux::on_spin(GuestThread& thread, Spin spin) {
   Preemption& preemption = thread.process->guest->preemption();
   if (spin == Spin::reads_clock) return after_poll(thread, ~std::uint64_t{0});
   if (spin == Spin::exhausted || state.spun > options_.patience) {
-    fail("a thread has computed for " + rejoin::to_text(Duration(options_.patience)) +
-         " without a system call: " + scheduling::describe(thread) +
-         ". If that is no endless loop, give it more `patience`");
+    fail({"busy-loop", "a thread has computed for " + rejoin::to_text(Duration(options_.patience)) +
+                           " without a system call: " + scheduling::describe(thread) +
+                           ". If that is no endless loop, give it more `patience`"});
     return false;
   }
   Nanoseconds cost = scheduling::kForcedCost;

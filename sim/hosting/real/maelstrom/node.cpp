@@ -91,7 +91,7 @@ class MaelstromNode final : public GuestNode {
         std::make_shared<Lines>(os(), [this](std::string_view line) { read(line); });
     const std::string problem = os().start(command_of(text_param(options(), "command")),
                                            {.input = input_, .output = output});
-    if (!problem.empty()) return on_failure(problem);
+    if (!problem.empty()) return on_failure({"not-started", problem});
     Json all = Json::array();
     for (const NodeId node : machine().nodes()) all.push_back(cluster_.name_of(node));
     const Json init = {
@@ -111,9 +111,9 @@ class MaelstromNode final : public GuestNode {
 
   void on_own_timer() override {
     if (is_ready_) return;
-    on_failure(
-        "it has not answered `init` within 10 s: a Maelstrom node reads messages from "
-        "standard input and answers on standard output");
+    on_failure({"not-initialised",
+                "it has not answered `init` within 10 s: a Maelstrom node reads messages from "
+                "standard input and answers on standard output"});
   }
   [[nodiscard]] bool is_ready() const override { return is_ready_; }
 
@@ -144,7 +144,8 @@ class MaelstromNode final : public GuestNode {
     const std::string type = body.value("type", Json()).dump();
     const char* const expected = greetings_ == 1 ? "\"init_ok\"" : "\"topology_ok\"";
     if (type != expected) {
-      return on_failure("it answered with " + body.dump() + ", and not with the type " + expected);
+      return on_failure({"invalid-reply", "it answered with " + body.dump() +
+                                              ", and not with the type " + expected});
     }
     if (workload_ == "broadcast" && greetings_ == 1) {
       const Json request = {
@@ -153,7 +154,7 @@ class MaelstromNode final : public GuestNode {
     }
     if (greetings_ == 2 && cluster_.has_model()) {
       const std::string problem = problem_of_topology_reply(exact_body(line, body));
-      if (!problem.empty()) return on_failure(problem);
+      if (!problem.empty()) return on_failure({"invalid-reply", problem});
     }
     is_ready_ = true;
     for (const SystemRequest& request : std::exchange(early_requests_, {})) ask(request);
@@ -178,8 +179,10 @@ class MaelstromNode final : public GuestNode {
     }
     if (body.empty()) {
       const bool is_plain = request.kind != OperationKind::transaction;
-      return on_failure("clients of the workload " + workload_ + " know no " +
-                        (is_plain ? std::string(to_name(request.kind)) : request.value));
+      const std::string operation = is_plain ? std::string(to_name(request.kind)) : request.value;
+      return on_failure({"unsupported-operation",
+                         "clients of the workload " + workload_ + " know no " + operation,
+                         {{"workload", workload_}, {"operation", operation}}});
     }
     cluster_.open_requests[request.id] = request;
     cluster_.storms.on_request(machine().node());
@@ -190,10 +193,11 @@ class MaelstromNode final : public GuestNode {
     const auto id = body.find("in_reply_to");
     if (id == body.end() || !id->is_number_unsigned()) {
       const std::string problem = "an answer to a client lacks `in_reply_to`";
-      if (!cluster_.has_model()) return on_failure(problem + ": " + body.dump());
+      if (!cluster_.has_model()) return on_failure({"invalid-reply", problem + ": " + body.dump()});
       // Maelstrom's clients skip it, and a proper reply may follow.
       if (std::exchange(has_warned_, true)) return;
-      return machine().log(std::string(kWarningLine) + name_ + ": " + problem + ", and is ignored");
+      return machine().log_coded({"reply-ignored", std::string(kWarningLine) + name_ + ": " +
+                                                       problem + ", and is ignored"});
     }
     const auto open = cluster_.open_requests.extract({client, id->get<std::uint64_t>()});
     if (open.empty()) return;
@@ -202,7 +206,7 @@ class MaelstromNode final : public GuestNode {
                             ? decode_rpc(workload_, history::decode_request(request.value).value(),
                                          exact_body(line, body))
                             : read_reply(workload_, request, body);
-    if (!reply.wrong.empty()) return on_failure(reply.wrong);
+    if (!reply.wrong.empty()) return on_failure({reply.code, reply.wrong, reply.fields});
     if (!reply.generated.empty()) {
       machine().claim("the owner of id " + reply.generated, to_name(request.id));
     }
@@ -222,9 +226,10 @@ class MaelstromNode final : public GuestNode {
                           message["body"].is_object() && (has_source || !cluster_.has_model());
     if (!is_whole) {
       return on_failure(
-          "it wrote a line to standard output that is no message with a known `src`, a `dest` "
-          "and a `body`; logs belong on standard error:\n" +
-          printable(line));
+          {"invalid-output",
+           "it wrote a line to standard output that is no message with a known `src`, a `dest` "
+           "and a `body`; logs belong on standard error:\n" +
+               printable(line)});
     }
     // on_message recognises a message by its first character.
     line.remove_prefix(line.find('{'));
@@ -239,10 +244,12 @@ class MaelstromNode final : public GuestNode {
     }
     const NodeId node = cluster_.node_named(to);
     if (node.is_none()) {
-      return on_failure("it sent a message to `" + to + "`, and there are " +
-                        cluster_.name_of(NodeId(1)) + " to " +
-                        cluster_.name_of(machine().nodes().back()) +
-                        ", clients, lin-kv, seq-kv, lww-kv and lin-tso");
+      return on_failure({"unknown-destination",
+                         "it sent a message to `" + to + "`, and there are " +
+                             cluster_.name_of(NodeId(1)) + " to " +
+                             cluster_.name_of(machine().nodes().back()) +
+                             ", clients, lin-kv, seq-kv, lww-kv and lin-tso",
+                         {{"to", to}}});
     }
     const std::string type = type_of(message);
     message["body"].erase("msg_id");
@@ -285,8 +292,10 @@ class MaelstromNode final : public GuestNode {
   // `written` is the message, if this node wrote it.
   void report_storm(std::string_view type, std::string_view written, const std::string& how) {
     cluster_.has_storm = true;
-    machine().fail("message storm: `" + printable(type) + "` messages " + how + '\n' +
-                   printable(written));
+    machine().fail_coded(
+        {"message-storm",
+         "message storm: `" + printable(type) + "` messages " + how + '\n' + printable(written),
+         {{"type", printable(type)}}});
   }
 
   Cluster& cluster_;
@@ -393,7 +402,8 @@ std::string problem_of_model(const SystemOptions& options, std::string_view mode
      .make_services = [](Machine& machine, const SystemOptions&) -> std::unique_ptr<Replica> {
        return std::make_unique<Services>(machine);
      },
-     .model_problem = problem_of_model});
+     .model_problem = problem_of_model,
+     .has_large_datagrams = true});
 
 }  // namespace
 

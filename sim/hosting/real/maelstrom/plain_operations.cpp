@@ -170,7 +170,9 @@ Reply read_reply(std::string_view workload, const SystemRequest& request, const 
     return {.wrong = "`" + type + "` lacks `" + std::string(form->found) + "`"};
   if (workload == "echo") {
     const Json asked = number_for(request.value);
-    if (*found != asked) return {.wrong = "the echo of " + asked.dump() + " is " + found->dump()};
+    if (*found != asked)
+      return {.wrong = "the echo of " + asked.dump() + " is " + found->dump(),
+              .code = "wrong-echo"};
     return {.answer = SystemAnswer{.result = ResultKind::ok}};
   }
   if (workload == "unique-ids") {

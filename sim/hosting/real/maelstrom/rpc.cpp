@@ -244,7 +244,9 @@ Reply decode_rpc(std::string_view workload, std::vector<history::MicroOp> micro_
   } else if (problem.empty() && !form.output.empty()) {
     micro_ops.front().output = rpc::without_null_lists(form.shape, *body.find(form.output));
   }
-  if (!problem.empty()) return {.wrong = rpc::invalid_reply(form, problem, body)};
+  if (!problem.empty())
+    return {.wrong = rpc::invalid_reply(form, problem, body),
+            .fields = {{"request", std::string(form.type)}}};
   return {.answer =
               SystemAnswer{.result = ResultKind::ok, .value = history::encode_outputs(micro_ops)}};
 }

@@ -27,6 +27,8 @@ struct Reply {
   std::optional<SystemAnswer> answer{};  // none: the outcome is unknown
   std::string generated{};               // of a plain operation: an id that must be unique
   std::string wrong{};                   // how it breaks the protocol, as a sentence
+  const char* code = "invalid-reply";    // of that failure
+  Diagnosis::Fields fields{};
 };
 
 // None: the workload has no such request.

@@ -94,13 +94,14 @@ void Supervisor::prepare_disk(std::size_t command) {
     if (errand->is_over) return;
     setup_problem_ = '`' + errand->command + "` has not ended after " + rejoin::to_text(limit) +
                      (errand->output.empty() ? "" : "; its output:\n" + errand->last_lines());
-    warn("`first-start` hangs in `" + errand->command + '`');
+    warn("first-start-hangs", "`first-start` hangs in `" + errand->command + '`');
   });
   run_now(errand, [this, errand, command, patience] {
     if (errand->failure.empty()) return prepare_disk(command + 1);
     if (node_.now() - preparing_since_ >= patience.count() && setup_problem_.empty()) {
       // After setup, a fault may be the reason.
-      warn("`first-start` keeps failing: `" + errand->command + "` ends with " + errand->failure);
+      warn("first-start-fails",
+           "`first-start` keeps failing: `" + errand->command + "` ends with " + errand->failure);
       setup_problem_ = '`' + errand->command + "` still ends with " + errand->failure + " after " +
                        rejoin::to_text(patience) + " (`listens-within`)" +
                        (errand->output.empty() ? "" : "; its output:\n" + errand->last_lines());
@@ -147,7 +148,7 @@ void Supervisor::start_services() {
 
 bool Supervisor::start(const std::string& name) {
   const auto pid = node_.os().spawn(node_.command_of(commands().at(name)));
-  if (!pid) node_.on_failure(pid.error());
+  if (!pid) node_.on_failure({"not-started", pid.error()});
   services_[name] = {.pid = pid.value_or(0)};
   return pid.has_value();
 }
@@ -196,11 +197,11 @@ void Supervisor::on_service_exit(const std::string& name, int status) {
   const bool is_doubtful = is_timely && WIFEXITED(status) && WEXITSTATUS(status) == 1;
   if (!died_of_signal && !is_doubtful &&
       !(is_asked && supervising::is_orderly(status, cause->number))) {
-    return node_.on_server_exit(name == kMainProcess ? "it" : "its process `" + name + '`', status);
+    return node_.on_server_exit(name == kMainProcess ? "" : name, status);
   }
   if (is_doubtful || (status == 0 && !is_timely)) {
-    warn("the process `" + name + "` ended with " + ending_of(status) + (is_timely ? "" : " long") +
-         " after its signal");
+    warn("process-ended", "the process `" + name + "` ended with " + ending_of(status) +
+                              (is_timely ? "" : " long") + " after its signal");
   }
   signals = {*cause};
   // A process that handled the signal has had its chance to stop its children.
@@ -217,7 +218,7 @@ void Supervisor::await_group(const std::string& name) {
     // `stop` has its own timeout.
     Nanoseconds& deadline = services_.at(name).signals.front().excuses_until;
     if (stops_ == 0 && node_.now() > deadline) {
-      warn("children of the process `" + name + "` outlived it, and are killed");
+      warn("orphans-killed", "children of the process `" + name + "` outlived it, and are killed");
       signal_group(group, SIGKILL);
       deadline = node_.now() + supervising::kShutdownMax.count();
     }
@@ -250,8 +251,9 @@ void Supervisor::signal_group(int group, int signal) {
   }
 }
 
-void Supervisor::warn(const std::string& text) {
-  node_.machine().log(std::string(kWarningLine) + to_name(node_.machine().node()) + ": " + text);
+void Supervisor::warn(const char* code, const std::string& text) {
+  node_.machine().log_coded(
+      {code, std::string(kWarningLine) + to_name(node_.machine().node()) + ": " + text});
 }
 
 // ---- The operator --------------------------------------------------------------------------
@@ -296,7 +298,8 @@ void Supervisor::run_now(const std::shared_ptr<Errand>& errand, std::function<vo
     (all += all.empty() ? "" : "\n") += line;
     if (all.size() > supervising::kOutputBytesMax) {
       all.erase(0, all.size() / 2);
-      warn('`' + errand->command + "` printed more than 16 MiB, and patterns see only the end");
+      warn("output-truncated",
+           '`' + errand->command + "` printed more than 16 MiB, and patterns see only the end");
     }
   });
   output->report_last_line();

@@ -56,8 +56,10 @@ Outcome perform(Linux& os, GuestThread& thread) {
 }
 
 Outcome unsupported(Linux& os, const GuestThread& thread, std::string_view feature) {
-  os.fail("it made the system call " + name_of_call(thread.call.number) + " with " +
-          std::string(feature) + ", which the simulated machine does not support");
+  const std::string call = name_of_call(thread.call.number) + " with " + std::string(feature);
+  os.fail({"unknown-system-call",
+           "it made the system call " + call + ", which the simulated machine does not support",
+           {{"cause", call}}});
   return -ENOSYS;
 }
 

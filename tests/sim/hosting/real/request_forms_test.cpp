@@ -41,7 +41,7 @@ std::string described(const std::optional<Reply>& reply) {
     return (to->asking ? "ask " : "to ") + to->host + ':' + std::to_string(to->port) + to->target;
   }
   if (!reply->answer) return "unknown";
-  if (!reply->mismatch.empty()) return "mismatch";
+  if (!reply->mismatch.says.empty()) return "mismatch";
   if (reply->answer->result == ResultKind::value) return '=' + reply->answer->value;
   if (reply->answer->result == ResultKind::not_found) return "absent";
   return reply->answer->result == ResultKind::ok ? "ok" : "refused";
@@ -261,9 +261,9 @@ TEST_CASE("the value in a JSON answer is found by its place") {
   const auto mismatch = [&get](const std::string& body) {
     return get.reply(response(200, body), StreamState::open, 1'000'000)->mismatch;
   };
-  CHECK(mismatch(R"({"a/b":["x","client-1/17"]})").ends_with("The value is at `/a~1b/1`"));
-  CHECK(mismatch("client-1/17").ends_with("drop `value`"));
-  CHECK(mismatch(std::string(900, '[') + std::string(900, ']')).size() < 300);
+  CHECK(mismatch(R"({"a/b":["x","client-1/17"]})").says.ends_with("The value is at `/a~1b/1`"));
+  CHECK(mismatch("client-1/17").says.ends_with("drop `value`"));
+  CHECK(mismatch(std::string(900, '[') + std::string(900, ']')).says.size() < 300);
   CHECK_THROWS_WITH(mismatch(std::string(100'000, '[') + std::string(100'000, ']')),
                     doctest::Contains("nested more than"));
   get.options.not_found.set(200);

@@ -148,12 +148,12 @@ void Flight::detect_losses(Nanoseconds now) {
       loss_deadline_ = std::min(loss_deadline_, sent.at + patience);
     } else {
       mark_lost(sent, true);
-      begin_recovery();
+      inform();
     }
   }
 }
 
-void Flight::begin_recovery() {
+void Flight::inform() {
   if (is_recovering()) return;
   recovery_end_ = sent_.back().range.end;
   undo_window_ = window_;
@@ -172,7 +172,7 @@ void Flight::undo_recovery() {
 }
 
 void Flight::on_timeout() {
-  begin_recovery();
+  inform();
   recovery_end_ = sent_.back().range.end;
   is_timed_out_ = true;
   window_ = 1;

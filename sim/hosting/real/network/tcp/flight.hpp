@@ -74,7 +74,7 @@ class Flight {
   [[nodiscard]] Range resend(Sent& sent, Nanoseconds now);
   void on_delivered(Sent& sent, const Segment& ack, Nanoseconds now);
   void mark_lost(Sent& sent, bool is_lost);
-  void begin_recovery();
+  void inform();
   void undo_recovery();
   void grow(std::uint32_t delivered);
 

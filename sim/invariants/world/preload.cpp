@@ -8,7 +8,7 @@
 
 namespace rejoin::sim {
 
-void World::begin_preload(const ClusterShape& shape) {
+void VersionOrder::begin_preload(const ClusterShape& shape) {
   preloaded_ = std::make_unique<Preloaded>();
   Preloaded& data = *preloaded_;
   data.keys = shape.preload.keys;
@@ -23,15 +23,9 @@ void World::begin_preload(const ClusterShape& shape) {
   data.write.label = "preload";
   data.write.returned = MonotonicTime{};
   data.write.result = ResultKind::ok;
-  for (std::uint32_t p = 0; p < partitions_; ++p) {
-    for (const NodeId owner : data.map->owners[p]) {
-      shadow(owner).live_keys += data.unshadowed[p].size();
-      shadow(owner).durable_seq = data.keys.count;
-    }
-  }
 }
 
-const Operation* World::preloaded_write(const Key& key) const {
+const Operation* VersionOrder::preloaded_write(const Key& key) const {
   const auto index = preloaded_index(key);
   if (!index) return nullptr;
   if (const ShadowKey* const known = preloaded_->shadow_at(*index)) {
@@ -42,7 +36,7 @@ const Operation* World::preloaded_write(const Key& key) const {
   return &preloaded_->write;
 }
 
-const Operation* World::preloaded_write(RequestId id) const {
+const Operation* VersionOrder::preloaded_write(RequestId id) const {
   if (id.is_none() || id.n > preloaded_->keys.count) return nullptr;
   if (const KeyHistory* const history = preloaded_history(id)) return &history->writes.front();
   if (std::exchange(preloaded_->write.id, id) != id) {
@@ -51,14 +45,14 @@ const Operation* World::preloaded_write(RequestId id) const {
   return &preloaded_->write;
 }
 
-KeyHistory* World::preloaded_history(RequestId id) const {
+KeyHistory* VersionOrder::preloaded_history(RequestId id) const {
   if (id.is_none() || id.n > preloaded_->keys.count) return nullptr;
   const ShadowKey* const key = preloaded_->shadow_at(static_cast<std::size_t>(id.n - 1));
   return key == nullptr ? nullptr : key->history;
 }
 
 // `key` is new.
-void World::add_preloaded_write(ShadowKey& key, std::uint32_t index) {
+void VersionOrder::add_preloaded_write(ShadowKey& key, std::uint32_t index) {
   const Operation& write = *preloaded_write(preload_origin(index));
   KeyHistory& history = begin_history(key);
   history.writes.reserve(2);
@@ -67,49 +61,61 @@ void World::add_preloaded_write(ShadowKey& key, std::uint32_t index) {
   history.acknowledged = history.newest = {0};
   history.replicas_max = copies_;
   --preloaded_->untouched;
-  const ShadowRecord record{.origin = write.id, .seq = 1};
-  for (const NodeId owner : preloaded_->map->owners_of(key.partition)) {
-    ShadowNode& node = shadow(owner);
-    const ShadowNode::Place place{.of = &key, .holder = key.holders.size()};
-    key.holders.push_back({.node = &node, .partition = key.partition, .record = record});
-    node.records[key.partition.value].push_back(place);
-    if (keeps_changes_) {
-      node.changes.push_front({.seq = 1, .place = place, .before = {}, .after = record});
+}
+
+void World::count_preloaded() {
+  const Preloaded& data = *preloaded();
+  for (std::uint32_t p = 0; p < partition_count(); ++p) {
+    for (const NodeId owner : data.map->owners[p]) {
+      add_node(owner).live_keys += data.unshadowed[p].size();
+      add_node(owner).durable_seq = data.keys.count;
     }
+  }
+}
+
+void World::shadow_preloaded(const Key& name) {
+  if (find_key(name) != nullptr || !preloaded_index(name)) return;
+  ShadowKey& key = add_key(name);
+  for (const NodeId owner : preloaded()->map->owners_of(key.partition)) {
+    preload_record(add_node(owner), key, key.history->writes.front().id);
   }
 }
 
 void World::shadow_preloaded(PartitionId partition) {
-  for (const std::uint32_t index : std::exchange(preloaded_->unshadowed[partition.value], {})) {
-    (void)shadow(preloaded_->keys.at(index));
+  for (const std::uint32_t index : std::exchange(preloaded()->unshadowed[partition.value], {})) {
+    shadow_preloaded(preloaded()->keys.at(index));
   }
 }
 
 void World::shadow_affected(const FactSource& source, const Fact& fact) {
-  const PartitionMap& first = *preloaded_->map;
+  const PartitionMap& first = *preloaded()->map;
   const auto* const recovered = std::get_if<fact::StoreRecovered>(&fact);
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
-    if (written->stored && !source.twin) (void)shadow(written->key);
+    if (written->stored && !source.twin) shadow_preloaded(written->key);
+  } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
+    shadow_preloaded(removed->key);
+  } else if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    if (changes_key(invoked->operation.kind)) shadow_preloaded(invoked->operation.key);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
     const Operation& read = returned->operation;
     if (read.result != ResultKind::value && read.result != ResultKind::not_found) return;
-    const std::optional<std::uint32_t> index = preloaded_->keys.index_of(read.key);
+    const std::optional<std::uint32_t> index = preloaded()->keys.index_of(read.key);
     if (!index) return;
     const bool is_right = read.result == ResultKind::value && read.others.empty() &&
-                          read.value == preloaded_->write.value && read.observed.size() == 1 &&
+                          read.value == preloaded()->write.value && read.observed.size() == 1 &&
                           read.observed.front() == preload_origin(*index);
-    if (!is_right) (void)shadow(read.key);
+    if (!is_right) shadow_preloaded(read.key);
   } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
-    if (dropped->partition.value < partitions_) shadow_preloaded(dropped->partition);
+    if (dropped->partition.value < partition_count()) shadow_preloaded(dropped->partition);
   } else if (const auto* applied = std::get_if<fact::MapApplied>(&fact)) {
-    if (applied->map == nullptr || applied->map->partition_count() != partitions_) return;
-    for (std::uint32_t p = 0; p < partitions_; ++p) {
+    if (applied->map == nullptr || applied->map->partition_count() != partition_count()) return;
+    for (std::uint32_t p = 0; p < partition_count(); ++p) {
       const auto had_it = [&](NodeId node) { return first.owns(node, PartitionId(p)); };
       if (!std::ranges::all_of(applied->map->owners[p], had_it)) shadow_preloaded(PartitionId(p));
     }
   } else if (is_any<fact::DiskWiped, fact::DiskBackedUp, fact::DiskRestored>(fact) ||
-             (recovered != nullptr && recovered->up_to < preloaded_->keys.count)) {
-    for (std::uint32_t p = 0; p < partitions_; ++p) {
+             (recovered != nullptr && recovered->up_to < preloaded()->keys.count)) {
+    for (std::uint32_t p = 0; p < partition_count(); ++p) {
       if (first.owns(source.node, PartitionId(p))) shadow_preloaded(PartitionId(p));
     }
   }

@@ -1,17 +1,68 @@
-// The history half of World: the order of versions, and what a read should have seen.
+#include "sim/invariants/world/version_order.hpp"
+
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "model/check.hpp"
-#include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
+
+VersionOrder::VersionOrder(const ClusterShape& shape)
+    : partitions_(shape.partitions),
+      copies_(shape.copies),
+      is_fixed_(shape.is_fixed),
+      forgets_after_(shape.forgets_after) {
+  if (!shape.preload.empty()) begin_preload(shape);
+}
+
+ShadowKey* VersionOrder::find_key(const Key& key) const {
+  if (preloaded_ != nullptr) {
+    const std::uint64_t index = preloaded_->keys.find(key);
+    if (index != preloaded_->keys.count) {
+      return preloaded_->shadow_at(static_cast<std::size_t>(index));
+    }
+  }
+  const auto* const found = stored_.find(key);
+  return found == nullptr ? nullptr : found->get();
+}
+
+ShadowKey& VersionOrder::add_key(const Key& key) {
+  if (ShadowKey* const known = find_key(key)) return *known;
+  auto added = std::make_unique<ShadowKey>();
+  added->key = key;
+  added->partition = partition_of(key, partitions_);
+  added->holders.reserve(copies_);
+  const std::optional<std::uint32_t> index = preloaded_index(key);
+  auto& place = index ? preloaded_->shadows[*index] : stored_[added->key];
+  place = std::move(added);
+  if (index) preloaded_->has_shadow[*index] = true;
+  if (index) add_preloaded_write(*place, *index);
+  return *place;
+}
+
+PartitionId VersionOrder::partition_of_key(const Key& key) const {
+  const ShadowKey* const known = find_key(key);
+  return known != nullptr ? known->partition : partition_of(key, partitions_);
+}
+
+void VersionOrder::absorb_client(MonotonicTime at, const Fact& fact) {
+  if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    invoke(at, invoked->operation);
+  } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
+    close(returned->operation.id);
+    returns_.push_back({.at = at, .order = order_, .client = returned->operation.id.client});
+    if (returned->operation.result == ResultKind::ok) acknowledge(at, returned->operation);
+    if (forgets_after_) forget_before(at - *forgets_after_, returned->operation);
+  } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
+    close(abandoned->operation.id);
+  }
+}
 
 // ---- Recording -------------------------------------------------------------------------------
 
 // After all that had returned before it began, and after what its client had been told until then.
-std::uint64_t World::order_of_call(MonotonicTime at, const Operation& operation) const {
+std::uint64_t VersionOrder::order_of_call(MonotonicTime at, const Operation& operation) const {
   if (operation.invoked >= at) return order_;
   auto next = std::partition_point(
       returns_.begin(), returns_.end(),
@@ -23,7 +74,7 @@ std::uint64_t World::order_of_call(MonotonicTime at, const Operation& operation)
   return order + 1;
 }
 
-const std::map<Key, KeyHistory>& World::keys() const {
+const std::map<Key, KeyHistory>& VersionOrder::keys() const {
   std::vector<std::pair<Key, std::size_t>> order;
   order.reserve(unsorted_.size());
   for (const auto& node : unsorted_) order.emplace_back(node.key(), order.size());
@@ -34,7 +85,7 @@ const std::map<Key, KeyHistory>& World::keys() const {
   return keys_;
 }
 
-KeyHistory& World::begin_history(ShadowKey& key) {
+KeyHistory& VersionOrder::begin_history(ShadowKey& key) {
   constexpr std::size_t kCachedKeys = 1'000;  // an insertion into a larger map waits for memory
   std::map<Key, KeyHistory> single;
   key.history = &(keys_.size() < kCachedKeys ? keys_ : single)[key.key];
@@ -47,19 +98,19 @@ KeyHistory& World::begin_history(ShadowKey& key) {
 }
 
 // Checkers are still to see the operation that has ended.
-void World::forget_before(MonotonicTime time, const Operation& ended) {
+void VersionOrder::forget_before(MonotonicTime time, const Operation& ended) {
   if (ended.kind == OperationKind::read) reads_.erase(std::exchange(last_read_, ended.id));
   // Half at a time, so that it costs O(1) amortised.
   const auto middle = returns_.begin() + std::ssize(returns_) / 2;
   if (middle->at < time) returns_.erase(returns_.begin(), middle);
 }
 
-REJOIN_INLINE inline const World::Call* World::find_call(RequestId id) const {
+REJOIN_INLINE inline const VersionOrder::Call* VersionOrder::find_call(RequestId id) const {
   const Call* const read = reads_.find(id);
   return read != nullptr ? read : calls_.find(id);
 }
 
-void World::invoke(MonotonicTime at, const Operation& operation) {
+void VersionOrder::invoke(MonotonicTime at, const Operation& operation) {
   const bool is_forgotten = forgets_after_ && operation.kind == OperationKind::read;
   Call& call = (is_forgotten ? reads_ : calls_)[operation.id];
   if (!std::exchange(call.open, true)) ++open_;
@@ -67,7 +118,7 @@ void World::invoke(MonotonicTime at, const Operation& operation) {
   const std::uint64_t order = call.order = order_of_call(at, operation);
   call.invoked = operation.invoked;
   if (!changes_key(operation.kind)) return;
-  ShadowKey& key = shadow(operation.key);
+  ShadowKey& key = add_key(operation.key);
   if (key.history == nullptr) (void)begin_history(key);
   KeyHistory& history = *(call.history = key.history);
   const std::size_t position = call.position = history.writes.size();
@@ -81,13 +132,13 @@ void World::invoke(MonotonicTime at, const Operation& operation) {
   history.contexts = history.contexts || !operation.context.empty();
 }
 
-void World::close(RequestId id) {
+void VersionOrder::close(RequestId id) {
   Call* call = reads_.find(id);
   if (call == nullptr) call = calls_.find(id);
   if (call != nullptr && std::exchange(call->open, false)) --open_;
 }
 
-void World::acknowledge(MonotonicTime at, const Operation& operation) {
+void VersionOrder::acknowledge(MonotonicTime at, const Operation& operation) {
   const Call* const call = calls_.find(operation.id);
   if (call == nullptr || call->history == nullptr) return;
   KeyHistory* const history = call->history;
@@ -111,7 +162,7 @@ void World::acknowledge(MonotonicTime at, const Operation& operation) {
 
 // Acknowledgements come in order, so the first to reach a write stays, and what has been reached
 // has passed it on to its own context already.
-void World::supersede(KeyHistory& history, std::size_t position, std::uint64_t order) {
+void VersionOrder::supersede(KeyHistory& history, std::size_t position, std::uint64_t order) {
   std::vector<std::size_t> pending{position};
   while (!pending.empty()) {
     const std::size_t at = pending.back();
@@ -125,19 +176,20 @@ void World::supersede(KeyHistory& history, std::size_t position, std::uint64_t o
   }
 }
 
-REJOIN_INLINE inline World::Written World::written(RequestId id) const {
+REJOIN_INLINE inline VersionOrder::Written VersionOrder::written(RequestId id) const {
   if (is_preloaded(id)) return {.history = preloaded_history(id)};
   const Call* const call = calls_.find(id);
   return call == nullptr ? Written{} : Written{call->history, call->position};
 }
 
-const Operation* World::find_write(RequestId id) const {
+const Operation* VersionOrder::find_write(RequestId id) const {
   if (is_preloaded(id)) return preloaded_write(id);
   const auto [history, position] = written(id);
   return history == nullptr ? nullptr : &history->writes[position];
 }
 
-std::optional<std::size_t> World::position_of(RequestId id, const KeyHistory& history) const {
+std::optional<std::size_t> VersionOrder::position_of(RequestId id,
+                                                     const KeyHistory& history) const {
   const Written write = written(id);
   if (write.history != &history) return std::nullopt;
   return write.position;
@@ -145,7 +197,7 @@ std::optional<std::size_t> World::position_of(RequestId id, const KeyHistory& hi
 
 // ---- Order of versions -----------------------------------------------------------------------
 
-bool World::older(RequestId a, RequestId b) const {
+bool VersionOrder::older(RequestId a, RequestId b) const {
   if (a == b) return false;
   const Call* const call = calls_.find(b);
   if (call == nullptr || call->history == nullptr) return false;
@@ -155,7 +207,7 @@ bool World::older(RequestId a, RequestId b) const {
 
 // Positions are in order of invocation, and both relations point forward in it: an acknowledgement
 // follows its invocation, and a context can name only what was invoked before.
-bool World::older(const KeyHistory& history, std::size_t a, std::size_t b) const {
+bool VersionOrder::older(const KeyHistory& history, std::size_t a, std::size_t b) const {
   if (a >= b) return false;
   // Take a chain from a to b. Up to its first link by acknowledgement it goes by contexts, so that
   // acknowledgement counts as superseding a, and it precedes the invocation of b.
@@ -163,14 +215,14 @@ bool World::older(const KeyHistory& history, std::size_t a, std::size_t b) const
   return seen_by(history, a, b);
 }
 
-bool World::seen_by(RequestId a, RequestId b) const {
+bool VersionOrder::seen_by(RequestId a, RequestId b) const {
   const Call* const call = calls_.find(b);
   if (call == nullptr || call->history == nullptr) return false;
   const auto position = position_of(a, *call->history);
   return position && seen_by(*call->history, *position, call->position);
 }
 
-bool World::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) const {
+bool VersionOrder::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) const {
   if (a >= b || !history.contexts) return false;
   std::set<std::size_t> seen;
   std::vector<std::size_t> pending{b};
@@ -191,7 +243,7 @@ bool World::seen_by(const KeyHistory& history, std::size_t a, std::size_t b) con
 // Acknowledgements are walked from the last one back, keeping the latest invocation seen. A write
 // acknowledged before that invocation is older than it, and so is every write acknowledged
 // earlier still: the walk ends there, after as many steps as there are concurrent writes.
-std::vector<std::size_t> World::newest(const KeyHistory& history, const Cut& cut) const {
+std::vector<std::size_t> VersionOrder::newest(const KeyHistory& history, const Cut& cut) const {
   const auto reaches = [&](std::size_t position) {
     return replicas_needed(history.writes[position].level, copies_) >= cut.replicas_min;
   };
@@ -227,25 +279,25 @@ std::vector<std::size_t> World::newest(const KeyHistory& history, const Cut& cut
   return out;
 }
 
-std::vector<const Operation*> World::operations(const KeyHistory& history,
-                                                const std::vector<std::size_t>& positions) {
+std::vector<const Operation*> VersionOrder::operations(const KeyHistory& history,
+                                                       const std::vector<std::size_t>& positions) {
   std::vector<const Operation*> out;
   for (const std::size_t position : positions) out.push_back(&history.writes[position]);
   return out;
 }
 
-const KeyHistory* World::history_of(const Key& key) const {
+const KeyHistory* VersionOrder::history_of(const Key& key) const {
   const ShadowKey* const known = find_key(key);
   return known == nullptr ? nullptr : known->history;
 }
 
-std::vector<const Operation*> World::newest(const Key& key, const Cut& cut) const {
+std::vector<const Operation*> VersionOrder::newest(const Key& key, const Cut& cut) const {
   const KeyHistory* history = history_of(key);
   if (history == nullptr) return {};
   return operations(*history, newest(*history, cut));
 }
 
-std::uint64_t World::copies(const KeyHistory& history, const Operation& write) const {
+std::uint64_t VersionOrder::copies(const KeyHistory& history, const Operation& write) const {
   std::uint64_t out = 0;
   for (const auto& [node, partition, held] : history.stored->holders) {
     if (!node->up || partition != history.partition || !held || held->erased) continue;
@@ -255,31 +307,16 @@ std::uint64_t World::copies(const KeyHistory& history, const Operation& write) c
   return out;
 }
 
-bool World::delete_survives(const KeyHistory& history, const Operation& remove,
-                            const std::vector<NodeId>& among) const {
-  bool hides = false;
-  for (const NodeId id : among) {
-    const ShadowNode& each = node(id);
-    const ShadowRecord* known = history.stored->remembered_by(each);
-    if (known == nullptr) continue;
-    const bool current = known->any_origin([&](RequestId origin) {
-      return find_write(origin) != nullptr && !older(origin, remove.id);
-    });
-    if (current && known->seq <= each.durable_seq) return true;
-    hides |= !current && !known->deleted;
-  }
-  return !hides;
-}
-
 // ---- What a read should have seen --------------------------------------------------------------
 
-bool World::delete_excuses(const KeyHistory& history, std::size_t write) const {
+bool VersionOrder::delete_excuses(const KeyHistory& history, std::size_t write) const {
   return std::any_of(history.deletes.rbegin(), history.deletes.rend(),
                      [&](std::size_t d) { return !older(history, d, write); });
 }
 
-const Operation* World::missed(const KeyHistory& history, std::span<const RequestId> observed,
-                               const std::vector<std::size_t>& newest_writes) const {
+const Operation* VersionOrder::missed(const KeyHistory& history,
+                                      std::span<const RequestId> observed,
+                                      const std::vector<std::size_t>& newest_writes) const {
   for (auto at = newest_writes.rbegin(); at != newest_writes.rend(); ++at) {
     const Operation& candidate = history.writes[*at];
     if (!observed.empty()) {
@@ -294,72 +331,54 @@ const Operation* World::missed(const KeyHistory& history, std::span<const Reques
   return nullptr;
 }
 
-const Operation* World::missed(const Key& key, const std::vector<RequestId>& observed,
-                               const Cut& cut) const {
+const Operation* VersionOrder::missed(const Key& key, const std::vector<RequestId>& observed,
+                                      const Cut& cut) const {
   const KeyHistory* history = history_of(key);
   return history == nullptr ? nullptr : missed(*history, observed, newest(*history, cut));
 }
 
-std::vector<const Operation*> World::newest_acknowledged(const Key& key, MonotonicTime time) const {
+std::vector<const Operation*> VersionOrder::newest_acknowledged(const Key& key,
+                                                                MonotonicTime time) const {
   return newest(key, Cut{.time = time});
 }
 
-const Operation* World::missed_write(const Key& key, const std::vector<RequestId>& observed,
-                                     MonotonicTime time) const {
+const Operation* VersionOrder::missed_write(const Key& key, const std::vector<RequestId>& observed,
+                                            MonotonicTime time) const {
   return missed(key, observed, Cut{.time = time});
 }
 
 // A read whose invocation nobody saw counts as invoked now.
-std::uint64_t World::invocation(const Operation& operation) const {
+std::uint64_t VersionOrder::invocation(const Operation& operation) const {
   const Call* const call = find_call(operation.id);
   return call == nullptr ? KeyHistory::kNever : call->order;
 }
 
-std::optional<MonotonicTime> World::invoked_at(RequestId id) const {
+std::optional<MonotonicTime> VersionOrder::invoked_at(RequestId id) const {
   const Call* const call = find_call(id);
   if (call == nullptr || call->order == KeyHistory::kNever) return std::nullopt;
   return call->invoked;
 }
 
-std::vector<const Operation*> World::newest_acknowledged_before(const Operation& operation) const {
+std::vector<const Operation*> VersionOrder::newest_acknowledged_before(
+    const Operation& operation) const {
   return newest(operation.key, Cut{.order = invocation(operation)});
 }
 
-const Operation* World::missed_by(const Operation& read) const {
+const Operation* VersionOrder::missed_by(const Operation& read) const {
   if (read.result != ResultKind::value && read.result != ResultKind::not_found) return nullptr;
   return missed(read.key, read.observed, Cut{.order = invocation(read)});
 }
 
-bool World::levels_meet(Consistency write, Consistency read) const {
+bool VersionOrder::levels_meet(Consistency write, Consistency read) const {
   return is_fixed_ || replicas_needed(write, copies_) + replicas_needed(read, copies_) > copies_;
-}
-
-// Two majorities meet: with R + W > N a read meets at least one replica that holds the write.
-std::optional<World::Cut> World::promised(const Operation& read) const {
-  Cut cut{.order = invocation(read)};
-  if (read.direct || is_fixed_) return cut;
-  if (has_ownerless_ && map_->owners_of(partition_of_key(read.key)).empty()) return std::nullopt;
-  cut.replicas_min = copies_ - std::min(replicas_needed(read.level, copies_), copies_) + 1;
-  return cut;
-}
-
-const Operation* World::promise_broken_by(const Operation& read) const {
-  if (read.result != ResultKind::value && read.result != ResultKind::not_found) return nullptr;
-  const std::optional<Cut> cut = promised(read);
-  return cut ? missed(read.key, read.observed, *cut) : nullptr;
-}
-
-bool World::promises_freshness(const Operation& read) const {
-  const std::optional<Cut> cut = promised(read);
-  return cut && (preloaded_index(read.key) || !newest(read.key, *cut).empty());
 }
 
 // ---- How far behind a read was ---------------------------------------------------------------
 
 // Acknowledgements are walked from the last one back: what was acknowledged before something that
 // is shown was invoked is older than that, and so is all that was acknowledged earlier.
-Staleness World::newer_than(const KeyHistory& history, std::span<const RequestId> shown,
-                            std::uint64_t before) const {
+Staleness VersionOrder::newer_than(const KeyHistory& history, std::span<const RequestId> shown,
+                                   std::uint64_t before) const {
   const auto end = std::partition_point(
       history.acknowledged.begin(), history.acknowledged.end(),
       [&](std::size_t position) { return history.orders[position].acknowledged < before; });
@@ -385,7 +404,7 @@ Staleness World::newer_than(const KeyHistory& history, std::span<const RequestId
   return out;
 }
 
-Staleness World::staleness(const Operation& read) const {
+Staleness VersionOrder::staleness(const Operation& read) const {
   if (read.result != ResultKind::value && read.result != ResultKind::not_found) return {};
   const KeyHistory* history = history_of(read.key);
   if (history == nullptr) return {};

@@ -1,4 +1,4 @@
-#include "sim/invariants/program_failures.hpp"
+#include "sim/explore/fuzz/old_program_failures.hpp"
 
 #include <utility>
 
@@ -54,10 +54,6 @@ constexpr Phrase kProgramFailures[] = {
 };
 
 }  // namespace
-
-std::span<const Phrase> program_failure_phrases() {
-  return kProgramFailures;
-}
 
 ProgramFailure program_failure_of(std::string_view how) {
   for (const Phrase& phrase : kProgramFailures) {

@@ -1,0 +1,70 @@
+#include "reports/scope.hpp"
+
+#include "model/run_record.hpp"
+#include "model/text/listing.hpp"
+
+namespace rejoin::reports {
+
+namespace {
+
+std::vector<std::string> names_checked(const ScopeReport& report) {
+  std::vector<std::string> names;
+  for (const auto& [name, count] : report.judged) {
+    const auto undecided = report.scope.undecided.find(name);
+    const bool was_decided =
+        undecided == report.scope.undecided.end() || undecided->second.runs < report.runs;
+    if (count != 0 && was_decided && !is_search_goal(name)) names.push_back(name);
+  }
+  return names;
+}
+
+std::string anomaly_text(const std::string& kind, std::uint64_t count) {
+  if (kind == "lost_writes") return "lost writes of " + count_text(count, "key");
+  return count_text(count, kind == "stale_reads" ? "stale read" : "resurrected key");
+}
+
+}  // namespace
+
+std::string ScopeReport::checked() const {
+  const std::vector<std::string> names = names_checked(*this);
+  return judged.empty()  ? ""
+         : names.empty() ? "Checked: nothing."
+                         : "Checked: " + join(names) + ".";
+}
+
+std::vector<std::string> ScopeReport::gaps() const {
+  const auto in_seeds = [this](const VerdictScope::Gap& gap) {
+    return runs <= 1 ? "" : " in " + grouped(gap.runs) + " of " + grouped(runs) + " " + unit;
+  };
+  std::vector<std::string> out;
+  std::string anomalies;
+  for (const auto& [kind, gap] : scope.uncovered)
+    append_item(anomalies, anomaly_text(kind, gap.count) + in_seeds(gap));
+  if (!anomalies.empty()) out.push_back("Not covered by any check: " + anomalies + ".");
+  std::map<std::string, std::string> by_reason;
+  for (const auto& [name, gap] : scope.withdrawn)
+    append_item(by_reason[in_seeds(gap) + " (" + gap.why + ")."], name);
+  for (const auto& [reason, names] : by_reason) out.push_back("Withdrawn: " + names + reason);
+  return out;
+}
+
+std::vector<std::string> ScopeReport::sentences() const {
+  std::vector<std::string> out = gaps();
+  if (const std::string first = checked(); !first.empty()) out.insert(out.begin(), first);
+  return out;
+}
+
+Json ScopeReport::json() const {
+  const auto reason = [](const VerdictScope::Gap& gap) {
+    return Json{{"code", gap.code}, {"why", gap.why}, {"runs", gap.runs}};
+  };
+  const auto anomaly = [](const VerdictScope::Gap& gap) {
+    return Json{{"count", gap.count}, {"runs", gap.runs}};
+  };
+  return {{"checked", names_checked(*this)},
+          {"withdrawn", object_of(scope.withdrawn, reason)},
+          {"undecided", object_of(scope.undecided, reason)},
+          {"uncovered", object_of(scope.uncovered, anomaly)}};
+}
+
+}  // namespace rejoin::reports

@@ -1,0 +1,28 @@
+// The scope of a verdict, in the same words for every report of runs and searches.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "model/scope.hpp"
+#include "reports/json.hpp"
+
+namespace rejoin::reports {
+
+struct ScopeReport {
+  const std::map<std::string, std::uint64_t>& judged;
+  const VerdictScope& scope;
+  std::uint64_t runs = 1;
+  const char* unit = "seeds";
+
+  // `Checked: a, b.` Empty if there were no invariants.
+  [[nodiscard]] std::string checked() const;
+  // A sentence for the uncovered anomalies, and one for each reason to withdraw guarantees.
+  [[nodiscard]] std::vector<std::string> gaps() const;
+  [[nodiscard]] std::vector<std::string> sentences() const;  // both
+  [[nodiscard]] Json json() const;
+};
+
+}  // namespace rejoin::reports

@@ -1,0 +1,12 @@
+// `rejoin fuzz --regression`: files that run once, as under `rejoin run`, and appear in the reports
+// of the search.
+#pragma once
+
+#include "model/records/campaign_record.hpp"
+#include "sim/app/cli/load.hpp"
+
+namespace rejoin::app {
+
+[[nodiscard]] CampaignRecord run_regression(const Job& job);
+
+}  // namespace rejoin::app

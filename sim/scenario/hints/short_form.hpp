@@ -1,0 +1,15 @@
+// Warns of a fault's short form if it probably does not do what its author meant.
+#pragma once
+
+#include <optional>
+
+#include "model/diagnosis.hpp"
+#include "sim/scenario/vocabulary.hpp"
+#include "sim/scenario/yaml/tree.hpp"
+
+namespace rejoin::sim {
+
+[[nodiscard]] std::optional<Diagnosis> misleading_short_form(const Entry& action,
+                                                             const Vocabulary::Plugin& fault);
+
+}  // namespace rejoin::sim
