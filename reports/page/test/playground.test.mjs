@@ -155,7 +155,7 @@ for (const [name, program] of Object.entries(BROWSERS))
       return visit(`${written('expects.html')}#view=key`, async ({ page, idle, says }) => {
         await idle();
         await page.select('[aria-label=sync]', 'merkle');
-        await says('.report .headline', /pass.*every invariant held/s);
+        await says('.report .headline', /pass.*the checked invariants held/s);
         assert.equal(await page.$eval('main input', (box) => box.value), 'key-125');
       });
     });

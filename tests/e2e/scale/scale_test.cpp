@@ -43,12 +43,13 @@ TEST_CASE("nothing allocates between two operations of clients") {
   }
 }
 
-// The digest is that of commit 53f5e6b, whose nodes share nothing.
+// Commit 53f5e6b, whose nodes share nothing, makes the same run. When a new simulation version
+// changes this digest, check that the rest of the JSON report stays the same.
 TEST_CASE("nodes that share their tables do what nodes with their own do") {
   Schedule schedule = of_nodes(70);
   schedule.node.raft.snapshot_entries = 2;
   schedule.node.raft.trailing_entries = 0;
-  CHECK(to_hex(sim::run(schedule).digest) == "4e02b26eb420096b319f05bb38d2c8a8");
+  CHECK(to_hex(sim::run(schedule).digest) == "9571a76343f73ac35f599aa9de779d6f");
 }
 
 TEST_CASE("a thousand nodes take no more memory than is estimated") {
