@@ -113,8 +113,8 @@ std::string checked_text(const std::vector<RunRecord>& trials) {
 // Everything that limits the meaning of a PASS.
 std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   const TrialSums sums = sums_of(trials);
-  std::map<std::string, std::uint64_t> effective;          // steps, by fault
-  std::vector<std::pair<Diagnosis, std::size_t>> kinds;    // a warning, and how many end like it
+  std::map<std::string, std::uint64_t> effective;        // steps, by fault
+  std::vector<std::pair<Diagnosis, std::size_t>> kinds;  // a warning, and how many end like it
   std::map<std::string, std::size_t> by_ending;
   std::set<std::string> seen;
   for (const RunRecord& trial : trials) {

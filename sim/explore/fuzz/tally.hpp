@@ -41,7 +41,7 @@ struct SeedTally {
   Counts mutations;
   Counts served;
   Counts missed;
-  std::map<std::string, std::string> warnings;  // the first of each shape, with its seed
+  std::map<std::string, std::string> warnings;       // the first of each shape, with its seed
   std::map<std::string, std::string> warning_codes;  // by shape
   VerdictScope scope;
   std::uint64_t unknown = 0;
