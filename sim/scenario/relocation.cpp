@@ -28,7 +28,8 @@ void collect_paths(const Tree& tree, std::set<std::string>& paths) {
   for (std::string word : split_at(tree.text, " ")) {
     std::erase_if(word, [](char c) { return c == '"' || c == '\''; });
     if (word.starts_with("/app/")) word.erase(0, 5);  // as real programs see the folder
-    if (!word.empty() && !word.starts_with('/')) paths.insert(word);
+    if (word.empty() || word.starts_with('/')) continue;
+    paths.insert({word, word + ".class", word + ".py"});  // `java Node`, `python3 -m node`
   }
   for (const Entry& entry : tree.entries) collect_paths(entry.value, paths);
   for (const Tree& item : tree.items) collect_paths(item, paths);
@@ -50,6 +51,8 @@ void relocate(Tree& tree, const SavedFile& file, std::vector<std::string>& notes
   for (Tree& item : tree.items) relocate(item, file, notes);
   Tree* const folder = tree.find("folder");
   if (folder == nullptr || !folder->is_scalar() || folder->text.starts_with('/')) return;
+  const std::string written = normal_path(file.directory + '/' + folder->text);
+  if (canonical_path(written) == canonical_path(absolute_path("."))) return;
   std::set<std::string> paths;
   collect_paths(tree, paths);
   const auto likeness = [&](const std::string& place) {
@@ -58,7 +61,7 @@ void relocate(Tree& tree, const SavedFile& file, std::vector<std::string>& notes
     };
     return 2 * std::ranges::count_if(paths, has) + (has(file.scenario) ? 1 : 0);
   };
-  const auto as_written = likeness(file.directory + '/' + folder->text);
+  const auto as_written = likeness(written);
   const std::vector<std::string> places = places_for(folder->text, file);
   if (as_written > 1 || places.empty()) return;
   const std::string best = *std::ranges::max_element(places, {}, likeness);
@@ -81,7 +84,8 @@ void relocate_saved_failure(Tree& tree, const std::string& file, std::vector<std
     saved.saved_in = top + '/' + directory->text;
     if (saved.saved_in == canonical_path(saved.directory)) return;
   }
-  if (const Tree* const scenario = found->find("scenario"))
+  const Tree* const scenario = found->find("scenario");
+  if (scenario != nullptr && !is_builtin(scenario->text))
     saved.scenario = scenario->text.substr(scenario->text.rfind('/') + 1);
   relocation::relocate(tree, saved, notes);
 }
