@@ -33,5 +33,5 @@ nemesis:
     pause: { every: 2s..5s, for: 500ms..2s, target: random }
     loss: { every: 1s..3s, for: 1s..3s, share: 5%..20% }
 limits: { settle: 60s }
-check: [acknowledged-writes-survive, replicas-converge, rebalance-finishes]
+check: [acknowledged-writes-survive, primary-reads-fresh, replicas-converge, rebalance-finishes]
 expect: { vacuous: [rebalance-finishes] }

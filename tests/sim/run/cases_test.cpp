@@ -77,10 +77,11 @@ Outcome run_under(Schedule schedule, const MechanismSpec& spec) {
   for (const Violation& violation : record.violations) out.broken.insert(violation.invariant);
   out.unmet = record.unmet;
   out.repaired = record.metrics.at("repairs_started") != 0;
-  schedule.check.clear();
-  for (const std::string& name : invariants_to_check(schedule)) out.promised.insert(name);
-  // It is checked wherever a second cluster can be founded, and no mechanism promises it.
-  out.promised.erase("one-cluster");
+  out.promised.insert(record.guarantees.begin(), record.guarantees.end());
+  out.promised.insert("answers-name-their-writes");
+  for (const Violation& violation : record.violations) {
+    if (violation.is_guaranteed) out.promised.insert(violation.invariant);
+  }
   return out;
 }
 

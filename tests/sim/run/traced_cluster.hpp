@@ -183,13 +183,16 @@ class TracedCluster {
     }
   }
 
+  [[nodiscard]] bool owns(NodeId node, const Key& key) const {
+    return external_ || (map_ != nullptr && map_->owns(node, partition_of(key, partitions_)));
+  }
+
   // Of the copies that clients may read: on owners that are up and members.
   [[nodiscard]] Behind behind(const Key& key) const {
     Behind out;
     const TracedKey& history = keys.at(key);
     for (const auto& [id, node] : nodes) {
-      const bool serves = external_ || (members_.contains(id) && map_ != nullptr &&
-                                        map_->owns(id, partition_of(key, partitions_)));
+      const bool serves = external_ || (members_.contains(id) && owns(id, key));
       if (!shows_stores || !node.up || !serves) continue;
       const TracedNode::Record* const record = node.held(key);
       const auto shown = record == nullptr ? std::vector<RequestId>() : record->origins;

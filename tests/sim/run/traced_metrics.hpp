@@ -342,7 +342,7 @@ class TracedMetrics final : public sim::TraceSink {
     bool old_value_remains = false;
     for (const auto& [id, node] : cluster_.nodes) {
       const TracedNode::Record* const record = node.known(key);
-      if (!node.up || record == nullptr) continue;
+      if (!node.up || record == nullptr || !cluster_.owns(id, key)) continue;
       for (const Operation* write : newest) {
         const auto covers = [&](RequestId origin) {
           return origin == write->id || history.is_older(write->id, origin);
