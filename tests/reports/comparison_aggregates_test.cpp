@@ -319,7 +319,7 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
     const json& shown = reported().page.at("strategies").at(s);
     check_keys(said,
                " name front front_by_cell promises promises_by_cell died unbounded cut_short "
-               "vacuous broken summary cells runs ");
+               "vacuous unknown broken summary cells runs ");
     check_keys(shown, " name cells points ");
     bool always_on_front = true;
     for (std::size_t cell = 0; cell < kCells; ++cell) {
