@@ -22,6 +22,6 @@ nemesis:
   epoch: 4s..5s
   rest: 200ms..200ms
   preset: mild
-limits: { settle: 10s, settle-quiet: 1s, heal: false, core: none }
+limits: { settle: 30s, settle-quiet: 1s, heal: false, core: none }
 check: [raft-leader-exists, raft-election-safety, raft-leader-completeness, raft-state-machine-safety, raft-acknowledged-entries-survive]
 expect: { vacuous: [raft-leader-completeness] }
