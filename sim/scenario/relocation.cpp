@@ -52,7 +52,7 @@ void relocate(Tree& tree, const SavedFile& file, std::vector<std::string>& notes
   Tree* const folder = tree.find("folder");
   if (folder == nullptr || !folder->is_scalar() || folder->text.starts_with('/')) return;
   const std::string written = normal_path(file.directory + '/' + folder->text);
-  if (canonical_path(written) == canonical_path(absolute_path("."))) return;
+
   std::set<std::string> paths;
   collect_paths(tree, paths);
   const auto likeness = [&](const std::string& place) {

@@ -1,9 +1,8 @@
 // Lets a saved failure find its programs after it has been copied elsewhere in the project.
 //
-// Its `folder` is relative to where it was saved. If that path leads neither to the working
-// directory nor to a file that the commands name, these places are tried: the same path from
-// `found.directory` of the git repository, and the directories above the file and above the
-// working directory.
+// Its `folder` is relative to where it was saved. If that path no longer leads to a file that the
+// commands name, these places are tried: the same path from `found.directory` of the git
+// repository, and the directories above the file and above the working directory.
 #pragma once
 
 #include <string>
