@@ -10,6 +10,7 @@
 
 #include "model/hash.hpp"
 #include "model/text/listing.hpp"
+#include "model/text/printable.hpp"
 #include "model/wire.hpp"
 #include "protocols/replication/replication.hpp"
 #include "reports/campaign/campaign.hpp"
