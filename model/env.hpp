@@ -138,6 +138,8 @@ class Process {
   // It is dead, and its machine is not: what an operating system does for it then. It may append to
   // files and send, and is gone afterwards. Not called when the machine has lost power.
   virtual void on_killed() {}
+  // The host's request queue is full, so on_message will not get this request. It may answer.
+  virtual void on_overload(Address /*from*/, ByteView /*frame*/) {}
 };
 
 }  // namespace rejoin

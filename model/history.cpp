@@ -35,6 +35,7 @@ std::uint32_t replicas_needed(Consistency level, std::uint32_t copies) {
   switch (level) {
     case Consistency::one:
     case Consistency::first:
+    case Consistency::local_quorum:  // A site may have a single copy.
       return 1;
     case Consistency::quorum:
       return copies / 2 + 1;

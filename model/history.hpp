@@ -41,14 +41,25 @@ inline constexpr OperationKind kLastOperationKind = OperationKind::transaction;
 
 // How many replicas must answer before the client does: any one, a majority of the copies
 // asked for, each of them, or so many (R and W of Dynamo). A read at `one` asks one replica at a
-// time. At every other level it asks all of them, so `first` is Dynamo's R = 1.
-enum class Consistency : std::uint8_t { one, quorum, all, two, three, four, five, first };
-inline constexpr Consistency kLastConsistency = Consistency::first;
+// time. At every other level it asks all of them, so `first` is Dynamo's R = 1. `local_quorum` is a
+// majority of the owners in the coordinator's top-level site.
+enum class Consistency : std::uint8_t {
+  one,
+  quorum,
+  all,
+  two,
+  three,
+  four,
+  five,
+  first,
+  local_quorum
+};
+inline constexpr Consistency kLastConsistency = Consistency::local_quorum;
 // Of external systems and imported histories, which have no levels.
 inline constexpr auto kUnstatedConsistency = static_cast<Consistency>(0xFF);
 // In the order of their values.
-inline constexpr std::array<std::string_view, 8> kConsistencyNames = {
-    "one", "quorum", "all", "2", "3", "4", "5", "first"};
+inline constexpr std::array<std::string_view, 9> kConsistencyNames = {
+    "one", "quorum", "all", "2", "3", "4", "5", "first", "local-quorum"};
 // Of `copies` of a key, N of Dynamo. A number may be more than there are: nobody can answer then.
 [[nodiscard]] std::uint32_t replicas_needed(Consistency level, std::uint32_t copies);
 [[nodiscard]] std::string_view to_name(Consistency level);

@@ -38,6 +38,9 @@ struct Order {
   }
 };
 
+// Tells a node to drop its copies of the partitions that it no longer owns. Without its channel.
+inline constexpr TimerId kCleanupSignal{4 * Order::kFirstSignal};
+
 // The codes of the lines below. Their fields are `node` or `cluster`.
 inline constexpr const char* kMemberDeparted = "member-departed";
 inline constexpr const char* kOrderRejected = "order-rejected";

@@ -47,6 +47,10 @@ struct RaftOptions {
   // 0: a follower that answers is sent what it lacks at once.
   Duration append_backoff = 0ms;
   Duration append_backoff_max = 10'240ms;
+  // As etcd's MaxInflightBytes, for each follower, and MaxUncommittedEntriesSize. One message or
+  // entry is always allowed, however large. 0: no limit.
+  std::uint64_t in_flight_bytes = 0;
+  std::uint64_t uncommitted_bytes = 0;
 };
 
 // The Raft state of an initial member before its first start.
@@ -87,6 +91,8 @@ struct MembershipOptions {
   // The first seed founds a cluster of its own if it starts with an empty disk and reaches no
   // cluster for this long, as in Akka. With kNoLimit it never does.
   Duration found_after = kNoLimit;
+  // All members are checked at once, so that a dead one does not delay the checks of the others.
+  bool concurrent_checks = false;
 };
 
 // How the partition map gets from one placement to the next.
@@ -125,6 +131,7 @@ struct PartitioningOptions {
   Params placement_params{};  // absent ones have their defaults
   Rebalance rebalance = Rebalance::automatic;
   std::uint32_t transfers = 16;  // replicas that staged rebalancing copies at once
+  std::string prefer_primary = "none";  // the name of a site or a node
 };
 
 enum class GateMode : std::uint8_t {
@@ -167,6 +174,8 @@ struct CoordinatorOptions {
   // keeps the write for it and counts for the level (Dynamo, section 4.6). Writes stay possible
   // while owners are away; reads need not meet them any more. Takes the mechanism hinted-handoff.
   bool sloppy = false;
+  // A read fetches the value from one replica, and only its hash from the others.
+  bool digests = false;
 };
 
 struct SyncOptions {
@@ -182,6 +191,15 @@ struct SyncOptions {
   Duration fetch_timeout = 5s;
   std::uint32_t fetch_attempts = 5;
   Duration retry_backoff = 500ms;
+  // Limits the repair traffic that a node sends, and that which it receives. 0: no limit.
+  std::uint64_t throttle_bytes_per_s = 0;
+};
+
+// Whose clock gives a write its timestamp.
+enum class Timestamps : std::uint8_t {
+  first_try,  // the coordinator's; a retry carries the client's time of the first try
+  client,     // the client's, for every try
+  each_try,   // that of each coordinator, so a retry can overwrite later writes
 };
 
 struct ClientOptions {
@@ -206,6 +224,9 @@ struct ClientOptions {
   // By the system that it talks to, whatever a file says: a change may be refused, and then never
   // takes effect.
   bool changes_are_refused = false;
+  // The wait before a retry is random, and its upper bound doubles with each failure in a row.
+  DurationRange backoff{};
+  Timestamps timestamps = Timestamps::first_try;
 };
 
 // What runs on the nodes: a registered system (model/system.hpp). Empty: the built-in node, which
@@ -362,6 +383,7 @@ struct TopologyOptions {
 struct HostOptions {
   Duration service{};             // of each message
   std::uint64_t bytes_per_s = 0;  // that it reads messages at, besides; 0: no matter
+  std::uint32_t queue = 0;        // client requests that may wait; 0: no limit
   friend bool operator==(const HostOptions&, const HostOptions&) = default;
 };
 

@@ -13,7 +13,8 @@ using Kind = Selector::Kind;
 
 constexpr std::string_view kWanted =
     "a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), "
-    "owner(KEY), owners(KEY), primary(KEY), zone(SITE), role(ROLE), random(ROLE), twin(NODE), "
+    "owner(KEY), owners(KEY), primary(KEY), follower(KEY), zone(SITE), role(ROLE), random(ROLE), "
+    "twin(NODE), "
     "followers, members, nodes, "
     "clients, all or "
     "others";
@@ -34,11 +35,12 @@ constexpr std::array<std::pair<std::string_view, Kind>, 12> kWords = {
      {"others", Kind::others}}};
 
 // Those that take an argument.
-constexpr std::array<std::pair<std::string_view, Kind>, 8> kCalls = {
+constexpr std::array<std::pair<std::string_view, Kind>, 9> kCalls = {
     {{"random", Kind::random},
      {"owner", Kind::owner},
      {"owners", Kind::owners},
      {"primary", Kind::primary},
+     {"follower", Kind::follower_of},
      {"zone", Kind::zone},
      {"twin", Kind::twin},
      {"role", Kind::role},

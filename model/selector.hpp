@@ -10,6 +10,7 @@
 //   random  random(2)    one node, or that many, by a keyed draw
 //   owner(key-7)         the first owner of the key's partition
 //   owners(key-7)        all of them
+//   follower(key-7)      an owner that is not the primary, by a keyed draw
 //   zone(a)              every node in that site of the topology, whatever its kind
 //   role(db)  random(db) every node of that role; one of them, by a keyed draw
 //   nodes  clients  all  every node, client, host
@@ -56,6 +57,7 @@ struct Selector {
     primary,
     role,
     random_in_role,
+    follower_of,
   };
   Kind kind{};
   NodeId node{};            // of node and twin

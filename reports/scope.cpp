@@ -43,7 +43,9 @@ std::vector<std::string> ScopeReport::gaps() const {
   if (!anomalies.empty()) out.push_back("Not covered by any check: " + anomalies + ".");
   std::map<std::string, std::string> by_reason;
   for (const auto& [name, gap] : scope.withdrawn)
-    append_item(by_reason[in_seeds(gap) + " (" + gap.why + ")."], name);
+    append_item(
+        by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."],
+        name);
   for (const auto& [reason, names] : by_reason) out.push_back("Withdrawn: " + names + reason);
   return out;
 }

@@ -17,6 +17,7 @@ jobs:
         command:
           - ./dev test --nightly
           - REJOIN_BUILD_DIR=build/release ./dev test --all
+          - FIRST_SEED=$(date +%y%j)000000 ./dev campaign
     runs-on: ubuntu-latest
     container:
       image: debian:12

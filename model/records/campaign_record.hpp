@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "model/records/feature_coverage.hpp"
 #include "model/scope.hpp"
 
 namespace rejoin {
@@ -142,6 +143,7 @@ struct CampaignRecord {
   std::uint64_t unknown = 0;  // seeds that neither passed nor failed
   std::uint64_t first_unknown = 0;
   bool is_nemesis_idle = false;  // the scenario has a nemesis, and it injected no fault in any seed
+  FeatureCoverage features{};
 };
 
 // Without turns if the failure is new.

@@ -44,6 +44,8 @@ struct Open {
   std::uint64_t unavailable = 0;  // refusals since then
   bool refused_ever = false;
   std::optional<Address> asked;  // by the latest try
+  WallTime issued{};             // of the first try
+  bool is_backing_off = false;   // the timer of the try starts the next one
 };
 
 // What the last read of a key has shown.
@@ -99,6 +101,10 @@ struct Client::Impl {
   void invoke();
   void make_change();
   void try_next();
+  void try_first();
+  void retry();
+  [[nodiscard]] bool is_avoided(Address node) const;
+  [[nodiscard]] bool on_overloaded(Address from, const Overloaded& rejection);
   [[nodiscard]] bool has_tries_left() const;
   [[nodiscard]] OperationKind sends() const;
   [[nodiscard]] Value payload_of(const OperationRequest& request);
@@ -142,6 +148,7 @@ struct Client::Impl {
   std::uint64_t map_asks = 0;
   bool map_awaited = false;
   bool has_leaders = false;
+  std::uint32_t failures = 0;  // tries since the last success
 };
 
 // ---- Operations, one after the other -------------------------------------------------------
@@ -183,7 +190,7 @@ void Client::Impl::invoke() {
   open->reads_first = options.read_first && changes_key(request.kind);
   if (!open->reads_first) return make_change();
   open->id = {.client = self, .n = request.id.n - 1};
-  try_next();
+  try_first();
 }
 
 // The operation itself: what comes first has been read, if anything does.
@@ -198,14 +205,42 @@ void Client::Impl::make_change() {
     open->operation.context = known->second.observed;
   }
   publish(fact::OperationInvoked{.operation = open->operation});
+  open->issued = env.wall_now();
   open->tries = 0;
   open->turns = 0;
-  try_next();
+  try_first();
+}
+
+// The backoff outlasts a failed operation. Otherwise a backlog of operations would keep up the
+// load.
+void Client::Impl::try_first() {
+  failures == 0 ? try_next() : retry();
 }
 
 void Client::Impl::try_next() {
   ++open->tries;
   send_try(next_target());
+}
+
+// Exponential backoff with full jitter (Brooker, "Exponential Backoff and Jitter", 2015).
+void Client::Impl::retry() {
+  const DurationRange range = options.backoff;
+  if (range.max == Duration::zero()) return try_next();
+  Duration most = range.min == Duration::zero() ? range.max / 32 + 1ns : range.min;
+  for (std::uint32_t i = 0; i <= failures && most < range.max; ++i)
+    most += std::min(most, range.max - most);
+  ++failures;
+  open->is_backing_off = true;
+  const Duration wait =
+      uniform(env.random("backoff", open->id.n, open->attempt), {range.min, most});
+  env.arm(kTry, env.now() + std::min(wait, options.timeout));
+}
+
+bool Client::Impl::is_avoided(Address node) const {
+  if ((open->reads_first ? options.read : open->operation.level) != Consistency::local_quorum)
+    return false;
+  const auto known = std::ranges::find(nodes, node, &NodeAddress::address);
+  return known != nodes.end() && known->is_remote;
 }
 
 bool Client::Impl::has_tries_left() const {
@@ -240,9 +275,13 @@ std::optional<Address> Client::Impl::next_target() {
     const std::size_t owners = open->first.size();
     const std::size_t round = owners + nodes.size();
     const auto take_turn = [&] {
-      const std::uint64_t turn = open->turns++ % round;
-      return turn < owners ? open->first[turn]
-                           : nodes[(open->start + turn - owners) % nodes.size()].address;
+      Address next;
+      do {
+        const std::uint64_t turn = open->turns++ % round;
+        next = turn < owners ? open->first[turn]
+                             : nodes[(open->start + turn - owners) % nodes.size()].address;
+      } while (is_avoided(next));
+      return next;
     };
     for (std::size_t skipped = 0; skipped < round; ++skipped) {
       const Address next = take_turn();
@@ -262,11 +301,15 @@ std::optional<Address> Client::Impl::next_target() {
 void Client::Impl::send_try(std::optional<Address> target) {
   ++open->attempt;
   open->asked = target;
+  open->is_backing_off = false;
   env.arm(kTry, env.now() + options.try_timeout);
   if (!target) return;
   const Operation& operation = open->operation;
   const auto known = seen.find(operation.key);
   const bool replaces = changes_key(sends()) && known != seen.end();
+  const bool is_dated =
+      changes_key(sends()) && (options.timestamps == Timestamps::client ||
+                               (options.timestamps == Timestamps::first_try && open->tries > 1));
   send_for_request(env, *target,
                    ClientRequest{.id = open->id,
                                  .attempt = open->attempt,
@@ -277,7 +320,8 @@ void Client::Impl::send_try(std::optional<Address> target) {
                                  .direct = operation.direct,
                                  .expires = env.wall_now() + options.try_timeout,
                                  .context = replaces ? known->second.context : VersionVector{},
-                                 .seen = newest});
+                                 .seen = newest,
+                                 .issued = is_dated ? open->issued : WallTime{}});
 }
 
 // ---- Answers -------------------------------------------------------------------------------
@@ -323,6 +367,7 @@ bool Client::Impl::on_reply(Address /*from*/, const ClientReply& reply) {
     case ResultKind::value:
     case ResultKind::not_found:
       if (!reads || !reply.context.well_formed()) return false;
+      failures = 0;
       take_read(reply);
       if (open->reads_first) {
         make_change();
@@ -365,17 +410,25 @@ void Client::Impl::on_redirect(Address leader) {
 // A direct read asked one node and has its answer. Else the next coordinator may reach more
 // replicas; when each has refused, they are asked again after the try's timer.
 void Client::Impl::on_unavailable(NodeId node) {
-  open->refused_ever = !open->reads_first;
+  if (open->is_backing_off) return;
+  open->refused_ever = open->operation.kind == OperationKind::read;
   if (open->operation.direct) {
     open->operation.served_by = node;
     return finish(ResultKind::unavailable);
   }
   if (!has_tries_left()) return on_operation_timeout();
   const std::uint64_t others = open->request.via.is_none() ? nodes.size() : 1;
-  if (++open->unavailable < others) try_next();
+  if (++open->unavailable < others || options.backoff.max != Duration::zero()) retry();
+}
+
+bool Client::Impl::on_overloaded(Address /*from*/, const Overloaded& rejection) {
+  if (open && rejection.id == open->id && rejection.attempt == open->attempt)
+    on_unavailable(rejection.node);
+  return true;
 }
 
 void Client::Impl::finish(ResultKind result) {
+  if (result != ResultKind::unavailable) failures = 0;
   open->operation.result = result;
   open->operation.returned = env.now();
   publish(fact::OperationReturned{.operation = std::move(open->operation)});
@@ -393,6 +446,7 @@ void Client::Impl::close() {
 
 void Client::Impl::on_try_timeout() {
   if (!open) return;
+  if (open->is_backing_off) return try_next();
   open->redirects = 0;
   open->unavailable = 0;
   if (open->asked) {
@@ -400,7 +454,7 @@ void Client::Impl::on_try_timeout() {
     locate(*open->asked);
   }
   if (!has_tries_left()) return on_operation_timeout();
-  try_next();
+  retry();
 }
 
 // A node that does not answer may be somewhere else. Each try asks another of the others, for who
@@ -430,6 +484,7 @@ bool Client::Impl::on_located(Address /*from*/, const LocateReply& reply) {
 
 void Client::Impl::on_operation_timeout() {
   if (!open) return;
+  failures = std::max(failures, 1U);
   // A read has no effect, so that being refused is all there is to know about it.
   if (open->refused_ever) return finish(ResultKind::unavailable);
   // It was asked for, and is part of the history, though nothing was sent but its read.
@@ -510,8 +565,8 @@ void Client::on_message(Address from, ByteView bytes) {
   impl_->silent_until.erase(from);
   const std::optional<Frame> frame = decode_frame(bytes, kFirstFormat);
   const bool taken =
-      frame && dispatch<&Impl::on_reply, &Impl::on_located, &Impl::on_map, &Impl::on_notice>(
-                   *impl_, from, frame->kind, frame->body);
+      frame && dispatch<&Impl::on_reply, &Impl::on_located, &Impl::on_map, &Impl::on_notice,
+                        &Impl::on_overloaded>(*impl_, from, frame->kind, frame->body);
   if (!taken) impl_->publish(fact::MessageRejected{.reason = describe_frame(bytes)});
 }
 

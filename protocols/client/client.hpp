@@ -33,6 +33,7 @@ struct NodeAddress {
   NodeId node;
   Address address;
   bool is_only_named = false;  // it is asked only by requests that name it
+  bool is_remote = false;      // in another site, so it coordinates no request at local-quorum
 };
 
 struct OperationRequest {

@@ -34,7 +34,13 @@ struct ClientRequest {
   // Where versions track causality: what the client has read of the key, and so replaces.
   VersionVector context{};
   Version seen{};  // the greatest version that the client has met: a hybrid clock goes on from it
-  REJOIN_FIELDS(id, attempt, operation, key, value, level, direct, expires, context, seen)
+  // If set, the write takes this time instead of the coordinator's: that of its first try.
+  WallTime issued{};
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(id, attempt, operation, key, value, level, direct, expires, context, seen);
+    if (!std::is_const_v<Self> || self.issued != WallTime{}) ar REJOIN_EACH_FIELD(issued);
+  }
 };
 
 struct ClientReply {
@@ -50,6 +56,15 @@ struct ClientReply {
   VersionVector context{};      // of what was read, or of the write that is all that is there
   Version version{};            // of what was read or written
   REJOIN_FIELDS(id, attempt, result, value, observed, served_by, leader, others, context, version)
+};
+
+// The node's request queue was full. It will not handle this try, nor a duplicate of it.
+struct Overloaded {
+  static constexpr MessageKind kind{Channel::client, 5};
+  RequestId id;
+  std::uint32_t attempt = 0;
+  NodeId node;
+  REJOIN_FIELDS(id, attempt, node)
 };
 
 // Where the node is, by the receiver's member list: asked by a client that another one let wait.

@@ -11,6 +11,7 @@ namespace rejoin {
 
 REGISTER_MESSAGE(ClientRequest, Purpose::foreground);
 REGISTER_MESSAGE(ClientReply, Purpose::foreground);
+REGISTER_MESSAGE(Overloaded, Purpose::foreground);
 REGISTER_MESSAGE(LocateRequest, Purpose::foreground);
 REGISTER_MESSAGE(LocateReply, Purpose::foreground);
 REGISTER_MESSAGE(MapRequest, Purpose::foreground);
@@ -100,7 +101,27 @@ void Coordinator::Impl::find_owners(Request& request) {
   request.epoch = map.epoch;
   // Of the copies asked for, not of the owners in the map: those are fewer where members are, and a
   // coordinator that was removed and has not heard of it still counts all.
-  request.needed = replicas_needed(request.message.level, replication);
+  request.needed = request.message.level == Consistency::local_quorum
+                       ? local_majority(request, {})
+                       : replicas_needed(request.message.level, replication);
+}
+
+// In a site without a copy, local-quorum is a quorum of all owners.
+bool Coordinator::Impl::counts(const Request& request, NodeId owner) const {
+  if (request.message.level != Consistency::local_quorum) return true;
+  const auto is_local = [this](NodeId node) {
+    return machines.of(node).region() == machines.of(self).region();
+  };
+  const auto stays_local = [&](NodeId node) {
+    return is_local(node) && node != request.move.from && node != request.move.to;
+  };
+  return is_local(owner) || std::ranges::none_of(request.owners, stays_local);
+}
+
+std::size_t Coordinator::Impl::local_majority(const Request& request, NodeId absent) const {
+  const auto owners = std::ranges::count_if(
+      request.owners, [&](NodeId node) { return node != absent && counts(request, node); });
+  return static_cast<std::size_t>(owners) / 2 + 1;
 }
 
 void Coordinator::Impl::start_configure(Request& request) {
@@ -217,11 +238,11 @@ void Coordinator::Impl::send_answer(Address client, const ClientRequest& message
 
 // ---- The component -------------------------------------------------------------------------
 
-Coordinator::Coordinator(Env& machine, NodeBus& /*bus*/, NodeId self, CoordinatorOptions options,
+Coordinator::Coordinator(Env& machine, NodeBus& bus, NodeId self, CoordinatorOptions options,
                          const ClusterStateMachine& cluster, raft::Consensus& consensus,
                          Store& store, const Gate& gate, const Coordination& coordination,
                          const PartitioningOptions& partitioning, const Layout& layout)
-    : impl_(std::make_unique<Impl>(machine, self, options, cluster, consensus, store, gate,
+    : impl_(std::make_unique<Impl>(machine, bus, self, options, cluster, consensus, store, gate,
                                    coordination, partitioning, layout)) {}
 Coordinator::~Coordinator() = default;
 
@@ -233,6 +254,10 @@ bool Coordinator::Impl::on_request(Address from, const ClientRequest& message) {
                            message.context.well_formed() && is_level &&
                            (!message.direct || message.operation == OperationKind::read);
   if (!well_formed) return false;
+  // The client has been told to try elsewhere, so a duplicate must not get a later timestamp here.
+  const auto shed = last_shed.find(message.id.client);
+  if (shed != last_shed.end() && std::pair(message.id.n, message.attempt) <= shed->second)
+    return true;
   if (coordination.requests != nullptr && !message.direct &&
       message.operation != OperationKind::configure) {
     return coordination.requests->on_request(from, message);
@@ -282,6 +307,14 @@ bool Coordinator::on_message(Address from, MessageKind kind, ByteView body) {
   if (!impl_->on_message(from, kind, body)) return false;
   impl_->handle_local_replies();
   return true;
+}
+
+void Coordinator::shed(Address client, ByteView body) {
+  const std::optional<ClientRequest> request = decode<ClientRequest>(body);
+  if (!request) return;
+  auto& last = impl_->last_shed[request->id.client];
+  last = std::max(last, std::pair(request->id.n, request->attempt));
+  send_for_request(impl_->env, client, Overloaded{request->id, request->attempt, impl_->self});
 }
 
 void Coordinator::on_timer(TimerId timer) {

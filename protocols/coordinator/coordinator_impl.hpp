@@ -58,6 +58,9 @@ struct Request {
   std::size_t asked = 0;
   std::vector<NodeId> refused;
   std::vector<ReplicaReadReply> answers;
+  std::vector<ReplicaReadReply> digests;  // that match no answer yet
+  std::vector<NodeId> asked_again;        // for the value, after a digest
+  bool awaits_value = false;              // the timer is for the one replica that was asked for it
 
   // Of a configure: the term in which it was proposed.
   std::optional<Term> proposed;
@@ -72,11 +75,12 @@ struct Request {
 struct Coordinator::Impl {
   using Request = coordinator_detail::Request;
 
-  Impl(Env& machine, NodeId self_id, CoordinatorOptions options_to_use,
+  Impl(Env& machine, NodeBus& node_bus, NodeId self_id, CoordinatorOptions options_to_use,
        const ClusterStateMachine& cluster_state, raft::Consensus& raft, Store& store_of_node,
        const Gate& gate_of_node, const Coordination& wanted,
        const PartitioningOptions& partitioning, const Layout& layout)
       : env(machine, Channel::coordinator, "coordinator"),
+        bus(node_bus),
         self(self_id),
         options(options_to_use),
         replication(partitioning.replication),
@@ -87,7 +91,8 @@ struct Coordinator::Impl {
         gate(gate_of_node),
         coordination(wanted),
         replica(env, self_id, cluster_state, store_of_node, gate_of_node, wanted),
-        fallbacks(partitioning, cluster_state, layout) {}
+        fallbacks(partitioning, cluster_state, layout),
+        machines(layout) {}
 
   // Handlers of messages; false as of Component::on_message.
   [[nodiscard]] bool on_message(Address from, MessageKind kind, ByteView body);
@@ -114,6 +119,13 @@ struct Coordinator::Impl {
   void on_refused(const RequestId& id);
   void start_read(Request& request);
   void ask_next(Request& request);
+  void ask(NodeId node, const ReplicaRead& read);
+  void resolve_digests(Request& request);
+  void compare_late(RepairedRead& read, const ReplicaReadReply& reply);
+  // Whether the owner counts towards the level of the request.
+  [[nodiscard]] bool counts(const Request& request, NodeId owner) const;
+  // A majority of the owners that count, other than `absent`.
+  [[nodiscard]] std::size_t local_majority(const Request& request, NodeId absent) const;
   void start_configure(Request& request);
   void answer_configured();
   void handle_local_replies();
@@ -155,9 +167,10 @@ struct Coordinator::Impl {
   void find_owners(Request& request);
   [[nodiscard]] Request* find_open(const RequestId& id);
   [[nodiscard]] std::optional<Record> choose(const Request& request) const;
-  [[nodiscard]] Version next_version(const Version& seen);
+  [[nodiscard]] Version next_version(const ClientRequest& request);
 
   SubEnv env;
+  NodeBus& bus;
   NodeId self;
   CoordinatorOptions options;
   std::uint32_t replication;  // N, of which a level asks for some
@@ -174,6 +187,8 @@ struct Coordinator::Impl {
   std::set<std::pair<MonotonicTime, RequestId>> repairs_end;
   MissedWrites missed;
   Fallbacks fallbacks;
+  Layout machines;
+  std::map<ClientId, std::pair<std::uint64_t, std::uint32_t>> last_shed;  // request and attempt
   // Whom this node has asked something and not heard since, and since when. Hosts of members only.
   std::map<Address, MonotonicTime> unanswered;
   std::set<Address> map_watchers;  // clients that have this node's map; at most kWatchersMax

@@ -5,6 +5,7 @@
 
 #include "model/mutant.hpp"
 #include "protocols/coordinator/coordinator_impl.hpp"
+#include "protocols/node/throttle.hpp"
 
 namespace rejoin {
 
@@ -44,7 +45,8 @@ void Coordinator::Impl::finish_read(Request& request, const std::optional<Record
           .answered = {},
           .current = {},
           .mending = {},
-          .held = {}};
+          .held = {},
+          .key = request.message.key};
   for (const NodeId node : request.refused) std::erase(read.asked, node);
   repairs_end.emplace(read.until, id);
   arm_repairs();
@@ -59,6 +61,7 @@ void Coordinator::Impl::finish_read(Request& request, const std::optional<Record
     read.waiting = false;
     answer_read(request, found);
   }
+  for (const ReplicaReadReply& each : std::exchange(request.digests, {})) compare_late(read, each);
   if (coordination.read_repair->background) ask_the_others(request, read);
   drop_if_done(id);
 }
@@ -117,7 +120,13 @@ void Coordinator::Impl::mend(RepairedRead& read, NodeId node) {
                              .epoch = read.epoch,
                              .record = *read.merged};
   if (node == self) return replica.repair(env.self(), repair);
-  send_for_request(env, member->address, repair, Purpose::repair, read.round);
+  Throttle* const throttle = bus.throttle();
+  if (throttle == nullptr)
+    return send_for_request(env, member->address, repair, Purpose::repair, read.round);
+  throttle->wait(member->address, Throttle::Direction::send, [this, repair, to = member->address] {
+    if (find_repair(repair.id, repair.attempt) != nullptr)
+      send_for_request(env, to, repair, Purpose::repair, repair.round);
+  });
 }
 
 void Coordinator::Impl::handle(const RepairReadReply& reply) {

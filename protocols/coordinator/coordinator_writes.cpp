@@ -17,7 +17,7 @@ void Coordinator::Impl::start_write(Request& request) {
   request.outdated = false;
   request.sent_on = false;
   if (rules.scheme != VersionScheme::none && request.version == Version{}) {
-    request.version = next_version(request.message.seen);
+    request.version = next_version(request.message);
   }
   if (tracks_causality(rules.scheme) && !make(request)) return;
   replicate(request);
@@ -26,7 +26,7 @@ void Coordinator::Impl::start_write(Request& request) {
 // Who counts the write: this store, in this life of it.
 Actor Coordinator::Impl::writer_of(const Request& request) const {
   if (MUTANT("versions-actor-explosion")) return actor_of(request.message.id.client);
-  return actor_of(self, store.life());
+  return actor_of(self, store.actor_life());
 }
 
 // Where versions track causality a write is made by an owner: it alone knows how far it has counted
@@ -131,11 +131,13 @@ void Coordinator::Impl::follow_map() {
 
 void Coordinator::Impl::answer_if_held(Request& request) {
   // Those that held it by an earlier attempt's map may be no owners any more.
-  const auto is_held_without = [&request](NodeId absent) {
+  const auto is_held_without = [&](NodeId absent) {
     const auto held = std::ranges::count_if(request.holders, [&](NodeId node) {
-      return node != absent && contains(request.owners, node);
+      return node != absent && contains(request.owners, node) && counts(request, node);
     });
-    return static_cast<std::size_t>(held) >= request.needed;
+    const bool is_local = request.message.level == Consistency::local_quorum;
+    return static_cast<std::size_t>(held) >=
+           (is_local ? local_majority(request, absent) : request.needed);
   };
   if (request.answered || !is_held_without(request.move.to)) return;
   const bool is_joint = !request.move.from.is_none() && !MUTANT("rebalance-old-quorum");
@@ -168,7 +170,13 @@ void Coordinator::Impl::on_refused(const RequestId& id) {
 // Two writes at one reading of the clock are told apart. A wall clock that is set back is not
 // corrected: that its writes then lose is what timestamps mean. A hybrid clock goes on from the
 // greatest version that this node or the client has met (Kulkarni et al. 2014, figure 5).
-Version Coordinator::Impl::next_version(const Version& seen) {
+Version Coordinator::Impl::next_version(const ClientRequest& request) {
+  const Version& seen = request.seen;
+  if (request.issued != WallTime{}) {
+    // It depends on the request alone, so every coordinator arrives at the same version.
+    if (request.issued > seen.timestamp) return {.timestamp = request.issued, .writer = {}};
+    return {.timestamp = seen.timestamp, .writer = {}, .logical = seen.logical + 1};
+  }
   const WallTime reading = env.wall_now();
   Version next{.timestamp = reading, .writer = self};
   if (rules.scheme == VersionScheme::timestamp) {

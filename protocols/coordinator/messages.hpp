@@ -43,7 +43,12 @@ struct ReplicaRead {
   std::uint32_t attempt = 0;
   Epoch epoch;
   Key key;
-  REJOIN_FIELDS(id, attempt, epoch, key)
+  bool wants_digest = false;
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(id, attempt, epoch, key);
+    if (!std::is_const_v<Self> || self.wants_digest) ar REJOIN_EACH_FIELD(wants_digest);
+  }
 };
 
 struct ReplicaReadReply {
@@ -54,7 +59,12 @@ struct ReplicaReadReply {
   bool accepted = false;  // false: fenced, or no owner
   // What the replica holds; none when it knows nothing of the key. Tombstones are records.
   std::optional<Record> record;
-  REJOIN_FIELDS(id, attempt, replica, accepted, record)
+  std::uint64_t digest = 0;  // if not 0, it stands for the record
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(id, attempt, replica, accepted, record);
+    if (!std::is_const_v<Self> || self.digest != 0) ar REJOIN_EACH_FIELD(digest);
+  }
 };
 
 // ---- What sync mechanisms add (protocols/sync/coordination.hpp) ------------------------------

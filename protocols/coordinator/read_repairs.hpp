@@ -34,6 +34,7 @@ struct RepairedRead {
   std::vector<NodeId> current;   // hold `merged` durably
   std::vector<NodeId> mending;   // were sent `merged`, and have not said so
   std::vector<NodeId> held;      // hold `shown` durably, or what is newer
+  Key key{};
 };
 
 }  // namespace rejoin

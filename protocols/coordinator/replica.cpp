@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/reconcile/items.hpp"
 
 namespace rejoin {
 
@@ -80,6 +81,12 @@ void ReplicaServer::answer_read(Address asker, const Question& message) {
   }
   reply.accepted = true;
   reply.record = store_.get(partition, message.key);
+  if constexpr (requires { message.wants_digest; }) {
+    if (message.wants_digest && reply.record) {
+      reply.digest = reconcile::digest_of(*reply.record);
+      reply.record.reset();
+    }
+  }
   answer(asker, awaited_sequence(partition, message.key), std::move(sent));
 }
 

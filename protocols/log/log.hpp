@@ -23,6 +23,13 @@
 
 namespace rejoin::wal {
 
+// A snapshot copies all data, so taking one at fixed intervals is quadratic. A large one waits
+// until the log has grown in proportion (Ongaro's dissertation, 5.1.2).
+[[nodiscard]] constexpr bool is_worth_compacting(std::uint64_t log_bytes,
+                                                 std::uint64_t snapshot_bytes) {
+  return snapshot_bytes <= 1U << 20U || log_bytes >= snapshot_bytes / 2;
+}
+
 // What the owner of a log says about its entries.
 template <class F>
 concept Format = requires(const typename F::Entry& entry, std::uint64_t synced) {

@@ -4,6 +4,32 @@
 
 namespace rejoin::wal {
 
+namespace {
+
+// The usual result of a crash: a sector that has a sound frame also says that the next one is cut.
+bool is_cut_short(ByteView file, std::size_t offset) {
+  constexpr std::size_t kSectorBytes = 512;
+  const std::size_t trusted = (offset + kSectorBytes - 1) / kSectorBytes * kSectorBytes;
+  if (file.size() <= trusted) return true;
+  if (offset + sizeof(std::uint32_t) > trusted) return false;
+  return std::uint64_t{Reader(file.subspan(offset)).fixed32()} + kFrameHeadBytes >
+         file.size() - offset;
+}
+
+}  // namespace
+
+bool TailCheck::needs_reread(ByteView file, std::optional<Damage>& damage) {
+  constexpr std::uint32_t kEqualReads = 16;
+  constexpr std::uint32_t kReadsMax = 1024;
+  if (!damage || !damage->torn || is_cut_short(file, damage->offset)) return false;
+  const std::uint64_t hash = hash64(file);
+  equal_reads_ = std::exchange(hash_, hash) == hash ? equal_reads_ + 1 : 1;
+  if (equal_reads_ == kEqualReads) return false;
+  if (++reads_ < kReadsMax) return true;
+  damage = Damage{damage->offset, "it reads differently each time"};
+  return false;
+}
+
 void halt_as_corrupt(Env& env, NodeBus& bus, const std::string& file, const Damage& damage) {
   bus.publish(fact::StorageCorrupt{.file = file, .offset = damage.offset, .what = damage.what});
   env.halt(file + " is corrupt: " + damage.what + "; restart this node on an empty disk");

@@ -17,6 +17,7 @@
 #include <string>
 #include <utility>
 
+#include "model/hash.hpp"
 #include "protocols/log/log.hpp"
 #include "protocols/node/component.hpp"
 
@@ -111,6 +112,19 @@ class LogReader {
   FileKind kind_;
   ByteView file_;
   std::size_t at_ = 0;
+};
+
+// A read that returns the wrong sectors looks like a torn tail, and cutting there would destroy
+// synced entries. A tail that is really torn reads the same each time, so it is read again first.
+class TailCheck {
+ public:
+  // True if the file must be read again. If its reads never agree, the damage becomes corruption.
+  [[nodiscard]] bool needs_reread(ByteView file, std::optional<Damage>& damage);
+
+ private:
+  std::uint64_t hash_ = 0;
+  std::uint32_t equal_reads_ = 0;
+  std::uint32_t reads_ = 0;
 };
 
 // Publishes StorageCorrupt and halts the node. `file` is the full name.

@@ -32,7 +32,7 @@ void Membership::start_checks() {
 void Membership::stop_checks() {
   env_.disarm(membership::kCycleTimer);
   env_.disarm(membership::kCheckTimer);
-  checking_.reset();
+  checking_.clear();
   watched_.clear();
   if (detector_.make != nullptr) forget_down();
 }
@@ -42,7 +42,7 @@ void Membership::on_cycle_timer() {
   if (!checks()) return;
   next_cycle_ += options_.interval;
   env_.arm(membership::kCycleTimer, next_cycle_);
-  if (checking_) {
+  if (!checking_.empty()) {
     cycle_due_ = true;
   } else {
     begin_cycle();
@@ -59,27 +59,27 @@ void Membership::begin_cycle() {
 }
 
 void Membership::check_next() {
-  checking_.reset();
-  for (; position_ < to_check_.size(); ++position_) {
+  checking_.clear();
+  for (; position_ < to_check_.size() && (checking_.empty() || options_.concurrent_checks);
+       ++position_) {
     const NodeId node = to_check_.begin()[static_cast<std::ptrdiff_t>(position_)].first;
     const Member* member = cluster_.state().find(node);
     if (node == self_ || member == nullptr) continue;
-    checking_ = node;
-    ++position_;
+    checking_.push_back(node);
     const ByteView check = env_.frame_of(HealthCheck{.number = check_number_});
     env_.send(member->address, transport_for(check.size()), check,
               {.kind = HealthCheck::kind,
                .purpose = Purpose::membership,
                .identity = check_number_,
                .refusal = Refusal::wanted});
-    return env_.arm(membership::kCheckTimer, env_.now() + options_.timeout);
   }
+  if (!checking_.empty()) return env_.arm(membership::kCheckTimer, env_.now() + options_.timeout);
   if (cycle_due_) begin_cycle();
 }
 
-void Membership::judge(bool healthy) {
-  if (!checks() || !checking_) return;
-  const NodeId node = *checking_;
+void Membership::judge(NodeId node, bool healthy) {
+  if (!checks() || std::erase(checking_, node) == 0) return;
+  if (checking_.empty()) env_.disarm(membership::kCheckTimer);
   std::uint32_t failures = 0;
   if (cluster_.state().find(node) != nullptr) {  // else it was removed while it was checked
     Watched& member = watched(node);
@@ -92,7 +92,15 @@ void Membership::judge(bool healthy) {
                                    .failures = failures,
                                    .is_down = down_since_.contains(node)});
   if (leading_) remove_suspects();
-  check_next();
+  if (checking_.empty()) check_next();
+}
+
+std::optional<NodeId> Membership::checked_at(Address address) const {
+  for (const NodeId node : checking_) {
+    const Member* const member = cluster_.state().find(node);
+    if (member != nullptr && member->address == address) return node;
+  }
+  return std::nullopt;
 }
 
 Membership::Watched& Membership::watched(NodeId node) {
@@ -103,21 +111,17 @@ Membership::Watched& Membership::watched(NodeId node) {
 
 // Its process is dead, and its machine says so at once.
 void Membership::on_check_refused(Address by) {
-  if (!checks() || !checking_) return;
-  const Member* member = cluster_.state().find(*checking_);
-  if (member == nullptr || member->address != by) return;
-  env_.disarm(membership::kCheckTimer);
-  judge(false);
+  if (const auto node = checked_at(by)) judge(*node, false);
 }
 
 bool Membership::on_health_reply(Address from, const HealthReply& reply) {
-  if (!checks() || !checking_ || reply.number != check_number_) return true;
-  const Member* member = cluster_.state().find(*checking_);
+  if (reply.number != check_number_) return true;
+  const NodeId node = checked_at(from).value_or(reply.node);
+  const Member* member = cluster_.state().find(node);
   if (member != nullptr && member->address != from) return true;
-  env_.disarm(membership::kCheckTimer);
   // Another process at the member's address, or another life of it, is not the member.
-  judge(member != nullptr && reply.ready && reply.node == member->node &&
-        reply.incarnation == member->incarnation);
+  judge(node, member != nullptr && reply.ready && reply.node == member->node &&
+                  reply.incarnation == member->incarnation);
   return true;
 }
 

@@ -10,5 +10,6 @@ inline constexpr TimerId kOrphanTimer{2};  // no leader was heard, perhaps
 inline constexpr TimerId kCycleTimer{3};   // the next cycle of health checks
 inline constexpr TimerId kCheckTimer{4};   // one check timed out
 inline constexpr TimerId kRemoveTimer{5};  // a member may have been down for long enough
+inline constexpr TimerId kHedgeTimer{6};   // a request to join is still unanswered
 
 }  // namespace rejoin::membership

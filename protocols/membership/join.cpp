@@ -22,6 +22,9 @@ namespace {
 constexpr std::uint32_t kJoinRedirectsMax = 3;
 // Nodes whose requests a leader keeps; the others ask again by themselves.
 constexpr std::size_t kWaitingMax = 1024;
+// A request that is unanswered for this long also goes to so many other addresses.
+constexpr Duration kHedgeAfter = 1s;
+constexpr std::size_t kHedgesMax = 32;
 
 }  // namespace
 
@@ -63,6 +66,7 @@ std::vector<Address> Membership::targets(std::size_t most) const {
   }
   if (wants_life_) offer_seeds();
   if (const auto leader = consensus_.leader(kClusterGroup)) offer(leader->address);
+  for (const auto& [node, address] : seen_at_) offer(address);
   for (const auto& [node, member] : cluster_.state().members) {
     if (all.size() == most) return all;
     if (node != self_) offer(member.address);
@@ -108,6 +112,23 @@ bool Membership::moved_while_leading() {
 void Membership::ask_at(Address target) {
   ++number_;
   unanswered_ = true;
+  asked_ = target;
+  bus_.publish(fact::JoinRequested{.seed = target});
+  send_request(target, Refusal::wanted);
+  env_.arm(membership::kJoinTimer, env_.now() + options_.join_timeout);
+  if (options_.join_timeout > kHedgeAfter)
+    env_.arm(membership::kHedgeTimer, env_.now() + kHedgeAfter);
+}
+
+// Nobody answers at an outdated address, and waiting for the timeout at each would take minutes.
+void Membership::ask_the_others() {
+  if (standing_ != Standing::asking || !unanswered_) return;
+  for (const Address target : targets(kHedgesMax)) {
+    if (target != asked_) send_request(target, Refusal::silent);
+  }
+}
+
+void Membership::send_request(Address target, Refusal refusal) {
   const JoinRequest request{.cluster = identity_ ? identity_->cluster : ClusterId{},
                             .node = self_,
                             .incarnation = asked_incarnation(),
@@ -115,7 +136,6 @@ void Membership::ask_at(Address target) {
                             .replaces = wants_life_ ? replaces_ : Incarnation{},
                             .nonce = wants_life_ ? nonce_ : 0,
                             .number = number_};
-  bus_.publish(fact::JoinRequested{.seed = target});
   Bytes frame = encode_message(request);
   const Transport transport = transport_for(frame.size());
   env_.send(target, transport, std::move(frame),
@@ -123,8 +143,7 @@ void Membership::ask_at(Address target) {
              .purpose = Purpose::membership,
              .identity = request.incarnation.value,
              .attempt = static_cast<std::uint32_t>(number_),
-             .refusal = Refusal::wanted});
-  env_.arm(membership::kJoinTimer, env_.now() + options_.join_timeout);
+             .refusal = refusal});
 }
 
 void Membership::wait_and_ask() {
@@ -220,6 +239,12 @@ void Membership::on_assigned(const JoinReply& reply) {
 
 bool Membership::on_join_request(Address from, const JoinRequest& request) {
   if (request.node.is_none() || request.address != from) return false;
+  const Member* const member = cluster_.state().find(request.node);
+  if (!leading_ && member != nullptr && request.cluster == cluster_.state().cluster) {
+    // Recording a new address needs a leader, and electing one may need the new address.
+    if (member->address != from) seen_at_[request.node] = from;
+    consensus_.on_seen({.node = request.node, .incarnation = request.incarnation, .address = from});
+  }
   const JoinReply reply = answer(request);
   if (leading_ && reply.answer == JoinAnswer::joining) {
     if (waiting_.size() < kWaitingMax || waiting_.contains(request.node)) {
@@ -307,6 +332,8 @@ void Membership::give_life(const JoinRequest& request, JoinReply& reply) {
       reply.answer = JoinAnswer::occupied;
       reply.incarnation = life;
     } else if (server != nullptr) {
+      if (options_.remove_after != Duration::zero())
+        bus_.post(local::MemberReplacing{request.node});
       propose_removal(request.node);
     }
     return;
@@ -349,6 +376,10 @@ void Membership::propose_set(const Member& member, bool voter) {
 }
 
 void Membership::propose_removal(NodeId node) {
+  // The successor finds the departure in the cluster state, and removes this node.
+  if (node == self_ &&
+      consensus_.transfer_leadership(kClusterGroup, staying_members(cluster_.state())))
+    return;
   const Member* member = cluster_.state().find(node);
   raft::MemberChange change;
   change.remove = node;

@@ -67,6 +67,8 @@ bool Membership::on_message(Address from, MessageKind kind, ByteView body) {
 void Membership::on_timer(TimerId timer) {
   if (timer == membership::kJoinTimer) {
     on_join_timer();
+  } else if (timer == membership::kHedgeTimer) {
+    ask_the_others();
   } else if (timer == membership::kOrphanTimer) {
     on_orphan_timer();
   } else if (timer == membership::kCycleTimer) {
@@ -77,7 +79,7 @@ void Membership::on_timer(TimerId timer) {
     if (protocol_ != nullptr) protocol_->on_timer(timer);
   } else {
     CHECK_THAT(timer == membership::kCheckTimer);
-    judge(false);
+    for (const NodeId node : std::vector(checking_)) judge(node, false);
   }
 }
 
@@ -170,9 +172,11 @@ void Membership::on_leader_changed(const local::LeaderChanged& changed) {
 void Membership::on_cluster_changed(const local::ClusterChanged& changed) {
   for (const NodeId node : changed.removed) {
     watched_.erase(node);
+    seen_at_.erase(node);
     set_down(node, false);
     if (protocol_ != nullptr) protocol_->forget(node);
   }
+  for (const NodeId node : changed.updated) seen_at_.erase(node);
   // A snapshot may be the one that this disk held at start: it says nothing about now.
   review(!changed.from_snapshot);
   start_protocol();
@@ -207,6 +211,7 @@ void Membership::settle() {
   was_member_ = true;
   settled_at_ = env_.now();
   env_.disarm(membership::kJoinTimer);
+  env_.disarm(membership::kHedgeTimer);
   env_.arm(membership::kOrphanTimer, settled_at_ + orphan_timeout());
 }
 

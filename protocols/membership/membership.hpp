@@ -94,6 +94,8 @@ class Membership final : public Component {
   void ask();
   [[nodiscard]] bool moved_while_leading();
   void ask_at(Address target);
+  void send_request(Address target, Refusal refusal);
+  void ask_the_others();
   void wait_and_ask();
   void on_join_timer();
   [[nodiscard]] std::vector<Address> targets(std::size_t most) const;
@@ -121,7 +123,9 @@ class Membership final : public Component {
   void on_cycle_timer();
   void begin_cycle();
   void check_next();
-  void judge(bool healthy);
+  void judge(NodeId node, bool healthy);
+  // The member at that address, if its check is unanswered.
+  [[nodiscard]] std::optional<NodeId> checked_at(Address address) const;
   [[nodiscard]] Watched& watched(NodeId node);
   [[nodiscard]] bool on_health_check(Address from, const membership::HealthCheck& check);
   void on_check_refused(Address by);
@@ -157,6 +161,9 @@ class Membership final : public Component {
   std::uint64_t nonce_ = 0;
   std::uint64_t number_ = 0;  // of the last attempt
   bool unanswered_ = false;
+  Address asked_;
+  // Where nodes that asked this one are, if the applied state has them elsewhere.
+  std::map<NodeId, Address> seen_at_;
   std::size_t rotation_ = 0;  // of the targets
   std::uint32_t redirects_ = 0;
   Duration backoff_{};
@@ -176,7 +183,7 @@ class Membership final : public Component {
   bool cycle_due_ = false;  // the interval passed while a cycle was under way
   Shared<NodeMap<Member>> to_check_;
   std::size_t position_ = 0;        // in to_check_
-  std::optional<NodeId> checking_;  // and unanswered
+  std::vector<NodeId> checking_;    // and unanswered
 
   // ---- Of either kind of detector ----
   const DetectorSpec& detector_;

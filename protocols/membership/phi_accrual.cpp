@@ -253,7 +253,8 @@ std::string refuses(const MembershipOptions& /*options*/, const Params& params) 
                 "1s). The defaults are Cassandra's, with which a member is down after about 18 "
                 "mean gaps. Memory and traffic grow with the square of the cluster's size.",
      .interval = 1s,
-     .unused = {"timeout", "failures", "every-member-checks", "ready-needs-map-members"},
+     .unused = {"timeout", "failures", "every-member-checks", "concurrent-checks",
+                "ready-needs-map-members"},
      .refuses = &refuses,
      .pair_bytes = 512});
 

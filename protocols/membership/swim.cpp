@@ -42,7 +42,7 @@ std::vector<ParamSpec> params(const Defaults& usual) {
       param_spec("gossip_interval", duration, usual.gossip_interval,
                  "time between rounds of gossip"),
       param_spec("gossip_to_dead", duration, usual.gossip_to_dead,
-                 "how long a member that is down still receives gossip"),
+                 "how long a member that is down still receives gossip, and counts in n"),
       param_spec(
           "push_pull", duration, usual.push_pull,
           "time between exchanges of whole views, longer above 32 members; 0s disables them"),
@@ -85,7 +85,8 @@ std::unique_ptr<DetectorProtocol> run(DetectorHost host, const Params& params) {
   const Options options{.view = {.interval = host.options.interval,
                                  .suspicion_mult = number("suspicion_mult"),
                                  .suspicion_max_mult = lifeguard ? number("suspicion_max_mult") : 1,
-                                 .retransmit_mult = number("retransmit_mult")},
+                                 .retransmit_mult = number("retransmit_mult"),
+                                 .forget_after = params.get<Duration>("gossip_to_dead")},
                         .lifeguard = lifeguard,
                         .awareness_max = number("awareness_max"),
                         .indirect_checks = static_cast<std::size_t>(number("indirect_checks")),
@@ -101,7 +102,7 @@ std::unique_ptr<DetectorProtocol> run(DetectorHost host, const Params& params) {
 
 bool add(DetectorSpec spec) {
   spec.run = &run;
-  spec.unused = {"failures", "every-member-checks", "ready-needs-map-members"};
+  spec.unused = {"failures", "every-member-checks", "concurrent-checks", "ready-needs-map-members"};
   spec.refuses = &refuses;
   return Detectors::add(std::move(spec));
 }

@@ -26,6 +26,7 @@
 #include "model/partition_map.hpp"
 #include "model/shared.hpp"
 #include "protocols/node/sending.hpp"
+#include "protocols/node/throttle.hpp"
 
 namespace rejoin {
 
@@ -92,6 +93,14 @@ struct MoveProgress {
   Epoch durable;                        // it will never again serve by an older map
   std::map<PartitionId, Epoch> copied;  // incoming partitions, with the epoch of their move
 };
+// The leader is removing this member only to admit its next incarnation.
+struct MemberReplacing {
+  NodeId node;
+};
+
+// An operator wants this node to drop the partitions that it no longer owns.
+struct CleanupOrdered {};
+
 // These keys of ClusterState::registers have changed. A snapshot posts only ClusterChanged.
 struct RegistersChanged {
   std::vector<std::uint64_t> keys;
@@ -99,10 +108,11 @@ struct RegistersChanged {
 
 }  // namespace local
 
-using LocalEvent = std::variant<local::IdentityKnown, local::LeaderChanged, local::CaughtUp,
-                                local::ClusterChanged, local::Evicted, local::StoreRecovered,
-                                local::StoreDurable, local::HintsDurable, local::PartitionChanged,
-                                local::MemberDown, local::MoveProgress, local::RegistersChanged>;
+using LocalEvent =
+    std::variant<local::IdentityKnown, local::LeaderChanged, local::CaughtUp, local::ClusterChanged,
+                 local::Evicted, local::StoreRecovered, local::StoreDurable, local::HintsDurable,
+                 local::PartitionChanged, local::MemberDown, local::MoveProgress,
+                 local::RegistersChanged, local::MemberReplacing, local::CleanupOrdered>;
 
 // Where a component publishes: facts for observers, local events for its siblings.
 class NodeBus {
@@ -114,6 +124,8 @@ class NodeBus {
   virtual ~NodeBus() = default;
   virtual void post(LocalEvent event) = 0;
   virtual void publish(const Fact& fact) = 0;
+  // Null if repairs have no rate limit.
+  [[nodiscard]] virtual Throttle* throttle() const { return nullptr; }
   [[nodiscard]] Commons& commons() const { return *commons_; }
 
  private:

@@ -8,11 +8,13 @@
 
 #include "model/check.hpp"
 #include "model/operator.hpp"
+#include "protocols/client/messages.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/membership/membership.hpp"
 #include "protocols/node/bootstrap.hpp"
 #include "protocols/node/cluster_fence.hpp"
+#include "protocols/node/dispatch.hpp"
 #include "protocols/node/wire_env.hpp"
 #include "protocols/partitioning/decommission.hpp"
 #include "protocols/partitioning/partitioning.hpp"
@@ -53,6 +55,9 @@ class Bus final : public NodeBus {
     if (!events_.empty()) deliver_all(components);
   }
 
+  [[nodiscard]] Throttle* throttle() const override { return limiter.get(); }
+
+  std::unique_ptr<Throttle> limiter;
   std::unique_ptr<ClusterFence> fence;  // null if there is only ever one cluster
 
  private:
@@ -70,6 +75,15 @@ class Bus final : public NodeBus {
   std::vector<LocalEvent> events_;
 };
 
+NodeConfig with_small_chunks(NodeConfig config) {
+  NodeOptions& options = config.options;
+  for (std::uint64_t* bytes :
+       {&options.sync.fetch_chunk_bytes, &options.raft.snapshot_chunk_bytes}) {
+    *bytes = std::min(*bytes, Throttle::chunk_bytes_max(options.sync.throttle_bytes_per_s));
+  }
+  return config;
+}
+
 constexpr std::uint64_t kIdMask = (1ULL << kChannelShift) - 1;
 
 }  // namespace
@@ -78,7 +92,10 @@ struct Node::Impl {
   Impl(Env& machine, Observer& observer, const NodeConfig& config)
       : bus(observer, config),
         wire(machine, config.reads),
-        env(config.reads == kFirstFormat && config.first_cluster.is_none() ? machine : wire),
+        env(config.reads == kFirstFormat && config.first_cluster.is_none() &&
+                    config.options.sync.throttle_bytes_per_s == 0
+                ? machine
+                : wire),
         cluster(bus, config.options.partitioning.partitions),
         gate(config.options.partitioning.partitions,
              config.options.sync.gate == GateMode::redirect),
@@ -92,7 +109,7 @@ struct Node::Impl {
                     coordination, config.options.partitioning, config.layout),
         replication(replication_of(config.options)
                         .make({config.node, env, bus, config.options, cluster, raft, store, gate,
-                               coordination},
+                               coordination, config.layout},
                               replication_params(config.options))),
         decommission({config.node, env, bus, cluster, raft, membership, partitioning,
                       coordination.is_copying}) {
@@ -100,6 +117,10 @@ struct Node::Impl {
       bus.fence =
           std::make_unique<ClusterFence>(config.first_cluster, env, bus, membership, cluster);
       wire.set_fence(*bus.fence);
+    }
+    if (const std::uint64_t rate = config.options.sync.throttle_bytes_per_s; rate != 0) {
+      bus.limiter = std::make_unique<Throttle>(env, rate);
+      wire.set_throttle(*bus.limiter);
     }
     if (Bootstrap::is_needed(config)) bootstrap = std::make_unique<Bootstrap>(env, bus, config);
     for (Component* each :
@@ -144,8 +165,17 @@ struct Node::Impl {
     CHECK_THAT(component != nullptr);
     return *component;
   }
-  [[gnu::noinline]] void reject(Address from, const std::optional<Frame>& frame) {
-    if (!frame) return bus.publish(fact::MessageRejected{"corrupt frame"});
+  // For a frame that no component has taken.
+  [[gnu::noinline]] void take_or_reject(Address from, ByteView bytes,
+                                        const std::optional<Frame>& frame) {
+    if (!frame) {
+      wire.reject_if_too_new(from, bytes);
+      return bus.publish(fact::MessageRejected{"corrupt frame"});
+    }
+    if (frame->kind == FormatRejected::kind) return;
+    if (bus.limiter != nullptr &&
+        dispatch<&Throttle::on_notice>(*bus.limiter, from, frame->kind, frame->body))
+      return;
     const MessageSpec* const spec = find_message_spec(frame->kind);
     if (spec == nullptr || find(frame->kind.channel()) == nullptr) {
       return bus.publish(fact::MessageRejected{"unknown kind of message"});
@@ -174,7 +204,9 @@ struct Node::Impl {
 };
 
 Node::Node(Env& env, Observer& observer, const NodeConfig& config)
-    : impl_(std::make_unique<Impl>(env, observer, config)) {}
+    : impl_(config.options.sync.throttle_bytes_per_s == 0
+                ? std::make_unique<Impl>(env, observer, config)
+                : std::make_unique<Impl>(env, observer, with_small_chunks(config))) {}
 Node::~Node() = default;
 
 void Node::start() {
@@ -195,14 +227,18 @@ void Node::on_message(Address from, ByteView bytes) {
   }
   Component* const component = frame ? impl_->find(frame->kind.channel()) : nullptr;
   if (component == nullptr || !component->on_message(from, frame->kind, frame->body)) {
-    impl_->reject(from, frame);
+    impl_->take_or_reject(from, bytes, frame);
   }
   impl_->bus.drain(impl_->components);
 }
 
 void Node::on_timer(TimerId timer) {
   if (impl_->bootstrap != nullptr) return impl_->bootstrap->on_timer();
-  impl_->owner_of(timer.value).on_timer(TimerId(timer.value & kIdMask));
+  if (timer == Throttle::kTimer) {
+    impl_->bus.limiter->on_timer();
+  } else {
+    impl_->owner_of(timer.value).on_timer(TimerId(timer.value & kIdMask));
+  }
   impl_->bus.drain(impl_->components);
 }
 
@@ -215,6 +251,12 @@ void Node::on_io(const IoDone& done) {
   own.token = IoToken(done.token.value & kIdMask);
   impl_->owner_of(done.token.value).on_io(own);
   impl_->bus.drain(impl_->components);
+}
+
+void Node::on_overload(Address from, ByteView bytes) {
+  impl_->bus.publish(fact::MessageRejected{"the request queue is full"});
+  const std::optional<Frame> frame = decode_frame(bytes);
+  if (frame && frame->kind == ClientRequest::kind) impl_->coordinator.shed(from, frame->body);
 }
 
 void Node::on_refused(Address by, MessageKind kind) {

@@ -71,6 +71,7 @@ class Node final : public Process {
   void on_timer(TimerId timer) override;
   void on_io(const IoDone& done) override;
   void on_refused(Address by, MessageKind kind) override;
+  void on_overload(Address from, ByteView bytes) override;
 
  private:
   struct Impl;

@@ -18,6 +18,14 @@
 namespace rejoin {
 
 class ClusterFence;
+class Throttle;
+
+// The answer to a frame that is too new. Like any frame, it shows which formats its sender reads.
+struct FormatRejected {
+  static constexpr MessageKind kind{Channel::node, 37};
+  std::uint32_t format = 0;
+  REJOIN_FIELDS(format)
+};
 
 class WireEnv final : public Env {
  public:
@@ -35,6 +43,9 @@ class WireEnv final : public Env {
 
   // Every frame that is sent from now on passes it.
   void set_fence(ClusterFence& fence) { fence_ = &fence; }
+  void set_throttle(Throttle& throttle) { throttle_ = &throttle; }
+  // For bytes that did not decode. After a downgrade, their sender may hear nothing else from here.
+  void reject_if_too_new(Address from, ByteView bytes);
 
   void send(Address to, Transport transport, ByteView frame, const Tag& tag) override;
 
@@ -62,6 +73,7 @@ class WireEnv final : public Env {
   Env& machine_;
   WireFormat reads_;
   ClusterFence* fence_ = nullptr;
+  Throttle* throttle_ = nullptr;
   std::map<Address, WireFormat> peers_;  // those that have shown to read more than the first
 };
 

@@ -27,6 +27,7 @@ bool Decommission::on_message(Address from, MessageKind kind, ByteView body) {
 }
 
 void Decommission::on_timer(TimerId timer) {
+  if (timer == kCleanupSignal) return parts_.bus.post(local::CleanupOrdered{});
   if (timer == decommission_detail::kTickTimer) {
     is_armed_ = false;
     report_copies();
@@ -58,7 +59,6 @@ void Decommission::advance() {
     const Member* const member = state().find(node);
     if (member == nullptr) continue;
     const std::optional<Departure> departure = departure_of(state(), node, member->incarnation);
-    // Dissertation 4.2.2: a leader may remove itself, and steps down once that is committed.
     if (departure && (!departure->drains || is_drained(node))) {
       parts_.membership.propose_removal(node);
     }

@@ -16,6 +16,8 @@ struct Layout {
     // Its region, zone and rack, in the order of TopologyOptions::Kind. Equal numbers fail
     // together.
     std::array<std::uint32_t, 3> domains{};
+    bool is_preferred = false;  // as a primary
+    [[nodiscard]] std::uint32_t region() const { return domains[0]; }
     [[nodiscard]] std::uint32_t zone() const { return domains[1]; }
     friend bool operator==(const Machine&, const Machine&) = default;
   };

@@ -28,6 +28,8 @@ constexpr Duration kGatherReports = 10ms;
 // Between two looks at a proposal that was refused or is under way. Short against an election and
 // long against a commit.
 constexpr Duration kRetry = 100ms;
+// The map waits this long for a wiped node to take its old place.
+constexpr Duration kReplacementTime = 10s;
 
 bool names(const PartitionMap& map, NodeId node) {
   for (std::uint32_t p = 0; p < map.partition_count(); ++p) {
@@ -67,6 +69,8 @@ void Partitioning::on_local(const LocalEvent& event) {
     down_.erase(health->node);
     if (health->is_down) down_.insert(health->node);
     if (leading_ && is_staged_) schedule(std::max(options_.rebalance_delay, kGatherReports));
+  } else if (const auto* replacing = std::get_if<local::MemberReplacing>(&event)) {
+    reserved_until_[replacing->node] = env_.now() + kReplacementTime;
   } else if (const auto* progress = std::get_if<local::MoveProgress>(&event)) {
     own_progress_ = *progress;
     report_progress();
@@ -108,6 +112,7 @@ void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {
   }
   for (const NodeId node : changed.joined) {
     if (!removed_.empty()) removed_.erase(node);
+    reserved_until_.erase(node);
     if (node != self_) continue;
     const Member* member = cluster_.state().find(node);
     const bool is_back = member != nullptr && member->incarnation.value > 1;
@@ -167,7 +172,8 @@ void Partitioning::rebalance() {
       proposed_ && proposed_in_ == term && consensus_.applied(kClusterGroup) < *proposed_;
   if (is_under_way) return schedule(kRetry);
   proposed_.reset();
-  if (!membership_settled()) return schedule(kRetry);
+  std::erase_if(reserved_until_, [this](const auto& each) { return each.second <= env_.now(); });
+  if (!membership_settled() || !reserved_until_.empty()) return schedule(kRetry);
   const ClusterState& state = cluster_.state();
   const std::vector<NodeId> members = state.member_ids();
   if (is_staged_ && !state.map->epoch.is_none()) return take_step(members);

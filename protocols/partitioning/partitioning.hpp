@@ -91,6 +91,7 @@ class Partitioning final : public Component {
   // ---- Of the leader ----
   bool leading_ = false;
   bool scheduled_ = false;
+  std::map<NodeId, MonotonicTime> reserved_until_;  // the places of members that are being replaced
   std::optional<LogIndex> proposed_;  // a map that was taken in proposed_in_, not applied yet
   Term proposed_in_;
   // The members for which a shortage was published.

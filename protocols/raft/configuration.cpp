@@ -30,6 +30,7 @@ std::optional<Refusal> Core::refuse_change() const {
   if (commit_ < term_start_ && !MUTANT("raft-config-before-commit")) {
     return Refusal::no_commit_in_term;
   }
+  if (configuration().is_joint()) return Refusal::change_in_progress;
   // Dissertation 4.1: quorums of configurations overlap only if they are one server apart.
   if (configurations_.back().index > commit_ && !MUTANT("raft-config-overlap")) {
     return Refusal::change_in_progress;
@@ -48,6 +49,7 @@ std::vector<fact::RaftServer> voters_of(const Configuration& configuration) {
 Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Bytes command) {
   now_ = now;
   if (const auto refusal = refuse_change()) return {.index = {}, .refusal = *refusal};
+  if (!change.voters.empty()) return enter_joint(change.voters, std::move(command));
   Configuration next = configuration();
   if (change.set) {
     Server server = *change.set;
@@ -73,7 +75,10 @@ Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Byt
   // asks again.
   const bool loses_voter = next.voter_count() < voters().size();
   const bool looks = options_.check_quorum && !MUTANT("raft-no-check-quorum");
-  if (looks && loses_voter && !quorum_is_heard(*next.servers, kHeardBeats * options_.heartbeat)) {
+  const auto answers = [this](NodeId node) {
+    return is_heard(node, kHeardBeats * options_.heartbeat);
+  };
+  if (looks && loses_voter && !is_majority(*next.servers, answers)) {
     return {.index = {}, .refusal = Refusal::too_few_heard};
   }
   append_configuration(std::move(next), std::move(command));
@@ -115,6 +120,8 @@ bool Core::may_vote_now(const Server& learner) const {
 }
 
 void Core::promote_learner() {
+  if (configuration().is_joint()) return leave_joint();
+  if (!dynamic_.promotes_learners) return;
   if (refuse_change() || configurations_.back().index > commit_) return;
   if (voters().size() >= options_.voters_max) return;
   for (const Server& server : configuration().servers) {

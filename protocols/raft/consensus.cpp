@@ -21,6 +21,10 @@ std::string_view to_name(Refusal refusal) {
       return "no_change";
     case Refusal::last_voter:
       return "last_voter";
+    case Refusal::too_much_uncommitted:
+      return "too_much_uncommitted";
+    case Refusal::unknown_server:
+      return "unknown_server";
     case Refusal::too_few_heard:
       return "too_few_heard";
   }

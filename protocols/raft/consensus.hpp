@@ -33,6 +33,12 @@ struct Server {
 // (dissertation 4.1), so one change at a time suffices.
 struct Configuration {
   Shared<std::vector<Server>> servers;
+  // Joint consensus (dissertation 4.3): a quorum needs a majority of each of these, and the voters
+  // among `servers` are their union. Both are empty otherwise.
+  std::vector<NodeId> outgoing{};
+  std::vector<NodeId> incoming{};
+
+  [[nodiscard]] bool is_joint() const { return !incoming.empty(); }
 
   [[nodiscard]] const Server* find(NodeId node) const {
     const auto at = place_of(servers, &Server::node, node);
@@ -41,17 +47,23 @@ struct Configuration {
   [[nodiscard]] std::size_t voter_count() const;
 
   friend bool operator==(const Configuration&, const Configuration&) = default;
-  REJOIN_FIELDS(servers)
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(servers);
+    if (!std::is_const_v<Self> || self.is_joint()) ar REJOIN_EACH_FIELD(outgoing, incoming);
+  }
 };
 
 // Why a proposal was not taken. A proposal that was taken may still be lost with its leader.
 enum class Refusal : std::uint8_t {
   not_leader,
-  no_commit_in_term,   // the leader has committed nothing in its own term yet (Ongaro 2015)
-  change_in_progress,  // one configuration change at a time
-  no_change,           // the configuration is like that already
-  last_voter,          // would leave no voter
-  too_few_heard,       // would leave voters of whom no majority has answered lately
+  no_commit_in_term,     // the leader has committed nothing in its own term yet (Ongaro 2015)
+  change_in_progress,    // one configuration change at a time
+  no_change,             // the configuration is like that already
+  last_voter,            // would leave no voter
+  too_few_heard,         // would leave voters of whom no majority has answered lately
+  too_much_uncommitted,  // RaftOptions::uncommitted_bytes
+  unknown_server,        // a new voter must be a learner first
 };
 [[nodiscard]] std::string_view to_name(Refusal refusal);
 
@@ -65,6 +77,9 @@ struct Proposed {
 struct MemberChange {
   std::optional<Server> set;
   NodeId remove;
+  // Instead of the above: these servers become the voters, by joint consensus. The other voters are
+  // removed.
+  std::vector<NodeId> voters{};
 };
 
 // Why a state machine does not take a snapshot.
@@ -102,6 +117,12 @@ class Consensus {
   virtual Proposed propose(GroupId group, Bytes command) = 0;
   // The change takes force when appended; `command` (may be empty) is applied when it commits.
   virtual Proposed propose_member(GroupId group, const MemberChange& change, Bytes command) = 0;
+  // False unless this server leads, and one of the candidates is another voter that it hears.
+  virtual bool transfer_leadership(GroupId /*group*/, const std::vector<NodeId>& /*candidates*/) {
+    return false;
+  }
+  // A server of the cluster's group is at that address, whatever the configuration says.
+  virtual void on_seen(const Server& /*server*/) {}
 };
 
 }  // namespace rejoin::raft

@@ -73,11 +73,12 @@ void Core::set_identity(MonotonicTime now, ServerId self) {
   missed_.reset();
 }
 
-void Core::make_dynamic(const Liveness& liveness, bool leases) {
+void Core::make_dynamic(const Liveness& liveness, DynamicOptions options) {
   liveness_ = &liveness;
-  leases_ = leases;
+  dynamic_ = options;
+  if (snapshot_encoded_ != nullptr) snapshot_bytes_ = full_size(*snapshot_encoded_);
   // The previous process may have promised not to vote. Term 1 never has a leader.
-  if (leases && term_ > Term(1)) promised_until_ = now_ + options_.election.min;
+  if (options.leases && term_ > Term(1)) promised_until_ = now_ + options_.election.min;
 }
 
 void Core::evict(MonotonicTime now) {
@@ -130,6 +131,8 @@ bool Core::on_message(MonotonicTime now, Address from, const Message& message) {
     }
     bool operator()(const Heartbeat& m) { return core.heartbeat(from, m); }
     bool operator()(const HeartbeatResponse& m) { return core.heartbeat_response(from, m); }
+    bool operator()(const ReadIndex& m) { return core.read_index(from, m); }
+    bool operator()(const ReadIndexResponse& m) { return core.read_index_response(m); }
     bool operator()(const InstallSnapshot& m) { return core.install_snapshot(from, m); }
     bool operator()(const InstallSnapshotResponse& m) {
       return core.install_snapshot_response(from, m);
@@ -191,6 +194,8 @@ void Output::clear() {
   records.clear();
   messages.clear();
   saves.clear();
+  readable.clear();
+  permits_wanted.clear();
   rewrite_log = false;
   caught_up = false;
   missed = 0;

@@ -12,9 +12,7 @@
 // 5. The configuration in force is the latest in the log (dissertation 4.1).
 // 6. Wrong messages are refused and change nothing. They never reach a CHECK.
 //
-// Reads, leadership transfer and quiescence are for dynamic groups only (make_dynamic).
-//
-// Not here: joint consensus.
+// Reads and quiescence are for dynamic groups only (make_dynamic).
 #pragma once
 
 #include <cstdint>
@@ -27,10 +25,12 @@
 #include "model/facts.hpp"
 #include "model/options.hpp"
 #include "model/time.hpp"
+#include "protocols/node/send_window.hpp"
 #include "protocols/raft/consensus.hpp"
 #include "protocols/raft/entry_log.hpp"
 #include "protocols/raft/log.hpp"
 #include "protocols/raft/messages.hpp"
+#include "protocols/raft/quorum.hpp"
 
 namespace rejoin::raft {
 
@@ -76,9 +76,13 @@ struct Output {
   bool fell_behind = false;  // it may lack committed entries until the next `caught_up`
   bool confirmed = false;    // Core::confirmed() has reached a read that waits
 
+  std::vector<RequestId> readable;     // see Core::ask_read_index
+  std::vector<NodeId> permits_wanted;  // see Core::on_permit
+
   [[nodiscard]] bool has_only_messages() const {
     return facts.empty() && !restore && committed.empty() && records.empty() && saves.empty() &&
-           !rewrite_log && !caught_up && !fell_behind && !confirmed;
+           !rewrite_log && !caught_up && !fell_behind && !confirmed && readable.empty() &&
+           permits_wanted.empty();
   }
   // Keeps the memory: most events ask for one message.
   void clear();
@@ -95,7 +99,7 @@ struct Progress {
   enum class Mode : std::uint8_t {
     probe,      // where the logs agree is unknown: one append at a time
     replicate,  // it is known: appends are pipelined
-    snapshot,   // what it needs is compacted: chunks, one at a time
+    snapshot,   // what it needs is compacted: chunks, in a window
   };
   // Sent and unanswered. `last`: the last entry in it; `round`: the last heartbeat whose answer
   // tells nothing about it.
@@ -103,6 +107,7 @@ struct Progress {
     LogIndex last;
     std::uint64_t round = 0;
     bool in_order = false;
+    std::uint64_t bytes = 0;
   };
 
   Server server;
@@ -119,7 +124,11 @@ struct Progress {
   std::shared_ptr<const Bytes> snapshot;
   LogIndex snapshot_index;
   Term snapshot_term;
-  std::uint64_t offset = 0;
+  std::uint64_t offset = 0;  // acknowledged
+  std::uint64_t sent_offset = 0;
+  bool is_probed = false;  // it was asked for its offset, by an empty chunk
+  SendWindow window;
+  Permit permit;
   Stamp answered;         // the newest heartbeat that it has accepted
   Stamp quiescent_since;  // the newest one that left it quiescent
 };
@@ -129,6 +138,12 @@ class Liveness {
  public:
   virtual ~Liveness() = default;
   [[nodiscard]] virtual bool is_live(NodeId node) const = 0;
+};
+
+struct DynamicOptions {
+  bool leases = false;            // all servers must agree on it
+  bool promotes_learners = true;  // otherwise the owner does, with MemberChange::voters
+  bool is_throttled = false;      // each message that repairs a follower needs a permit
 };
 
 // So many heartbeats ago a server must have answered to count as one that follows.
@@ -166,8 +181,8 @@ class Core {
   void compact(MonotonicTime now, Bytes state);
 
   // ---- Inputs of dynamic groups --------------------------------------------------------------
-  // Before set_identity. `liveness` outlives the core. All servers must agree on `leases`.
-  void make_dynamic(const Liveness& liveness, bool leases);
+  // Before set_identity. `liveness` outlives the core.
+  void make_dynamic(const Liveness& liveness, DynamicOptions options);
   // Leader only. The state machine may answer the read once confirmed() has reached the result.
   [[nodiscard]] Stamp begin_read(MonotonicTime now);
   // Leader only. Proposals are rejected until another server leads, or an election timeout passes.
@@ -176,6 +191,11 @@ class Core {
   // The node has gone silent, is heard again, or has restarted.
   void on_liveness(MonotonicTime now, NodeId node);
   void wake(MonotonicTime now);
+  // On a follower that knows a leader. The read appears in Output::readable once the state machine
+  // may answer it. The caller repeats this, with another `attempt`, in case a message was lost.
+  void ask_read_index(MonotonicTime now, RequestId read, std::uint32_t attempt);
+  // Answers Output::permits_wanted.
+  void on_permit(MonotonicTime now, NodeId node);
 
   // What the inputs since the last clear() ask for. Whoever carries it out clears it.
   [[nodiscard]] Output& output() { return output_; }
@@ -206,6 +226,8 @@ class Core {
   [[nodiscard]] std::optional<Refusal> refuse_change() const;
   // A majority has followed this leader since then, and it has applied all earlier terms.
   [[nodiscard]] Stamp confirmed() const;
+  // Leader only: it answers, and has been sent the whole log.
+  [[nodiscard]] bool is_current(NodeId node) const;
 
  private:
   struct LoggedConfiguration {
@@ -237,6 +259,11 @@ class Core {
     Address reply_to;
     LogIndex settled;
   };
+  struct FollowerRead {
+    Address from;
+    ReadIndex request;
+    Stamp stamp;
+  };
   struct Incoming {
     LogIndex index;
     Term term;
@@ -253,6 +280,10 @@ class Core {
   void put_in_force(LogIndex index, Configuration configuration);
   [[nodiscard]] const std::vector<Server>& voters() const { return configurations_.back().voters; }
   [[nodiscard]] const Server* self_in_configuration() const;
+  template <class Predicate>
+  [[nodiscard]] bool has_quorum(Predicate agrees) const {
+    return is_quorum(configuration(), voters(), agrees);
+  }
   PersistSeq persist(Record record);
   void set_term(Term term, ServerId vote);
   template <class M>
@@ -306,7 +337,11 @@ class Core {
   [[nodiscard]] MonotonicTime next_multiple_of_heartbeat() const;
   [[nodiscard]] Heartbeat heartbeat_for(const Progress& peer) const;
   [[nodiscard]] Purpose purpose_of(const AppendEntries& m) const;
-  [[nodiscard]] bool quorum_is_heard(const std::vector<Server>& servers, Duration within) const;
+  [[nodiscard]] bool is_heard(NodeId node, Duration within) const;
+  [[nodiscard]] bool quorum_is_heard(Duration within) const;
+  [[nodiscard]] bool has_room(const Progress& peer) const;
+  [[nodiscard]] bool take_permit(Progress& peer);
+  [[nodiscard]] bool exceeds_uncommitted(ByteView command) const;
   void advance_commit();
   [[gnu::noinline]] void commit_to(LogIndex index);
   // The voters whose durable copies of the log up to `index` this leader counts.
@@ -324,6 +359,9 @@ class Core {
   [[gnu::noinline]] void count_stamps();
   [[nodiscard]] Duration since_confirmed() const;
   [[nodiscard]] bool has_lease() const;
+  bool read_index(Address from, const ReadIndex& m);
+  bool read_index_response(const ReadIndexResponse& m);
+  void release_reads();
 
   // ---- transfer.cpp ----
   void continue_transfer();
@@ -339,12 +377,16 @@ class Core {
   // ---- configuration.cpp ----
   void append_configuration(Configuration next, Bytes command);
   void follow_configuration();
+  [[nodiscard]] Proposed enter_joint(const std::vector<NodeId>& wanted, Bytes command);
+  void leave_joint();
   [[gnu::noinline]] void promote_learner();
   [[nodiscard]] bool may_vote_now(const Server& learner) const;
 
   // ---- snapshot.cpp ----
   void begin_snapshot(Progress& peer);
-  void send_chunk(Progress& peer);
+  void send_chunks(Progress& peer);
+  void send_chunk(Progress& peer, std::uint64_t bytes);
+  void count_committed_bytes(LogIndex first);
   bool install_snapshot(Address from, const InstallSnapshot& m);
   bool install_snapshot_response(Address from, const InstallSnapshotResponse& m);
   void finish_install(Saving saved);
@@ -402,7 +444,10 @@ class Core {
 
   // Dynamic groups.
   const Liveness* liveness_ = nullptr;  // null in any other group
-  bool leases_ = false;
+  DynamicOptions dynamic_;
+  // By client, which has one read at a time: as the leader, and as a follower.
+  std::map<ClientId, FollowerRead> follower_reads_;
+  std::map<ClientId, ReadIndexResponse> own_reads_;
   MonotonicTime promised_until_{};  // a leader may hold a lease by this server's answer
   bool quiescent_ = false;
   LogIndex commit_heard_;  // in the last heartbeat
@@ -417,6 +462,8 @@ class Core {
 
   // Snapshots.
   std::deque<Saving> saving_;
+  std::uint64_t snapshot_bytes_ = 0;  // of the last one, with sized values at their full size
+  std::uint64_t bytes_since_snapshot_ = 0;
   std::optional<Incoming> incoming_;
 
   Output output_;

@@ -15,10 +15,10 @@ constexpr std::uint64_t kServersPerIncarnation = 1'000'000;
 
 }  // namespace
 
-void Raft::set_owner(GroupOwner& owner, bool leases) {
+void Raft::set_owner(GroupOwner& owner, DynamicOptions options) {
   CHECK_THAT(reads_left_ == 0 && !ready_);
   owner_ = &owner;
-  leases_ = leases;
+  dynamic_ = options;
 }
 
 const Core* Raft::core_of(GroupId id) const {
@@ -48,7 +48,7 @@ bool Raft::make_dynamic_core(GroupId id, Group& group, GroupLog log) {
   RaftOptions options = options_;
   options.voters_max = UINT32_MAX;
   group.core = std::make_unique<Core>(id, options, *std::move(restored), env_.now());
-  group.core->make_dynamic(links_, leases_);
+  group.core->make_dynamic(links_, dynamic_);
   return true;
 }
 
@@ -104,11 +104,29 @@ Stamp Raft::begin_read(GroupId id) {
 }
 
 bool Raft::transfer_leadership(GroupId id, const std::vector<NodeId>& candidates) {
+  if (!ready_ || halted_) return false;
   Group& g = group(id);
   const bool has_begun = g.core->transfer_leadership(env_.now(), candidates);
   drain(id, g);
   finish();
   return has_begun;
+}
+
+void Raft::ask_read_index(GroupId id, RequestId read, std::uint32_t attempt) {
+  Group& g = group(id);
+  g.core->ask_read_index(env_.now(), read, attempt);
+  drain(id, g);
+  finish();
+}
+
+void Raft::ask_for_permit(GroupId id, NodeId node) {
+  bus_.throttle()->wait(links_.address_of(node), Throttle::Direction::send, [this, id, node] {
+    Group& g = group(id);
+    if (halted_ || g.core == nullptr) return;
+    g.core->on_permit(env_.now(), node);
+    drain(id, g);
+    finish();
+  });
 }
 
 void Raft::wake(GroupId id) {
@@ -165,6 +183,12 @@ void Raft::send_node_heartbeats() {
       env_.send_message(links_.address_of(node), heartbeat, Purpose::consensus, now);
       use_.poll_bytes.peer += bytes;
     }
+  }
+  next_node_heartbeats_ = env_.now() + links_.interval();
+}
+
+void Raft::expire_links() {
+  for (auto& [node, link] : links_.all()) {
     if (!link.is_live || env_.now() - link.heard < links_.silence()) continue;
     link.is_live = false;
     on_liveness(node);

@@ -61,21 +61,19 @@ void Core::request_votes(bool pre, bool is_transfer) {
 }
 
 void Core::count_votes() {
-  const std::size_t all = voters().size();
-  std::size_t granted = 0;
-  std::size_t refused = 0;
-  for (const auto& [node, yes] : votes_) {
-    const Server* server = configuration().find(node);
-    if (server == nullptr || !server->voter) continue;
-    ++(yes ? granted : refused);
-  }
-  if (granted > all / 2) {
+  const auto would_win = [this](bool if_unknown) {
+    return has_quorum([&](NodeId node) {
+      const auto vote = votes_.find(node);
+      return vote == votes_.end() ? if_unknown : vote->second;
+    });
+  };
+  if (would_win(false)) {
     if (role_ == Role::pre_candidate) {
       start_election();
     } else {
       become_leader();
     }
-  } else if (refused >= all - all / 2) {
+  } else if (!would_win(true)) {
     become_follower(term_, std::nullopt);
   }
 }
@@ -112,6 +110,7 @@ void Core::become_follower(Term term, const std::optional<Server>& leader) {
   if (role_ == Role::leader) {
     output_.facts.emplace_back(fact::LostLeadership{group_, term_});
     peers_.clear();
+    follower_reads_.clear();
     // It had no election timeout until now.
     election_since_ = now_;
   }

@@ -13,6 +13,8 @@ REGISTER_MESSAGE(Heartbeats, Purpose::consensus);
 REGISTER_MESSAGE(HeartbeatResponses, Purpose::consensus);
 REGISTER_MESSAGE(InstallSnapshot, Purpose::consensus);
 REGISTER_MESSAGE(InstallSnapshotResponse, Purpose::consensus);
+REGISTER_MESSAGE(ReadIndex, Purpose::consensus);
+REGISTER_MESSAGE(ReadIndexResponse, Purpose::consensus);
 REGISTER_MESSAGE(NodeHeartbeat, Purpose::consensus);
 
 namespace {
@@ -43,6 +45,19 @@ std::uint64_t meaning(const InstallSnapshotResponse& m) {
   return mix(m.index.value, m.next_offset + (m.installed ? 1 : 0));
 }
 
+std::uint64_t meaning(const ReadIndex& m) {
+  return mix(m.read.client.value, m.read.n);
+}
+std::uint64_t meaning(const ReadIndexResponse& m) {
+  return mix(m.read.client.value, m.read.n);
+}
+
+std::string_view name(const ReadIndex& /*m*/) {
+  return "ReadIndex";
+}
+std::string_view name(const ReadIndexResponse& /*m*/) {
+  return "ReadIndexResponse";
+}
 std::string_view name(const RequestVote&) {
   return "RequestVote";
 }

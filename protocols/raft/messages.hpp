@@ -197,6 +197,22 @@ struct InstallSnapshotResponse {
   REJOIN_FIELDS(header, index, next_offset, installed)
 };
 
+// Dissertation 6.4: a follower asks how far it must have applied the log to answer a read.
+struct ReadIndex {
+  static constexpr MessageKind kind{Channel::raft, 10};
+  Header header;
+  RequestId read;
+  REJOIN_FIELDS(header, read)
+};
+
+struct ReadIndexResponse {
+  static constexpr MessageKind kind{Channel::raft, 11};
+  Header header;
+  RequestId read;
+  LogIndex index;
+  REJOIN_FIELDS(header, read, index)
+};
+
 // Stands in for the heartbeats of all quiescent groups that two nodes share.
 struct NodeHeartbeat {
   static constexpr MessageKind kind{Channel::raft, 9};
@@ -205,9 +221,9 @@ struct NodeHeartbeat {
   REJOIN_FIELDS(node, process)
 };
 
-using Message =
-    std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
-                 HeartbeatResponse, InstallSnapshot, InstallSnapshotResponse>;
+using Message = std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse,
+                             Heartbeat, HeartbeatResponse, InstallSnapshot, InstallSnapshotResponse,
+                             ReadIndex, ReadIndexResponse>;
 
 [[nodiscard]] const Header& header_of(const Message& message);
 // `RequestVote`: the struct's name.

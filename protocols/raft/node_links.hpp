@@ -31,6 +31,20 @@ class NodeLinks final : public Liveness {
       : interval_(kBeatsPerInterval * options.heartbeat),
         silence_(std::max(2 * interval_ + options.heartbeat, options.election.min)) {}
 
+  // Instead of multiples of the heartbeat: a node is down exactly this long after it was heard.
+  void set_timeout(Duration timeout) {
+    interval_ = timeout / 3;
+    silence_ = timeout;
+    is_exact_ = true;
+  }
+  // kForever if it is enough to look once in each interval.
+  [[nodiscard]] MonotonicTime next_expiry() const {
+    MonotonicTime next = kForever;
+    for (const auto& [node, link] : links_) {
+      if (is_exact_ && link.is_live) next = std::min(next, link.heard + silence_);
+    }
+    return next;
+  }
   [[nodiscard]] Duration interval() const { return interval_; }
   // A node is not live any more after this long. One lost heartbeat is not enough.
   [[nodiscard]] Duration silence() const { return silence_; }
@@ -51,6 +65,7 @@ class NodeLinks final : public Liveness {
  private:
   Duration interval_;
   Duration silence_;
+  bool is_exact_ = false;
   NodeMap<Link> links_;
 };
 

@@ -62,14 +62,13 @@ void Core::on_liveness(MonotonicTime now, NodeId node) {
 }
 
 bool Core::quorum_is_live() const {
-  const auto live = std::ranges::count_if(voters(), [this](const Server& server) {
-    return !peers_.contains(server.node) || liveness_->is_live(server.node);
-  });
-  return static_cast<std::size_t>(live) > voters().size() / 2;
+  return has_quorum(
+      [this](NodeId node) { return !peers_.contains(node) || liveness_->is_live(node); });
 }
 
 bool Core::is_idle() const {
   if (idle_beats_ <= kIdleBeats || commit_ != log_.last_index() || is_transferring()) return false;
+  if (configuration().is_joint()) return false;
   if (MUTANT("raft-quiesce-lagging")) return true;
   for (const auto& [node, peer] : peers_) {
     if (liveness_->is_live(node) && (!peer.server.voter || peer.match != commit_)) return false;

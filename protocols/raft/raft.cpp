@@ -93,6 +93,10 @@ void Raft::corrupt(std::string_view file, std::uint64_t offset, const std::strin
 
 void Raft::recover() {
   RecoveredLog recovered = recover_log(log_file_);
+  if (tail_check_.needs_reread(log_file_, recovered.damage)) {
+    reads_left_ = 1;
+    return env_.read(kLogFile, IoToken(id_of(kNoGroup, Id::read_log)));
+  }
   // A log is born with a head.
   if (log_found_ && log_file_.empty()) return corrupt(kLogFile, 0, "it is empty");
   log_file_ = {};
@@ -161,6 +165,8 @@ template <class M>
 bool Raft::receive(Address from, M&& message) {
   if (!ready_ || halted_) return true;
   const GroupId id = message.header.group;
+  if (id == kClusterGroup && std::is_same_v<std::decay_t<M>, RequestVote>)
+    on_seen({message.header.from.node, message.header.from.incarnation, from});
   const bool taken = deliver(from, id, Message(std::forward<M>(message)));
   finish();
   return taken;
@@ -204,13 +210,15 @@ bool Raft::receive_other(Address from, MessageKind kind, ByteView body) {
   return dispatch<&Raft::receive<AppendEntries>, &Raft::receive<AppendEntriesResponse>,
                   &Raft::receive<RequestVote>, &Raft::receive<RequestVoteResponse>,
                   &Raft::receive<InstallSnapshot>, &Raft::receive<InstallSnapshotResponse>,
+                  &Raft::receive<ReadIndex>, &Raft::receive<ReadIndexResponse>,
                   &Raft::on_node_heartbeat>(*this, from, kind, body);
 }
 
 [[gnu::flatten]] void Raft::on_timer(TimerId timer) {
   if (timer.value == id_of(kNoGroup, Id::links)) {
     if (halted_) return;
-    send_node_heartbeats();
+    if (env_.now() >= next_node_heartbeats_) send_node_heartbeats();
+    expire_links();
     arm_node_heartbeats();
     return finish();
   }
@@ -234,7 +242,8 @@ bool Raft::receive_other(Address from, MessageKind kind, ByteView body) {
 }
 
 void Raft::arm_node_heartbeats() {
-  env_.arm(TimerId(id_of(kNoGroup, Id::links)), env_.now() + links_.interval());
+  env_.arm(TimerId(id_of(kNoGroup, Id::links)),
+           std::min(next_node_heartbeats_, links_.next_expiry()));
 }
 
 void Raft::on_log_durable() {
@@ -344,6 +353,8 @@ bool Raft::take_state(GroupId id, Group& group) {
   }
   for (const CommittedRange& range : out.committed) apply(id, group, range);
   if (out.confirmed) owner_->on_confirmed(id);
+  for (const RequestId read : out.readable) owner_->on_readable(read);
+  for (const NodeId node : out.permits_wanted) ask_for_permit(id, node);
   for (Record& record : out.records) {
     const auto* const append = std::get_if<record::Append>(&record);
     links_are_stale_ |= append != nullptr ? append->entry.configuration.has_value()
@@ -406,7 +417,8 @@ void Raft::apply(GroupId id, Group& group, const CommittedRange& range) {
 
 void Raft::transmit(const Outgoing& out) {
   const bool is_dynamic = owner_ != nullptr && group(header_of(out.message).group).is_dynamic();
-  const Address to = is_dynamic ? links_.address_of(NodeId(out.to.value)) : out.to;
+  Address to = is_dynamic ? links_.address_of(NodeId(out.to.value)) : out.to;
+  if (!is_dynamic && !moved_.empty() && moved_.contains(to)) to = moved_.at(to);
   if (const auto* beat = std::get_if<Heartbeat>(&out.message)) {
     beats_.due.emplace_back(to, *beat);
   } else if (const auto* answer = std::get_if<HeartbeatResponse>(&out.message)) {
@@ -537,50 +549,6 @@ Raft::Group& Raft::group(GroupId id) {
   Group* const found = find(id);
   CHECK_THAT(found != nullptr);
   return *found;
-}
-
-bool Raft::leads(GroupId id) const {
-  const Group& g = group(id);
-  return g.core && g.core->role() == Role::leader;
-}
-Term Raft::term(GroupId id) const {
-  const Group& g = group(id);
-  return g.core ? g.core->term() : Term{};
-}
-std::optional<Server> Raft::leader(GroupId id) const {
-  const Group& g = group(id);
-  return g.core ? g.core->leader() : std::nullopt;
-}
-const Configuration& Raft::configuration(GroupId id) const {
-  static const Configuration none;
-  const Group& g = group(id);
-  return g.core ? g.core->configuration() : none;
-}
-LogIndex Raft::applied(GroupId id) const {
-  return group(id).applied;
-}
-std::optional<MonotonicTime> Raft::leader_heard(GroupId id) const {
-  if (leads(id)) return env_.now();
-  const Group& g = group(id);
-  return g.core ? g.core->leader_heard() : std::nullopt;
-}
-
-Proposed Raft::propose(GroupId id, Bytes command) {
-  Group& g = group(id);
-  if (!ready_ || halted_) return {.index = {}, .refusal = Refusal::not_leader};
-  const Proposed proposed = g.core->propose(env_.now(), std::move(command));
-  drain(id, g);
-  finish();
-  return proposed;
-}
-
-Proposed Raft::propose_member(GroupId id, const MemberChange& change, Bytes command) {
-  Group& g = group(id);
-  if (!ready_ || halted_) return {.index = {}, .refusal = Refusal::not_leader};
-  const Proposed proposed = g.core->propose_member(env_.now(), change, std::move(command));
-  drain(id, g);
-  finish();
-  return proposed;
 }
 
 }  // namespace rejoin::raft

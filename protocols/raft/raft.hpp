@@ -50,6 +50,8 @@ class GroupOwner {
   virtual void on_behind(GroupId group) = 0;
   // Output::confirmed, with all committed entries applied.
   virtual void on_confirmed(GroupId group) = 0;
+  // Output::readable, likewise.
+  virtual void on_readable(RequestId /*read*/) {}
 };
 
 class Raft final : public Component, public Consensus {
@@ -61,7 +63,7 @@ class Raft final : public Component, public Consensus {
 
   // ---- Dynamic groups: dynamic_groups.cpp ----
   // Before start(). The owner outlives all inputs.
-  void set_owner(GroupOwner& owner, bool leases);
+  void set_owner(GroupOwner& owner, DynamicOptions options);
   // Null unless this node has a server of the group, open or only recovered.
   [[nodiscard]] const Core* core_of(GroupId group) const;
   // Of the last server of the group on this log.
@@ -74,7 +76,8 @@ class Raft final : public Component, public Consensus {
   void remove_group(GroupId group);
   // As in Core.
   [[nodiscard]] Stamp begin_read(GroupId group);
-  bool transfer_leadership(GroupId group, const std::vector<NodeId>& candidates);
+  bool transfer_leadership(GroupId group, const std::vector<NodeId>& candidates) override;
+  void ask_read_index(GroupId group, RequestId read, std::uint32_t attempt);
   void wake(GroupId group);
   [[nodiscard]] NodeLinks& links() { return links_; }
 
@@ -95,6 +98,7 @@ class Raft final : public Component, public Consensus {
   [[nodiscard]] std::optional<MonotonicTime> leader_heard(GroupId group) const override;
   Proposed propose(GroupId group, Bytes command) override;
   Proposed propose_member(GroupId group, const MemberChange& change, Bytes command) override;
+  void on_seen(const Server& server) override;
 
  private:
   struct LeaderView {
@@ -151,6 +155,8 @@ class Raft final : public Component, public Consensus {
   void hear(NodeId node, Address from, std::uint32_t process);
   void on_liveness(NodeId node);
   void send_node_heartbeats();
+  void expire_links();
+  void ask_for_permit(GroupId id, NodeId node);
   void arm_node_heartbeats();
   void drain(GroupId id, Group& group);
   void apply(GroupId id, Group& group, const CommittedRange& range);
@@ -203,7 +209,11 @@ class Raft final : public Component, public Consensus {
   std::vector<GroupId> writing_groups_;  // of the sync or rewrite under way
   std::uint64_t rewritten_bytes_ = 0;
   GroupOwner* owner_ = nullptr;
-  bool leases_ = false;
+  DynamicOptions dynamic_;
+  MonotonicTime next_node_heartbeats_{};
+  // By the address in the configuration: where a server of a fixed group has been seen since.
+  std::map<Address, Address> moved_;
+  wal::TailCheck tail_check_;
   NodeLinks links_;
   bool links_are_stale_ = false;  // a configuration may have changed
   std::uint32_t process_ = 0;     // see NodeHeartbeat; 0 until the first group is opened

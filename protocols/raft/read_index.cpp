@@ -39,17 +39,13 @@ void Core::next_stamp() {
 }
 
 void Core::count_stamps() {
-  const auto answered_by = [this](const Server& server) {
-    const Progress* const peer = peers_.find(server.node);
+  const auto answered_by = [this](NodeId node) {
+    const Progress* const peer = peers_.find(node);
     return peer == nullptr ? stamp_ : peer->answered;
   };
-  const Stamp before = std::exchange(quorum_stamp_, Stamp{});
-  for (const Server& server : voters()) {
-    const Stamp stamp = answered_by(server);
-    std::size_t count = 0;
-    for (const Server& other : voters()) count += answered_by(other) >= stamp ? 1U : 0U;
-    if (count > voters().size() / 2) quorum_stamp_ = std::max(quorum_stamp_, stamp);
-  }
+  const Stamp before =
+      std::exchange(quorum_stamp_, reached_by_quorum(configuration(), voters(), answered_by));
+  release_reads();
   if (before < read_stamp_ && before < quorum_stamp_) output_.confirmed = true;
 }
 
@@ -70,7 +66,7 @@ bool Core::has_lease() const {
   constexpr int kDriftDivisor = 10;
   // The election that a leader has asked for is exempt from that promise, however late it starts.
   if (transferred_in_ == term_ && !MUTANT("raft-lease-after-transfer")) return false;
-  return leases_ &&
+  return dynamic_.leases &&
          since_confirmed() < options_.election.min - options_.election.min / kDriftDivisor;
 }
 
@@ -91,6 +87,49 @@ Stamp Core::begin_read(MonotonicTime now) {
     send(peer.server.address, heartbeat, hard_state_seq_);
   }
   return read_stamp_;
+}
+
+// ---- Reads at followers ----------------------------------------------------------------------
+
+// The id of the client's request shows that an answer was given after the read began, even if this
+// process has restarted since.
+void Core::ask_read_index(MonotonicTime now, RequestId read, std::uint32_t attempt) {
+  now_ = now;
+  if (role_ != Role::follower || !leader_) return;
+  send(leader_->address, ReadIndex{header_to(*leader_, attempt), read});
+}
+
+bool Core::read_index(Address from, const ReadIndex& m) {
+  if (liveness_ == nullptr) return false;
+  if (role_ != Role::leader) return true;
+  const auto known = follower_reads_.find(m.read.client);
+  if (known != follower_reads_.end() && known->second.request.read.n > m.read.n) return true;
+  const Stamp stamp = begin_read(now_);
+  follower_reads_[m.read.client] = {from, m, stamp};
+  release_reads();
+  return true;
+}
+
+bool Core::read_index_response(const ReadIndexResponse& m) {
+  if (liveness_ == nullptr) return false;
+  ReadIndexResponse& known = own_reads_[m.read.client];
+  if (known.read.n < m.read.n) known = m;
+  release_reads();
+  return true;
+}
+
+void Core::release_reads() {
+  std::erase_if(follower_reads_, [this](const auto& each) {
+    const FollowerRead& read = each.second;
+    if (confirmed() < read.stamp) return false;
+    send(read.from, ReadIndexResponse{answer_to(read.request.header), read.request.read, commit_});
+    return true;
+  });
+  std::erase_if(own_reads_, [this](const auto& each) {
+    if (commit_ < each.second.index) return false;
+    output_.readable.push_back(each.second.read);
+    return true;
+  });
 }
 
 // ---- Who returns -----------------------------------------------------------------------------

@@ -33,7 +33,7 @@ constexpr std::uint32_t kPatienceDoublings = 4;
 
 // At least what the entry takes in a message.
 std::size_t size_bytes(const Entry& entry) {
-  std::size_t bytes = kEntryHeadBytes + entry.command.size();
+  std::size_t bytes = kEntryHeadBytes + static_cast<std::size_t>(full_size(entry.command));
   if (entry.configuration) bytes += encode(*entry.configuration).size();
   return bytes;
 }
@@ -52,7 +52,7 @@ bool Core::accept_leader(Address from, const Header& header) {
   leader_heard_ = now_;
   election_since_ = now_;
   quiescent_ = false;
-  if (leases_) promised_until_ = now_ + options_.election.min;
+  if (dynamic_.leases) promised_until_ = now_ + options_.election.min;
   return true;
 }
 
@@ -205,6 +205,10 @@ void Core::commit_to(LogIndex index) {
   output_.committed.push_back({first, commit_, role_ == Role::leader});
   if (role_ == Role::leader && first <= term_start_ && liveness_ != nullptr)
     output_.confirmed = true;
+  if (liveness_ != nullptr) {
+    count_committed_bytes(first);
+    release_reads();
+  }
   look_whether_caught_up();
 }
 
@@ -234,6 +238,7 @@ Proposed Core::propose(MonotonicTime now, Bytes command) {
   now_ = now;
   if (role_ != Role::leader || is_transferring())
     return {.index = {}, .refusal = Refusal::not_leader};
+  if (exceeds_uncommitted(command)) return {.index = {}, .refusal = Refusal::too_much_uncommitted};
   append_entry(EntryType::command, std::move(command), std::nullopt);
   broadcast();
   return {.index = log_.last_index(), .refusal = {}};
@@ -247,14 +252,15 @@ void Core::broadcast() {
 void Core::replicate(Progress& peer) {
   if (peer.pause != Duration::zero()) return;
   while (peer.mode != Progress::Mode::snapshot && peer.next <= log_.last_index()) {
-    const std::size_t window =
-        peer.mode == Progress::Mode::replicate ? options_.appends_in_flight : 1;
-    if (peer.in_flight.size() >= window) return;
+    if (!has_room(peer)) return;
     if (peer.next <= log_.start_index()) {
       // See compaction_due.
       if (liveness_ != nullptr && commit_ > snapshot_.index) return;
       begin_snapshot(peer);
     } else {
+      // A probe may be the first message to a follower that is not behind at all.
+      if (peer.mode == Progress::Mode::replicate && peer.next <= commit_ && !take_permit(peer))
+        return;
       send_entries(peer);
     }
   }
@@ -272,12 +278,15 @@ void Core::send_entries(Progress& peer) {
                   .settled = settled(),
                   .entries = {}};
   std::uint64_t bytes = kAppendHeadBytes;
+  const std::uint64_t bytes_max =
+      std::min(options_.snapshot_chunk_bytes,
+               options_.in_flight_bytes == 0 ? UINT64_MAX : options_.in_flight_bytes);
   LogIndex last = prev;
   while (last < log_.last_index() && m.entries.size() < options_.entries_per_append) {
     const Entry& entry = log_.at(last.next());
     const std::uint64_t with_entry = bytes + size_bytes(entry);
     // An entry that is larger than any message should be travels alone.
-    if (!m.entries.empty() && with_entry > options_.snapshot_chunk_bytes) break;
+    if (!m.entries.empty() && with_entry > bytes_max) break;
     bytes = with_entry;
     m.entries.push_back(entry);
     last = entry.index;
@@ -287,7 +296,7 @@ void Core::send_entries(Progress& peer) {
       bytes > kDatagramBytesMax || std::any_of(peer.in_flight.begin(), peer.in_flight.end(),
                                                [](const auto& sent) { return sent.in_order; });
   if (!m.entries.empty()) {
-    peer.in_flight.push_back({last, round_, in_order});
+    peer.in_flight.push_back({last, round_, in_order, bytes});
     if (peer.mode == Progress::Mode::replicate) peer.next = last.next();
   }
   peer.commit_told = std::min(commit_, last);
@@ -313,7 +322,14 @@ bool Core::is_lost(const Progress& peer, std::uint64_t round) const {
 void Core::resend(Progress& peer, LogIndex syncing) {
   ++peer.resends;
   peer.in_flight.clear();
-  if (peer.mode == Progress::Mode::snapshot) return send_chunk(peer);
+  if (peer.mode == Progress::Mode::snapshot) {
+    // The stream may only be slow. A probe behind the chunks finds out without sending them again.
+    peer.is_probed = liveness_ != nullptr;
+    if (peer.is_probed) return send_chunk(peer, 0);
+    peer.window = {};
+    peer.sent_offset = peer.offset;
+    return send_chunks(peer);
+  }
   // A probe is repeated as it was; what was pipelined is sent again from where the logs agree.
   if (peer.mode == Progress::Mode::replicate) peer.next = std::max(peer.match, syncing).next();
   peer.mode = Progress::Mode::probe;
@@ -433,11 +449,11 @@ void Core::review_pause(Progress& peer) const {
 
 void Core::beat() {
   const Duration lately = kHeardBeats * options_.heartbeat;
-  const bool is_followed = quorum_is_heard(voters(), lately);
-  const bool is_heard = (is_followed && lately <= options_.election.max) ||
-                        quorum_is_heard(voters(), options_.election.max);
+  const bool is_followed = quorum_is_heard(lately);
+  const bool is_reached =
+      (is_followed && lately <= options_.election.max) || quorum_is_heard(options_.election.max);
   // Dissertation 6.2: a leader that cannot reach a quorum makes way for clients to find another.
-  if (options_.check_quorum && !is_heard && !MUTANT("raft-no-check-quorum")) {
+  if (options_.check_quorum && !is_reached && !MUTANT("raft-no-check-quorum")) {
     become_follower(term_, std::nullopt);
     return;
   }
@@ -461,7 +477,8 @@ void Core::beat() {
     send(peer.server.address, heartbeat, hard_state_seq_);
   }
   if (is_transferring()) continue_transfer();
-  if (voters().size() != configuration().servers.size()) promote_learner();
+  if (voters().size() != configuration().servers.size() || configuration().is_joint())
+    promote_learner();
 }
 
 // The heartbeats of all groups are sent at the same moments, so that they share their frames.
@@ -480,29 +497,22 @@ Heartbeat Core::heartbeat_for(const Progress& peer) const {
           .stamp = stamp_};
 }
 
-// Of the voters among these, who may be of a configuration that is not in force yet.
-bool Core::quorum_is_heard(const std::vector<Server>& servers, Duration within) const {
-  std::int64_t more_heard = 0;  // than not
-  for (const Server& server : servers) {
-    if (!server.voter) continue;
-    const Progress* const peer = server.node == self_->node ? nullptr : peers_.find(server.node);
-    more_heard += peer == nullptr || now_ - peer->heard < within ? 1 : -1;
-  }
-  return more_heard > 0;
+bool Core::is_heard(NodeId node, Duration within) const {
+  const Progress* const peer = peers_.find(node);
+  return peer == nullptr || now_ - peer->heard < within;
+}
+
+bool Core::quorum_is_heard(Duration within) const {
+  return has_quorum([&](NodeId node) { return is_heard(node, within); });
 }
 
 void Core::advance_commit() {
-  std::vector<LogIndex> copies;
-  for (const Server& server : voters()) {
-    const Progress* const peer = peers_.find(server.node);
+  const LogIndex held = reached_by_quorum(configuration(), voters(), [this](NodeId node) {
+    const Progress* const peer = peers_.find(node);
     // Invariant 3: the leader's own copy counts once it is durable, and only if it is a voter
     // (a leader that removes itself does not count: dissertation 4.2.2).
-    copies.push_back(peer == nullptr ? durable_ : peer->match);
-  }
-  CHECK_THAT(!copies.empty());
-  // Indices alone are sorted: no ties that could be seen.
-  std::sort(copies.begin(), copies.end(), std::greater<>());
-  const LogIndex held = copies[copies.size() / 2];
+    return peer == nullptr ? durable_ : peer->match;
+  });
   if (held <= commit_) return;
   // Raft 5.4.2: only entries of the current term commit by counting, those before them with them.
   if (log_.term_at(held) != term_ && !MUTANT("raft-commit-old-term")) return;

@@ -12,6 +12,22 @@ namespace {
 
 // A leader's snapshot larger than this is refused: nothing is allocated for it.
 constexpr std::uint64_t kSnapshotBytesMax = 1ULL << 32U;
+constexpr std::uint64_t kFirstChunkBytes = 4096;
+
+// The shortest prefix that takes `bytes` on the network, where sized values have their full size.
+ByteView first_chunk(ByteView rest, std::uint64_t bytes) {
+  auto high = static_cast<std::size_t>(std::min<std::uint64_t>(bytes, rest.size()));
+  std::size_t low = full_size(rest.first(high)) == high ? high : 1;
+  while (low < high) {
+    const std::size_t middle = low + (high - low) / 2;
+    if (full_size(rest.first(middle)) < bytes) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return rest.first(high);
+}
 
 bool awaits_snapshot(const Progress& peer, const EntryLog& log) {
   return peer.mode != Progress::Mode::snapshot && peer.next <= log.start_index();
@@ -31,7 +47,13 @@ bool Core::compaction_due() const {
     }
   }
   return commit_.value - snapshot_.index.value >= options_.snapshot_entries &&
-         options_.snapshot_entries != 0;
+         options_.snapshot_entries != 0 &&
+         wal::is_worth_compacting(bytes_since_snapshot_, snapshot_bytes_);
+}
+
+void Core::count_committed_bytes(LogIndex first) {
+  for (LogIndex index = first; index <= commit_; index = index.next())
+    bytes_since_snapshot_ += full_size(log_.at(index).command);
 }
 
 void Core::compact(MonotonicTime now, Bytes state) {
@@ -61,6 +83,8 @@ void Core::on_snapshot_saved(MonotonicTime now) {
   CHECK_THAT(!saving_.empty());
   Saving saved = std::move(saving_.front());
   saving_.pop_front();
+  if (liveness_ != nullptr) snapshot_bytes_ = full_size(*saved.encoded);
+  bytes_since_snapshot_ = 0;
   const bool ahead = saved.meta.index > commit_ || MUTANT("raft-snapshot-behind");
   if (saved.state && ahead) {
     finish_install(std::move(saved));
@@ -68,6 +92,7 @@ void Core::on_snapshot_saved(MonotonicTime now) {
     finish_compaction(std::move(saved));
   }
   if (liveness_ == nullptr) return;
+  release_reads();
   for (auto& [node, peer] : peers_) {
     if (awaits_snapshot(peer, log_)) begin_snapshot(peer);
   }
@@ -106,14 +131,34 @@ void Core::begin_snapshot(Progress& peer) {
   peer.snapshot = snapshot_encoded_;
   peer.snapshot_index = snapshot_.index;
   peer.snapshot_term = snapshot_.term;
-  peer.offset = 0;
-  send_chunk(peer);
+  peer.offset = peer.sent_offset = 0;
+  peer.is_probed = false;
+  peer.window = {};
+  peer.in_flight.clear();
+  send_chunks(peer);
 }
 
-void Core::send_chunk(Progress& peer) {
+// The cluster's own snapshot is small, so its chunks go one at a time. Others begin with small
+// chunks, because on a slow link a large one would delay heartbeats and cost the leader its term.
+void Core::send_chunks(Progress& peer) {
+  const bool is_windowed = liveness_ != nullptr;
+  const std::uint64_t bytes =
+      std::min(options_.snapshot_chunk_bytes,
+               is_windowed ? kFirstChunkBytes + peer.window.extra_bytes() / 2 : UINT64_MAX);
+  while (peer.sent_offset < peer.snapshot->size() &&
+         (peer.window.empty() || (is_windowed && peer.window.has_room(bytes))) &&
+         take_permit(peer)) {
+    send_chunk(peer, bytes);
+  }
+}
+
+void Core::send_chunk(Progress& peer, std::uint64_t bytes) {
   const std::uint64_t size = peer.snapshot->size();
-  const std::uint64_t length = std::min(options_.snapshot_chunk_bytes, size - peer.offset);
-  const auto begin = peer.snapshot->begin() + static_cast<std::ptrdiff_t>(peer.offset);
+  const std::uint64_t offset = peer.sent_offset;
+  const ByteView chunk =
+      first_chunk(ByteView(*peer.snapshot).subspan(static_cast<std::size_t>(offset)), bytes);
+  peer.sent_offset += chunk.size();
+  if (!chunk.empty()) peer.window.on_sent(now_, peer.sent_offset, full_size(chunk));
   peer.in_flight.clear();
   peer.in_flight.push_back({peer.snapshot_index, round_, true});
   send_in_order(peer.server.address,
@@ -122,8 +167,8 @@ void Core::send_chunk(Progress& peer) {
                                 .index_term = peer.snapshot_term,
                                 .settled = settled(),
                                 .size_bytes = size,
-                                .offset = peer.offset,
-                                .chunk = Bytes(begin, begin + static_cast<std::ptrdiff_t>(length))},
+                                .offset = offset,
+                                .chunk = Bytes(chunk.begin(), chunk.end())},
                 hard_state_seq_);
 }
 
@@ -146,10 +191,19 @@ bool Core::install_snapshot_response(Address /*from*/, const InstallSnapshotResp
   }
   if (m.next_offset > peer->snapshot->size()) return false;
   // All sent: it is being written. A lost answer is asked for again after a heartbeat.
-  if (m.next_offset == peer->offset || m.next_offset == peer->snapshot->size()) return true;
+  if (m.next_offset == peer->snapshot->size()) return true;
+  if (!std::exchange(peer->is_probed, false) && m.next_offset == peer->offset) return true;
+  // Chunks were lost, or the follower has restarted.
+  if (m.next_offset <= peer->offset || m.next_offset > peer->sent_offset) {
+    peer->window = {};
+    peer->sent_offset = m.next_offset;
+  }
+  peer->window.on_acknowledged(now_, m.next_offset);
+  if (peer->window.empty()) peer->in_flight.clear();
+  for (Progress::InFlight& sent : peer->in_flight) sent.round = round_;
   peer->offset = m.next_offset;
   peer->resends = 0;
-  send_chunk(*peer);
+  send_chunks(*peer);
   return true;
 }
 
@@ -189,6 +243,8 @@ bool Core::install_snapshot(Address from, const InstallSnapshot& m) {
   answer.next_offset = bytes.size();
   if (bytes.size() < m.size_bytes) {
     send(from, answer, hard_state_seq_);
+    // An answer that is overtaken would look like a restart.
+    output_.messages.back().in_order = liveness_ != nullptr;
     return true;
   }
   auto encoded = std::make_shared<const Bytes>(std::move(bytes));

@@ -9,11 +9,13 @@ namespace rejoin::raft {
 
 bool Core::transfer_leadership(MonotonicTime now, const std::vector<NodeId>& candidates) {
   now_ = now;
-  CHECK_THAT(role_ == Role::leader && liveness_ != nullptr);
+  if (role_ != Role::leader) return false;
   if (is_transferring()) return true;
   const Progress* best = nullptr;
   for (const auto& [node, peer] : peers_) {
-    if (!peer.server.voter || !contains(candidates, node) || !liveness_->is_live(node)) continue;
+    const bool is_live =
+        liveness_ != nullptr ? liveness_->is_live(node) : is_heard(node, options_.election.min);
+    if (!peer.server.voter || !contains(candidates, node) || !is_live) continue;
     if (best == nullptr || peer.match > best->match ||
         (peer.match == best->match && peer.answered > best->answered)) {
       best = &peer;
@@ -25,6 +27,13 @@ bool Core::transfer_leadership(MonotonicTime now, const std::vector<NodeId>& can
   transfer_until_ = now_ + options_.election.max;
   continue_transfer();
   return true;
+}
+
+bool Core::is_current(NodeId node) const {
+  const Progress* const peer = peers_.find(node);
+  return peer != nullptr && peer->mode == Progress::Mode::replicate &&
+         peer->next > log_.last_index() &&
+         (quiescent_ ? liveness_->is_live(node) : is_heard(node, options_.election.min));
 }
 
 // Called whenever the target may have the whole log, and at each heartbeat in case of a loss.

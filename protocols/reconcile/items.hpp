@@ -150,4 +150,9 @@ enum class Refusal : std::uint8_t {
 };
 [[nodiscard]] std::string_view to_name(Refusal refusal);
 
+// A shorter fingerprint, which is never 0.
+[[nodiscard]] inline std::uint64_t digest_of(const Record& record) {
+  return fingerprint_of(record).hash.high | 1U;
+}
+
 }  // namespace rejoin::reconcile

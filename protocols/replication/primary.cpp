@@ -32,10 +32,16 @@ Settings settings_of(const NodeOptions& options, const Params& params) {
                                                 : Diverged::truncate,
                .copy_delay = params.get<Duration>("copy_delay"),
                .durable_log = params.get<bool>("durable_log"),
-               .syncs_late = options.store.fsync != Duration::zero()};
+               .syncs_late = options.store.fsync != Duration::zero(),
+               .poll = params.get<Duration>("poll"),
+               .chunk_bytes = options.sync.fetch_chunk_bytes,
+               .resend_after = options.sync.fetch_timeout,
+               .is_throttled = options.sync.throttle_bytes_per_s != 0,
+               .has_versions = options.store.versions != VersionScheme::none};
   for (const SyncOptions::Mechanism& each : options.sync.mechanisms) {
     out.backlog_bytes = each.params.get<Size>("backlog").bytes;
   }
+  out.poll = std::min(out.poll, out.lag / 2);
   return out;
 }
 
@@ -59,6 +65,7 @@ std::string refuses(const NodeOptions& options, const Params& params) {
   }
   const Settings settings = settings_of(options, params);
   if (settings.lag < 1s) return "lag must be at least 1s, since followers report twice a second";
+  if (params.get<Duration>("poll") < kTick) return "poll must be at least 500ms";
   if (settings.acks != Acks::in_sync && !settings.eligible) return "eligible needs `acks: in-sync`";
   if (settings.acks == Acks::majority) {
     if (settings.failover == Failover::in_sync) {
@@ -125,7 +132,7 @@ std::vector<Condition> conditions() {
 
 [[maybe_unused]] const bool registered = Replications::add(
     {.name = "primary",
-     .help = "one replica of each partition orders the writes, and the others pull its log",
+     .help = "one replica of each partition orders the writes, and streams its log to the others",
      .details =
          "The leader of the cluster's Raft group is the controller. It appoints the primaries, "
          "each "
@@ -171,7 +178,10 @@ std::vector<Condition> conditions() {
                      "how long the primary waits before it starts a full copy")
               .as(ParamSpec::Role::pause),
           param_spec("durable_log", ParamType::flag, "true",
-                     "false keeps the log in memory, so that a restart needs a full copy")},
+                     "false keeps the log in memory, so that a restart needs a full copy"),
+          param_spec("poll", ParamType::duration, "500ms",
+                     "how often an idle follower reports to the primary, and at least twice within "
+                     "`lag`")},
      .promises = {"acknowledged-writes-survive", "primary-reads-fresh", "replicas-converge"},
      .conditions = conditions(),
      .refuses = &refuses,

@@ -14,6 +14,7 @@ std::unique_ptr<Component> make(const ReplicationParts& parts, const Params& /*p
                                     parts.options.partitioning.replication, parts.cluster,
                                     parts.store, parts.gate, parts.coordination);
   if (is_staged(parts.options.partitioning)) sync->take_part_in_moves();
+  if (parts.options.membership.remove_after != Duration::zero()) sync->expect_replacements();
   return sync;
 }
 

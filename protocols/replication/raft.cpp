@@ -15,10 +15,19 @@ Reads reads_of(const Params& params) {
 }
 
 std::unique_ptr<Component> make(const ReplicationParts& parts, const Params& params) {
-  return std::make_unique<Replicas>(parts, reads_of(params));
+  return std::make_unique<Replicas>(
+      parts, Settings{.reads = reads_of(params),
+                      .follower_reads = params.get<bool>("follower_reads"),
+                      .is_joint = params.get<std::string>("changes") == "joint",
+                      .node_timeout = params.get<Duration>("node_timeout")});
 }
 
-std::string refuses(const NodeOptions& options, const Params& /*params*/) {
+std::string refuses(const NodeOptions& options, const Params& params) {
+  if (params.get<bool>("follower_reads") && reads_of(params) == Reads::log)
+    return "follower-reads needs `reads: read-index` or `lease`";
+  const Duration timeout = params.get<Duration>("node_timeout");
+  if (timeout != Duration::zero() && (timeout < 3ms || timeout > 24h))
+    return "node-timeout must be 0s, or from 3ms to 24h";
   if (options.store.fsync != Duration::zero()) {
     return "Raft syncs its log before every acknowledgement, so a period in `store.fsync` would "
            "save nothing; use `always`";
@@ -114,10 +123,22 @@ std::vector<Condition> conditions() {
          "replica outlasts the eviction of its node, but not the loss of its Raft log; a group "
          "that loses the logs of a majority stays unavailable. An idle group sends nothing. "
          "Instead, nodes that share groups exchange one message every 6 heartbeats, and wake "
-         "their groups after 13 heartbeats of silence.",
-     .params = {param_spec("reads", ParamType::choice, "read-index",
-                           "how a leader makes sure that a read is not stale",
-                           {"log", "read-index", "lease"})},
+         "their groups after `node-timeout`. If that is set, they send three messages within it.",
+     .params =
+         {param_spec("reads", ParamType::choice, "read-index",
+                     "how a leader makes sure that a read is not stale",
+                     {"log", "read-index", "lease"}),
+          param_spec("follower_reads", ParamType::flag, "false",
+                     "a follower asks the leader for a read index and answers the read itself, as "
+                     "in etcd"),
+          param_spec(
+              "changes", ParamType::choice, "single",
+              "a move adds a voter and then removes one, or swaps the two by joint consensus",
+              {"single", "joint"}),
+          param_spec(
+              "node_timeout", ParamType::duration, "0s",
+              "idle groups wake when a node has been silent this long; 0s means 13 heartbeats")
+              .as(ParamSpec::Role::pause)},
      .promises = {"linearizable", "acknowledged-writes-survive", "replicas-converge"},
      .conditions = conditions(),
      .refuses = &refuses,

@@ -33,6 +33,7 @@ struct ReplicationParts {
   Store& store;
   Gate& gate;
   Coordination& coordination;
+  Layout layout{};
 };
 
 // What force-new-cluster has made of a node's disk so far (protocols/node/bootstrap.hpp).

@@ -83,6 +83,7 @@ void Journal::write_snapshot(Bytes image) {
   CHECK_THAT(tail_.empty());
   snapshot_ = Snapshot::writing;
   snapshot_covers_ = last_;
+  snapshot_bytes_ = env_.size_of(image);
   env_.replace(kSnapshot, image, kReplaceSnapshot);
 }
 
@@ -156,6 +157,7 @@ void Journal::load_log(const IoDone& done) {
   LogContent log;
   if (done.status == IoStatus::ok) {
     log = read_log(done.data);
+    if (tail_check_.needs_reread(done.data, log.damage)) return env_.read(kLog, kReadLog);
     if (log.damage && !log.damage->torn) {
       return corrupt(kLog, log.damage->offset, log.damage->what);
     }
@@ -173,6 +175,7 @@ void Journal::load_log(const IoDone& done) {
   // In the snapshot already: a crash came between its exchange and that of the log.
   std::erase_if(log.entries, [this](const LogEntry& entry) { return entry.seq <= last_; });
   if (log.damage) wal::report_cut(bus_, "store.log", *log.damage, last_ + log.entries.size());
+  if (fsync_ != Duration::zero()) process_life_ = wal::draw_life(env_, "process");
   const Bytes content = encode_log(last_, log.entries, life_);
   for (const LogEntry& entry : log.entries) {
     if (!replay_(entry)) return misfit(kLog, entry.partition);

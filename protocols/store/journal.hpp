@@ -70,8 +70,11 @@ class Journal {
   }
   // Since when there has been a log: another number after data was lost with its file. Recovered.
   [[nodiscard]] std::uint64_t life() const { return life_; }
+  // Another one in each process. Only with a periodic fsync.
+  [[nodiscard]] std::uint64_t process_life() const { return process_life_; }
   [[nodiscard]] std::uint64_t log_bytes() const { return log_.size_bytes(); }
   // From write_snapshot until the log has been exchanged, too.
+  [[nodiscard]] std::uint64_t snapshot_bytes() const { return snapshot_bytes_; }
   [[nodiscard]] bool snapshot_under_way() const {
     return snapshot_ != Snapshot::none || log_.replacing();
   }
@@ -97,6 +100,7 @@ class Journal {
   wal::Log<LogFormat> log_;
 
   std::uint64_t life_ = 0;
+  std::uint64_t process_life_ = 0;
   std::uint64_t last_ = 0;
   std::uint64_t durable_ = 0;   // in any file
   std::uint64_t replaced_ = 0;  // the last entry of the newest replacement of the log
@@ -104,6 +108,8 @@ class Journal {
   Snapshot snapshot_ = Snapshot::none;
   std::uint64_t snapshot_covers_ = 0;
   std::vector<LogEntry> tail_;  // newer than the snapshot under way: the log to be
+  std::uint64_t snapshot_bytes_ = 0;  // of the last one that this process wrote
+  wal::TailCheck tail_check_;
 };
 
 }  // namespace rejoin::store

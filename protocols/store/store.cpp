@@ -187,7 +187,8 @@ struct Store::Impl {
     if (options.fsync != Duration::zero() && !std::exchange(is_announced, true)) {
       bus.post(local::StoreDurable{.up_to = journal.written_sequence()});
     }
-    if (journal.log_bytes() >= options.snapshot_log_bytes && !journal.snapshot_under_way()) {
+    if (journal.log_bytes() >= options.snapshot_log_bytes && !journal.snapshot_under_way() &&
+        wal::is_worth_compacting(journal.log_bytes(), journal.snapshot_bytes())) {
       snapshot_due = true;
     }
   }
@@ -357,6 +358,12 @@ StorageUse& Store::use() const {
   return impl_->use;
 }
 
+std::uint64_t Store::actor_life() const {
+  const bool may_reuse_counters =
+      impl_->options.fsync != Duration::zero() && tracks_causality(impl_->options.versions);
+  return may_reuse_counters ? impl_->journal.process_life() : life();
+}
+
 std::uint64_t Store::life() const {
   CHECK_THAT(impl_->ready);
   return impl_->journal.life();
@@ -438,7 +445,7 @@ void Store::on_io(const IoDone& done) {
       const std::uint64_t records = impl_->record_count();
       if (records >= LargeTables::kRecordsMin) impl_->list_large_tables();
       impl_->bus.publish(
-          fact::StoreRecovered{.records = records, .up_to = last_sequence(), .life = life()});
+          fact::StoreRecovered{.records = records, .up_to = last_sequence(), .life = actor_life()});
       impl_->bus.post(local::StoreRecovered{.records = records});
       return;
     }

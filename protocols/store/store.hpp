@@ -95,6 +95,9 @@ class Store final : public Component {
   // Which life of this node's data it is: another one once the files were lost. Whoever counts what
   // it does with the data counts by it. Ready only.
   [[nodiscard]] std::uint64_t life() const;
+  // The life under which version vectors count this store's writes. With a periodic fsync, a crash
+  // can lose counters that other nodes have seen, so each process has its own.
+  [[nodiscard]] std::uint64_t actor_life() const;
   // The greatest version that this store has held since it was read back: what a hybrid logical
   // clock must not fall behind.
   [[nodiscard]] const Version& newest() const;

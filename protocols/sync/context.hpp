@@ -19,6 +19,7 @@ inline constexpr TimerId kTreeTimer{5};       // a tree that was asked for is th
 inline constexpr TimerId kHintTimer{4};       // hints that are due
 inline constexpr TimerId kTransferTimer{6};   // starts transfers of incoming partitions
 inline constexpr TimerId kSnapshotTimer{7};   // drops idle snapshots of coded symbols
+inline constexpr TimerId kCleanupTimer{8};    // asks the new owners again
 inline constexpr std::uint64_t kPauseTimers = 1ULL << 40U;     // + partition: between two rounds
 inline constexpr std::uint64_t kQuestionTimers = 1ULL << 48U;  // + number of the question
 inline constexpr std::uint64_t kCompareTimers = 1ULL << 50U;   // + number of the comparison
@@ -35,6 +36,7 @@ struct SyncContext {
   const ClusterStateMachine& cluster;
   Store& store;
   Gate& gate;
+  bool keeps_place = false;  // a new incarnation may take over the partitions of the last one
 
   [[nodiscard]] const PartitionMap& map() const { return *cluster.state().map; }
   [[nodiscard]] bool knows(PartitionId partition) const {

@@ -89,8 +89,15 @@ struct FetchRequest {
   std::uint32_t chunk = 0;  // counted from 0
   Key after{};              // "" for the first
   std::uint64_t chunk_bytes = 0;
-  REJOIN_FIELDS(repair, source, partition, epoch, accept_unrepaired, number, attempt, chunk, after,
-                chunk_bytes)
+  // The digests of records that the asker has, ascending. The answer leaves them out.
+  std::vector<std::uint64_t> known{};
+  Key until{};  // if set, `known` ends at this key, and so must the answer
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(repair, source, partition, epoch, accept_unrepaired, number, attempt,
+                         chunk, after, chunk_bytes);
+    if (!std::is_const_v<Self> || !self.known.empty()) ar REJOIN_EACH_FIELD(known, until);
+  }
 };
 
 struct FetchReply {
@@ -102,7 +109,7 @@ struct FetchReply {
   std::uint32_t chunk = 0;
   std::vector<Record> records;  // keys ascend
   bool more = false;
-  Key last;  // of `records`; "" when there are none
+  Key last;  // of `records`, or the `until` that the answer has reached
   REJOIN_FIELDS(repair, source, partition, state, chunk, records, more, last)
 };
 

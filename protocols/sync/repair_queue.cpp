@@ -229,12 +229,24 @@ void RepairQueue::start(Wanted wanted) {
   const bool probe = wanted.request.rule == SourceRule::freshest && repair.next.size() > 1;
   repair.phase = probe ? Phase::probing : Phase::copying;
   repair.wanted = std::move(wanted);
+  avoid_duplicates(repair);
   const RepairRequest& request = repair.wanted.request;
   context_.bus.publish(
       fact::RepairStarted{partition, repair.next, request.mechanism, request.claims});
   Repair& active = active_.emplace(partition, std::move(repair)).first->second;
   if (active.next.empty()) return settle(active);
   ask(active);
+}
+
+void RepairQueue::avoid_duplicates(Repair& repair) {
+  const RepairRequest& request = repair.wanted.request;
+  Question& question = repair.question;
+  question.has_other_sources = repair.next.size() > 1 && request.merge != MergeRule::resolve;
+  question.is_race = request.merge == MergeRule::overwrite;
+  const bool has_copied = copied_before_.erase(request.partition) != 0;
+  question.has_most = !request.wipe && (has_copied || request.transfer.is_upkeep);
+  // What the sources leave out must be durable here, too.
+  if (has_copied) repair.seq = context_.store.last_sequence();
 }
 
 // Invariant 7. A write quorum is a majority of all copies, so a majority of the owners that are
@@ -528,6 +540,12 @@ void RepairQueue::complete(PartitionId partition) {
       enqueue(std::move(again));
     }
   }
+  const auto next = orders_.lower_bound({partition, ""});
+  const bool is_followed = next != orders_.end() && next->first.first == partition;
+  if (request.rule == SourceRule::each || at->second.is_short ||
+      (is_followed && (at->second.records != 0 || at->second.question.has_most)))
+    copied_before_.insert(partition);
+  client_.cancel(at->second.question.repair);
   active_.erase(at);
   context_.bus.publish(fact);
   if (request.claims) completed_(partition, started, claims);
@@ -539,6 +557,7 @@ void RepairQueue::fail(PartitionId partition, std::string_view reason) {
   const auto at = active_.find(partition);
   Wanted wanted = std::move(at->second.wanted);
   wanted.accept_unrepaired |= at->second.any_unrepaired;
+  if (at->second.records != 0 || at->second.question.has_most) copied_before_.insert(partition);
   client_.cancel(at->second.question.repair);
   const std::uint64_t rounds = at->second.rounds;
   active_.erase(at);

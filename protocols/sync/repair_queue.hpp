@@ -35,6 +35,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -137,6 +138,7 @@ class RepairQueue final : public SourceListener {
   void remember_store(Wanted& wanted) const;
   void schedule(MonotonicTime when);
   void start(Wanted wanted);
+  void avoid_duplicates(Repair& repair);
   [[nodiscard]] std::size_t needed_without_owners(const RepairRequest& request) const;
   void ask_every_former_owner(Repair& repair) const;
   [[nodiscard]] std::vector<NodeId> candidates(const Wanted& wanted) const;
@@ -165,6 +167,7 @@ class RepairQueue final : public SourceListener {
   std::map<std::uint64_t, Wanted> waiting_;  // by order of asking
   std::map<Waiting, std::uint64_t> orders_;  // where each is in waiting_
   std::uint64_t last_order_ = 0;
+  std::set<PartitionId> copied_before_;  // by a move, or by a repair that has to be repeated
   bool may_start_ = false;
   MonotonicTime armed_ = kForever;  // when the queue's timer fires
   std::map<PartitionId, Repair> active_;

@@ -4,6 +4,7 @@
 
 #include "model/check.hpp"
 #include "protocols/node/dispatch.hpp"
+#include "protocols/sync/ownership/cleanup.hpp"
 #include "protocols/sync/ownership/gate_keeper.hpp"
 #include "protocols/sync/ownership/handover.hpp"
 #include "protocols/sync/repair_queue.hpp"
@@ -93,6 +94,7 @@ struct SyncManager::Impl {
   SourceServer server;
   std::optional<HintReplay> hints;  // unless nobody wants any kept
   HintTaker hint_taker;
+  Cleanup cleanup{context, keeper, deltas};
   std::optional<Handover> handover;  // with staged rebalancing
 };
 
@@ -161,6 +163,10 @@ void SyncManager::keep_hints(const HintOptions& options) {
   impl_->coordination.hints = &impl_->hints.emplace(impl_->context, options);
 }
 
+void SyncManager::expect_replacements() {
+  impl_->context.keeps_place = true;
+}
+
 void SyncManager::take_part_in_moves() {
   impl_->handover.emplace(impl_->context, impl_->queue);
 }
@@ -206,6 +212,7 @@ bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
                   &SourceServer::on_list, &SourceServer::on_ranges, &SourceServer::on_symbols,
                   &SourceServer::on_delta, &SourceServer::on_pull, &SourceServer::on_push>(
              own.server, from, kind, body) ||
+         dispatch<&Cleanup::on_reply>(own.cleanup, from, kind, body) ||
          dispatch<&SourceClient::on_freshness, &SourceClient::on_chunk, &SourceClient::on_merkle,
                   &SourceClient::on_list, &SourceClient::on_ranges, &SourceClient::on_symbols,
                   &SourceClient::on_delta, &SourceClient::on_pulled, &SourceClient::on_pushed>(
@@ -220,6 +227,7 @@ bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
 void SyncManager::on_timer(TimerId timer) {
   if (timer == kHintTimer) return impl_->hints->on_timer();
   if (timer == kTransferTimer) return impl_->handover->on_timer();
+  if (timer == kCleanupTimer) return impl_->cleanup.on_timer();
   if (timer == kQueueTimer) return impl_->queue.on_queue_timer();
   if (timer == kSettleTimer) return impl_->keeper.on_settle_timer();
   if (timer == kTombstoneTimer) return impl_->tombstones.on_sweep_timer();
@@ -241,6 +249,7 @@ void SyncManager::on_io(const IoDone& done) {
   if (HintLog::owns(done.token)) return impl_->hints->on_io(done);
   if (Handover::owns(done.token)) return impl_->handover->on_io(done);
   impl_->keeper.on_io(done);
+  impl_->cleanup.drop_released();
 }
 
 namespace {
@@ -267,6 +276,13 @@ void SyncManager::on_local(const LocalEvent& event) {
           }
           impl_->keeper.on_event(what);
         }
+        if constexpr (std::is_same_v<Event, local::StoreRecovered>) {
+          impl_->hint_taker.on_store_ready();
+          if (impl_->hints) impl_->hints->on_store_ready();
+        }
+        if constexpr (std::is_same_v<Event, local::CleanupOrdered>)
+          impl_->cleanup.begin(
+              std::ranges::any_of(impl_->mechanisms, &Mechanism::repairs_on_change));
         if constexpr (std::is_same_v<Event, local::ClusterChanged>) {
           if (impl_->hints) impl_->hints->on_cluster_changed(what);
           if (impl_->handover) impl_->handover->on_cluster_changed();

@@ -132,6 +132,8 @@ class SyncManager final : public Component {
   void keep_hints(const sync_detail::HintOptions& options);
   // From now on this node does its part in staged rebalancing. Before start().
   void take_part_in_moves();
+  // A wiped node may return to its partitions without a hook. Before start().
+  void expect_replacements();
   // For mechanisms: a timer of their own, `number` below 2^40; it ends in Mechanism::on_timer.
   void arm(const Mechanism& mechanism, std::uint64_t number, MonotonicTime deadline);
   [[nodiscard]] MonotonicTime now() const;

@@ -91,6 +91,9 @@ Json record_json(const CampaignRecord& record) {
           {"phases_entered", record.phases_entered},
           {"never_hit", never_hit},
           {"mutations", record.mutations},
+          {"features", record.features.features},
+          {"feature_pairs", record.features.pairs},
+          {"untried_pairs", record.features.untried},
           {"reached", record.reached},
           {"messages_sent", record.messages_sent},
           {"unreached", array_of(record.unreached, unreached_json)}};

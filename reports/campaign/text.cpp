@@ -54,6 +54,41 @@ void add_failures(Page& page, const CampaignRecord& record) {
   for (const FailureGroup& each : record.groups) add_block(page, problem_of(record, each));
 }
 
+std::string pairs_text(const FeatureCoverage& coverage) {
+  const auto invalid = static_cast<std::uint64_t>(
+      std::ranges::count_if(coverage.pairs, [](const auto& each) { return each.second == 0; }));
+  const std::string covered = grouped(std::uint64_t{coverage.pairs.size()} - invalid);
+  if (coverage.untried.empty())
+    return fmt::format("Covered all {} valid pairs of features; {} others contradict each other.",
+                       covered, grouped(invalid));
+  return fmt::format(
+      "Covered {} pairs of features; {} are untried, and {} contradict each other. Any {} "
+      "consecutive seeds try them all.",
+      covered, grouped(std::uint64_t{coverage.untried.size()}), grouped(invalid),
+      grouped(2 * std::uint64_t{coverage.pairs.size() + coverage.untried.size()}));
+}
+
+void add_features(Page& page, const FeatureCoverage& coverage) {
+  Table table{
+      {{"feature"}, {"seeds", Align::right}, {"paired", Align::right}, {"not yet tried with"}}};
+  for (const auto& [name, seeds] : coverage.features) {
+    std::uint64_t paired = 0;
+    Texts untried;
+    for (const auto& other : coverage.features) {
+      for (const std::string& pair : {pair_name(name, other.first), pair_name(other.first, name)}) {
+        if (coverage.pairs.contains(pair) && coverage.pairs.at(pair) != 0) ++paired;
+        if (std::ranges::binary_search(coverage.untried, pair)) untried.push_back(other.first);
+      }
+    }
+    table.rows.push_back(
+        {{name},
+         {grouped(seeds)},
+         {grouped(paired)},
+         {untried.size() > 3 ? counted(untried.size(), "feature") : join(untried), Paint::warn}});
+  }
+  add_table(page, table);
+}
+
 void add_coverage(Page& page, const CampaignRecord& record) {
   const auto cell = [](std::uint64_t count) {
     return Cell{grouped(count), count == 0 ? Paint::warn : Paint::plain};
@@ -62,6 +97,7 @@ void add_coverage(Page& page, const CampaignRecord& record) {
   Table checks{{{"invariant"}, {"checks", Align::right}}};
   for (const auto& [name, count] : record.judged) checks.rows.push_back({{name}, cell(count)});
   page.table(checks);
+  add_features(page, record.features);
 
   Table faults{{{"fault"}, {"injected", Align::right}}};
   if (!record.missed.empty()) faults.columns.push_back({"no target", Align::right});
@@ -123,6 +159,7 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   add(regression_texts(record), 2, Paint::bad);
   // A failure needs the room for its cause, and several files share the screen.
   if (!brief || record.groups.empty()) {
+    if (!record.features.pairs.empty()) add({pairs_text(record.features)}, 2, Paint::plain);
     const ScopeReport scope{record.judged, record.scope, record.ran};
     const std::size_t lines = options.files > 2 ? 1 : 5;
     if (const std::string checked = scope.checked(); !checked.empty())

@@ -4,6 +4,7 @@
 format: 1
 name: case-retry-dated-anew
 extends: base.yaml
+client: { timestamps: each-try }
 timeline:
   - { label: before, remove: true }
   - { label: anew, remove: true }

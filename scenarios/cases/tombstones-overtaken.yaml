@@ -6,7 +6,8 @@ format: 1
 name: case-tombstones-overtaken
 extends: base.yaml
 tombstones: { rule: all-ack, ack-delay: 2s }
-fetch: { timeout: 10s, in-flight: 16 }
+sync: delta-log
+fetch: { timeout: 20s, in-flight: 16 }
 timeline:
   - { label: slow, at: 5500ms, slow-link: { extra: 4s, from: node-2, to: node-3, one-way: true }, for: 8s }
   - { label: wipe, at: 6s, restart: { target: node-3, wipe: data } }

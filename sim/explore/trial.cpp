@@ -59,15 +59,17 @@ Trial without_setup(const RunRecord& record) {
 
 // Clears the task's variation if the seed's own schedule has to take its place.
 tl::expected<Schedule, std::string> draw_varied(const Scenario& scenario, TrialTask& task,
-                                                std::vector<StrikeWindow>& windows) {
+                                                std::vector<StrikeWindow>& windows,
+                                                DrawnFeatures& drawn) {
   if (!task.variation.empty()) {
     const std::optional<Variation> variation = decode<Variation>(task.variation);
     if (!variation) return tl::unexpected(std::string("the run has a damaged variation"));
-    if (auto schedule = draw_runnable(scenario, *variation, &windows)) return schedule;
+    if (auto schedule = draw_runnable(scenario, *variation, &windows, &drawn)) return schedule;
     task.variation.clear();
     windows.clear();
+    drawn = {};
   }
-  return draw_runnable(scenario, Variation::of_seed(task.seed), &windows);
+  return draw_runnable(scenario, Variation::of_seed(task.seed), &windows, &drawn);
 }
 
 // Each kind of reliance is tried equally often, or the many writes would hide the few votes.
@@ -104,7 +106,8 @@ std::vector<StrikeAim> sample_aims(const Sightings& seen, const std::vector<Stri
 
 Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options) {
   std::vector<StrikeWindow> windows;
-  const auto schedule = draw_varied(scenario, task, windows);
+  DrawnFeatures drawn;
+  const auto schedule = draw_varied(scenario, task, windows, drawn);
   if (!schedule) return without_schedule(task.seed, schedule.error());
   Sightings seen;
   options.sightings = &seen;
@@ -112,6 +115,7 @@ Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options)
   Trial out = run_trial(*schedule, options, task.setup_may_fail);
   out.seed = task.seed;
   out.variation = std::move(task.variation);
+  out.features = std::move(drawn);
   // The nemesis counts time from the end of the setup.
   for (MonotonicTime& at : seen.first_seen) at = std::max(at - out.setup_time, MonotonicTime{});
   for (std::vector<Reliance>& all : seen.reliances) {
@@ -132,7 +136,8 @@ Trial guided_trial(const Scenario& scenario, TrialTask task, RunOptions options)
 
 Bytes drawn_of(const Scenario& scenario, TrialTask task) {
   std::vector<StrikeWindow> windows;
-  const auto schedule = draw_varied(scenario, task, windows);
+  DrawnFeatures drawn;
+  const auto schedule = draw_varied(scenario, task, windows, drawn);
   return encode(schedule ? Drawn{encode_schedule(*schedule), {}} : Drawn{{}, schedule.error()});
 }
 
@@ -144,9 +149,13 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
   switch (task->question) {
     case Question::run_seed: {
       CHECK_THAT(scenario != nullptr);
-      const auto schedule = draw_runnable(*scenario, Variation::of_seed(task->seed));
-      return encode(schedule ? run_trial(*schedule, options, task->setup_may_fail)
-                             : without_schedule(task->seed, schedule.error()));
+      DrawnFeatures drawn;
+      const auto schedule =
+          draw_runnable(*scenario, Variation::of_seed(task->seed), nullptr, &drawn);
+      Trial trial = schedule ? run_trial(*schedule, options, task->setup_may_fail)
+                             : without_schedule(task->seed, schedule.error());
+      trial.features = std::move(drawn);
+      return encode(trial);
     }
     case Question::run_schedule: {
       const auto schedule = decode_schedule(task->schedule);
@@ -171,8 +180,9 @@ Bytes answer_to(ByteView bytes, const Scenario* scenario, const RunOptions& opti
 
 tl::expected<Schedule, std::string> draw_runnable(const Scenario& scenario,
                                                   const Variation& variation,
-                                                  std::vector<StrikeWindow>* windows) {
-  auto schedule = scenario.vary(variation, windows);
+                                                  std::vector<StrikeWindow>* windows,
+                                                  DrawnFeatures* drawn) {
+  auto schedule = scenario.vary(variation, windows, drawn);
   if (!schedule) return tl::unexpected(schedule.error().front().message);
   const std::vector<std::string> complaints = check_schedule(*schedule);
   if (!complaints.empty()) return tl::unexpected(complaints.front());

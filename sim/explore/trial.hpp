@@ -75,6 +75,7 @@ struct Trial {
   std::string reason{};                      // the code of the verdict
   std::vector<std::string> warning_codes{};  // one for each warning
   std::uint64_t drawn_faults = 0;            // that a nemesis injected
+  DrawnFeatures features{};
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
   // Whether it has warned that a replay may differ.
@@ -88,13 +89,13 @@ struct Trial {
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,
                 judged, unjudged, injected, injected_in, began, reached, messages_sent, strikes,
                 variation, mutation, leads, served, missed, warnings, hashes, setup_time,
-                first_violation, scope, reason, warning_codes, drawn_faults)
+                first_violation, scope, reason, warning_codes, drawn_faults, features)
 };
 
 // The schedule that the variation draws, if it can be run; else the first problem.
 [[nodiscard]] tl::expected<Schedule, std::string> draw_runnable(
     const Scenario& scenario, const Variation& variation,
-    std::vector<StrikeWindow>* windows = nullptr);
+    std::vector<StrikeWindow>* windows = nullptr, DrawnFeatures* drawn = nullptr);
 // Runs it here. `options.expectations` false: every violation is a failure. With
 // `setup_may_fail`, a setup error makes the trial vacuous and is its warning; else it is thrown.
 [[nodiscard]] Trial run_trial(const Schedule& schedule, const RunOptions& options,

@@ -58,6 +58,8 @@ std::string says_host(const Selector& selector) {
              found;
     case Kind::owner:
       return "the owner of " + selector.argument;
+    case Kind::follower_of:
+      return "a follower of " + selector.argument;
     case Kind::primary:
       return "the primary of " + selector.argument;
     case Kind::owners:

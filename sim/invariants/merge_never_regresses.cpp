@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "sim/invariants/evidence.hpp"
 
@@ -14,6 +16,7 @@ class MergeNeverRegresses final : public Invariant {
   // arriving version and the invocation of the stored one, and both lie in the past.
   void before(const FactEvent& event, const World& world) override {
     const auto& written = std::get<fact::RecordWritten>(event.fact);
+    if (written.erased) forgotten_[written.key].insert(written.origin);
     if (!written.replaced || *written.replaced == written.origin) return;
     if (follows_leader(written, world)) return;
     count_judgement();
@@ -25,6 +28,11 @@ class MergeNeverRegresses final : public Invariant {
     if (!is_new(node, written.key)) return;
     const Operation& newer = *world.find_write(*written.replaced);
     const Operation& older = *world.find_write(written.origin);
+    // A delete without a tombstone takes the key's causal history with it, so a retried write looks
+    // new. If the deleted value has come back meanwhile, no store can order the two.
+    const auto deletes_it = [&](RequestId remove) { return world.older(newer.id, remove); };
+    const bool is_resurrected =
+        written.actors != 0 && std::ranges::any_of(forgotten_[written.key], deletes_it);
     const std::string cause = write_cause_text(written);
     Evidence evidence;
     evidence.add(older).add(newer).add(event.at, to_name(node),
@@ -38,12 +46,16 @@ class MergeNeverRegresses final : public Invariant {
                            " with the older " + version_text(older.id, world),
                    .evidence = evidence.lines(),
                    .code = written.cause == fact::WriteCause::repair ? "by-repair" : "by-write",
-                   .fields = Details().write("newer", newer).write("older", older).take()});
+                   .fields = Details().write("newer", newer).write("older", older).take(),
+                   .premise = is_resurrected ? "no-stale-read-after-repair" : ""});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
     return "no store received a second version of a key";
   }
+
+ private:
+  std::map<Key, std::set<RequestId>> forgotten_;  // deletes whose tombstone some node has dropped
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MergeNeverRegresses>(

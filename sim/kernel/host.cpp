@@ -22,7 +22,8 @@ Host::Host(Engine& engine, HostSpec spec, std::vector<Stop>& stops, bool is_twin
       disk_(engine.options.disk, engine.weather_seed, spec_.address, engine.effect_counts,
             has_sized_values()) {
   // Clients are fast: what they measure is the cluster.
-  if (!spec_.node.is_none() && engine.options.host != HostOptions{}) {
+  if (!spec_.node.is_none() &&
+      engine.options.host != HostOptions{.queue = engine.options.host.queue}) {
     loads_.emplace_back(EffectId{}, engine.options.host);
   }
 }
@@ -331,7 +332,23 @@ void Host::requeue_timers() {
 
 // ---- What waits ----------------------------------------------------------------------------
 
+// The first event that waits is being served. A paused process cannot reject anything.
+bool Host::is_queue_full() const {
+  const std::uint32_t limit = engine_.options.host.queue;
+  if (limit == 0 || waiting_.size() <= limit || !pauses_.empty() || process_ == nullptr)
+    return false;
+  const auto is_request = [](const EventRecord& each) {
+    return each.kind == EventKind::deliver && is_client(each.from);
+  };
+  return static_cast<std::size_t>(
+             std::count_if(waiting_.begin() + 1, waiting_.end(), is_request)) >= limit;
+}
+
 void Host::wait(EventRecord&& record) {
+  if (record.kind == EventKind::deliver && is_client(record.from) && is_queue_full()) {
+    begin_delivery(record);
+    return process_->on_overload(record.from, record.frame);
+  }
   for (const EffectId pause : pauses_) engine_.effect_counts.add(pause);
   waiting_.push_back(std::move(record));
   serve_next();

@@ -149,7 +149,8 @@ class Host final : public Env, public Observer, public Hardware {
   [[nodiscard]] Duration service_of(const EventRecord& record);
   void handle(const EventRecord& record);
   void handle_start(const EventRecord& record);
-  REJOIN_INLINE void handle_deliver(const EventRecord& record) {
+  [[nodiscard]] bool is_queue_full() const;
+  REJOIN_INLINE void begin_delivery(const EventRecord& record) {
     engine_.begin_event({.at = engine_.now,
                          .kind = EventKind::deliver,
                          .host = spec_.address,
@@ -157,6 +158,9 @@ class Host final : public Env, public Observer, public Hardware {
                          .id = record.id,
                          .message = record.message,
                          .payload = record.frame});
+  }
+  REJOIN_INLINE void handle_deliver(const EventRecord& record) {
+    begin_delivery(record);
     if (record.refusal == Refusal::given) return process_->on_refused(record.from, record.message);
     if (wires_ != nullptr) return receive_past_wires(record);
     process_->on_message(record.from, record.frame);

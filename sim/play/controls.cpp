@@ -158,11 +158,14 @@ void add_settings(const Schedule& schedule, std::vector<ControlGroup>& out) {
 
 std::vector<ControlGroup> controls_of(const Loaded& loaded) {
   std::vector<ControlGroup> out;
+  // A control would pin its setting, and so change what the seed draws for the others.
+  if (loaded.scenario.features() != nullptr) return out;
   add_steps(loaded, out);
   if (const Tree* const nemesis = loaded.scenario.tree().find("nemesis"))
     add_nemesis(*nemesis, out);
   add_mechanisms(loaded.schedule, out);
   add_settings(loaded.schedule, out);
+
   return out;
 }
 

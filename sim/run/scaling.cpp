@@ -198,9 +198,10 @@ Schedule scaled_down(Schedule schedule) {
   schedule.node.partitioning.partitions /= scale;
   for (std::uint64_t* const number :
        {&schedule.preload.keys.count, &schedule.node.store.snapshot_log_bytes,
-        &network.bandwidth_bytes_per_s, &network.receive_bandwidth_bytes_per_s,
-        &network.link_bandwidth_bytes_per_s, &schedule.disk.bandwidth_bytes_per_s,
-        &schedule.disk.capacity_bytes, &schedule.host.bytes_per_s}) {
+        &schedule.node.sync.throttle_bytes_per_s, &network.bandwidth_bytes_per_s,
+        &network.receive_bandwidth_bytes_per_s, &network.link_bandwidth_bytes_per_s,
+        &schedule.disk.bandwidth_bytes_per_s, &schedule.disk.capacity_bytes,
+        &schedule.host.bytes_per_s}) {
     scaling::divide(*number, scale);
   }
   for (auto& link : schedule.topology.links) scaling::divide(link.bandwidth_bytes_per_s, scale);

@@ -102,13 +102,15 @@ Damage ScopeObserver::damage_until(MonotonicTime time, const RunRecord& record) 
   Damage out{.crashes = count(first_crash_), .power_losses = count(first_power_loss_)};
   std::set<NodeId> disks;
   for (const Strike& strike : strikes_) {
-    if (strike.at > time || strike.nodes.empty()) continue;
+    if (strike.at > time) continue;
     const FaultRecord& effect =
         *std::ranges::find(record.faults, strike.step->label, &FaultRecord::label);
     const FaultSpec& fault = *Faults::find(effect.fault);
     if (fault.kind == FaultClass::clock) {
-      out.clocks_agree = false;
-    } else if (effect.did != 0 || !fault.ends) {
+      // The clock of a client dates its retries.
+      if (!strike.nodes.empty() || run_.schedule.client.timestamps != Timestamps::each_try)
+        out.clocks_agree = false;
+    } else if (!strike.nodes.empty() && (effect.did != 0 || !fault.ends)) {
       disks.insert(strike.nodes.begin(), strike.nodes.end());
       out.disks_lie = out.disks_lie || fault.kind == FaultClass::disk;
       out.is_rolled_back = out.is_rolled_back || fault.traits.rolls_back;

@@ -13,6 +13,8 @@
 #include "sim/history/workload.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/metrics/metrics.hpp"
+#include "sim/run/systems/layout.hpp"
+#include "sim/run/validate/check.hpp"
 
 namespace rejoin::sim {
 
@@ -117,7 +119,9 @@ Vocabulary linked_vocabulary() {
           .conflicts = conflicts(),
           .presets = presets(),
           .metrics = metrics(),
-          .replications = plugins_of<ReplicationSpec>()};
+          .replications = plugins_of<ReplicationSpec>(),
+          .keeps_majorities = &keeps_majorities,
+          .check = &check_schedule};
 }
 
 }  // namespace rejoin::sim

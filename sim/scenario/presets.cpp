@@ -30,6 +30,25 @@ void drop_read_first(const Tree& file, Tree& settings) {
   if (Tree* const client = settings.find("client")) client->erase("read-first");
 }
 
+// Many systems leave the removal of a dead node to the operator. A timeline that waits for a
+// removal without ordering one describes an operator who does it as soon as the node is declared
+// dead.
+void allow_awaited_removal(const Tree& file, Tree& settings) {
+  const Tree* const timeline = file.find("timeline");
+  Tree* const membership = settings.find("membership");
+  if (timeline == nullptr || membership == nullptr) return;
+  const Tree* const delay = membership->find("remove-after");
+  if (delay == nullptr || delay->text != "never") return;
+  for (const Tree& step : timeline->items) {
+    if (step.find("remove") != nullptr || step.find("leave") != nullptr) return;
+    const Tree* const when = step.find("when");
+    if (when != nullptr && when->find("removed") != nullptr) {
+      membership->erase("remove-after");
+      return;
+    }
+  }
+}
+
 bool is_of_override(const Mark& mark) {
   return mark.source != nullptr && mark.source->lines.empty();
 }
@@ -188,9 +207,16 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
   file.set("sync", std::move(mechanisms));
   for (Tree& settings : rest) {
     drop_read_first(file, settings);
+    allow_awaited_removal(file, settings);
     put_under(file, settings);
   }
   return notes;
+}
+
+bool has_preset_values(const Tree& tree) {
+  return (tree.mark.source != nullptr && tree.mark.source->file.starts_with(kPresetSource)) ||
+         std::ranges::any_of(tree.entries, has_preset_values, &Entry::value) ||
+         std::ranges::any_of(tree.items, has_preset_values);
 }
 
 std::vector<std::string> apply_layers(Tree& file, const std::vector<Override>& overrides,

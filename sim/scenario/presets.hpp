@@ -22,4 +22,7 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
                                                     const Vocabulary& vocabulary,
                                                     Problems& problems);
 
+// Whether any value of an expanded file comes from a preset.
+[[nodiscard]] bool has_preset_values(const Tree& tree);
+
 }  // namespace rejoin::sim

@@ -7,6 +7,7 @@
 
 #include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
+#include "sim/scenario/features/feature_space.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/format/read.hpp"
@@ -36,6 +37,7 @@ struct Scenario::Impl {
   std::vector<Diagnosis> warnings;
   // Of a file whose picks leave no choice: a campaign need not read it again for each seed.
   std::optional<Undrawn> undrawn;
+  std::unique_ptr<const FeatureSpace> features;
 };
 
 namespace {
@@ -185,10 +187,11 @@ class Loader {
 };
 
 Schedule read_schedule(const Scenario::Impl& impl, const Variation& variation,
-                       std::vector<StrikeWindow>* windows, Problems& problems) {
+                       std::vector<StrikeWindow>* windows, DrawnFeatures& drawn,
+                       Problems& problems) {
   ScheduleReader reader(impl.vocabulary, problems, &variation, windows);
-  if (impl.undrawn) return reader.complete(*impl.undrawn, impl.tree);
-  Tree tree = impl.tree;
+  if (impl.undrawn && !impl.features) return reader.complete(*impl.undrawn, impl.tree);
+  Tree tree = impl.features ? impl.features->draw(variation.picks, drawn) : impl.tree;
   resolve_picks(tree, variation.picks, problems);
   return reader.read(tree);
 }
@@ -268,6 +271,9 @@ const Tree& Scenario::tree() const {
   return impl_->tree;
 }
 
+const FeatureSpace* Scenario::features() const {
+  return impl_->features.get();
+}
 std::string Scenario::merged() const {
   return print_yaml(in_order(impl_->tree));
 }
@@ -277,9 +283,12 @@ tl::expected<Schedule, Diagnostics> Scenario::materialise(std::uint64_t seed) co
 }
 
 tl::expected<Schedule, Diagnostics> Scenario::vary(const Variation& variation,
-                                                   std::vector<StrikeWindow>* windows) const {
+                                                   std::vector<StrikeWindow>* windows,
+                                                   DrawnFeatures* drawn) const {
   Problems problems;
-  Schedule schedule = read_schedule(*impl_, variation, windows, problems);
+  DrawnFeatures unwanted;
+  Schedule schedule =
+      read_schedule(*impl_, variation, windows, drawn != nullptr ? *drawn : unwanted, problems);
   if (!problems.empty()) return tl::unexpected(problems.take());
   schedule.file = impl_->file;
   schedule.seed = variation.weather;
@@ -348,6 +357,28 @@ void note_params_left(const Tree& was, const Tree& is, std::vector<std::string>&
                   "` keeps the file's values");
 }
 
+// Applies the overrides and presets, and returns the caveats of those.
+std::vector<std::string> configure(Tree& file, const std::vector<Override>& overrides,
+                                   Scenario::Impl& impl, Problems& problems) {
+  const auto adds_features = [](const Override& each) {
+    return is_within_path(each.path, "features") || is_within_path(each.path, "knobs");
+  };
+  if (file.find("features") == nullptr && file.find("knobs") == nullptr &&
+      std::ranges::none_of(overrides, adds_features))
+    return apply_layers(file, overrides, impl.vocabulary, problems);
+  auto space = std::make_unique<const FeatureSpace>(file, overrides, impl.vocabulary, problems);
+  Tree plain = space->plainest(problems);
+  for (const char* const key : {"features", "knobs"}) {
+    if (const Tree* const section = file.find(key);
+        section != nullptr && plain.find(key) == nullptr)
+      plain.set(key, *section);
+  }
+  file = std::move(plain);
+  // Otherwise every seed has the plain file, whose errors say why the overrides cannot work.
+  if (space->is_solvable()) impl.features = std::move(space);
+  return {};
+}
+
 tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std::string& text,
                                               const Vocabulary& vocabulary,
                                               const std::vector<Override>& overrides,
@@ -375,7 +406,9 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   const std::string story = overrides.empty() ? "" : story_of(unchanged);
   const Tree* const own_sync = tree->find("sync");
   const Tree sync = own_sync == nullptr ? make_list({}) : *own_sync;
-  const std::vector<std::string> caveats = apply_layers(*tree, overrides, vocabulary, problems);
+  auto impl = std::make_shared<Scenario::Impl>();
+  impl->vocabulary = vocabulary;
+  const std::vector<std::string> caveats = configure(*tree, overrides, *impl, problems);
   if (!is_keyed && gives_keys_to_model(*tree)) {
     if (auto keyed = read_with(file, text, vocabulary, overrides, true)) return keyed;
   }
@@ -385,11 +418,10 @@ tl::expected<Scenario, Diagnostics> read_with(const std::string& file, const std
   }
   const bool retold = !overrides.empty() && story_of(*tree) != story;
 
-  auto impl = std::make_shared<Scenario::Impl>();
   impl->file = file;
   if (retold) impl->about = described_by(overrides);
   impl->tree = *std::move(tree);
-  impl->vocabulary = vocabulary;
+
   impl->notes = std::move(notes);
   check_all(*impl, problems);
   impl->thresholds = read_thresholds(*impl, problems);

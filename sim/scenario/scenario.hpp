@@ -16,6 +16,7 @@
 #include "model/diagnosis.hpp"
 #include "model/measurement.hpp"
 #include "model/records/comparison_record.hpp"
+#include "model/records/feature_coverage.hpp"
 #include "model/schedule.hpp"
 #include "sim/scenario/variation.hpp"
 #include "sim/scenario/vocabulary.hpp"
@@ -40,6 +41,7 @@ struct Diagnostic {
 
 using Diagnostics = std::vector<Diagnostic>;
 
+class FeatureSpace;  // sim/scenario/features/feature_space.hpp
 struct Tree;  // sim/scenario/yaml/tree.hpp
 
 struct Override {
@@ -99,7 +101,10 @@ class Scenario {
   [[nodiscard]] tl::expected<Schedule, Diagnostics> materialise(std::uint64_t seed) const;
   // The same with other draws. `windows`, unless it is null, is told where strikes may be aimed.
   [[nodiscard]] tl::expected<Schedule, Diagnostics> vary(
-      const Variation& variation, std::vector<StrikeWindow>* windows = nullptr) const;
+      const Variation& variation, std::vector<StrikeWindow>* windows = nullptr,
+      DrawnFeatures* drawn = nullptr) const;
+  // Null unless each seed draws its configuration.
+  [[nodiscard]] const FeatureSpace* features() const;
   // A complaint about what was written at `where` (as steps of a schedule have it), with its line.
   [[nodiscard]] Diagnostic at(const std::string& where, std::string message,
                               std::string hint = {}) const;

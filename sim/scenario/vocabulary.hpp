@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -60,6 +61,10 @@ struct Vocabulary {
   std::vector<Preset> presets;       // of mechanisms
   std::vector<std::string> metrics;  // as the run record spells them
   std::vector<Plugin> replications{};
+  // Whether the placement leaves every quorum intact without these nodes. May be null.
+  bool (*keeps_majorities)(const Schedule& schedule, const std::set<NodeId>& lost) = nullptr;
+  // Why a schedule cannot run, in sentences. May be null.
+  std::vector<std::string> (*check)(const Schedule& schedule) = nullptr;
 };
 
 // The plugin with that name (`-` and `_` alike), or null.

@@ -112,7 +112,7 @@ class Swim final : public DetectorProtocol {
   }
 
   [[nodiscard]] Duration push_pull_period() const {
-    return push_pull_interval(options_.push_pull, host_.cluster.members.size());
+    return push_pull_interval(options_.push_pull, view_.size());
   }
 
   // After every event. The gossip timer runs only while there is something to say.

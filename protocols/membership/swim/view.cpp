@@ -77,7 +77,7 @@ bool View::refute(const Rumor& rumor, Entry& self) {
 }
 
 void View::confirm(const Rumor& rumor, Entry& entry) {
-  if (entry.accusers.size() > confirmations_wanted(options_, host_.cluster.members.size())) return;
+  if (entry.accusers.size() > confirmations_wanted(options_, entry.members)) return;
   if (std::ranges::count(entry.accusers, rumor.accuser) != 0) return;
   entry.accusers.push_back(rumor.accuser);
   enqueue(rumor);
@@ -86,14 +86,16 @@ void View::confirm(const Rumor& rumor, Entry& entry) {
 void View::adopt(const Rumor& rumor, Entry& entry) {
   const bool has_changed = entry.rumor.health != rumor.health;
   entry = {.rumor = rumor, .since = host_.env.now()};
-  if (rumor.health == Health::suspect) entry.accusers.push_back(rumor.accuser);
+  if (rumor.health == Health::suspect) {
+    entry.accusers.push_back(rumor.accuser);
+    entry.members = size();
+  }
   enqueue(rumor);
   if (has_changed) host_.report(rumor.member.node, rumor.health, rumor.version);
 }
 
 MonotonicTime View::expiry_of(const Entry& entry) const {
-  return entry.since +
-         suspicion_timeout(options_, host_.cluster.members.size(), entry.accusers.size() - 1);
+  return entry.since + suspicion_timeout(options_, entry.members, entry.accusers.size() - 1);
 }
 
 void View::expire() {
@@ -135,6 +137,15 @@ std::vector<NodeId> View::down() const {
   return out;
 }
 
+std::uint64_t View::size() const {
+  std::uint64_t size = host_.cluster.members.size();
+  const MonotonicTime long_ago = host_.env.now() - options_.forget_after;
+  for (const auto& [node, entry] : entries_) {
+    if (size > 1 && entry.rumor.health == Health::down && entry.since < long_ago) --size;
+  }
+  return size;
+}
+
 Rumor View::suspicion_of(MemberId member) const {
   const auto at = entries_.find(member.node);
   return {.member = member,
@@ -166,7 +177,7 @@ std::vector<Rumor> View::take_gossip() {
   }
   std::inplace_merge(queue_.begin(), rest, queue_.end(),
                      [](const Queued& a, const Queued& b) { return a.sent < b.sent; });
-  const std::int64_t limit = retransmit_limit(options_, host_.cluster.members.size());
+  const std::int64_t limit = retransmit_limit(options_, size());
   while (!queue_.empty() && queue_.back().sent >= limit) queue_.pop_back();
   return out;
 }

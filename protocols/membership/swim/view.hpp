@@ -24,6 +24,7 @@ struct ViewOptions {
   std::int64_t suspicion_mult = 4;
   std::int64_t suspicion_max_mult = 6;  // 1: confirmations do not shorten a suspicion
   std::int64_t retransmit_mult = 4;
+  Duration forget_after = 30s;  // a member that is down for longer does not count in size()
 };
 
 // How long a suspicion lasts in a cluster of `members` (Lifeguard, section IV-B).
@@ -47,6 +48,8 @@ class View {
   [[nodiscard]] fact::Health health_of(NodeId node) const;
   [[nodiscard]] Duration down_for(NodeId node) const;  // zero unless it is down
   [[nodiscard]] std::vector<NodeId> down() const;
+  // The size of the cluster, by which timeouts and retransmissions scale (resetNodes in state.go).
+  [[nodiscard]] std::uint64_t size() const;
   // The rumor by which this member would accuse the other one now.
   [[nodiscard]] Rumor suspicion_of(MemberId member) const;
   [[nodiscard]] std::vector<Rumor> all() const;
@@ -60,6 +63,7 @@ class View {
     Rumor rumor{};
     MonotonicTime since{};
     std::vector<NodeId> accusers{};  // of a suspicion; all but the first confirm it
+    std::uint64_t members = 0;       // size() when the suspicion began
   };
   struct Queued {
     Rumor rumor{};

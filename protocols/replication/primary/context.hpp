@@ -12,24 +12,15 @@
 
 namespace rejoin::replication::primary {
 
-// Followers repeat their positions, and requests to the controller are repeated, this often. It is
-// the longest wait of a Kafka fetch.
-inline constexpr Duration kTick = 500ms;
-
 // Keys of ClusterState::registers. That of a partition is its number.
 inline constexpr std::uint64_t kNodeRegisters = std::uint64_t{1} << 32U;
-
-struct Versioned {
-  std::uint64_t version = 0;
-  Leadership state{};
-};
 
 struct Context {
   SubEnv env;
   NodeBus& bus;
   NodeId self;
   Settings settings;
-  SyncOptions fetch;
+
   const ClusterStateMachine& cluster;
   raft::Consensus& consensus;
   Store& store;

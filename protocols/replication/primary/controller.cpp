@@ -74,6 +74,7 @@ void Controller::flush() {
   if (command.writes.empty()) return;
   proposed_ =
       context_.consensus.propose(kClusterGroup, encode(ClusterCommand(std::move(command)))).index;
+  if (!proposed_) is_all_due_ = true;
 }
 
 void Controller::review(PartitionId partition, const std::set<NodeId>& live,
@@ -81,9 +82,12 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
   const Versioned& known = context_.leaderships[partition.value];
   const auto change = changes_.find(partition);
   const bool is_asked = change != changes_.end() && change->second.version == known.version;
+  std::vector<NodeId> owners = context_.map().owners_of(partition);
+  std::ranges::stable_partition(
+      owners, [this](NodeId node) { return context_.settings.layout.of(node).is_preferred; });
   const Leadership next =
       decide(known.state, {.settings = context_.settings,
-                           .owners = context_.map().owners_of(partition),
+                           .owners = owners,
                            .registered = context_.registered,
                            .live = live,
                            .ballots = ballots_[partition],

@@ -3,96 +3,93 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/check.hpp"
 #include "model/mutant.hpp"
 
 namespace rejoin::replication::primary {
 
-namespace {
-
-EpochOffset name_of(const FullCopy& copy) {
-  const std::vector<EpochOffset>& epochs = copy.prefix.epochs;
-  return {epochs.empty() ? Epoch{} : epochs.back().epoch, copy.prefix.end};
-}
-
-}  // namespace
-
-Leader::Leader(Context& context, PartitionId partition, Log& log)
-    : context_(context),
-      partition_(partition),
-      log_(log),
-      epoch_(known().state.epoch),
-      epoch_start_(log.end()),
-      began_(context.env.now()) {
-  context_.bus.publish(fact::BecamePrimary{partition, epoch_.value});
-  context_.catch_up.finish(partition);
+Leader::Leader(const Seat& seat, const Input& in)
+    : seat_(seat), epoch_(in.known.state.epoch), epoch_start_(seat.log.end()), began_(in.now) {
+  const Log& log = seat.log;
+  seat.output.caught_up = true;
   // A majority commits only entries of the current epoch (Raft 5.4.2). And a log without a history
   // needs an epoch before a copy of it can be continued.
-  if (context_.settings.acks == Acks::majority || (log.last_epoch().is_none() && log.end() != 0)) {
-    log_.append({.epoch = epoch_}, fact::WriteCause::foreground);
+  if (seat_.settings.acks == Acks::majority || (log.last_epoch().is_none() && log.end() != 0)) {
+    append(std::nullopt);
   }
+}
+
+void Leader::append(std::optional<Record> record) {
+  CHECK_THAT(named_.is_none());  // invariant 4
+  seat_.output.append.push_back({.epoch = epoch_, .record = std::move(record)});
 }
 
 // ---- Clients ---------------------------------------------------------------------------------
 
-bool Leader::is_fenced() const {
-  if (context_.settings.lease == Duration::zero()) return false;
-  const std::optional<MonotonicTime> heard = context_.consensus.leader_heard(kClusterGroup);
-  return !heard || context_.env.now() - *heard > context_.settings.lease;
+Leader::State Leader::state(const Input& in) const {
+  const Duration lease = seat_.settings.lease;
+  if (!named_.is_none()) return State::resigned;
+  if (lease != Duration::zero() && (!in.controller_heard || in.now - *in.controller_heard > lease))
+    return State::fenced;
+  if (!successor(in).is_none()) return State::draining;
+  return watermark() < epoch_start_ ? State::recovering : State::serving;
 }
 
-bool Leader::takes_writes() const {
-  if (!successor().is_none()) return false;
+bool Leader::has_enough_in_sync(const Input& in) const {
   // It counts those that it hears, as Redis does, because the controller may be out of reach.
-  const auto is_current = [this](const Holder& each) { return !is_lagging(each.node); };
-  const auto current = std::ranges::count_if(known().state.in_sync, is_current);
-  return static_cast<std::size_t>(current) >= context_.settings.min_in_sync;
+  const auto keeps_up = [&](const Holder& each) { return !is_lagging(in, each.node); };
+  const auto current = std::ranges::count_if(in.known.state.in_sync, keeps_up);
+  return static_cast<std::size_t>(current) >= seat_.settings.min_in_sync;
 }
 
-bool Leader::serve(Address client, const ClientRequest& request) {
-  if (is_fenced() || !named_.is_none()) return false;
-  ClientReply reply{.id = request.id, .attempt = request.attempt, .served_by = context_.self};
+bool Leader::serve(const Input& in, Address client, const ClientRequest& request) {
+  const State now = state(in);
+  if (now == State::fenced || now == State::resigned) return false;
+  ClientReply reply{.id = request.id, .attempt = request.attempt, .served_by = seat_.self};
   if (request.operation == OperationKind::read) {
-    if (log_.watermark() < epoch_start_) return false;
-    const std::optional<Record> record = log_.committed(request.key);
+    if (watermark() < epoch_start_) return false;
+    CHECK_THAT(now != State::recovering && watermark() >= seat_.log.start());  // invariant 3
+    const std::optional<Record> record = seat_.log.committed(request.key);
     reply.result = record && !record->deleted ? ResultKind::value : ResultKind::not_found;
     if (record) {
       reply.value = record->value;
       reply.observed = {record->origin};
     }
-    send_for_request(context_.env, client, reply);
+    seat_.output.replies.emplace_back(client, std::move(reply));
     return true;
   }
-  const Session session = log_.session_of(request.id.client);
+  const Session session = seat_.log.session_of(request.id.client);
   if (request.id.n < session.request) return true;  // its client has gone on
-  if (request.id.n > session.request) {
-    if (!takes_writes()) return false;
+  const bool is_new = request.id.n > session.request;
+  if (is_new) {
+    if (now == State::draining || !has_enough_in_sync(in)) return false;
     Record record{.key = request.key,
                   .value = request.value,
                   .deleted = request.operation == OperationKind::remove,
                   .version = {},
                   .origin = request.id};
-    if (context_.store.options().versions != VersionScheme::none) {
-      record.version = {.timestamp = context_.env.wall_now(), .writer = context_.self};
+    if (seat_.settings.has_versions) {
+      record.version = {.timestamp = in.wall, .writer = seat_.self};
     }
-    log_.append({.epoch = epoch_, .record = std::move(record)}, fact::WriteCause::foreground);
+    append(std::move(record));
   }
   reply.result = ResultKind::ok;
-  unanswered_[request.id.client] = {client, reply, log_.session_of(request.id.client).end};
-  review();
+  unanswered_[request.id.client] = {client, reply, is_new ? seat_.log.end() + 1 : session.end};
+  if (!is_new) review(in);
   return true;
 }
 
 // ---- The watermark ---------------------------------------------------------------------------
 
 Offset Leader::end_of(NodeId node) const {
-  if (node == context_.self) return log_.durable_end();
+  if (node == seat_.self) return seat_.log.durable_end();
   const auto at = followers_.find(node);
-  return at == followers_.end() ? 0 : at->second.end.value_or(0);
+  return at == followers_.end() ? 0 : at->second.end().value_or(0);
 }
 
 // Up to where all of them have the log or, with acks `majority`, most of them.
 Offset Leader::held_by(const Holders& holders) const {
-  if (context_.settings.acks != Acks::majority) {
+  if (seat_.settings.acks != Acks::majority) {
     Offset least = holders.empty() ? 0 : UINT64_MAX;
     for (const Holder& each : holders) least = std::min(least, end_of(each.node));
     return least;
@@ -109,10 +106,10 @@ Offset Leader::held_by(const Holders& holders) const {
   return held;
 }
 
-void Leader::advance() {
-  const Settings& settings = context_.settings;
-  const Holders& in_sync = known().state.in_sync;
-  Offset held = log_.durable_end();
+void Leader::advance(const Input& in) {
+  const Settings& settings = seat_.settings;
+  const Holders& in_sync = in.known.state.in_sync;
+  Offset held = seat_.log.durable_end();
   if (settings.acks != Acks::primary) {
     held = std::min(held, held_by(in_sync));
     if (proposed_) held = std::min(held, held_by(proposed_->in_sync));
@@ -121,213 +118,153 @@ void Leader::advance() {
     if (in_sync.size() < settings.min_in_sync) held = 0;
     // Otherwise steady writes could keep a follower from ever reaching the watermark.
     for (const auto& [node, follower] : followers_) {
-      const bool is_close = context_.env.now() - follower.caught_up < kTick;
-      if (is_close && follower.end) held = std::min(held, *follower.end);
+      const bool is_close = in.now - follower.caught_up() < kTick;
+      if (is_close) held = std::min(held, follower.end().value_or(held));
     }
   }
-  if (settings.acks != Acks::majority || held > epoch_start_) log_.commit(held);
+  if (held > watermark() && (settings.acks != Acks::majority || held > epoch_start_)) {
+    // Invariant 2.
+    CHECK_THAT(settings.acks == Acks::primary ||
+               (held <= held_by(in_sync) && (!proposed_ || held <= held_by(proposed_->in_sync))));
+    seat_.output.commit = held;
+  }
   std::erase_if(unanswered_, [this](const auto& each) {
-    if (each.second.end > log_.watermark()) return false;
-    send_for_request(context_.env, each.second.client, each.second.reply);
+    if (each.second.end > watermark()) return false;
+    seat_.output.replies.emplace_back(each.second.client, each.second.reply);
     return true;
   });
 }
 
-void Leader::review() {
-  if (proposed_ && proposed_->version != known().version) {
+void Leader::review(const Input& in) {
+  if (proposed_ && proposed_->version != in.known.version) {
     proposed_.reset();
-    may_propose_ = std::min(may_propose_, context_.env.now() + kTick / 10);
+    may_propose_ = std::min(may_propose_, in.now + kTick / 10);
   }
-  for (auto& [node, follower] : followers_) {
-    send_entries(follower);
-    send_chunk(follower);
-  }
-  if (log_.watermark() < log_.end() || !unanswered_.empty()) advance();
-  propose();
+  for (auto& [node, follower] : followers_) follower.send(in);
+  if (watermark() < seat_.log.end() || !unanswered_.empty()) advance(in);
+  propose(in);
 }
 
 // ---- The in-sync set -------------------------------------------------------------------------
 
-bool Leader::is_lagging(NodeId node) const {
-  if (node == context_.self) return false;
-  const auto at = followers_.find(node);
-  if (at != followers_.end() && at->second.end == log_.end()) return false;
-  const MonotonicTime caught_up = at == followers_.end() ? began_ : at->second.caught_up;
-  return context_.env.now() - std::max(caught_up, began_) > context_.settings.lag;
+bool Leader::is_assigned(const Input& in, NodeId node) const {
+  return seat_.partition.value < in.map.partition_count() &&
+         in.map.takes_writes(node, seat_.partition);
 }
 
-// None unless the partition has moved away from this node, and an owner can take over.
-NodeId Leader::successor() const {
-  const PartitionMap& map = context_.map();
-  if (!named_.is_none() || map.owns(context_.self, partition_)) return named_;
+// Writes wait for a successor, so it must have kept up just now. And a short epoch is not ended, in
+// case the controller has taken the partition away from that node.
+bool Leader::is_preferred(const Input& in, NodeId node) const {
+  constexpr Duration kEpochMin = 5s;
+  const Layout& layout = seat_.settings.layout;
+  if (!layout.of(node).is_preferred || layout.of(seat_.self).is_preferred) return false;
+  const auto at = followers_.find(node);
+  return at != followers_.end() && in.now - at->second.caught_up() < kTick &&
+         in.now - began_ >= kEpochMin;
+}
+
+bool Leader::is_lagging(const Input& in, NodeId node) const {
+  if (is_current(node)) return false;
+  const auto at = followers_.find(node);
+  const MonotonicTime caught_up = at == followers_.end() ? began_ : at->second.caught_up();
+  return in.now - std::max(caught_up, began_) > seat_.settings.lag;
+}
+
+// None unless the partition has moved away from this node, or a preferred one can take over.
+NodeId Leader::successor(const Input& in) const {
+  const PartitionMap& map = in.map;
+  if (!named_.is_none()) return named_;
+  const bool is_owner = map.owns(seat_.self, seat_.partition);
   NodeId best;
-  for (const Holder& each : known().state.in_sync) {
-    if (!map.owns(each.node, partition_) || is_lagging(each.node)) continue;
+  for (const Holder& each : in.known.state.in_sync) {
+    if (is_owner && !is_preferred(in, each.node)) continue;
+    if (!map.owns(each.node, seat_.partition) || is_lagging(in, each.node)) continue;
     if (best.is_none() || end_of(each.node) > end_of(best)) best = each.node;
   }
   return best;
 }
 
 // None if the set is right. Voters change one at a time, so that their majorities overlap.
-std::optional<Holders> Leader::wanted_set() const {
-  const bool is_majority = context_.settings.acks == Acks::majority;
-  const Holders& in_sync = known().state.in_sync;
+std::optional<Holders> Leader::wanted_set(const Input& in) const {
+  const bool is_majority = seat_.settings.acks == Acks::majority;
+  const Holders& in_sync = in.known.state.in_sync;
   const auto is_safe = [&](const Holders& set) {
-    return !is_majority || (log_.watermark() > epoch_start_ && held_by(set) >= log_.watermark());
+    return !is_majority || (watermark() > epoch_start_ && held_by(set) >= watermark());
   };
   const auto is_in = [&](const auto& each) { return find_holder(in_sync, each.first) != nullptr; };
-  const auto stays = [this](const Holder& each) {
-    return context_.is_assigned(each.node, partition_) && !is_lagging(each.node);
+  const auto stays = [&](const Holder& each) {
+    return is_assigned(in, each.node) && !is_lagging(in, each.node);
   };
   if (std::ranges::all_of(followers_, is_in) && std::ranges::all_of(in_sync, stays)) return {};
   Holders set = in_sync;
   for (const auto& [node, follower] : followers_) {
     // The watermark of a new primary can be below what its predecessor has committed.
-    const Offset needed = MUTANT("primary-join-by-watermark")
-                              ? log_.watermark()
-                              : std::max(log_.watermark(), epoch_start_);
-    const bool is_heard = context_.env.now() - follower.fetched <= 2 * kTick;
-    if (find_holder(set, node) != nullptr || !context_.is_assigned(node, partition_) || !is_heard ||
-        follower.end < needed || is_lagging(node)) {
+    const Offset needed =
+        MUTANT("primary-join-by-watermark") ? watermark() : std::max(watermark(), epoch_start_);
+    const bool is_heard = in.now - follower.fetched() <= seat_.settings.poll + kTick;
+    if (find_holder(set, node) != nullptr || !is_assigned(in, node) || !is_heard ||
+        follower.end() < needed || is_lagging(in, node)) {
       continue;
     }
-    set.push_back(follower.holder);
+    set.push_back(follower.holder());
     if (is_safe(set)) return set;
     set.pop_back();
   }
   for (const Holder& each : in_sync) {
-    const bool has_moved = each.node != context_.self &&
-                           !context_.is_assigned(each.node, partition_) &&
-                           set.size() > context_.settings.min_in_sync;
-    if (!has_moved && (is_majority || !is_lagging(each.node))) continue;
+    const bool has_moved = each.node != seat_.self && !is_assigned(in, each.node) &&
+                           set.size() > seat_.settings.min_in_sync;
+    if (!has_moved && (is_majority || !is_lagging(in, each.node))) continue;
     std::erase(set, each);
     if (is_majority) return is_safe(set) ? std::optional(set) : std::nullopt;
   }
   return set.size() == in_sync.size() ? std::nullopt : std::optional(set);
 }
 
-void Leader::propose() {
-  if (context_.env.now() < may_propose_) return;
+void Leader::propose(const Input& in) {
+  if (in.now < may_propose_) return;
   if (!proposed_) {
-    const NodeId next = successor();
-    const auto follower = followers_.find(next);
-    if (follower != followers_.end() && follower->second.end == log_.end()) named_ = next;
-    std::optional<Holders> set = named_.is_none() ? wanted_set() : known().state.in_sync;
+    const NodeId next = successor(in);
+    if (!next.is_none() && is_current(next)) named_ = next;
+    std::optional<Holders> set = named_.is_none() ? wanted_set(in) : in.known.state.in_sync;
     if (!set) return;
     // If the successor has left the set, a new epoch of its own lets this primary write again.
     const bool is_gone = !named_.is_none() && find_holder(*set, named_) == nullptr;
-    proposed_ = {partition_, known().version, *std::move(set), is_gone ? context_.self : named_};
+    proposed_ = {seat_.partition, in.known.version, *std::move(set), is_gone ? seat_.self : named_};
   }
-  context_.for_controller.changes.push_back(*proposed_);
-  may_propose_ = context_.env.now() + kTick - 1ms;
+  seat_.output.change = proposed_;
+  may_propose_ = in.now + kTick - 1ms;
 }
 
 // ---- Followers -------------------------------------------------------------------------------
 
-Batch& Leader::answer(const Progress& follower) {
-  const Purpose purpose = follower.is_repair ? Purpose::repair : Purpose::foreground;
-  return context_.batches[{follower.holder.node, purpose}].emplace_back(
-      Batch{.partition = partition_,
-            .epoch = epoch_,
-            .after = follower.asked,
-            .serial = follower.serial,
-            .watermark = log_.watermark(),
-            .end = log_.durable_end()});
-}
-
-void Leader::on_position(const LogFetch& fetch, const Position& position) {
+void Leader::on_position(const Input& in, const LogFetch& fetch, const Position& position) {
   if (position.epoch != epoch_) return;
-  Progress& follower = followers_[fetch.from.node];
-  if (fetch.from.boot < follower.holder.boot) return;
-  if (fetch.from != follower.holder) follower = {.holder = fetch.from};
-  if (fetch.serial <= follower.serial) return;
-  const MonotonicTime now = context_.env.now();
-  // Data goes by stream, so it is sent again only if the connection may have been reset.
-  const bool has_moved = position.end != follower.asked || position.copied != follower.copied;
-  if (has_moved || follower.sent <= now - context_.fetch.fetch_timeout) follower.sent.reset();
-  follower.serial = fetch.serial;
-  follower.asked = position.end;
-  follower.copied = position.copied;
-  // A follower that was cut off does not know yet that it is behind.
-  const bool was_silent =
-      position.end.offset < log_.end() && now - std::max(follower.fetched, began_) > 3 * kTick;
-  follower.is_repair = fetch.is_repair || was_silent;
-  follower.is_waiting = false;
-
+  const auto known = followers_.find(fetch.from.node);
+  if (known != followers_.end() && fetch.from != known->second.holder()) {
+    if (fetch.from.boot < known->second.holder().boot) return;
+    followers_.erase(known);
+  }
+  Progress& follower =
+      followers_.try_emplace(fetch.from.node, seat_, epoch_, fetch.from).first->second;
+  if (!follower.on_position(in, fetch, position, began_)) return;
+  const bool has_sent = follower.send(in);
+  review(in);
   const Offset offset = position.end.offset;
-  const EpochOffset common = log_.end_of(position.end.epoch);
-  bool is_diverged = common.epoch != position.end.epoch || common.offset < offset;
-  if (MUTANT("primary-no-epochs")) is_diverged = log_.end() < offset;
-  if (MUTANT("primary-answer-without-epoch")) is_diverged = common.offset < offset;
-  const bool is_unrelated = (position.end.epoch.is_none() && offset != 0) ||
-                            (common.epoch.is_none() && common.offset != 0);
-  if (position.wants_copy || is_unrelated || (!is_diverged && offset < log_.start())) {
-    return ask_for_chunk(follower, position);
-  }
-  follower.copy_asked.reset();
-  follower.copy.reset();
-  follower.chunk_due.reset();
-  if (is_diverged) {
-    answer(follower).diverged = common;
-    return;
-  }
-  if (offset >= log_.end()) {
-    follower.caught_up = now;
-  } else if (follower.end && offset >= follower.end_when_fetched) {
-    follower.caught_up = follower.fetched;
-  }
-  follower.end = offset;
-  follower.fetched = now;
-  follower.end_when_fetched = log_.end();
-  follower.is_waiting = !follower.sent;
-  const bool has_entries = offset < log_.durable_end();
-  const bool sends = has_entries && follower.is_waiting;
-  review();
-  const bool has_news = has_entries || position.watermark < std::min(log_.watermark(), offset);
-  if (!sends && (position.wants_answer || (fetch.is_periodic && has_news))) answer(follower);
+  const bool has_news =
+      offset < seat_.log.durable_end() || position.watermark < std::min(watermark(), offset);
+  if (!has_sent && (position.wants_answer || (fetch.is_periodic && has_news))) follower.answer();
 }
 
-void Leader::send_entries(Progress& follower) {
-  const Offset end = log_.durable_end();
-  const Offset from = follower.asked.offset;
-  if (!follower.is_waiting || from >= end || from < log_.start()) return;
-  follower.is_waiting = false;
-  follower.sent = context_.env.now();
-  answer(follower).entries = log_.read(from, end, context_.fetch.fetch_chunk_bytes);
+void Leader::on_permit(const Input& in, NodeId node) {
+  const auto at = followers_.find(node);
+  if (at == followers_.end()) return;
+  at->second.on_permit();
+  at->second.send(in);
 }
 
-void Leader::ask_for_chunk(Progress& follower, const Position& position) {
-  follower.end.reset();
-  follower.is_repair = true;
-  if (follower.sent) return;
-  const bool goes_on = follower.copy != nullptr && position.copy == name_of(*follower.copy) &&
-                       position.copied < follower.copy->records.size();
-  if (!goes_on) {
-    const MonotonicTime now = context_.env.now();
-    follower.copy_asked = follower.copy_asked.value_or(now);
-    if (follower.copy_asked > now - context_.settings.copy_delay) {
-      answer(follower).needs_copy = true;
-      return;
-    }
-    follower.copy = std::make_shared<const FullCopy>(log_.copy());
-  }
-  follower.chunk_due = static_cast<std::size_t>(goes_on ? position.copied : 0);
-  send_chunk(follower);
-}
-
-void Leader::send_chunk(Progress& follower) {
-  if (!follower.chunk_due || follower.copy->prefix.end > log_.durable_end()) return;
-  const FullCopy& copy = *follower.copy;
-  std::size_t next = *follower.chunk_due;
-  follower.chunk_due.reset();
-  Chunk chunk{.copy = name_of(copy), .first = next};
-  for (std::uint64_t bytes = 0;
-       next < copy.records.size() && bytes < context_.fetch.fetch_chunk_bytes; ++next) {
-    bytes += size_of(chunk.records.emplace_back(copy.records[next]));
-  }
-  if (next == copy.records.size()) chunk.prefix = copy.prefix;
-  follower.sent = context_.env.now();
-  answer(follower).chunk = std::move(chunk);
+bool Leader::is_current(NodeId node) const {
+  const auto at = followers_.find(node);
+  return node == seat_.self || (at != followers_.end() && at->second.end() == seat_.log.end());
 }
 
 }  // namespace rejoin::replication::primary

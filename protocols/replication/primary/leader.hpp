@@ -1,4 +1,5 @@
-// The primary of one partition in one epoch. It follows Kafka's Partition and Replica classes.
+// The primary of one partition in one epoch, as a pure core (output.hpp). It follows Kafka's class
+// Partition.
 //
 // Invariants:
 // 1. Followers get only entries that are durable here.
@@ -10,67 +11,60 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <optional>
-#include <vector>
 
-#include "protocols/client/messages.hpp"
-#include "protocols/replication/primary/context.hpp"
+#include "protocols/replication/primary/progress.hpp"
 
 namespace rejoin::replication::primary {
 
 class Leader {
  public:
-  Leader(Context& context, PartitionId partition, Log& log);
+  enum class State : std::uint8_t {
+    recovering,  // it takes writes, and reads wait (invariant 3)
+    serving,
+    draining,  // writes wait until a successor has the whole log
+    resigned,  // it has named that successor, and waits for the controller
+    fenced,    // it has not heard the controller for a lease
+  };
+
+  Leader(const Seat& seat, const Input& in);
 
   // False if it cannot serve the request for now.
-  [[nodiscard]] bool serve(Address client, const ClientRequest& request);
-  void on_position(const LogFetch& fetch, const Position& position);
-  // After a sync, a tick, or a change of the leadership or the map.
-  void review();
+  [[nodiscard]] bool serve(const Input& in, Address client, const ClientRequest& request);
+  void on_position(const Input& in, const LogFetch& fetch, const Position& position);
+  // Answers Output::permits_wanted.
+  void on_permit(const Input& in, NodeId node);
+  // After a sync, a tick, or a change of the log, the leadership or the map.
+  void review(const Input& in);
+
+  [[nodiscard]] State state(const Input& in) const;
+  [[nodiscard]] const std::map<NodeId, Progress>& followers() const { return followers_; }
+  // The node is known to have the whole log.
+  [[nodiscard]] bool is_current(NodeId node) const;
 
  private:
-  struct Progress {
-    Holder holder{};
-    std::uint64_t serial = 0;
-    EpochOffset asked{};
-    std::optional<Offset> end{};  // up to which its log is known to agree with this one
-    bool is_waiting = false;      // for entries
-    bool is_repair = false;
-    std::optional<MonotonicTime> sent{};  // of data that has not been acknowledged
-    std::uint64_t copied = 0;             // the place of that data in a full copy
-    std::optional<MonotonicTime> copy_asked{};
-    std::shared_ptr<const FullCopy> copy{};
-    std::optional<std::size_t> chunk_due{};  // the first record of a chunk that waits for a sync
-    MonotonicTime caught_up{};
-    MonotonicTime fetched{};
-    Offset end_when_fetched = 0;  // of this log
-  };
   struct Unanswered {
     Address client;
     ClientReply reply;
     Offset end = 0;
   };
 
-  [[nodiscard]] const Versioned& known() const { return context_.leaderships[partition_.value]; }
+  [[nodiscard]] Offset watermark() const {
+    return seat_.output.commit.value_or(seat_.log.watermark());
+  }
   [[nodiscard]] Offset end_of(NodeId node) const;
   [[nodiscard]] Offset held_by(const Holders& holders) const;
-  [[nodiscard]] bool is_lagging(NodeId node) const;
-  [[nodiscard]] bool is_fenced() const;
-  [[nodiscard]] bool takes_writes() const;
-  [[nodiscard]] NodeId successor() const;
-  [[nodiscard]] std::optional<Holders> wanted_set() const;
+  [[nodiscard]] bool is_assigned(const Input& in, NodeId node) const;
+  [[nodiscard]] bool is_lagging(const Input& in, NodeId node) const;
+  [[nodiscard]] bool has_enough_in_sync(const Input& in) const;
+  [[nodiscard]] bool is_preferred(const Input& in, NodeId node) const;
+  [[nodiscard]] NodeId successor(const Input& in) const;
+  [[nodiscard]] std::optional<Holders> wanted_set(const Input& in) const;
+  void append(std::optional<Record> record);
+  void advance(const Input& in);
+  void propose(const Input& in);
 
-  void advance();
-  void propose();
-  Batch& answer(const Progress& follower);
-  void send_entries(Progress& follower);
-  void ask_for_chunk(Progress& follower, const Position& position);
-  void send_chunk(Progress& follower);
-
-  Context& context_;
-  PartitionId partition_;
-  Log& log_;
+  Seat seat_;
   Epoch epoch_;
   Offset epoch_start_;
   MonotonicTime began_;

@@ -41,6 +41,11 @@ struct Leadership {
   REJOIN_FIELDS(epoch, primary, last, in_sync, eligible)
 };
 
+struct Versioned {
+  std::uint64_t version = 0;
+  Leadership state{};
+};
+
 // What the primary asks for.
 struct Change {
   PartitionId partition{};

@@ -75,6 +75,13 @@ Epoch Log::last_epoch() const {
   return prefix_.epochs.empty() ? Epoch{} : prefix_.epochs.back().epoch;
 }
 
+EpochOffset Log::position_at(Offset offset) const {
+  for (auto at = prefix_.epochs.rbegin(); at != prefix_.epochs.rend(); ++at) {
+    if (at->offset < offset) return {at->epoch, offset};
+  }
+  return {Epoch{}, offset};
+}
+
 EpochOffset Log::end_of(Epoch epoch) const {
   Offset next = end();
   for (auto at = prefix_.epochs.rbegin(); at != prefix_.epochs.rend(); ++at) {

@@ -71,6 +71,8 @@ class Log {
   [[nodiscard]] Offset durable_end() const;
   [[nodiscard]] bool is_durable() const { return sequence_ <= store_.durable_sequence(); }
   [[nodiscard]] Epoch last_epoch() const;
+  // The offset with the epoch of the entry before it, which is how a log that ends there is named.
+  [[nodiscard]] EpochOffset position_at(Offset offset) const;
   // The greatest epoch up to `epoch`, and where it ends (KIP-279). Without one: no epoch, and where
   // the known history starts.
   [[nodiscard]] EpochOffset end_of(Epoch epoch) const;

@@ -21,7 +21,16 @@ struct Position {
   bool wants_copy = false;
   EpochOffset copy{};        // the end of the full copy that it is receiving
   std::uint64_t copied = 0;  // its records so far
+  friend bool operator==(const Position&, const Position&) = default;
   REJOIN_FIELDS(partition, epoch, end, watermark, wants_answer, wants_copy, copy, copied)
+};
+
+// Makes a periodic fetch incremental (fetch_session.hpp).
+struct SessionUpdate {
+  std::uint64_t digest = 0;  // of all positions, including those that are left out
+  bool is_full = false;
+  std::vector<PartitionId> dropped{};
+  REJOIN_FIELDS(digest, is_full, dropped)
 };
 
 struct LogFetch {
@@ -31,7 +40,12 @@ struct LogFetch {
   bool is_periodic = false;
   bool is_repair = false;
   std::vector<Position> positions{};
-  REJOIN_FIELDS(from, serial, is_periodic, is_repair, positions)
+  std::optional<SessionUpdate> session{};
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(from, serial, is_periodic, is_repair, positions);
+    if (!std::is_const_v<Self> || self.session.has_value()) ar REJOIN_EACH_FIELD(session);
+  }
 };
 
 // A part of a full copy. The last one has the prefix.
@@ -46,7 +60,7 @@ struct Chunk {
 struct Batch {
   PartitionId partition{};
   Epoch epoch{};
-  EpochOffset after{};  // the position that it answers
+  EpochOffset after{};  // the end of the log that it continues
   std::uint64_t serial = 0;
   Offset watermark = 0;
   Offset end = 0;  // of the primary's log
@@ -58,11 +72,19 @@ struct Batch {
                 chunk)
 };
 
+// What the primary wants from the next tick of the follower.
+enum class Prompt : std::uint8_t { none, poll, full_poll };
+
 struct LogBatches {
   static constexpr MessageKind kind{Channel::sync, 65};
   NodeId from{};
   std::vector<Batch> batches{};
-  REJOIN_FIELDS(from, batches)
+  Prompt prompt = Prompt::none;
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(from, batches);
+    if (!std::is_const_v<Self> || self.prompt != Prompt::none) ar REJOIN_EACH_FIELD(prompt);
+  }
 };
 
 // The value of a node's register.

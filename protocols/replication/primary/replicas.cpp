@@ -7,6 +7,7 @@
 
 #include "protocols/node/dispatch.hpp"
 #include "protocols/replication/primary/controller.hpp"
+#include "protocols/replication/primary/fetch_session.hpp"
 #include "protocols/replication/primary/follower.hpp"
 #include "protocols/replication/primary/leader.hpp"
 
@@ -19,8 +20,6 @@ REGISTER_MESSAGE(ControllerRequest, Purpose::consensus);
 namespace {
 
 constexpr TimerId kTickTimer{1};
-// A primary that has been silent for this long may have entries that are missing here.
-constexpr Duration kSilence = 3 * kTick;
 
 class Replicas final : public Component, public RequestHandler {
  public:
@@ -29,7 +28,7 @@ class Replicas final : public Component, public RequestHandler {
                  .bus = parts.bus,
                  .self = parts.self,
                  .settings = settings,
-                 .fetch = parts.options.sync,
+
                  .cluster = parts.cluster,
                  .consensus = parts.raft,
                  .store = parts.store,
@@ -40,6 +39,7 @@ class Replicas final : public Component, public RequestHandler {
         started_(parts.machine.now()),
         replicas_(parts.gate.partition_count()) {
     parts.coordination.requests = this;
+    context_.settings.layout = parts.layout;
   }
 
   [[nodiscard]] Channel channel() const override { return Channel::sync; }
@@ -86,9 +86,19 @@ class Replicas final : public Component, public RequestHandler {
       if (held.request.operation == OperationKind::read) reply(held.client, held.request, {});
       return true;
     });
-    for (Replica& replica : replicas_) {
-      if (replica.leader) replica.leader->review();
-      if (replica.follower) replica.follower->on_tick(is_heard(replica.follower->primary()));
+    for (PartitionId p(0); p.value < replicas_.size(); p = p.next()) {
+      Replica& replica = replicas_[p.value];
+      // The order also covers a rebalancing that is under way.
+      if (replica.is_cleanup_due && now - cleanup_ordered_ > context_.settings.resend_after &&
+          context_.map().moves.empty() && context_.is_assigned(context_.self, p))
+        replica.is_cleanup_due = false;
+      if (replica.leader) {
+        review(p);
+        if (context_.settings.poll > kTick) prompt_followers(p, *replica.leader);
+      } else if (replica.follower) {
+        replica.follower->on_tick(input(p), is_heard(replica.follower->primary()));
+        carry_out(p);
+      }
     }
     flush(true);
   }
@@ -110,6 +120,10 @@ class Replicas final : public Component, public RequestHandler {
     } else if (std::holds_alternative<local::LeaderChanged>(event) ||
                std::holds_alternative<local::CaughtUp>(event)) {
       ask_to_register();
+    } else if (std::holds_alternative<local::CleanupOrdered>(event)) {
+      for (Replica& replica : replicas_) replica.is_cleanup_due = true;
+      cleanup_ordered_ = context_.env.now();
+      assign_all();
     } else if (std::holds_alternative<local::StoreDurable>(event)) {
       for (const PartitionId partition : std::exchange(unsynced_, {})) review(partition);
     }
@@ -122,6 +136,12 @@ class Replicas final : public Component, public RequestHandler {
     Epoch epoch;
     std::unique_ptr<Leader> leader;
     std::unique_ptr<Follower> follower;
+    bool is_cleanup_due = false;
+  };
+  struct Sessions {
+    PollSender sender;
+    PollReceiver receiver;
+    Prompt prompt = Prompt::none;  // for the next empty answer
   };
   // A request that waits for a primary.
   struct Held {
@@ -177,33 +197,110 @@ class Replicas final : public Component, public RequestHandler {
     if (!takes_part || state.epoch != replica.epoch) replica.follower.reset();
     replica.epoch = state.epoch;
     const bool is_founding = started_ == MonotonicTime{} && context_.map().epoch.value <= 1;
+    if (!context_.me.node.is_none() && !is_replica &&
+        std::exchange(replica.is_cleanup_due, false) && log_of(partition).end() != 0) {
+      replica.log->install({});
+    }
     if (!is_replica) return context_.catch_up.abandon(partition);
     if (!replica.leader && !replica.follower && !is_founding &&
         !context_.catch_up.has_finished(partition)) {
       context_.catch_up.begin(partition, {});
     }
     if (!takes_part) return;
-    if (!replica.log)
-      replica.log = std::make_unique<Log>(context_.store, partition, context_.settings);
+    const Seat seat{self, partition, context_.settings, log_of(partition), output_};
     if (leads && !replica.leader) {
-      replica.leader = std::make_unique<Leader>(context_, partition, *replica.log);
+      context_.bus.publish(fact::BecamePrimary{partition, state.epoch.value});
+      replica.leader = std::make_unique<Leader>(seat, input(partition));
     } else if (!leads && !replica.follower) {
-      replica.follower = std::make_unique<Follower>(context_, partition, *replica.log);
+      using enum Follower::State;
+      const CatchUp& past = context_.catch_up;
+      replica.follower = std::make_unique<Follower>(seat, input(partition),
+                                                    past.is_under_way(partition)   ? catching_up
+                                                    : past.has_finished(partition) ? following
+                                                                                   : starting);
       heard_.try_emplace(state.primary.node, context_.env.now());
     }
+    carry_out(partition);
     review(partition);
+  }
+
+  Log& log_of(PartitionId partition) {
+    std::unique_ptr<Log>& log = replicas_[partition.value].log;
+    if (!log) log = std::make_unique<Log>(context_.store, partition, context_.settings);
+    return *log;
+  }
+
+  // ---- Driving the cores ----
+
+  [[nodiscard]] Input input(PartitionId partition) const {
+    return {.now = context_.env.now(),
+            .wall = context_.env.wall_now(),
+            .known = context_.leaderships[partition.value],
+            .map = context_.map(),
+            .controller_heard = context_.consensus.leader_heard(kClusterGroup),
+            .serial = context_.serial};
   }
 
   void review(PartitionId partition) {
     const Replica& replica = replicas_[partition.value];
-    if (replica.leader) replica.leader->review();
+    if (replica.leader) replica.leader->review(input(partition));
     if (replica.follower) replica.follower->review();
-    watch_sync(partition);
+    carry_out(partition);
   }
 
-  void watch_sync(PartitionId partition) {
+  // True if the log has changed.
+  bool carry_out(PartitionId partition) {
     const Replica& replica = replicas_[partition.value];
-    if (replica.log && !replica.log->is_durable()) unsynced_.insert(partition);
+    Output out = std::exchange(output_, {});
+    CatchUp& catch_up = context_.catch_up;
+    if (out.fell_behind) {
+      const NodeId primary = replica.follower->primary();
+      catch_up.begin(partition, primary == context_.self ? NodeId{} : primary);
+    }
+    const bool has_changed = out.apply_to(
+        *replica.log, out.repaired ? fact::WriteCause::repair : fact::WriteCause::foreground);
+    if (!replica.log->is_durable()) unsynced_.insert(partition);
+    if (out.repaired) catch_up.count(partition, *out.repaired);
+    if (out.caught_up) catch_up.finish(partition);
+    if (out.gave_up) catch_up.abandon(partition, "its log has diverged from the primary's");
+
+    for (const auto& [client, reply] : out.replies) send_for_request(context_.env, client, reply);
+    for (auto& [to, purpose, batch] : out.batches)
+      context_.batches[{to, purpose}].push_back(std::move(batch));
+    if (out.position) {
+      const auto& [to, purpose, position] = *out.position;
+      (to.is_none() ? context_.for_controller.ballots : context_.positions[{to, purpose}])
+          .push_back(position);
+    }
+    if (out.change) context_.for_controller.changes.push_back(*out.change);
+    for (const NodeId node : out.permits_wanted) ask_for_permit(partition, node);
+    return has_changed;
+  }
+
+  void ask_for_permit(PartitionId partition, NodeId node) {
+    const Member* const member = context_.cluster.state().find(node);
+    context_.bus.throttle()->wait(member == nullptr ? Address{} : member->address,
+                                  Throttle::Direction::send, [this, partition, node] {
+                                    Leader* const leader = replicas_[partition.value].leader.get();
+                                    if (leader == nullptr) return;
+                                    leader->on_permit(input(partition), node);
+                                    carry_out(partition);
+                                    flush();
+                                  });
+  }
+
+  // A follower that seldom polls would not notice that a broken stream has lost its entries.
+  void prompt_followers(PartitionId partition, const Leader& leader) {
+    const auto prompt_if_behind = [&](NodeId node) {
+      if (!node.is_none() && !leader.is_current(node)) prompt(node, Prompt::poll);
+    };
+    std::ranges::for_each(context_.map().owners_of(partition), prompt_if_behind);
+    if (const Move* const move = context_.map().move_of(partition)) prompt_if_behind(move->to);
+  }
+
+  void prompt(NodeId node, Prompt wanted) {
+    context_.batches[{node, Purpose::consensus}];
+    sessions_[node].prompt = std::max(sessions_[node].prompt, wanted);
   }
 
   // A new owner has copied a partition once it is in sync. A move ends once its old owner no longer
@@ -235,8 +332,8 @@ class Replicas final : public Component, public RequestHandler {
     const PartitionId partition =
         context_.bus.commons().of<RecentKeys>().partition_of(request.key, count);
     if (Leader* const leader = replicas_[partition.value].leader.get()) {
-      const bool is_served = leader->serve(client, request);
-      watch_sync(partition);
+      const bool is_served = leader->serve(input(partition), client, request);
+      if (carry_out(partition)) review(partition);
       return is_served;
     }
     const NodeId primary = context_.leaderships[partition.value].state.primary.node;
@@ -265,20 +362,25 @@ class Replicas final : public Component, public RequestHandler {
         items, [this](const Item& each) { return each.partition.value < replicas_.size(); });
   }
 
+  // A primary that has been silent for longer may have entries that are missing here.
   [[nodiscard]] bool is_heard(NodeId node) const {
     const auto at = heard_.find(node);
-    return at != heard_.end() && context_.env.now() - at->second < kSilence;
+    return at != heard_.end() &&
+           context_.env.now() - at->second < context_.settings.poll + 2 * kTick;
   }
 
-  bool on_fetch(Address /*from*/, const LogFetch& fetch) {
+  bool on_fetch(Address /*from*/, LogFetch fetch) {
     if (fetch.from.node.is_none() || fetch.from.node == context_.self ||
         !are_known(fetch.positions)) {
       return false;
     }
+    if (fetch.session && !sessions_[fetch.from.node].receiver.complete(fetch))
+      prompt(fetch.from.node, Prompt::full_poll);
     for (const Position& position : fetch.positions) {
       Leader* const leader = replicas_[position.partition.value].leader.get();
-      if (leader != nullptr) leader->on_position(fetch, position);
-      watch_sync(position.partition);
+      if (leader == nullptr) continue;
+      leader->on_position(input(position.partition), fetch, position);
+      carry_out(position.partition);
     }
     // An empty answer is a sign of life.
     if (fetch.is_periodic) context_.batches[{fetch.from.node, Purpose::consensus}];
@@ -288,10 +390,12 @@ class Replicas final : public Component, public RequestHandler {
   bool on_batches(Address /*from*/, const LogBatches& message) {
     if (!are_known(message.batches)) return false;
     heard_[message.from] = context_.env.now();
+    if (message.batches.empty()) sessions_[message.from].sender.on_answer(message.prompt);
     for (const Batch& batch : message.batches) {
       Follower* const follower = replicas_[batch.partition.value].follower.get();
       if (follower == nullptr || follower->primary() != message.from) continue;
-      follower->on_batch(batch);
+      follower->on_batch(input(batch.partition), batch);
+      carry_out(batch.partition);
       review(batch.partition);
     }
     return true;
@@ -326,14 +430,19 @@ class Replicas final : public Component, public RequestHandler {
       ask_controller();
     controller_.flush();
     for (auto& [to, positions] : std::exchange(context_.positions, {})) {
-      const LogFetch fetch{context_.me, context_.serial, is_periodic, to.second == Purpose::repair,
-                           std::move(positions)};
+      LogFetch fetch{context_.me, context_.serial, is_periodic, to.second == Purpose::repair,
+                     std::move(positions)};
+      if (to.second == Purpose::consensus &&
+          !sessions_[to.first].sender.prepare(fetch, context_.env.now(), context_.settings.poll))
+        continue;
       send(to, !is_periodic, fetch, context_.serial++);
     }
     for (auto& [to, batches] : std::exchange(context_.batches, {})) {
       const bool has_data = std::ranges::any_of(
           batches, [](const Batch& each) { return !each.entries.empty() || each.chunk; });
-      send(to, has_data, LogBatches{context_.self, std::move(batches)}, ++answers_);
+      const Prompt wanted =
+          batches.empty() ? std::exchange(sessions_[to.first].prompt, Prompt::none) : Prompt::none;
+      send(to, has_data, LogBatches{context_.self, std::move(batches), wanted}, ++answers_);
     }
   }
 
@@ -352,7 +461,10 @@ class Replicas final : public Component, public RequestHandler {
     const std::size_t bytes = context_.env.frame_of(message).size();
     std::size_t header = bytes;
     if constexpr (std::is_same_v<M, LogFetch>) {
-      header = context_.env.frame_of(LogFetch{message.from, message.serial}).size();
+      header = context_.env
+                   .frame_of(LogFetch{
+                       .from = message.from, .serial = message.serial, .session = message.session})
+                   .size();
     }
     context_.store.use().poll_bytes.peer += header;
     context_.store.use().poll_bytes.partition += bytes - header;
@@ -361,9 +473,12 @@ class Replicas final : public Component, public RequestHandler {
   Context context_;
   Controller controller_;
   Duration hold_for_;
+  MonotonicTime cleanup_ordered_{};
   MonotonicTime started_;
   std::uint64_t nonce_ = 0;
   std::vector<Replica> replicas_;
+  Output output_;  // of the core that had the last input
+  std::map<NodeId, Sessions> sessions_;
   std::set<PartitionId> unsynced_;
   std::map<ClientId, Held> held_;
   std::map<NodeId, MonotonicTime> heard_;  // of primaries

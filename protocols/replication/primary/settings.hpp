@@ -4,8 +4,13 @@
 #include <cstdint>
 
 #include "model/time.hpp"
+#include "protocols/partitioning/layout.hpp"
 
 namespace rejoin::replication::primary {
+
+// Followers repeat their positions, and requests to the controller are repeated, this often. It is
+// the longest wait of a Kafka fetch.
+inline constexpr Duration kTick = 500ms;
 
 enum class Acks : std::uint8_t { primary, in_sync, majority };
 enum class Failover : std::uint8_t { in_sync, longest_log, none };
@@ -25,6 +30,12 @@ struct Settings {
   bool durable_log = true;
   std::uint64_t backlog_bytes = 1U << 30U;
   bool syncs_late = false;  // store.fsync is periodic
+  Duration poll = kTick;    // between the reports of an idle follower
+  std::uint64_t chunk_bytes = 65'536;
+  Duration resend_after = 5s;
+  bool is_throttled = false;  // each batch that repairs a follower needs a permit
+  bool has_versions = false;
+  Layout layout{};
 };
 
 }  // namespace rejoin::replication::primary

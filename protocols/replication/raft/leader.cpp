@@ -36,6 +36,7 @@ bool Replicas::on_request(Address from, const ReplicaRequest& request) {
     // The core makes it a learner, unless `raft.learners` is off.
     const raft::Server server{asker.node, asker.incarnation, Address(asker.node.value), true};
     change(partition, {.set = server, .remove = {}});
+    if (is_joint_ || layout_.of(asker.node).is_preferred) look_again(partition);
     return true;
   }
   // An empty replica knows no other node to send heartbeats to, so the group may have given it up.
@@ -76,7 +77,9 @@ bool Replicas::remove_unwanted(PartitionId partition, const raft::Core& core) {
   if (partition.value >= map().partition_count() || epoch < replica.state->epoch()) return true;
   // An uncommitted change may yet be lost, or be one by a newer map.
   if (core.refuse_change()) return false;
-  if (unwanted.is_none()) return true;
+  const bool are_voters = !is_joint_ || promote_owners(partition, core);
+  if (core.refuse_change()) return false;
+  if (unwanted.is_none()) return follow_preference(partition, core) && are_voters;
   const Move* const move = map().move_of(partition);
   if (move != nullptr && move->from == unwanted && cluster_.state().find(move->to) != nullptr) {
     // The new owner may have lost its disk since it was promoted.
@@ -88,6 +91,46 @@ bool Replicas::remove_unwanted(PartitionId partition, const raft::Core& core) {
   } else {
     change(partition, {.set = std::nullopt, .remove = unwanted});
   }
+  return false;
+}
+
+// Joint consensus: a learner that has become an owner takes the place of the voters that are none.
+bool Replicas::promote_owners(PartitionId partition, const raft::Core& core) {
+  std::vector<NodeId> voters;
+  bool has_learner = false;
+  bool promotes = false;
+  for (const raft::Server& server : core.configuration().servers) {
+    if (!map().owns(server.node, partition)) continue;
+    has_learner = has_learner || !server.voter;
+    if (!server.voter && !core.is_current(server.node)) continue;
+    voters.push_back(server.node);
+    promotes = promotes || !server.voter;
+  }
+  if (!promotes) return !has_learner;
+  if (voters.size() < map().owners_of(partition).size()) {
+    // While another owner is missing, the group needs every voter that it has.
+    for (const raft::Server& server : core.configuration().servers) {
+      if (server.voter && !contains(voters, server.node)) voters.push_back(server.node);
+    }
+  }
+  change(partition, {.set = std::nullopt, .remove = {}, .voters = voters});
+  return false;
+}
+
+bool Replicas::follow_preference(PartitionId partition, const raft::Core& core) {
+  if (layout_.of(self_).is_preferred) return true;
+  std::vector<NodeId> preferred = map().owners_of(partition);
+  std::erase_if(preferred, [this](NodeId node) { return !layout_.of(node).is_preferred; });
+  if (preferred.empty()) return true;
+  // An evicted node receives no maps, so it would have to give the leadership back.
+  std::erase_if(preferred, [&](NodeId node) {
+    return !core.is_current(node) || cluster_.state().find(node) == nullptr;
+  });
+  // Writes stop during a transfer, so one that fails is not repeated at once.
+  MonotonicTime& next = replicas_[partition.value].next_transfer;
+  if (env_.now() >= next && !preferred.empty() &&
+      raft_.transfer_leadership(group_of(partition), preferred))
+    next = env_.now() + 10 * options_.election.max;
   return false;
 }
 

@@ -22,18 +22,23 @@ constexpr std::uint32_t kDoublingsMax = 4;
 
 }  // namespace replicas_detail
 
-Replicas::Replicas(const ReplicationParts& parts, Reads reads)
+Replicas::Replicas(const ReplicationParts& parts, const Settings& settings)
     : self_(parts.self),
       env_(parts.machine, Channel::sync, "sync"),
       bus_(parts.bus),
       options_(parts.options.raft),
+      is_joint_(settings.is_joint),
+      layout_(parts.layout),
       cluster_(parts.cluster),
       raft_(parts.raft),
       store_(parts.store),
       catch_up_(parts, "raft"),
-      requests_(parts, env_, reads),
+      requests_(parts, env_, settings, [this](PartitionId partition) { look_again(partition); }),
       replicas_(parts.options.partitioning.partitions) {
-  raft_.set_owner(*this, reads == Reads::lease);
+  raft_.set_owner(*this, {.leases = settings.reads == Reads::lease,
+                          .promotes_learners = !is_joint_,
+                          .is_throttled = parts.options.sync.throttle_bytes_per_s != 0});
+  if (settings.node_timeout != Duration::zero()) raft_.links().set_timeout(settings.node_timeout);
   parts.coordination.requests = &requests_;
 }
 
@@ -260,8 +265,9 @@ bool Replicas::on_reply(Address /*from*/, const ReplicaReply& reply) {
     requests_.resume(partition);
   } else if (const Move* const move = map().move_of(partition)) {
     const bool is_done =
-        move->is_switched ? move->from.is_none() || reply.configuration.find(move->from) == nullptr
-                          : is_listed && listed->voter && core.is_voter() && core.is_caught_up();
+        move->is_switched
+            ? move->from.is_none() || reply.configuration.find(move->from) == nullptr
+            : is_listed && (is_joint_ || (listed->voter && core.is_voter())) && core.is_caught_up();
     if (!is_done || std::exchange(replica.confirmed, reply.epoch) == reply.epoch) return true;
   }
   report_moves();

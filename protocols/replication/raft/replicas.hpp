@@ -8,6 +8,9 @@
 // 3. The leader removes the old owner. If it is the old owner, it first transfers its leadership.
 // 4. When the old owners have learned that this is committed, the move ends.
 //
+// With joint consensus, the map switches when the learner has caught up, and step 3 promotes it and
+// removes the old owner in one change.
+//
 // Invariants:
 // 1. A replica is deleted only if the map does not want it and its group has committed its removal.
 // 2. A leader never changes its group by a map that is older than that of the last change.
@@ -29,7 +32,7 @@ namespace rejoin::replication::groups {
 
 class Replicas final : public Component, public raft::GroupOwner {
  public:
-  Replicas(const ReplicationParts& parts, Reads reads);
+  Replicas(const ReplicationParts& parts, const Settings& settings);
 
   [[nodiscard]] Channel channel() const override { return Channel::sync; }
   void start() override {}
@@ -39,6 +42,7 @@ class Replicas final : public Component, public raft::GroupOwner {
   void on_local(const LocalEvent& event) override;
 
   void on_raft_ready() override;
+  void on_readable(RequestId read) override { requests_.answer_read(read); }
   void on_behind(GroupId group) override;
   void on_confirmed(GroupId group) override { requests_.answer_confirmed(partition_of(group)); }
 
@@ -53,6 +57,7 @@ class Replicas final : public Component, public raft::GroupOwner {
     // As the leader: another node has this newer map of the partition.
     Epoch newer;
     MonotonicTime newer_since{};
+    MonotonicTime next_transfer{};  // to a preferred node
   };
 
   // ---- replicas.cpp: this node's own replicas ----
@@ -73,6 +78,8 @@ class Replicas final : public Component, public raft::GroupOwner {
   [[nodiscard]] bool on_request(Address from, const ReplicaRequest& request);
   // False if there is more to do later.
   [[nodiscard]] bool remove_unwanted(PartitionId partition, const raft::Core& core);
+  [[nodiscard]] bool promote_owners(PartitionId partition, const raft::Core& core);
+  [[nodiscard]] bool follow_preference(PartitionId partition, const raft::Core& core);
   void change(PartitionId partition, const raft::MemberChange& change);
 
   [[nodiscard]] const PartitionMap& map() const { return *cluster_.state().map; }
@@ -86,6 +93,8 @@ class Replicas final : public Component, public raft::GroupOwner {
   SubEnv env_;
   NodeBus& bus_;
   RaftOptions options_;
+  bool is_joint_;
+  Layout layout_;
   const ClusterStateMachine& cluster_;
   raft::Raft& raft_;
   Store& store_;

@@ -5,14 +5,16 @@
 
 namespace rejoin::replication::groups {
 
-Requests::Requests(const ReplicationParts& parts, Env& env, Reads reads)
+Requests::Requests(const ReplicationParts& parts, Env& env, const Settings& settings,
+                   std::function<void(PartitionId)> on_full)
     : self_(parts.self),
       env_(env),
       cluster_(parts.cluster),
       raft_(parts.raft),
       store_(parts.store),
       partitions_(parts.options.partitioning.partitions),
-      reads_(reads) {}
+      settings_(settings),
+      on_full_(std::move(on_full)) {}
 
 void Requests::begin() {
   has_begun_ = true;
@@ -55,6 +57,13 @@ void Requests::serve(Pending& pending) {
   if (!has_begun_ || !pending.is_open) return;
   const raft::Core* const core = raft_.core_of(group_of(pending.partition));
   if (core != nullptr && core->role() == raft::Role::leader) return submit(pending, *core);
+  if (settings_.follower_reads && pending.command.action == Action::read && core != nullptr &&
+      core->leader() && core->is_caught_up()) {
+    const std::pair now(core->term(), pending.attempt);
+    if (std::exchange(pending.forwarded, now) == now) return;
+    return raft_.ask_read_index(group_of(pending.partition), pending.command.record.origin,
+                                pending.attempt);
+  }
   const NodeId next = next_hop(pending, core);
   if (!next.is_none()) send(pending, {.leader = raft_.links().address_of(next)});
 }
@@ -77,7 +86,7 @@ void Requests::submit(Pending& pending, const raft::Core& core) {
   if (pending.submitted == core.term()) return;
   const GroupId group = group_of(pending.partition);
   pending.stamp = {};
-  if (pending.command.action == Action::read && reads_ != Reads::log) {
+  if (pending.command.action == Action::read && settings_.reads != Reads::log) {
     pending.submitted = core.term();
     pending.stamp = raft_.begin_read(group);
     if (core.confirmed() >= pending.stamp) answer(pending, true);
@@ -87,7 +96,17 @@ void Requests::submit(Pending& pending, const raft::Core& core) {
   if (store_.options().versions != VersionScheme::none) {
     pending.command.record.version = {.timestamp = env_.wall_now(), .writer = self_};
   }
-  if (raft_.propose(group, encode(pending.command)).index) pending.submitted = core.term();
+  const raft::Proposed proposed = raft_.propose(group, encode(pending.command));
+  if (proposed.index) pending.submitted = core.term();
+  if (proposed.refusal == raft::Refusal::too_much_uncommitted) on_full_(pending.partition);
+}
+
+void Requests::answer_read(RequestId read) {
+  for (Pending& pending : pending_) {
+    if (pending.is_open && pending.command.action == Action::read &&
+        pending.command.record.origin == read)
+      answer(pending, true);
+  }
 }
 
 void Requests::answer_confirmed(PartitionId partition) {

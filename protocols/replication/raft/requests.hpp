@@ -18,15 +18,25 @@ namespace rejoin::replication::groups {
 
 enum class Reads : std::uint8_t { log, read_index, lease };
 
+struct Settings {
+  Reads reads = Reads::read_index;
+  bool follower_reads = false;
+  bool is_joint = false;
+  Duration node_timeout{};  // zero: the default of raft::NodeLinks
+};
+
 class Requests final : public RequestHandler, public ApplyListener {
  public:
-  Requests(const ReplicationParts& parts, Env& env, Reads reads);
+  // `on_full`: the log of the partition has no room for now, so resume() must be called later.
+  Requests(const ReplicationParts& parts, Env& env, const Settings& settings,
+           std::function<void(PartitionId)> on_full);
 
   // Requests wait until this is called: the node's groups are open.
   void begin();
   // The leader of the partition has changed, or may accept proposals again.
   void resume(PartitionId partition);
   void answer_confirmed(PartitionId partition);
+  void answer_read(RequestId read);
 
   [[nodiscard]] bool on_request(Address client, const ClientRequest& request) override;
   void on_applied(PartitionId partition, const Command& command, bool succeeded) override;
@@ -41,6 +51,7 @@ class Requests final : public RequestHandler, public ApplyListener {
     Term submitted{};     // the term in which this node, as the leader, took it on
     raft::Stamp stamp{};  // of a read that bypasses the log
     bool is_open = true;
+    std::pair<Term, std::uint32_t> forwarded{};  // term and attempt of the last ReadIndex
   };
 
   void serve(Pending& pending);
@@ -55,7 +66,8 @@ class Requests final : public RequestHandler, public ApplyListener {
   raft::Raft& raft_;
   const Store& store_;
   std::uint32_t partitions_;
-  Reads reads_;
+  Settings settings_;
+  std::function<void(PartitionId)> on_full_;
   bool has_begun_ = false;
   // Only on_request adds or removes items, so Raft's callbacks may run inside a loop over them.
   std::vector<Pending> pending_;

@@ -88,6 +88,8 @@ HintLog::Progress HintLog::on_io(const IoDone& done) {
 void HintLog::load(const IoDone& done) {
   if (done.status == IoStatus::ok) {
     HintContent content = read_hints(done.data);
+    if (tail_check_.needs_reread(done.data, content.damage))
+      return env_.read(kHintFile, kReadHints);
     if (content.damage && !content.damage->torn) {
       return wal::halt_as_corrupt(env_, bus_, "sync.hints", *content.damage);
     }

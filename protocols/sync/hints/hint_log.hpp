@@ -138,6 +138,7 @@ class HintLog {
   wal::Log<HintFormat> log_{env_, kHintFile};
   RetainedBytes retained_{bus_.commons().of<StorageUse>()};
   std::uint64_t fresh_bytes_ = 0;  // of the file when it was last replaced
+  wal::TailCheck tail_check_;
 };
 
 }  // namespace rejoin::sync_detail

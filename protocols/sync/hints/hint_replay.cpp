@@ -94,7 +94,8 @@ void HintReplay::make_room() {
 
 // Why it will never be delivered.
 std::optional<std::string> HintReplay::hopeless(const Hint& hint) const {
-  if (context_.env.wall_now() - hint.kept > options_.window) return kTooOld;
+  if (context_.env.wall_now() - hint.kept > lifetime())
+    return lifetime() == options_.window ? kTooOld : "older than its lifetime";
   const Incarnation now = context_.cluster.state().highest_incarnation(hint.owner);
   if (now == Incarnation{}) return kNobody;
   if (options_.by_incarnation && now != hint.incarnation) return kOtherLife;
@@ -156,7 +157,7 @@ void HintReplay::begin_round() {
   for (const auto& [seq, why] : gone) forget(seq, why);
   for (auto& [owner, line] : lines_) {
     line.refused = false;
-    line.probing = !line.reachable;
+    line.probing = line.probing || !line.reachable;
     line.reachable = true;
   }
   next_round_ = context_.env.now() + options_.retry;
@@ -216,9 +217,23 @@ void HintReplay::pump() {
       lines_[hint.owner].reachable = false;
       continue;
     }
+    if (!take_permit(targets.front())) {
+      last_served_ = NodeId(hint.owner.value - 1);  // It keeps its turn.
+      break;
+    }
     send(hint, targets);
   }
   arm();
+}
+
+bool HintReplay::take_permit(NodeId target) {
+  Throttle* const throttle = context_.bus.throttle();
+  return throttle == nullptr || permit_.take([&] {
+    throttle->wait(context_.member(target)->address, Throttle::Direction::send, [this] {
+      permit_.give();
+      pump();
+    });
+  });
 }
 
 void HintReplay::send(const Hint& hint, const std::vector<NodeId>& targets) {
@@ -265,7 +280,17 @@ bool HintReplay::on_delivered(Address from, const HintDelivered& message) {
   if (!log_.ready() || message.life != log_.life()) return true;  // of what was lost with a disk
   const auto at = in_flight_.find(message.seq);
   const Member* const member = context_.member(message.target);
-  if (at == in_flight_.end() || member == nullptr || member->address != from) return true;
+  if (member == nullptr || member->address != from) return true;
+  const auto hint = log_.hints().find(message.seq);
+  if (hint == log_.hints().end()) return true;
+  lines_[hint->second.owner].is_overdue = false;
+  if (at == in_flight_.end()) {
+    // A late answer is as good as any, and saves sending the hint again.
+    if (message.accepted && message.target == hint->second.owner && is_for_owner(hint->second))
+      forget(message.seq, kDelivered);
+    pump();
+    return true;
+  }
   if (!at->second.targets.contains(message.target)) return true;
   if (message.accepted) {
     held_by(message.seq, message.target);
@@ -324,7 +349,10 @@ void HintReplay::take_back_overdue() {
   for (const auto& [seq, sent] : in_flight_) {
     if (sent.deadline <= context_.env.now()) overdue.push_back(seq);
   }
-  for (const std::uint64_t seq : overdue) take_back(seq);
+  for (const std::uint64_t seq : overdue) {
+    lines_[in_flight_.at(seq).owner].is_overdue = true;
+    take_back(seq);
+  }
 }
 
 void HintReplay::on_timer() {
@@ -338,12 +366,13 @@ void HintReplay::on_timer() {
 // it is too old.
 void HintReplay::arm() {
   if (log_.hints().empty()) return context_.env.disarm(kHintTimer);
-  if (idle()) return context_.env.arm(kHintTimer, context_.env.now() + options_.window);
+  if (idle()) return context_.env.arm(kHintTimer, context_.env.now() + lifetime());
   MonotonicTime next = std::max(next_round_, context_.env.now());
   for (const auto& [seq, sent] : in_flight_) next = std::min(next, sent.deadline);
   const bool more = std::any_of(lines_.begin(), lines_.end(),
                                 [](const auto& line) { return line.second.may_be_sent(); });
-  if (more && in_flight_.size() < kInFlightMax) next = std::min(next, may_send_);
+  if (more && in_flight_.size() < kInFlightMax && !permit_.is_awaited())
+    next = std::min(next, may_send_);
   context_.env.arm(kHintTimer, next);
 }
 
@@ -364,11 +393,19 @@ void HintReplay::on_io(const IoDone& done) {
 
 // ---- The side of the owner -----------------------------------------------------------------
 
+void HintTaker::on_store_ready() {
+  for (const auto& [key, message] : std::exchange(early_, {}))
+    (void)on_delivery(key.first, message);
+}
+
 bool HintTaker::on_delivery(Address from, const HintDelivery& message) {
   if (is_client(from) || message.target != context_.self) return false;
   if (!well_formed(context_.store.rules(), message.record)) return false;
-  if (!context_.store.ready() || context_.map().partition_count() == 0) return true;
-  if (answers_.full()) return true;
+  if (!context_.store.ready()) {
+    if (early_.size() < Outbox::kAnswersMax) early_[{from, message.seq}] = message;
+    return true;
+  }
+  if (context_.map().partition_count() == 0 || answers_.full()) return true;
   const PartitionId partition = partition_of(message.record.key, context_.map().partition_count());
   HintDelivered reply{.life = message.life,
                       .seq = message.seq,

@@ -26,6 +26,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/node/send_window.hpp"
 #include "protocols/sync/context.hpp"
 #include "protocols/sync/coordination.hpp"
 #include "protocols/sync/hints/hint_log.hpp"
@@ -35,7 +36,7 @@
 namespace rejoin::sync_detail {
 
 struct HintOptions {
-  // How long an owner may be away until nothing more is kept for it, and how old a hint may get.
+  // How long an owner may be away until nothing more is kept for it.
   Duration window = 3h;
   std::uint64_t cap = 100'000;                     // hints in all
   std::uint64_t throttle_bytes_per_s = 1U << 20U;  // 0: unlimited
@@ -44,6 +45,7 @@ struct HintOptions {
   bool newest_first = false;
   bool by_incarnation = false;  // a hint is for that life of the owner alone
   Duration retry = 10s;         // from one round, in which every owner is tried, to the next
+  Duration lifetime{};          // of a stored hint; zero: the window
 };
 
 class HintReplay final : public HintKeeper {
@@ -63,6 +65,7 @@ class HintReplay final : public HintKeeper {
 
   void on_io(const IoDone& done);
   void on_timer();
+  void on_store_ready() { on_timer(); }
   void on_store_durable();
   void on_cluster_changed(const local::ClusterChanged& changed);
   // False when no node that works would send it.
@@ -75,13 +78,15 @@ class HintReplay final : public HintKeeper {
     std::map<Key, std::uint64_t> newest;   // of each key, kept or under way
     std::optional<MonotonicTime> missing;  // since when nothing was heard of it
     bool reachable = false;
+    bool is_overdue = false;       // it is heard, but does not answer hints: one at a time
     bool probing = false;          // it is only hoped to be: one hint at a time
     std::set<std::uint64_t> lent;  // others own their keys now, and have them; kept for the owner
     bool refused = false;          // it has another map than this node, or had
     std::size_t under_way = 0;
 
     [[nodiscard]] bool may_be_sent() const {
-      return reachable && !refused && !waiting.empty() && (!probing || under_way == 0);
+      return reachable && !refused && !waiting.empty() &&
+             ((!probing && !is_overdue) || under_way == 0);
     }
   };
   struct Sent {
@@ -106,6 +111,11 @@ class HintReplay final : public HintKeeper {
   [[nodiscard]] bool is_for_owner(const Hint& hint) const;
   void take_back_overdue();
   void pump();
+  // False if the hint must wait for the throttle of the node.
+  [[nodiscard]] bool take_permit(NodeId target);
+  [[nodiscard]] Duration lifetime() const {
+    return options_.lifetime == Duration::zero() ? options_.window : options_.lifetime;
+  }
   [[nodiscard]] std::optional<std::uint64_t> choose();
   void send(const Hint& hint, const std::vector<NodeId>& targets);
   void held_by(std::uint64_t seq, NodeId target);
@@ -122,6 +132,7 @@ class HintReplay final : public HintKeeper {
   std::map<std::uint64_t, std::uint32_t> attempts_;  // of hints that were sent before
   MonotonicTime may_send_{};
   MonotonicTime next_round_{};
+  Permit permit_;
 };
 
 // The side of the owner.
@@ -132,10 +143,13 @@ class HintTaker {
   // False when it cannot be a hint for this node.
   [[nodiscard]] bool on_delivery(Address from, const HintDelivery& message);
   void on_store_durable() { answers_.on_durable(); }
+  void on_store_ready();
 
  private:
   SyncContext& context_;
   Outbox answers_{context_};  // while it is full, hints are left unanswered
+  // Those that arrived while the store was loading, by sender and sequence.
+  std::map<std::pair<Address, std::uint64_t>, HintDelivery> early_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -36,15 +36,16 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
                       .durable = params.get<bool>("durable"),
                       .newest_first = params.get<std::string>("order") == "newest-first",
                       .by_incarnation = params.get<std::string>("keyed_by") == "incarnation",
-                      .retry = params.get<Duration>("retry")});
+                      .retry = params.get<Duration>("retry"),
+                      .lifetime = params.get<Duration>("lifetime")});
   return std::make_unique<HintedHandoff>();
 }
 
 std::vector<ParamSpec> params() {
   return {
       param_spec("window", ParamType::duration, "3h",
-                 "once an owner has been away this long, no more hints are stored for it and older "
-                 "ones are dropped; a longer window repairs longer outages and uses more disk"),
+                 "once an owner has been away this long, no more hints are stored for it; a longer "
+                 "window repairs longer outages and uses more disk"),
       {.name = "cap",
        .type = ParamType::integer,
        .unit = "hints",
@@ -68,7 +69,9 @@ std::vector<ParamSpec> params() {
                  {"node", "incarnation"}),
       param_spec("retry", ParamType::duration, "10s",
                  "time between attempts to reach an unresponsive owner")
-          .as(ParamSpec::Role::pause)};
+          .as(ParamSpec::Role::pause),
+      param_spec("lifetime", ParamType::duration, "0s",
+                 "a stored hint is dropped at this age; 0s means the window")};
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add(

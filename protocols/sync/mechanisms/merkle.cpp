@@ -37,7 +37,9 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
        .exchange = {.leaf_budget =
                         static_cast<std::uint32_t>(params.get<std::int64_t>("leaf_budget"))},
        .rebuild_after = params.get<Duration>("rebuild"),
-       .records_per_s = static_cast<std::uint64_t>(params.get<std::int64_t>("build_rate"))});
+       .records_per_s = static_cast<std::uint64_t>(params.get<std::int64_t>("build_rate")),
+       .scans_each_pass = params.get<bool>("scan"),
+       .bytes_per_s = params.get<Size>("scan_rate").bytes});
   AntiEntropy::Options options = anti_entropy_options(kName, params);
   options.transfer.means = Means::trees;
   return std::make_unique<AntiEntropy>(manager, std::move(options));
@@ -65,6 +67,12 @@ std::vector<ParamSpec> params() {
        .help = "speed at which a tree is built; comparisons wait for it; 0 builds it at once",
        .choices = {},
        .role = ParamSpec::Role::node_limit});
+  out.push_back(param_spec("scan", ParamType::flag, "false",
+                           "both replicas read the whole partition and build a new tree for each "
+                           "comparison, as Cassandra's validation does"));
+  out.push_back(param_spec("scan_rate", ParamType::size, "0B",
+                           "bytes per second at which a build reads the partition; 0B is unlimited")
+                    .as(ParamSpec::Role::node_limit));
   return out;
 }
 

@@ -138,6 +138,25 @@ void GateKeeper::vouch(bool first) {
   file_.vouch(context_.store.life(), held);
 }
 
+void GateKeeper::disown(PartitionId partition) {
+  holdings_[partition.value] = {.claimed = true, .is_short = true, .repaired_since = std::nullopt};
+  std::vector<bool> held(holdings_.size());
+  for (std::uint32_t p = 0; p < held.size(); ++p)
+    held[p] = p != partition.value && vouches_for(PartitionId(p));
+  file_.vouch(context_.store.life(), held);
+}
+
+// A wiped node that takes its old place gains its partitions without a change of the map.
+void GateKeeper::refill(const std::vector<Owned>& owned) {
+  for (const Owned& each : owned) {
+    if (queue_.pending(each.partition) || vouches_for(each.partition)) continue;
+    std::vector<NodeId> sources = context_.map().owners_of(each.partition);
+    std::erase(sources, context_.self);
+    const PartitionNeeded needed{each.partition, std::move(sources), fact::ChangeReason::rejoin};
+    for (const auto& mechanism : mechanisms_) mechanism->on_partition_change(needed);
+  }
+}
+
 // What others acknowledge from now on is missed.
 void GateKeeper::leave(Turn how) {
   turn(how);
@@ -160,6 +179,7 @@ void GateKeeper::try_arrive() {
   const bool was_there = process_since_ == kFounded && missed_entries_ == 0;
   // What is written while a process runs reaches it: it returns as of its start, or its admission.
   const MonotonicTime since = standing_ == Standing::joining ? identity_since_ : process_since_;
+  const bool has_joined = standing_ == Standing::joining;
   turn(Turn::arrived);
   queue_.let_start(true);
   if (first) vouch(true);
@@ -167,6 +187,7 @@ void GateKeeper::try_arrive() {
   for (std::uint32_t p = 0; p < holdings_.size(); ++p) {
     if (context_.is_owner(PartitionId(p))) owned.push_back({.partition = PartitionId(p)});
   }
+  if (has_joined && context_.keeps_place) refill(owned);
   if (!first || !was_there) return return_with(owned, since);
   for (const Owned& each : owned) {
     admit(each.partition, queue_.pending(each.partition), kFounded);

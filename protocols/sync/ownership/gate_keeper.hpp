@@ -57,6 +57,9 @@ class GateKeeper {
   void on_event(const local::Evicted& event);
   void on_event(const local::PartitionChanged& event);
 
+  // Stops vouching for a partition. That survives a crash once is_durable().
+  void disown(PartitionId partition);
+  [[nodiscard]] bool is_durable() const { return file_.is_idle(); }
   // This process is a member, and its view of the cluster is current.
   [[nodiscard]] bool has_returned() const { return standing_ == Standing::member; }
   // Of a partition, for who repairs it from here.
@@ -85,6 +88,7 @@ class GateKeeper {
   void leave(Turn how);
   // Becomes a member, once nothing is missing for that.
   void try_arrive();
+  void refill(const std::vector<Owned>& owned);
   void return_with(const std::vector<Owned>& owned, MonotonicTime since);
   // Nobody will repair it: the gate opens with the claim; else it stays as it is, or waits.
   void admit(PartitionId partition, bool will_repair, MonotonicTime since);

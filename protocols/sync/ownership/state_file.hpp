@@ -33,6 +33,7 @@ class StateFile {
   void start();
   // What the disk says, when this was the reading of it.
   [[nodiscard]] std::optional<Turn> on_io(const IoDone& done);
+  [[nodiscard]] bool is_idle() const { return io_ == Io::idle; }
   [[nodiscard]] bool is_read() const { return io_ != Io::reading; }
 
   // Nothing was lost of what the store held in this life of it: of each partition, whether it was

@@ -127,7 +127,12 @@ struct PullRequest {
   CompareHead head;
   std::vector<Key> keys;  // they ascend
   std::uint64_t chunk_bytes = 0;
-  REJOIN_FIELDS(head, keys, chunk_bytes)
+  std::vector<std::uint64_t> known{};  // as in FetchRequest
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(head, keys, chunk_bytes);
+    if (!std::is_const_v<Self> || !self.known.empty()) ar REJOIN_EACH_FIELD(known);
+  }
 };
 struct PullReply {
   static constexpr MessageKind kind{Channel::sync, 10};

@@ -37,7 +37,7 @@ void SourceClient::transfer(const Question& question, NodeId source, const Trans
   const bool copies = how.means == Means::copy;
   Session& session = open(question, source, copies ? Phase::copying : Phase::comparing);
   session.how = how;
-  if (copies && !fetch_) return ask<FetchRequest>(session);
+  if (copies && !fetch_) return request_records(session);
   // From a timer: a fetch function, or equal trees, may end it inside this call (invariant 3).
   pause(session, context_.env.now());
 }
@@ -45,6 +45,7 @@ void SourceClient::transfer(const Question& question, NodeId source, const Trans
 void SourceClient::cancel(std::uint64_t repair) {
   auto at = sessions_.lower_bound({repair, NodeId{}});
   while (at != sessions_.end() && at->first.repair == repair) forget((at++)->second);
+  turns_.erase(repair);
 }
 
 SourceClient::Session& SourceClient::open(const Question& question, NodeId source, Phase phase) {
@@ -62,7 +63,8 @@ SourceClient::Session& SourceClient::open(const Question& question, NodeId sourc
 
 SourceClient::Session* SourceClient::find(const SessionKey& key, Phase phase) {
   const auto at = sessions_.find(key);
-  return at != sessions_.end() && at->second.phase == phase ? &at->second : nullptr;
+  return at != sessions_.end() && at->second.phase == phase && !at->second.is_waiting ? &at->second
+                                                                                      : nullptr;
 }
 
 CompareHead SourceClient::head_of(const Session& session, std::uint32_t step) const {
@@ -106,11 +108,12 @@ void SourceClient::on_timer(TimerId timer) {
   if (!session.paused) return fail_attempt(session);
   if (session.phase == Phase::comparing) return begin_comparison(session);
   if (fetch_) return call_application(session);
-  ask<FetchRequest>(session);
+  request_records(session);
 }
 
 void SourceClient::fail_attempt(Session& session) {
   session.call = 0;
+  end_turn(session);
   if (++session.attempt >= context_.options.fetch_attempts || session.phase == Phase::probing) {
     close(session, Outcome::silent);
   } else if (session.phase == Phase::copying) {
@@ -134,6 +137,7 @@ void SourceClient::close(Session& session, Outcome outcome) {
   if (session.reached && (outcome == Outcome::answered || outcome == Outcome::incomplete)) {
     deltas_.advance(session.question.partition, session.source, *session.reached);
   }
+  end_turn(session);
   forget(session);
   if (probed) return listener_.on_probed(key.repair, {key.source, {}, 0}, outcome);
   listener_.on_copied(key.repair, key.source, outcome);
@@ -162,6 +166,9 @@ void SourceClient::ask(Session& session) {
     request.chunk = session.step;
     request.after = session.after;
     request.chunk_bytes = context_.options.fetch_chunk_bytes;
+    count_store_as_received(session);
+    turns_[head.repair].received.describe(request);
+    if (!request.known.empty()) session.known = request.known;
   }
   listener_.on_round(head.repair);
   context_.env.send_message(session.address, Transport::stream, request, Purpose::repair,
@@ -169,6 +176,8 @@ void SourceClient::ask(Session& session) {
                             head.attempt);
   await(session);
 }
+
+template void SourceClient::ask<FetchRequest>(Session& session);
 
 bool SourceClient::on_freshness(Address from, const FreshnessReply& reply) {
   if (!context_.knows(reply.partition) || !known(reply.state)) return false;
@@ -190,14 +199,17 @@ bool SourceClient::on_chunk(Address from, FetchReply reply) {
   if (session->step > 0 && !reply.records.empty() && reply.records.front().key <= session->after) {
     return false;
   }
+  // Only a request with digests can be answered beyond the last record.
+  const bool skips = reply.last != (reply.records.empty() ? Key{} : reply.records.back().key);
+  if (skips && (session->known.empty() || reply.last <= session->after)) return false;
   if (!goes_on(*session, reply.state)) return true;
   if (reply.more) {
     session->after = reply.last;
     ++session->step;
     session->attempt = 0;
-    ask<FetchRequest>(*session);
+    request_records(*session);
   }
-  listener_.on_records(reply.repair, std::move(reply.records));
+  take_records(*session, std::move(reply.records));
   if (!reply.more) close(*session, session->whole);
   return true;
 }
@@ -226,9 +238,10 @@ void SourceClient::call_application(Session& session) {
 bool SourceClient::well_formed_chunk(const FetchReply& reply) const {
   if (!context_.knows(reply.partition) || !known(reply.state)) return false;
   if (!shows_data(reply.state) && (!reply.records.empty() || reply.more)) return false;
-  if (reply.more && reply.records.empty()) return false;
+  if (reply.more && reply.last.empty()) return false;
   if (!context_.ascend_within(reply.partition, reply.records)) return false;
-  return reply.last == (reply.records.empty() ? Key{} : reply.records.back().key);
+  const Key last = reply.records.empty() ? Key{} : reply.records.back().key;
+  return reply.more ? reply.last >= last : reply.last == last;
 }
 
 }  // namespace rejoin::sync_detail

@@ -11,6 +11,9 @@
 //    differed was fetched and told to the listener (`pull`), and everything that this node then
 //    held durably and the source did not is durable at the source (`push`).
 // 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times.
+// 6. The sources of a repair compare at the same time, but send records in turn, and leave out
+// those
+//    that the repair has. A source that times out loses its turn.
 //
 // Not here: which sources to ask, in which order, and what to do with the records.
 #pragma once
@@ -28,6 +31,7 @@
 #include "protocols/sync/sync_manager.hpp"
 #include "protocols/sync/transfer/compare_messages.hpp"
 #include "protocols/sync/transfer/delta_keeper.hpp"
+#include "protocols/sync/transfer/received.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -46,6 +50,10 @@ struct Question {
   bool accept_unrepaired = false;
   std::uint64_t number = 0;  // which repair of the partition in this process
   std::uint32_t round = 0;   // how often the sources were asked before
+  bool has_other_sources = false;
+  bool has_most = false;  // the store probably has most records, so even a copy leaves those out
+  bool is_race =
+      false;  // sources send their first chunks at once, and the order of arrival matters
 };
 
 class SourceListener {
@@ -99,6 +107,7 @@ class SourceClient {
   struct Following {
     Position since;
     std::optional<std::uint64_t> until{};
+    bool lists = false;         // the source lists keys instead of sending records
     std::set<Key> differing{};  // listed by the source, and not the same here
   };
   struct Session {
@@ -112,7 +121,11 @@ class SourceClient {
     std::uint32_t step = 0;             // chunks that were copied, pulled and pushed
     Outcome whole = Outcome::answered;  // incomplete once an answer was
 
-    // Of a copy.
+    bool has_had_turn = false;
+    bool is_waiting = false;           // for its turn or for the throttle, without a timer
+    std::vector<std::uint64_t> known;  // of the open request
+    std::size_t keys_max = 1024;       // in one pull
+                                       // Of a copy.
     Key after;
     std::uint64_t call = 0;  // which call of the application's function may still answer
 
@@ -127,6 +140,23 @@ class SourceClient {
     std::set<Key> offered;            // to the source
     std::vector<Record> sent;         // of these, by the open request
   };
+
+  // What the sessions of one repair share.
+  struct Turns {
+    NodeId sender;  // may be none
+    std::vector<NodeId> waiting;
+    bool has_begun = false;
+    bool has_read_store = false;
+    Received received;
+  };
+
+  // ---- Turns and the throttle (source_turns.cpp) ----
+  // Sends the session's next request that moves records, as soon as it may.
+  void request_records(Session& session);
+  void send_request(Session& session);
+  void end_turn(Session& session);
+  void take_records(const Session& session, std::vector<Record> records);
+  void count_store_as_received(const Session& session);
 
   Session& open(const Question& question, NodeId source, Phase phase);
   // Null unless there is such a session, in that phase: else an answer is late.
@@ -176,6 +206,7 @@ class SourceClient {
   SyncManager::FetchFunction fetch_;
   std::map<SessionKey, Session> sessions_;
   std::map<TimerId, SessionKey> by_timer_;
+  std::map<std::uint64_t, Turns> turns_;  // by repair, until cancel()
   std::uint64_t questions_ = 0;  // probes and copies so far
   std::uint64_t comparisons_ = 0;
   std::uint64_t calls_ = 0;

@@ -60,7 +60,8 @@ void SourceClient::send_open(Session& session) {
     const std::span<const Key> keys = keys_asked(session);
     send(session, PullRequest{.head = head_of(session, session.step),
                               .keys = {keys.begin(), keys.end()},
-                              .chunk_bytes = context_.options.fetch_chunk_bytes});
+                              .chunk_bytes = context_.options.fetch_chunk_bytes,
+                              .known = session.known});
   } else {
     CHECK_THAT(session.phase == Phase::pushing);
     listener_.on_round(session.question.repair);
@@ -74,6 +75,7 @@ void SourceClient::begin_comparison(Session& session) {
   const PartitionId partition = session.question.partition;
   if (session.how.means == Means::trees) {
     CHECK_THAT(trees_.keeps());
+    trees_.begin_comparison(partition, context_.env.self(), session.question.repair);
     const MonotonicTime ready = trees_.ready_at(partition);
     if (ready > context_.env.now()) return pause(session, ready);
     const TreeOptions& options = trees_.options();
@@ -88,7 +90,10 @@ void SourceClient::begin_comparison(Session& session) {
     send_open(session);
   } else if (session.how.means == Means::changes) {
     CHECK_THAT(deltas_.keeps() && session.how.pull && !session.how.push);
-    session.exchange.emplace<Following>(Following{deltas_.position(partition, session.source)});
+    const bool lists = session.question.has_most || turns_[session.question.repair].has_begun;
+    session.exchange.emplace<Following>(
+        Following{.since = deltas_.position(partition, session.source), .lists = lists});
+    if (!lists) return request_records(session);
     send_open(session);
   } else {
     auto& exchange = session.exchange.emplace<reconcile::DigestListExchange>(
@@ -202,17 +207,14 @@ void SourceClient::compared(Session& session, const reconcile::Differences& foun
 // ---- Records -------------------------------------------------------------------------------
 
 std::span<const Key> SourceClient::keys_asked(const Session& session) {
-  constexpr std::size_t kKeysMax = 1024;
   const std::span<const Key> left = std::span(session.wanted).subspan(session.pulled);
-  return left.first(std::min(left.size(), kKeysMax));
+  return left.first(std::min(left.size(), session.keys_max));
 }
 
 void SourceClient::pull(Session& session) {
   session.phase = Phase::pulling;
   if (session.pulled == session.wanted.size()) return push(session);
-  listener_.on_round(session.question.repair);
-  send_open(session);
-  progress(session);
+  request_records(session);
 }
 
 bool SourceClient::well_formed_pull(const Session& session, const PullReply& reply) const {
@@ -237,15 +239,18 @@ bool SourceClient::on_pulled(Address from, const PullReply& reply) {
   if (!goes_on(*session, reply.state)) return true;
   const auto keys = keys_asked(*session).first(static_cast<std::size_t>(reply.covered));
   session->pulled += keys.size();
+  // With large values, most of a long list of keys would be sent again and again.
+  session->keys_max = std::min<std::size_t>(2 * keys.size(), 1024);
   ++session->step;
-  listener_.on_records(reply.head.repair, reply.records);
+  take_records(*session, reply.records);
   if (session->how.push) {
     // Merged by now. Whoever holds less than that is told.
     auto record = reply.records.begin();
     for (const Key& key : keys) {
       const bool there = record != reply.records.end() && record->key == key;
       const std::optional<Record> mine = context_.store.get(reply.head.partition, key);
-      if (mine && (!there || *mine != *record)) session->offered.insert(key);
+      if (mine && (there ? *mine != *record : !is_known(session->known, *mine)))
+        session->offered.insert(key);
       if (there) ++record;
     }
   }
@@ -254,6 +259,7 @@ bool SourceClient::on_pulled(Address from, const PullReply& reply) {
 }
 
 void SourceClient::push(Session& session) {
+  end_turn(session);
   session.phase = Phase::pushing;
   session.sent.clear();
   std::uint64_t bytes = 0;
@@ -271,8 +277,7 @@ void SourceClient::push(Session& session) {
     session.sent.push_back(*std::move(record));
   }
   if (session.sent.empty()) return close(session, session.whole);
-  send_open(session);
-  progress(session);
+  request_records(session);
 }
 
 bool SourceClient::on_pushed(Address from, const PushReply& reply) {

@@ -10,7 +10,7 @@ DeltaRequest SourceClient::delta_request(const Session& session, const Following
   return {.head = head_of(session, session.step),
           .since = following.since,
           .until = following.until,
-          .wants_items = session.how.is_upkeep,
+          .wants_items = following.lists,
           .chunk_bytes = context_.options.fetch_chunk_bytes};
 }
 
@@ -59,7 +59,7 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
       following->differing.insert(item.key);
     }
   }
-  listener_.on_records(reply.head.repair, std::move(reply.records));
+  take_records(*session, std::move(reply.records));
   ++session->step;
   if (reply.reached.offset == reply.until) {
     reconcile::Differences found;
@@ -72,8 +72,7 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
   // A long catch-up that is interrupted resumes here.
   if (following->differing.empty()) deltas_.advance(partition, session->source, reply.reached);
   session->attempt = 0;
-  send_open(*session);
-  progress(*session);
+  following->lists ? send_request(*session) : request_records(*session);
   return true;
 }
 

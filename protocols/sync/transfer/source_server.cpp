@@ -6,6 +6,7 @@
 
 #include "model/mutant.hpp"
 #include "protocols/sync/transfer/chunk_room.hpp"
+#include "protocols/sync/transfer/received.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -80,13 +81,16 @@ bool SourceServer::on_fetch(Address from, const FetchRequest& request) {
   if (shows_data(reply.state)) {
     ChunkRoom room(request.chunk_bytes);
     context_.store.scan(request.partition, request.after, [&](const Record& record) {
-      reply.more = room.full();
+      const bool is_beyond = !request.until.empty() && record.key > request.until;
+      if (is_beyond) reply.last = request.until;
+      reply.more = is_beyond || room.full();
       if (reply.more) return false;
+      if (is_known(request.known, record)) return true;
       room.add(record);
       reply.records.push_back(record);
       return true;
     });
-    if (!reply.records.empty()) reply.last = reply.records.back().key;
+    if (reply.last.empty() && !reply.records.empty()) reply.last = reply.records.back().key;
   }
   copies_.send(shows_data(reply.state) ? context_.store.last_sequence() : 0, from, reply,
                identity_of(request.partition, request.number, context_.self, request.chunk),
@@ -104,6 +108,7 @@ bool SourceServer::on_merkle(Address from, const MerkleAsk& ask) {
     answer(from, told, 0);
     return true;
   }
+  trees_.begin_comparison(ask.head.partition, from, ask.head.repair);
   const MonotonicTime ready = trees_.ready_at(ask.head.partition);
   if (ready > context_.env.now()) {
     const auto again = std::find_if(early_.begin(), early_.end(), [&](const Early& each) {
@@ -203,7 +208,7 @@ bool SourceServer::on_pull(Address from, const PullRequest& request) {
       if (room.full()) break;
       ++reply.covered;
       std::optional<Record> record = context_.store.get(request.head.partition, key);
-      if (!record) continue;
+      if (!record || is_known(request.known, *record)) continue;
       room.add(*record);
       seq = std::max(seq, context_.store.sequence_of(request.head.partition, key));
       reply.records.push_back(*std::move(record));

@@ -7,18 +7,42 @@
 
 namespace rejoin::sync_detail {
 
+void TreeKeeper::begin_comparison(PartitionId partition, Address asker, std::uint64_t repair) {
+  if (!options().scans_each_pass ||
+      std::exchange(last_repairs_[{partition, asker}], repair) == repair)
+    return;
+  if (const auto tree = trees_.find(partition); tree != trees_.end())
+    tree->second.is_outdated = true;
+}
+
+Duration TreeKeeper::reading_time(PartitionId partition) const {
+  if (options().bytes_per_s == 0) return {};
+  // Only build() counts as reading the store.
+  std::uint64_t& counter = context_.store.use().read_bytes;
+  const std::uint64_t before = counter;
+  context_.store.scan(partition, "", [](const Record& /*record*/) { return true; });
+  const std::uint64_t bytes = std::exchange(counter, before) - before;
+  return std::chrono::microseconds(
+      std::min<std::uint64_t>(bytes * 1'000'000 / options().bytes_per_s, kNoCap / 1us));
+}
+
 MonotonicTime TreeKeeper::ready_at(PartitionId partition) {
   CHECK_THAT(options_.has_value());
   const MonotonicTime now = context_.env.now();
   const auto tree = trees_.find(partition);
-  if (tree != trees_.end() && now - tree->second.built < options_->rebuild_after) return now;
+  if (tree != trees_.end() && !tree->second.is_outdated &&
+      now - tree->second.built < options_->rebuild_after)
+    return now;
   auto scan = scans_.find(partition);
   if (scan == scans_.end()) {
     constexpr std::uint64_t kNanoseconds = 1'000'000'000;
     const std::uint64_t records = context_.store.record_count(partition);
     const std::uint64_t rate = options_->records_per_s;
     const std::uint64_t takes = rate == 0 ? 0 : records * kNanoseconds / rate;
-    scan = scans_.emplace(partition, now + Duration(static_cast<std::int64_t>(takes))).first;
+    scan = scans_
+               .emplace(partition,
+                        now + Duration(static_cast<std::int64_t>(takes)) + reading_time(partition))
+               .first;
   }
   if (scan->second > now) return scan->second;
   scans_.erase(scan);
@@ -57,6 +81,7 @@ TreeKeeper::Kept& TreeKeeper::build(PartitionId partition) {
       trees_.try_emplace(partition, Kept{reconcile::LeafIndex(options_->shape), {}}).first->second;
   kept.built = context_.env.now();
   kept.is_folded = true;
+  kept.is_outdated = false;
   kept.index.clear();
   context_.store.scan(partition, "", [&kept](const Record& record) {
     kept.index.update_root(record.key, std::nullopt, reconcile::fingerprint_of(record));

@@ -29,6 +29,8 @@ struct TreeOptions {
   reconcile::MerkleOptions exchange;
   Duration rebuild_after = 24h * 7;
   std::uint64_t records_per_s = 1'000'000;  // of a scan; 0: it takes no time
+  bool scans_each_pass = false;
+  std::uint64_t bytes_per_s = 0;  // of a scan, in addition; 0: no limit
 };
 
 class TreeKeeper {
@@ -40,6 +42,8 @@ class TreeKeeper {
   [[nodiscard]] bool keeps() const { return options_.has_value(); }
   [[nodiscard]] const TreeOptions& options() const { return *options_; }
 
+  // With `scans_each_pass`, the first call for a repair makes the tree out of date.
+  void begin_comparison(PartitionId partition, Address asker, std::uint64_t repair);
   // When the tree of the partition is there: now, or when the scan that makes it is done. keeps()
   // and the store is ready.
   [[nodiscard]] MonotonicTime ready_at(PartitionId partition);
@@ -58,7 +62,9 @@ class TreeKeeper {
     reconcile::LeafIndex index;
     MonotonicTime built{};
     bool is_folded = true;
+    bool is_outdated = false;
   };
+  [[nodiscard]] Duration reading_time(PartitionId partition) const;
   Kept& build(PartitionId partition);
   void unfold(PartitionId partition);
 
@@ -66,6 +72,7 @@ class TreeKeeper {
   std::optional<TreeOptions> options_;
   std::map<PartitionId, Kept> trees_;
   std::map<PartitionId, MonotonicTime> scans_;  // to when they end
+  std::map<std::pair<PartitionId, Address>, std::uint64_t> last_repairs_;
 };
 
 }  // namespace rejoin::sync_detail

@@ -18,6 +18,7 @@
 #include "sim/run/validate/doubts.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/print.hpp"
+#include "sim/scenario/presets.hpp"
 
 namespace rejoin::app::compare_command {
 
@@ -232,7 +233,8 @@ ScenarioIdentity identity_of(const Job& job, const CompareCommand& command) {
   return {
       .settings_fingerprint = fingerprint_of(sim::print_yaml(settings), command),
       .is_shipped = sim::is_builtin(job.file) ||
-                    std::ranges::count(sim::builtin_files(), text, &sim::BuiltinFile::text) != 0};
+                    std::ranges::count(sim::builtin_files(), text, &sim::BuiltinFile::text) != 0,
+      .uses_preset = sim::has_preset_values(job.scenario.tree())};
 }
 
 std::vector<VariedPath> vary_of(const CompareCommand& command,

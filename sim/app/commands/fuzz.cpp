@@ -30,6 +30,7 @@
 #include "sim/app/search/regressions.hpp"
 #include "sim/app/search/spread.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/scenario/features/feature_space.hpp"
 
 namespace rejoin::app {
 
@@ -92,6 +93,9 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   if (!wrong.empty()) return {.wrong = wrong};
   const Schedule schedule = job.schedule(seed);
   const std::string& replicate = schedule.node.replication.name;
+  if (const auto* const features = job.scenario.features();
+      features != nullptr && features->draws("sync"))
+    return {.wrong = {}, .system = {}, .sync = "drawn by seed"};
   return {.wrong = {},
           .system = sim::words_of(schedule.cluster.system),
           .sync = replication_of(schedule.node).has_leader ? replicate : sync_of(schedule)};
@@ -435,6 +439,8 @@ const bool kRegistered = Commands::add(
          "runs the saved failures first. With --guide coverage, most seeds run a mutation of an "
          "earlier run, which only the saved file reproduces, not `run --seed`.",
      .examples = {{"fuzz partition-rejoin --sync none", "Run seeds 1 to 1000 without repair."},
+                  {"fuzz everything --set replicate=raft",
+                   "Let each seed also draw the rest of the configuration."},
                   {"fuzz partition-rejoin --runs 1000000 --max-time 10m -x",
                    "Search for ten minutes, or until the first failure."}},
      .exits = {{ExitStatus::as_expected, "No seed failed."},

@@ -114,7 +114,8 @@ ExitStatus execute(const ShrinkCommand& command) {
                          progress.show(progress_text({.doing = "shrinking", .done = runs}) +
                                        "; now " + to_text(sim::size_of(smallest)));
                        },
-                   .sound = sound ? &*sound : nullptr});
+                   .sound = sound ? &*sound : nullptr,
+                   .features = job.scenario.features()});
   progress.clear();
   if (!shrunk) {
     return fail_with(error_text(job.file + " did not fail in the same way when it was run again",

@@ -111,14 +111,17 @@ tl::expected<ComparisonBaseline, std::string> load_baseline(const ComparisonReco
                        saved->settings_fingerprint == identity.settings_fingerprint;
   // Older baselines have only the fingerprint that includes the description.
   const bool may_be_same = saved->settings_fingerprint.empty() && identity.is_shipped;
-  if (!is_same && !may_be_same) {
+  const bool has_older_preset =
+      identity.uses_preset && saved->baseline.simulation_version < kSimulationVersion;
+  if (!is_same && !may_be_same && !has_older_preset) {
     return reject("was saved with different settings: the file or a --set value has changed");
   }
   const std::string lack = lack_of_overlap(record, saved->baseline, subject);
   if (!lack.empty()) return tl::unexpected(lack);
   if (!is_same) {
-    print_error("warning: the baseline `" + name +
-                "` was saved before the description of this scenario changed, so rejoin cannot "
+    print_error("warning: the baseline `" + name + "` was saved before the " +
+                (has_older_preset ? "preset" : "description") +
+                " of this scenario changed, so rejoin cannot "
                 "verify that the file and --set values are the same; save it again with " +
                 save + "\n");
   }

@@ -18,6 +18,7 @@ namespace rejoin::app {
 struct ScenarioIdentity {
   std::string settings_fingerprint;  // does not depend on the scenario's description
   bool is_shipped = false;           // an upgrade of rejoin may have changed its description
+  bool uses_preset = false;          // a new simulation version may have changed its settings
 };
 
 // The names of those that exist, sorted.

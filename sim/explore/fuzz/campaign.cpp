@@ -83,7 +83,7 @@ class RunPlanner {
 
 Guide default_guide(const Scenario& scenario, const std::string& system) {
   const Tree* const nemesis = scenario.tree().find("nemesis");
-  if (!system.empty() || nemesis == nullptr) return Guide::random;
+  if (!system.empty() || nemesis == nullptr || scenario.features() != nullptr) return Guide::random;
   const Tree* const swarm = nemesis->find("swarm");
   return swarm != nullptr && swarm->text == "false" ? Guide::random : Guide::whole_blocks;
 }

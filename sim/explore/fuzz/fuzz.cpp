@@ -8,6 +8,7 @@
 #include "sim/explore/fuzz/saved_failures.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/coverage.hpp"
+#include "sim/scenario/features/feature_space.hpp"
 #include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::sim {
@@ -29,6 +30,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   Fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlace& place,
        const FuzzOptions& options)
       : vocabulary_(vocabulary),
+        features_(scenario.features()),
         findings_(place.findings),
         journal_(place.journal),
         options_(options),
@@ -55,6 +57,12 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     run_seeds();
     result_.record.seconds = seconds_since(started_);
     tally_.fill(result_.record);
+    if (features_ != nullptr) {
+      FeatureCoverage& coverage = result_.record.features;
+      coverage.untried = features_->pair_names();
+      std::erase_if(coverage.untried,
+                    [&coverage](const std::string& pair) { return coverage.pairs.contains(pair); });
+    }
     result_.record.is_nemesis_idle = has_nemesis_ && tally_.ran != 0 && tally_.drawn_faults == 0;
     if (options_.shrinks) shrink_all();
     if (no_process()) fail("cannot start a process for the runs");
@@ -387,7 +395,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     };
     const auto stop = [this] { return options_.interrupted() || is_time_over(); };
     const auto found = shrink_failure(schedule, signature, vocabulary_, workers_, options_,
-                                      {.stop = stop, .progress = show});
+                                      {.stop = stop, .progress = show, .features = features_});
     if (!found) return {.text = found.error(), .file = {}};
     Smaller out{.text = to_text(*found), .file = {}};
     const std::size_t weight = weight_of(found->schedule);
@@ -408,6 +416,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   }
 
   const Vocabulary& vocabulary_;
+  const FeatureSpace* features_;
   Findings& findings_;
   Journal& journal_;
   const FuzzOptions& options_;

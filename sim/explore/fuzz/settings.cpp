@@ -12,6 +12,7 @@
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/verdict.hpp"
+#include "sim/scenario/features/feature_space.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/format/write.hpp"
@@ -31,10 +32,6 @@ bool is_below(std::string_view path, std::initializer_list<std::string_view> sec
   return std::ranges::any_of(sections, [path](std::string_view each) {
     return path.starts_with(each) && (path.size() == each.size() || path[each.size()] == '.');
   });
-}
-
-std::string path_of(const Field& field) {
-  return fmt::format("{}{}{}", field.section, field.section.empty() ? "" : ".", field.key);
 }
 
 std::string value_at(const Values& values, const std::string& path) {
@@ -152,7 +149,8 @@ bool is_at_most(const std::string& low, const std::string& high) {
 }  // namespace
 }  // namespace settings
 
-SearchSettings::SearchSettings(const Scenario& scenario, const Vocabulary& vocabulary) {
+SearchSettings::SearchSettings(const Scenario& scenario, const Vocabulary& vocabulary)
+    : features_(scenario.features()) {
   const std::size_t rounds = pick_rounds(scenario.tree());
   for (std::size_t round = 0; round < rounds; ++round) {
     Problems none;  // loading the scenario has read the same rounds
@@ -195,9 +193,10 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
     for (const auto& [path, value] : *each) paths.push_back(path);
   }
   const auto shown = [](const std::string& value) { return value.empty() ? "not set" : value; };
-  const bool is_checked_now = is_checked(failure.what, saved);
+  const bool is_checked_now = features_ != nullptr || is_checked(failure.what, saved);
   for (const std::string& path : paths) {
     if (!settings::matters(path, failure)) continue;
+    if (features_ != nullptr && !features_->pins(path)) continue;
     if (!is_checked_now && path.starts_with("check.")) continue;
     const std::string value = settings::value_at(values, path);
     const std::string was = settings::value_at(original, path);

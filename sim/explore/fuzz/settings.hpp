@@ -45,6 +45,7 @@ class SearchSettings {
   // Together they hold each alternative of each pick, and both ends of each range.
   std::vector<Values> variants_;
   std::set<std::string> checked_;
+  const FeatureSpace* features_;  // of the scenario, which outlives this; may be null
 };
 
 }  // namespace rejoin::sim

@@ -28,6 +28,7 @@ template <class Part>
 void sum_into_tally(const Part& part, SeedTally& tally) {
   tally.events += part.events;
   tally.scope.add(part.scope);
+  tally.features.add(part.features);
   tally.drawn_faults += part.drawn_faults;
   sum_by_name(part.judged, tally.judged);
   tally.unjudged.insert(part.unjudged.begin(), part.unjudged.end());
@@ -58,6 +59,10 @@ void SeedTally::add(const Trial& trial) {
   count_seed(trial.reached, reached);
   count_seed(trial.messages_sent, messages_sent);
   for (std::size_t i = 0; i < trial.warnings.size(); ++i) {
+    // Nobody chose a drawn configuration, so there is nobody to advise about it.
+    if (!trial.features.names.empty() && i < trial.warning_codes.size() &&
+        trial.warning_codes[i] == "doubtful-setting")
+      continue;
     const std::string shape = shape_of(trial.warnings[i]);
     warnings.try_emplace(shape, "seed " + std::to_string(trial.seed) + ": " + trial.warnings[i]);
     if (i < trial.warning_codes.size()) warning_codes.try_emplace(shape, trial.warning_codes[i]);
@@ -97,6 +102,7 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.unknown = unknown;
   record.first_unknown = first_unknown;
   record.scope = scope;
+  record.features = features;
   record.vacuous = vacuous;
   record.events = events;
   record.failing = failing;

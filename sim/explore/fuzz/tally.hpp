@@ -47,6 +47,7 @@ struct SeedTally {
   std::uint64_t unknown = 0;
   std::uint64_t first_unknown = 0;
   std::uint64_t drawn_faults = 0;
+  FeatureCoverage features;
 
   // Each takes what comes after all that was added so far.
   void add(const Trial& trial);
@@ -59,7 +60,7 @@ struct SeedTally {
   friend bool operator==(const SeedTally&, const SeedTally&) = default;
   REJOIN_FIELDS(ran, vacuous, events, failing, failures, judged, unjudged, injected, injected_in,
                 reached, messages_sent, struck_in, phases_entered, mutations, served, missed,
-                warnings, warning_codes, scope, unknown, first_unknown, drawn_faults)
+                warnings, warning_codes, scope, unknown, first_unknown, drawn_faults, features)
 };
 
 }  // namespace rejoin::sim

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/explore/fuzz/saved_code.hpp"
+#include "sim/explore/shrink/drawn_settings.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/run.hpp"
@@ -136,6 +137,12 @@ class Ground {
                    });
   }
 
+  // A drawn configuration may lose all guarantees except the one that was violated.
+  void keep_only(const std::string& invariant) {
+    std::erase_if(promised_, [&invariant](const auto& each) { return each.second != invariant; });
+    needs_all_ = promised_.empty();
+  }
+
   // Whether a candidate that fails would show the same.
   [[nodiscard]] bool holds(const Schedule& candidate) const {
     const auto& limits = candidate.limits;
@@ -143,7 +150,9 @@ class Ground {
     if (judged_last_ && (!settles || !ends_as_much(candidate) || !is_as_fast(candidate))) {
       return false;
     }
-    return std::ranges::includes(promised(candidate), promised_);
+    const auto left = promised(candidate);
+    return needs_all_ ? std::ranges::includes(left, promised_)
+                      : std::ranges::find_first_of(left, promised_) != left.end();
   }
 
  private:
@@ -208,6 +217,7 @@ class Ground {
 
   bool judged_last_ = false;
   std::set<std::pair<std::string, std::string>> promised_;
+  bool needs_all_ = true;
   std::set<std::string> endless_;
   std::ptrdiff_t dead_ = 0;
   std::map<const Field*, Duration> longest_;
@@ -287,6 +297,7 @@ class Shrinker {
     take_if_it_shows(timed(schedule_, confirmed_->trial.began));
     take_if_it_shows(unfolded(schedule_));
     bool minimal = false;
+    if (options_.features != nullptr) ground_.keep_only(signature_.what);
     bool stable = true;
     while (stable && !minimal && !is_over()) {
       bool changed = false;
@@ -413,7 +424,10 @@ class Shrinker {
     bool changed = false;
     for (bool again = true; again && !is_over();) {
       again = false;
-      std::vector<Schedule> all = plainer(schedule_);
+      std::vector<Schedule> all;
+      if (options_.features != nullptr)
+        all = with_fewer_features(schedule_, *options_.features, vocabulary_);
+      std::ranges::move(plainer(schedule_), std::back_inserter(all));
       for (std::size_t at = 0; at < all.size() && !again && !is_over(); at += batch()) {
         const std::size_t count = std::min(batch(), all.size() - at);
         again = take_first(std::span(all).subspan(at, count)).has_value();

@@ -45,6 +45,8 @@ struct ShrinkOptions {
   // Of the program without the bug that is planted in it: what passes there goes on to pass. May be
   // null; not owned.
   Workers* sound = nullptr;
+  // The settings that this has drawn also go back to their defaults. May be null; not owned.
+  const FeatureSpace* features = nullptr;
 };
 
 struct Shrunk {

@@ -237,8 +237,11 @@ void Durability::find_stranded(const World& world, const Operation& next) {
     const Operation& write = history.writes[position];
     if (write.kind == OperationKind::remove || may_be_deleted(world, history, write.id, next.id))
       continue;
-    const Missing missing{.write = write.id, .since = world.invocation(next), .is_stranded = true};
-    if (locate(world, history, missing) != Whereabouts::within_reach) add(history, missing);
+    // A write that reads first counts as invoked earlier. Whatever was stored meanwhile is no loss.
+    Missing missing{.write = write.id, .since = world.order(), .is_stranded = true};
+    if (locate(world, history, missing) == Whereabouts::within_reach) continue;
+    missing.since = world.invocation(next);
+    add(history, missing);
   }
 }
 

@@ -80,7 +80,7 @@ class BuiltinNode final : public System {
       data.emplace(schedule_.preload, options_.store, map);
     }
     for (std::uint32_t n = 1; n <= schedule_.cluster.nodes; ++n) {
-      kernel.add_host(host_of(NodeId(n), cluster, commons, layout));
+      kernel.add_host(host_of(kernel, NodeId(n), cluster, commons, layout));
       if (n > founders.size()) continue;
       const auto log = schedule_.cluster.initial_logs.find(NodeId(n));
       const bool has_log = log != schedule_.cluster.initial_logs.end();
@@ -94,6 +94,9 @@ class BuiltinNode final : public System {
   [[nodiscard]] ClientOptions client_options() const override {
     ClientOptions options = schedule_.client;
     options.conflict = options_.store.conflict;
+    if (replication_of(options_).has_leader || options_.store.versions == VersionScheme::none) {
+      options.timestamps = Timestamps::each_try;  // no timestamp orders the writes
+    }
     // A leader knows no levels, so no read is allowed to be stale.
     if (replication_of(options_).has_leader) options.read = options.write = kUnstatedConsistency;
     return options;
@@ -207,6 +210,14 @@ class BuiltinNode final : public System {
     if (Placements::find(partitioning.placement) == nullptr) {
       complain("unknown placement " + partitioning.placement);
     }
+    if (partitioning.prefer_primary != PartitioningOptions().prefer_primary &&
+        preferred_nodes(schedule_).empty()) {
+      std::string allowed = "none, a node up to " + to_name(NodeId(schedule_.cluster.nodes));
+      for (const auto& site : schedule_.topology.sites) allowed += ", " + site.name;
+      complain("cluster.prefer-primary: `" + partitioning.prefer_primary +
+                   "` is neither a node nor a site with nodes",
+               allowed);
+    }
     const std::string& detector = options_.membership.detector;
     if (Detectors::find(detector) == nullptr) complain("unknown failure detector " + detector);
     const auto& mechanisms = options_.sync.mechanisms;
@@ -283,7 +294,7 @@ class BuiltinNode final : public System {
     return seeds;
   }
 
-  [[nodiscard]] HostSpec host_of(NodeId node, ClusterId cluster,
+  [[nodiscard]] HostSpec host_of(const Kernel& kernel, NodeId node, ClusterId cluster,
                                  const std::shared_ptr<Commons>& commons,
                                  const Layout& layout) const {
     NodeConfig config{.node = node,
@@ -304,9 +315,11 @@ class BuiltinNode final : public System {
                   const std::string_view component = file.substr(0, file.find('.'));
                   return component == "store" || component == "sync";
                 },
-            .make = [config](Env& env, Observer& observer,
-                             const Installed& installed) -> std::unique_ptr<Process> {
+            .make = [config, &kernel](Env& env, Observer& observer,
+                                      const Installed& installed) -> std::unique_ptr<Process> {
               NodeConfig running = config;
+              // Seeds are host names, which a process resolves when it starts.
+              for (Address& seed : running.seeds) seed = kernel.address_of(NodeId(seed.value));
               // Software of version v reads and speaks wire formats 1 to v.
               running.reads = static_cast<WireFormat>(
                   std::min<std::uint32_t>(installed.version, kNewestFormat));

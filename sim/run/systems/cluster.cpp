@@ -3,6 +3,7 @@
 #include "model/check.hpp"
 #include "model/roles.hpp"
 #include "sim/run/systems/driven_client.hpp"
+#include "sim/run/systems/layout.hpp"
 
 namespace rejoin::sim {
 
@@ -35,6 +36,18 @@ std::vector<NodeAddress> nodes_of(const Schedule& schedule) {
   return nodes;
 }
 
+// None is remote unless the client's top-level site has nodes.
+void mark_remote_nodes(const Schedule& schedule, ClientId client, std::vector<NodeAddress>& nodes) {
+  if (schedule.topology.sites.empty()) return;
+  const std::vector<std::string> own = sites_around(schedule, client_address(client));
+  for (NodeAddress& each : nodes) {
+    each.is_remote =
+        own.empty() || std::ranges::count(sites_around(schedule, each.address), own.back()) == 0;
+  }
+  if (!std::ranges::all_of(nodes, &NodeAddress::is_remote)) return;
+  for (NodeAddress& each : nodes) each.is_remote = false;
+}
+
 std::vector<NodeAddress> targets_of_clients(const Schedule& schedule) {
   std::vector<NodeAddress> out = nodes_of(schedule);
   for (NodeAddress& each : out) {
@@ -51,8 +64,9 @@ void build_cluster(Kernel& kernel, const System& system, const Schedule& schedul
     if (is_initial_member(schedule.cluster, node)) kernel.start(node_address(node));
   }
   const ClientOptions options = system.client_options();
-  const std::vector<NodeAddress> nodes = targets_of_clients(schedule);
+  std::vector<NodeAddress> nodes = targets_of_clients(schedule);
   for (std::uint32_t c = 1; c <= schedule.cluster.clients; ++c) {
+    mark_remote_nodes(schedule, ClientId(c), nodes);
     HostSpec host = client_host(ClientId(c), options, nodes);
     system.equip_client(host, dispatching);
     kernel.add_host(std::move(host));

@@ -1,5 +1,6 @@
 #include "sim/run/systems/layout.hpp"
 
+#include <algorithm>
 #include <set>
 #include <string>
 
@@ -33,12 +34,58 @@ FailureDomains failure_domains(const Schedule& schedule, TopologyOptions::Kind l
   return out;
 }
 
+std::vector<std::string> sites_around(const Schedule& schedule, Address host) {
+  using Site = TopologyOptions::Site;
+  const std::vector<Site>& sites = schedule.topology.sites;
+  auto site = std::ranges::find_if(
+      sites, [host](const Site& each) { return std::ranges::binary_search(each.hosts, host); });
+  std::vector<std::string> out;
+  while (site != sites.end() && out.size() < sites.size()) {
+    out.push_back(site->name);
+    site = std::ranges::find(sites, site->within, &Site::name);
+  }
+  return out;
+}
+
+std::vector<NodeId> preferred_nodes(const Schedule& schedule) {
+  const std::string& name = schedule.node.partitioning.prefer_primary;
+  std::vector<NodeId> out;
+  if (name == PartitioningOptions().prefer_primary) return out;
+  const auto is_named = [&name](const std::string& each) { return same_name(each, name); };
+  for (NodeId node(1); node.value <= schedule.cluster.nodes; node = node.next()) {
+    if (is_named(to_name(node)) ||
+        std::ranges::any_of(sites_around(schedule, Address(node.value)), is_named))
+      out.push_back(node);
+  }
+  return out;
+}
+
+bool keeps_majorities(const Schedule& schedule, const std::set<NodeId>& lost) {
+  const PartitioningOptions& options = schedule.node.partitioning;
+  const PlacementSpec* const placement = Placements::find(options.placement);
+  if (!schedule.cluster.system.name.empty() || placement == nullptr) return false;
+  // After an eviction, other placements may put several replicas into one zone.
+  if (!placement->uses_zones && schedule.node.membership.remove_after != kNoLimit) return false;
+  const auto keeps_majority = [&lost](const std::vector<NodeId>& nodes) {
+    const auto down =
+        std::ranges::count_if(nodes, [&lost](NodeId node) { return lost.contains(node); });
+    return 2 * down < std::ssize(nodes);
+  };
+  std::vector<NodeId> members;
+  for (std::uint32_t n = 1; n <= founder_count(schedule); ++n) members.emplace_back(n);
+  const auto map = make_map(Epoch(1), options, members, nullptr, layout_of(schedule));
+  members.resize(std::min<std::size_t>(members.size(), schedule.node.raft.voters_max));
+  return map && keeps_majority(members) && std::ranges::all_of(map->owners, keeps_majority);
+}
+
 Layout layout_of(const Schedule& schedule) {
   Layout layout{.seed = schedule.seed};
   const std::vector<TopologyOptions::Site>& sites = schedule.topology.sites;
-  if (sites.empty() && schedule.cluster.capacities.empty()) return layout;
+  const std::vector<NodeId> preferred = preferred_nodes(schedule);
+  if (sites.empty() && schedule.cluster.capacities.empty() && preferred.empty()) return layout;
   std::vector<Layout::Machine>& machines = layout.machines.edit();
   machines.resize(schedule.cluster.nodes);
+  for (const NodeId node : preferred) machines[node.value - 1].is_preferred = true;
   for (const auto& [node, capacity] : schedule.cluster.capacities) {
     if (node.value <= machines.size()) machines[node.value - 1].capacity = capacity;
   }

@@ -42,7 +42,7 @@ constexpr std::array<std::string_view, 4> kOfSeveralValues = {
 bool is_of_builtin(const Selector& selector) {
   using Kind = Selector::Kind;
   return selector.kind == Kind::owner || selector.kind == Kind::owners ||
-         selector.kind == Kind::primary;
+         selector.kind == Kind::primary || selector.kind == Kind::follower_of;
 }
 
 // Whether a step could ever be told of it.
@@ -132,6 +132,7 @@ class OwnSystem final : public System {
     options.changes_are_refused = true;
     options.conflict.clear();  // values go as they are: to merge them is the system's work
     options.read = options.write = kUnstatedConsistency;
+    options.timestamps = Timestamps::each_try;  // it dates its own writes
     return options;
   }
   // Maelstrom's messages travel as datagrams, but have no size limit.

@@ -59,7 +59,7 @@ class NodeTally {
       using Who = Selector::Kind;
       const bool is_one = each.kind == Who::leader || each.kind == Who::follower ||
                           each.kind == Who::member || each.kind == Who::owner ||
-                          each.kind == Who::primary;
+                          each.kind == Who::primary || each.kind == Who::follower_of;
       if (each.kind == Who::node) {
         named_.insert(each.node);
       } else if (each.kind != Who::client && each.kind != Who::clients) {

@@ -38,8 +38,8 @@ std::string says_how_many(const std::vector<Key>& keys) {
 
 bool is_one(const Selectors& who) {
   using Kind = Selector::Kind;
-  constexpr Kind kOnes[] = {Kind::node,  Kind::leader, Kind::follower,      Kind::member,
-                            Kind::owner, Kind::twin,   Kind::random_in_role};
+  constexpr Kind kOnes[] = {Kind::node,  Kind::leader, Kind::follower,       Kind::member,
+                            Kind::owner, Kind::twin,   Kind::random_in_role, Kind::follower_of};
   if (who.size() != 1) return false;
   const Selector& only = who.front();
   return std::find(std::begin(kOnes), std::end(kOnes), only.kind) != std::end(kOnes) ||

@@ -122,6 +122,11 @@ std::vector<NodeId> find_nodes(const Selector& selector, const Moment& moment) {
       nodes = owners(moment, selector.argument);
       if (selector.kind == Who::owner && !nodes.empty()) nodes.resize(1);
       return nodes;
+    case Who::follower_of:
+      if (moment.world.primary_of(selector.argument).is_none()) return {};
+      nodes =
+          without(owners(moment, selector.argument), {moment.world.primary_of(selector.argument)});
+      return draw_from(nodes, 1, name, moment);
     case Who::primary: {
       const NodeId primary = moment.world.primary_of(selector.argument);
       return primary.is_none() ? std::vector<NodeId>() : std::vector{primary};

@@ -206,6 +206,7 @@ class Finder {
       case Kind::owner:
       case Kind::owners:
       case Kind::primary:
+      case Kind::follower_of:
       case Kind::others:
       case Kind::random_in_role:
       case Kind::twin:  // no name of a host that is there before the run

@@ -167,6 +167,19 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
     add_blind(schedule, out);
     add_gate(schedule, out);
     add_tombstones(schedule, out);
+
+    if (schedule.node.partitioning.prefer_primary != PartitioningOptions().prefer_primary) {
+      out.emplace_back(
+          "`cluster.prefer-primary` has no effect without `replicate: primary` or `raft`");
+    }
+    if (schedule.client.timestamps != ClientOptions().timestamps &&
+        schedule.node.store.versions == VersionScheme::none) {
+      out.emplace_back("`client.timestamps` has no effect without `versions`");
+    }
+  }
+  if (schedule.host.queue != 0 && schedule.host.service == Duration::zero() &&
+      schedule.host.bytes_per_s == 0) {
+    out.emplace_back("`host.queue` has no effect unless a fault slows a node; set `host.service`");
   }
   const PlacementSpec* const placement = Placements::find(schedule.node.partitioning.placement);
   const auto is_weight = [](const auto& each) { return each.second > 1; };

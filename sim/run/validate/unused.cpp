@@ -17,6 +17,8 @@ void add_unused_settings(const Schedule& schedule, std::vector<std::string>& war
   warn_if(node.partitioning.skip_promoted_source != usual.partitioning.skip_promoted_source,
           "cluster.skip-promoted-source");
   warn_if(node.coordinator.timeout != usual.coordinator.timeout, "coordinator.timeout");
+  warn_if(node.coordinator.digests, "coordinator.digests");
+  warn_if(schedule.client.timestamps != ClientOptions().timestamps, "client.timestamps");
   warn_if(node.sync.fetch_attempts != usual.sync.fetch_attempts, "fetch.attempts");
   warn_if(node.sync.retry_backoff != usual.sync.retry_backoff, "fetch.backoff");
   warn_if(node.sync.fetches_in_flight != usual.sync.fetches_in_flight, "fetch.in-flight");

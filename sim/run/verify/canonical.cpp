@@ -82,7 +82,7 @@ constexpr std::uint64_t enum_size() {
     return From;
   }
 }
-static_assert(enum_size<GateMode>() == 3 && enum_size<Consistency>() == 8);
+static_assert(enum_size<GateMode>() == 3 && enum_size<Consistency>() == 9);
 
 template <class T>
 concept List = wire_detail::IsVector<T>::value;

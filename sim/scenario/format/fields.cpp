@@ -126,6 +126,8 @@ const std::vector<Field>& fields() {
             kSubject, {"auto", "immediate", "staged"}),
       FIELD("cluster.transfers", node.partitioning.transfers,
             "Replicas that staged rebalancing copies at once", kCount),
+      FIELD("cluster.prefer-primary", node.partitioning.prefer_primary,
+            "A site or a node whose replicas lead their partitions whenever they are up to date"),
       FIELD("cluster.shortage", node.partitioning.shortage,
             "With fewer nodes than replicas: keep one replica per node, or leave the map unchanged",
             {}, {"as-many-as-nodes", "refuse"}),
@@ -155,6 +157,8 @@ const std::vector<Field>& fields() {
             {.least = kMillisecond.least, .traits = Field::kMayBeNever | Field::kNeverReset}),
       FIELD("membership.every-member-checks", node.membership.every_member_checks,
             "All members run health checks from their start; only the leader removes members"),
+      FIELD("membership.concurrent-checks", node.membership.concurrent_checks,
+            "Check all members at once, so that a dead one does not delay the others"),
       FIELD("membership.interval", node.membership.interval,
             "Time between health checks, probes or heartbeats; a detector may have another default",
             kProbe),
@@ -191,8 +195,14 @@ const std::vector<Field>& fields() {
             "Maximum log entries per message", kCount),
       FIELD("raft.appends-in-flight", node.raft.appends_in_flight,
             "Maximum unanswered messages per follower", kCount),
+      FIELD("raft.bytes-in-flight", node.raft.in_flight_bytes,
+            "Maximum size of unanswered entries per follower (0B: unlimited)"),
+      FIELD("raft.uncommitted-bytes", node.raft.uncommitted_bytes,
+            "Size of uncommitted entries above which new commands wait (0B: unlimited)"),
       FIELD("raft.snapshot-entries", node.raft.snapshot_entries,
-            "Applied entries between snapshots", kPositive),
+            "Applied entries between snapshots; one above 1MiB also waits for entries of half its "
+            "size",
+            kPositive),
       FIELD("raft.trailing-entries", node.raft.trailing_entries,
             "Entries kept in the log after a snapshot, for slow followers"),
       FIELD("raft.snapshot-chunk", node.raft.snapshot_chunk_bytes, "Size of one snapshot message",
@@ -240,6 +250,9 @@ const std::vector<Field>& fields() {
       FIELD("disk.sync", disk.sync, "Time until written data is durable"),
       FIELD("disk.read", disk.read, "Time to read one file"),
       FIELD("host.service", host.service, "Time that a process needs for each message"),
+      FIELD("host.queue", host.queue,
+            "Client requests that may wait for a busy node, which rejects any more (0: unlimited)",
+            {.most = kUint32Max, .traits = Field::kBuiltinNode}),
       FIELD("host.bytes-per-s", host.bytes_per_s,
             "Bytes per second at which a process reads messages (0B: unlimited)"),
       FIELD("disk.bandwidth", disk.bandwidth_bytes_per_s, "Bytes per second (0B: unlimited)"),
@@ -271,7 +284,8 @@ const std::vector<Field>& fields() {
       FIELD("tombstones.ack-delay", node.store.tombstone_ack_delay,
             "For rule `all-ack`: time since the last owner acknowledged", kSubject),
       FIELD("store.snapshot-log", node.store.snapshot_log_bytes,
-            "Log size that triggers a snapshot", kPositive),
+            "Log size that triggers a snapshot; at least half the last one, if that was above 1MiB",
+            kPositive),
       FIELD("store.fsync", node.store.fsync,
             "`always` syncs a write before it is acknowledged. With a duration, it is acknowledged "
             "first and synced within that time, so a power loss can take it",
@@ -282,12 +296,17 @@ const std::vector<Field>& fields() {
             "Sloppy quorum: the next member stores a hint for an owner that is down, and counts "
             "towards the level. Requires hinted-handoff",
             kSubject),
+      FIELD("coordinator.digests", node.coordinator.digests,
+            "A read gets the value from one replica and hashes from the others, as in Cassandra"),
       FIELD("gate", node.sync.gate,
             "Reads during repair. open: answer them; fence: reject them; redirect: also send "
             "direct readers to another replica",
             kSubject, {"open", "fence", "redirect"}),
       FIELD("fetch.in-flight", node.sync.fetches_in_flight, "Partitions repaired at once", kCount),
       FIELD("fetch.chunk", node.sync.fetch_chunk_bytes, "Size of one response", kPositive),
+      FIELD("fetch.throttle", node.sync.throttle_bytes_per_s,
+            "Bytes per second that a node may send, and receive, for repairs and moves (0B: "
+            "unlimited)"),
       FIELD("fetch.timeout", node.sync.fetch_timeout, "Timeout of one request", kMillisecond),
       FIELD("fetch.attempts", node.sync.fetch_attempts, "Attempts per source", kCount),
       FIELD("fetch.backoff", node.sync.retry_backoff, "Delay between attempts", kMillisecond),
@@ -303,6 +322,12 @@ const std::vector<Field>& fields() {
             "Time before the request is retried with another coordinator", kMillisecond),
       FIELD("client.timeout", client.timeout,
             "Time before the client gives up, leaving the outcome unknown", kMillisecond),
+      FIELD("client.backoff", client.backoff,
+            "Range of the random wait before a retry, which doubles with each failure (0s: none)"),
+      FIELD("client.timestamps", client.timestamps,
+            "first-try: a retry keeps the time of the first try; client: the client's clock dates "
+            "every try; each-try: each coordinator dates it anew",
+            kLevel, {"first-try", "client", "each-try"}),
       FIELD("client.avoid-silent", client.avoid_silent,
             "How long a coordinator that timed out is tried last"),
       FIELD("client.tries", client.tries, "Maximum tries per operation (0: until `timeout`)",
@@ -347,6 +372,10 @@ const std::vector<Field>& fields() {
 const Params& Field::params_in(const Schedule& schedule) const {
   static const Params none;
   return rules.params == nullptr ? none : rules.params(const_cast<Schedule&>(schedule));
+}
+
+std::string path_of(const Field& field) {
+  return (field.section.empty() ? "" : std::string(field.section) + ".") + std::string(field.key);
 }
 
 const Field* find_field(std::string_view section, std::string_view key) {

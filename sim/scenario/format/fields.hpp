@@ -59,6 +59,7 @@ struct Section {
 
 // In the order in which they are written.
 [[nodiscard]] const std::vector<Field>& fields();
+[[nodiscard]] std::string path_of(const Field& field);  // such as `cluster.nodes`
 [[nodiscard]] const Field* find_field(std::string_view section, std::string_view key);
 [[nodiscard]] std::vector<Section> sections_within(std::string_view parent);
 

@@ -85,6 +85,10 @@ const Form<Schedule> ScheduleReader::kFile = {
      [](const Schedule& schedule) { return write_form(kExpect, schedule.expect); }},
     {"thresholds", "thresholds", "Limits on metrics for `rejoin compare`; single runs ignore them"},
     {"goal", "goal", "What `rejoin compare` minimizes and requires when it recommends a candidate"},
+    {"features", "settings",
+     "Paths and the values that each seed draws; `rejoin fuzz` covers all valid pairs"},
+    {"knobs", "settings",
+     "Like `features`, but only some seeds draw each, and pairs are not counted"},
     {"candidates", "candidates",
      "Named strategies for `rejoin compare`: each as for --sync, or a map of paths as for --set"},
     {"conditions", "conditions",
@@ -92,6 +96,26 @@ const Form<Schedule> ScheduleReader::kFile = {
     {"measure", "measure", "Named quantities that `rejoin run` measures over the trials"},
     {"published", "published", "Where the expected values of `measure` were published"},
 };
+
+namespace {
+
+// Without sites, all replicas are local. The checkers then know that any two quorums meet.
+void widen_local_quorums(Schedule& schedule) {
+  const auto widen = [](auto& level) {
+    if (level == Consistency::local_quorum) level = Consistency::quorum;
+  };
+  widen(schedule.client.read);
+  widen(schedule.client.write);
+  for (Step& step : schedule.timeline) {
+    if (auto* operate = std::get_if<action::Operate>(&step.action)) widen(operate->level);
+    if (auto* workload = std::get_if<action::Workload>(&step.action)) {
+      widen(workload->read_level);
+      widen(workload->write_level);
+    }
+  }
+}
+
+}  // namespace
 
 Schedule ScheduleReader::read(const Tree& file) {
   if (!file.is_map()) {
@@ -116,6 +140,8 @@ Schedule ScheduleReader::read(const Tree& file) {
   if (const Tree* const membership = file.find("membership")) follow_detector(*membership);
   read_nemesis_section(file);
   schedule_.expect.nothing = file.find("found") != nullptr;
+  if (schedule_.topology.sites.empty() && schedule_.cluster.system.name.empty())
+    widen_local_quorums(schedule_);
   check_whole(file);
   return std::move(schedule_);
 }

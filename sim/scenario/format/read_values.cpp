@@ -286,6 +286,7 @@ void ScheduleReader::check_host(const Mark& mark, const Selector& host, ParamTyp
     case Kind::owner:
     case Kind::owners:
     case Kind::primary:
+    case Kind::follower_of:
       return asked_for_.push_back({mark, {host.argument}});
     case Kind::zone:
       return sites_.push_back({mark, host.argument});

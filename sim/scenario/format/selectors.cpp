@@ -19,6 +19,8 @@ const std::vector<SelectorForm>& selector_forms() {
       {"owners(key-7)", "key", "all owners of the key's partition"},
       {"primary(key-7)", "key",
        "the newest primary or Raft leader of the key's partition; none with `quorum`"},
+      {"follower(key-7)", "key",
+       "a random owner of the key's partition other than its primary; none with `quorum`"},
       {"zone(a)", "site", "every node in that region, zone or rack of the topology"},
       {"role(db)", "role", "every node of that role"},
       {"random(db)", "role", "a random node of that role"},

@@ -237,7 +237,11 @@ class Drawer {
       for (std::uint64_t i = 0; i < value.draw.count; ++i) {
         const Tree alternative = value.draw.at(i);
         const NodesHit hit = nodes_hit(name_hosts(alternative, nodes_, schedule_, {}), schedule_);
-        if (hit.roving != 0 && hit.nodes.empty() && hit.least <= expendable(schedule_)) {
+        // A whole zone is more than the victims of any epoch, so it needs an epoch of its own too.
+        const bool is_zone = nodes_hit(alternative, schedule_).least > expendable(schedule_) &&
+                             is_expendable(alternative, schedule_, vocabulary_);
+        if (is_zone ||
+            (hit.roving != 0 && hit.nodes.empty() && hit.least <= expendable(schedule_))) {
           out.push_back(alternative);
         }
       }

@@ -50,6 +50,7 @@ void add(const Selector& selector, const Schedule& schedule, Group& out) {
     case Kind::member:
     case Kind::owner:
     case Kind::primary:
+    case Kind::follower_of:
     case Kind::random_in_role:
       ++out.roving;
       return;

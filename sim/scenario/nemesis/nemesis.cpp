@@ -297,7 +297,7 @@ class Reader {
     if (value.text == "any-site") {
       for (const auto& site : schedule_.topology.sites) {
         const Tree inside = make_scalar("zone(" + site.name + ")", value.mark);
-        const bool spared = nodes_hit(inside, schedule_).least <= expendable(schedule_);
+        const bool spared = is_expendable(inside, schedule_, vocabulary_);
         if (out_.mode == Mode::bounded && !spared) continue;
         names.push_back(make_scalar(site.name, value.mark));
       }
@@ -426,7 +426,9 @@ class Reader {
       if (value.param != out || !value.draw.is_list) continue;
       for (std::uint64_t i = 0; i < value.draw.count; ++i) {
         const Tree alternative = value.draw.at(i);
-        if (nodes_hit(alternative, schedule_).least <= most) continue;
+        if (is_expendable(alternative, schedule_, vocabulary_) &&
+            (nodes_hit(alternative, schedule_).least <= most || !may_destroy(*fault.plugin)))
+          continue;
         complain(alternative.mark,
                  "a bounded nemesis can make at most " + std::to_string(most) +
                      (most == 1 ? " node" : " nodes") + " unavailable at once, but `" +
@@ -498,6 +500,13 @@ std::uint32_t expendable(const Schedule& schedule) {
     if (members >= 3) least = std::min(least, members);
   }
   return least == 0 ? 0 : (least - 1) / 2;
+}
+
+bool is_expendable(const Tree& hosts, const Schedule& schedule, const Vocabulary& vocabulary) {
+  const NodesHit hit = nodes_hit(hosts, schedule);
+  if (hit.least <= expendable(schedule)) return true;
+  return hit.least == hit.nodes.size() && vocabulary.keeps_majorities != nullptr &&
+         vocabulary.keeps_majorities(schedule, hit.nodes);
 }
 
 std::optional<Nemesis> read_nemesis(const Tree& section, Nemesis scalars,

@@ -101,6 +101,9 @@ using DrawnValues = std::vector<std::pair<std::string, Tree>>;
 // owners of any partition.
 [[nodiscard]] std::uint32_t expendable(const Schedule& schedule);
 
+// Whether these hosts may be out of action together: they are that few, or the placement allows it.
+[[nodiscard]] bool is_expendable(const Tree& hosts, const Schedule& schedule,
+                                 const Vocabulary& vocabulary);
 // Whether the fault destroys stored data with some values of its parameters.
 [[nodiscard]] bool may_destroy(const Vocabulary::Plugin& fault);
 

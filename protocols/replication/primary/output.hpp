@@ -1,0 +1,69 @@
+// What goes into the pure cores of a partition (leader.hpp, follower.hpp), and what comes out.
+//
+// A core reads its log, but never changes it, reads a clock or sends. After each input the driver
+// carries out the Output in the order of its fields. If the log has changed, it calls review().
+#pragma once
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "model/partition_map.hpp"
+#include "protocols/client/messages.hpp"
+#include "protocols/replication/primary/messages.hpp"
+
+namespace rejoin::replication::primary {
+
+// What the node knows at the moment of an input.
+struct Input {
+  MonotonicTime now;
+  WallTime wall;
+  const Versioned& known;  // the leadership of the partition
+  const PartitionMap& map;
+  std::optional<MonotonicTime> controller_heard{};
+  std::uint64_t serial = 0;  // of the next LogFetch
+};
+
+template <class Item>
+struct Addressed {
+  NodeId to;
+  Purpose purpose{};
+  Item item;
+};
+
+struct Output {
+  bool fell_behind = false;
+  std::optional<Offset> truncate{};
+  std::optional<FullCopy> install{};
+  std::vector<Entry> append{};
+  std::optional<Offset> commit{};
+  std::optional<std::uint64_t> repaired{};  // the records of one round trip
+  bool caught_up = false;
+  bool gave_up = false;
+
+  std::vector<std::pair<Address, ClientReply>> replies{};
+  std::vector<Addressed<Batch>> batches{};
+  std::optional<Addressed<Position>> position{};  // to no node: a ballot for the controller
+  std::optional<Change> change{};
+  std::vector<NodeId> permits_wanted{};
+
+  // Carries out `truncate`, `install`, `append` and `commit`. True if review() is due.
+  bool apply_to(Log& log, fact::WriteCause cause) {
+    if (truncate) log.truncate(*truncate);
+    if (install) log.install(*install);
+    for (Entry& entry : append) log.append(std::move(entry), cause);
+    if (commit) log.commit(*commit);
+    return truncate || install || !append.empty();
+  }
+};
+
+// What a core works on. The references outlive it.
+struct Seat {
+  NodeId self;
+  PartitionId partition;
+  const Settings& settings;
+  const Log& log;
+  Output& output;
+};
+
+}  // namespace rejoin::replication::primary

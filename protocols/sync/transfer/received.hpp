@@ -1,0 +1,46 @@
+// The records that a repair already has, so that no further source sends them again.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <span>
+#include <vector>
+
+#include "protocols/reconcile/items.hpp"
+#include "protocols/sync/messages.hpp"
+
+namespace rejoin::sync_detail {
+
+// `known` is sorted.
+[[nodiscard]] inline bool is_known(const std::vector<std::uint64_t>& known, const Record& record) {
+  return !known.empty() && std::ranges::binary_search(known, reconcile::digest_of(record));
+}
+
+class Received {
+ public:
+  void add(const Record& record) { digests_[record.key] = reconcile::digest_of(record); }
+
+  // Sets `known` and `until` for the keys that follow `after`.
+  void describe(FetchRequest& request) const {
+    constexpr std::size_t kDigestsMax = 512;
+    auto at = digests_.upper_bound(request.after);
+    for (; at != digests_.end() && request.known.size() < kDigestsMax; ++at)
+      request.known.push_back(at->second);
+    if (at != digests_.end()) request.until = std::prev(at)->first;
+    std::ranges::stable_sort(request.known);
+  }
+
+  [[nodiscard]] std::vector<std::uint64_t> digests_of(std::span<const Key> keys) const {
+    std::vector<std::uint64_t> out;
+    for (const Key& key : keys) {
+      if (const auto at = digests_.find(key); at != digests_.end()) out.push_back(at->second);
+    }
+    std::ranges::stable_sort(out);
+    return out;
+  }
+
+ private:
+  std::map<Key, std::uint64_t> digests_;
+};
+
+}  // namespace rejoin::sync_detail

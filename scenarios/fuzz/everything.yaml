@@ -1,0 +1,116 @@
+# yaml-language-server: $schema=../schema.json
+# Each seed draws a valid configuration of the built-in store, a workload, operator steps and faults.
+# A run checks whatever its configuration guarantees under those faults, and that the cluster recovers.
+format: 1
+name: everything
+cluster: { clients: 3, partitions: 4 }
+timeline:
+  - label: load
+    at: 1s
+    background: true
+    workload: { keys: key-1..key-20, for: 40s, clients: 3, think: 100ms..900ms, mix: { read: 40%, write: 50%, delete: 10% } }
+  - { label: change, at: 8s, set: { a: 1, b: 2, c: 3 }, background: true }
+  # Features replace these.
+  - { label: direct, at: 10s, wait: true }
+  - { label: grow, at: 10s, wait: true }
+  - { label: tidy, after: 10s, wait: true }
+  - { label: look, at: 50s, read: { keys: key-1..key-20, clients: 3 } }
+nemesis: { mode: bounded, from: 4s, until: 40s, preset: all }
+limits: { settle: 5m, settle-quiet: 6s }
+check:
+  - applied-exactly-once
+  - membership-agrees
+  - no-duplicate-nodes
+  - no-under-replicated-partitions
+  - one-map-an-epoch
+  - raft-acknowledged-entries-survive
+  - raft-election-safety
+  - raft-followers-catch-up
+  - raft-leader-completeness
+  - raft-leader-exists
+  - raft-log-matching
+  - raft-state-machine-safety
+expect: { vacuous: [applied-exactly-once, raft-leader-completeness] }
+
+# `any` stands for all registered plugins, or all choices. Repeated values are drawn more often.
+features:
+  preset: any
+  replicate: [any, quorum]
+  versions: any
+  conflict: [any, natural]
+  sync: any
+  client.write: [quorum, quorum, quorum, quorum, quorum, one, all, local-quorum]
+  client.read: [quorum, quorum, one, first, all, local-quorum]
+  read-fence: any
+  store.fsync: [always, always, 1s]
+  membership.detector: [any, heartbeat]
+  membership.remove-after: [0s, 5s, never]
+  cluster.nodes: [3, 4, 5, 6]
+  cluster.placement: any
+  cluster.rebalance: [immediate, staged]
+  zones:
+    none: {}
+    three-of-one:
+      topology: { sites: { a: [node-1, client-1], b: [node-2, client-2], c: [node-3, client-3] }, links: &links [
+        { between: [a, b], latency: 2ms }, { between: [b, c], latency: 5ms }, { between: [a, c], latency: 10ms }] }
+    three-of-two:
+      topology: { sites: { a: [node-1, node-4, client-1], b: [node-2, node-5, client-2], c: [node-3, node-6, client-3] }, links: *links }
+  workload:
+    mixed: {}
+    contended: { timeline.load.workload.keys: key-1..key-2, timeline.look.read.keys: key-1..key-2 }
+    large: { timeline.load.workload.keys: key-1..key-100, timeline.load.workload.value-size: 100B..4KiB }
+    direct: { timeline.direct: { at: 10s, background: true, read: { keys: key-1..key-20, via: node-2, direct: true, every: 500ms } } }
+  nemesis.preset: [all, hosts, network, disks, clocks, [hosts, network, disks], [hosts, network, disks], [hosts, network]]
+  outages:
+    short: {}
+    long: { nemesis.fault-window: 36s, nemesis.faults.crash: { every: 1s..4s, for: 15s..35s }, nemesis.faults.isolate: { every: 1s..4s, for: 15s..35s } }
+    frequent: { nemesis.faults.crash: { every: 500ms..3s, for: 200ms..3s }, nemesis.faults.restart: { every: 500ms..3s } }
+    total: { nemesis.mode: outages }
+  nemesis.swarm: [true, false]
+  operator:
+    none: {}
+    grow:
+      cluster.initial-members: 3
+      timeline.grow: { at: { pick: 2s..20s }, join: node-4 }
+      timeline.tidy: { after: { pick: 1s..20s }, cleanup: nodes }
+    shrink: { nemesis.faults.leave: {}, nemesis.faults.join: {} }
+    replace: { nemesis.faults.remove: {} }
+    upgrade: { nemesis.faults.upgrade: { every: 3s..10s } }
+
+knobs:
+  cluster.partitions: [1, 16]
+  cluster.replication: [5]
+  cluster.transfers: [1]
+  cluster.prefer-primary: [node-1, node-3]
+  membership.interval: [1s]
+  membership.concurrent-checks: [true]
+  membership.every-member-checks: [true]
+  raft.learners: [false]
+  raft.entries-per-append: [1]
+  raft.bytes-in-flight: [256B]
+  raft.uncommitted-bytes: [64B]
+  snapshots:
+    often: { raft.snapshot-entries: 8, raft.trailing-entries: 2, raft.snapshot-chunk: 1KiB, store.snapshot-log: 2KiB }
+  tombstones: [{ rule: none }, { rule: all-ack, ack-delay: 20s }, { rule: after-repair, repair-delay: 20s }]
+  coordinator.sloppy: [true]
+  coordinator.digests: [true]
+  fetch.chunk: [100B]
+  fetch.in-flight: [1]
+  fetch.throttle: [50kB, 1MB]
+  client.try-timeout: [100ms, 500ms]
+  client.backoff: [10ms..1s]
+  client.cached-map: [true]
+  client.read-first: [true]
+  client.timestamps: [client]
+  host: [{ service: 1ms, queue: 1 }]
+  # Flags and choices of every plugin are drawn without being listed.
+  parameters:
+    period: [1s]
+    backlog: [200B]
+    min-in-sync: [2]
+    # With `diverged: stop` or `failover: none`, only an operator could make the cluster recover.
+    diverged: [truncate, copy]
+    failover: [auto, in-sync, longest-log]
+    lag: [3s]
+    poll: [500ms, 5s]
+    node-timeout: [1s]
