@@ -1,7 +1,7 @@
 // The chain from cause to violation. The causal past of a violation is nearly the whole run, since
 // heartbeats connect everything. So this starts from what the invariant names (operations, keys,
 // nodes, terms, entries), gathers what touched those, and keeps the links that matter most.
-// It only selects events; every statement about a cause comes from sim/run/observers/why.hpp.
+// It only selects events; every statement about a cause comes from why.hpp or outages.cpp.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -224,6 +224,9 @@ class ChainMaker {
 
   // Of the last stale read that the failure names. If it names no read, of a write that is lacking.
   [[nodiscard]] ReadDiagnosis diagnose() const {
+    if (std::string outage = why_unavailable(run_, failure_);
+        !outage.empty() || failure_.name == "operations-succeed")
+      return {.summary = std::move(outage)};
     std::vector<const Operation*> latest(operations_.rbegin(), operations_.rend());
     for (const Operation* read : latest) {
       const auto stale = all_.stale_reads.find(read->id);
@@ -358,7 +361,9 @@ class ChainMaker {
     const auto is_latest = [&] { return said.emplace(noted.who, name_of(what)).second; };
     if (const auto partition = std::visit(kPartitionOf, what)) {
       const auto key = partitions_.find(*partition);
-      if (key == partitions_.end() || !mentions(named_, noted.who) || !is_latest()) return;
+      if (key == partitions_.end()) return;
+      if (is_any<BecamePrimary>(what)) return add(Rank::data, "state", noted);
+      if (!mentions(named_, noted.who) || !is_latest()) return;
       add(Rank::context, "state", noted,
           is_any<GateOpened>(what) ? ", the partition of " + key->second : "");
     } else if (is_any<BecameLeader, LostLeadership, LeadingShown>(what)) {

@@ -61,6 +61,7 @@ const Operation* Recording::operation(RequestId id) const {
 
 Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime until) {
   Recording out;
+  out.schedule = schedule;
   auto scribe = std::make_unique<Scribe>(schedule, until, options.trace);
   options.trace = scribe.get();
   options.events = &out.pictured;

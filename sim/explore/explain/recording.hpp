@@ -25,6 +25,7 @@ struct Recording {
     std::uint64_t content = 0;  // a hash of what the host was given
   };
 
+  Schedule schedule;
   RunRecord record;
   Summary summary;
   RunEvents pictured;
@@ -43,6 +44,8 @@ struct Recording {
                                    MonotonicTime until = kForever);
 
 // ---- words.cpp ----
+// To two digits: `1.4ms`.
+[[nodiscard]] std::string rounded(Duration duration);
 // `node-1 becomes the leader of term 2`; empty for a fact that tells a reader nothing.
 [[nodiscard]] std::string told(const Recording::Noted& noted);
 // `node-1 sends ReplicaWrite to node-2`, and what became of it.
@@ -63,6 +66,11 @@ struct Recording {
 // From the faults `causes` to the failure.
 [[nodiscard]] Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
                                           const Labels& causes);
+
+// ---- outages.cpp ----
+// Why operations went unanswered, or a healthy node was evicted. Empty if the run does not show it.
+[[nodiscard]] std::string why_unavailable(const Recording& run,
+                                          const Explanation::Failure& failure);
 
 // ---- contrast.cpp ----
 struct Twins {

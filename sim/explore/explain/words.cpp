@@ -19,17 +19,6 @@ std::string clipped(std::string_view text) {
   return printable(text.substr(0, kShownBytes)) + (text.size() > kShownBytes ? "..." : "");
 }
 
-// To two digits: `1.4ms`.
-std::string rounded(Duration duration) {
-  Duration unit{1};
-  while (duration / unit >= 100) unit *= 10;
-  duration = (duration + unit / 2) / unit * unit;
-  if (unit != 100us && unit != 100ms) return rejoin::to_text(duration);
-  const auto tenths = duration / unit;
-  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +
-         (unit == 100us ? "ms" : "s");
-}
-
 // What the publisher of a fact does.
 struct Deed {
   using Text = std::string;
@@ -60,6 +49,9 @@ struct Deed {
     for (const fact::RaftServer& voter : f.voters) voters.push_back(voter.node);
     return "becomes the leader of term " + number(f.term) +
            (voters.empty() ? "" : ", elected by " + list_text(voters));
+  }
+  Text operator()(const fact::BecamePrimary& f) const {
+    return "begins to lead " + to_name(f.partition) + " in epoch " + std::to_string(f.epoch);
   }
   Text operator()(const fact::LostLeadership&) const { return "stops being the leader"; }
   Text operator()(const fact::LeadingShown& f) const {
@@ -170,6 +162,16 @@ std::string occasion_of(const Recording& run, std::uint64_t number) {
 }
 
 }  // namespace
+
+std::string rounded(Duration duration) {
+  Duration unit{1};
+  while (duration / unit >= 100) unit *= 10;
+  duration = (duration + unit / 2) / unit * unit;
+  if (unit != 100us && unit != 100ms) return rejoin::to_text(duration);
+  const auto tenths = duration / unit;
+  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +
+         (unit == 100us ? "ms" : "s");
+}
 
 bool mentions(std::string_view text, std::string_view name) {
   if (name.empty()) return false;

@@ -50,6 +50,14 @@ const CausalLog::Node& CausalLog::node(NodeId id) const {
   return entry_or(nodes_, id, &no_node_);
 }
 
+std::span<const CausalLog::Promotion> CausalLog::promotions(PartitionId partition,
+                                                            Instant until) const {
+  const auto all = promotions_.find(partition);
+  if (all == promotions_.end()) return {};
+  const auto event_of = [](const Promotion& each) { return each.when.event; };
+  return {all->second.begin(), std::ranges::upper_bound(all->second, until.event, {}, event_of)};
+}
+
 // ---- Messages ------------------------------------------------------------------------------
 
 // A former member is still where it was.
@@ -215,6 +223,9 @@ void CausalLog::note_node(const Noted& noted) {
   } else if (is_any<MembersApplied>(what) && std::exchange(view_, world_.view()) != world_.view()) {
     for (const auto& [id, each] : world_.nodes())
       set_span(nodes_[id].outside, !each.member, noted.at);
+  } else if (const auto* const primary = std::get_if<BecamePrimary>(&what)) {
+    promotions_[primary->partition].push_back(
+        {noted.node, primary->epoch, {noted.at, noted.event}});
   } else if (const auto* const started = std::get_if<RepairStarted>(&what)) {
     node.repairs[started->partition].push_back(noted);
   } else if (const auto* const completed = std::get_if<RepairCompleted>(&what)) {

@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -78,6 +79,12 @@ class CausalLog : public TraceSink {
     std::vector<Span> starting;  // from a start until the process first serves, stores or repairs
     std::map<PartitionId, std::vector<Noted>> repairs;
   };
+  // A node becomes the primary or the Raft leader of a partition.
+  struct Promotion {
+    NodeId node;
+    std::uint64_t epoch = 0;
+    Instant when;
+  };
   // A node reads its copy.
   struct Look {
     Instant when;
@@ -111,6 +118,7 @@ class CausalLog : public TraceSink {
   [[nodiscard]] const Write& write(RequestId id) const;
   [[nodiscard]] const Read& read(RequestId id) const;
   [[nodiscard]] const Node& node(NodeId id) const;
+  [[nodiscard]] std::span<const Promotion> promotions(PartitionId partition, Instant until) const;
 
   void on_event(const TraceEvent& event) override;
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
@@ -143,6 +151,7 @@ class CausalLog : public TraceSink {
   std::map<RequestId, Write> writes_;
   std::map<RequestId, Read> reads_;
   std::map<NodeId, Node> nodes_;
+  std::map<PartitionId, std::vector<Promotion>> promotions_;
   std::map<std::pair<MessageKind, std::uint64_t>, RequestId> tagged_;  // writes by their Tag
   std::uint64_t view_ = 0;     // World::view when membership was last noted
   Quorum* hearing_ = nullptr;  // the one that gets an answer in this event

@@ -1,14 +1,14 @@
 #include "sim/run/observers/why.hpp"
 
 #include <algorithm>
-#include <map>
+
 #include <set>
 #include <span>
 #include <utility>
 
-#include "model/records/run_events.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/causal_log.hpp"
+#include "sim/run/observers/why_leaders.hpp"
 
 namespace rejoin::sim {
 namespace why {
@@ -213,6 +213,8 @@ class Replica {
     const Text out = "the older one has the later timestamp, because ";
     if (other.stamped > ours.stamped)
       return out + "a delayed or repeated request for it was stamped at " + seconds(other.stamped);
+    if (ours.version.writer.is_none() || other.version.writer.is_none())
+      return out + "one of them was stamped by its client, whose clock differs";
     const bool is_hybrid = log_.options().store.versions == VersionScheme::hlc;
     const Text clock = out + (is_hybrid ? "the hybrid clock of " : "the clock of ") +
                        to_name(ours.version.writer) + ", which stamped ";
@@ -254,6 +256,9 @@ class Replica {
       }
       if (written->cause == fact::WriteCause::collection)
         return {{end.at, had + ", but discarded it with a tombstone" + when}};
+      if (by_repair && write_.level == kUnstatedConsistency)
+        return {{end.at, had + ", but" + when + " it went back to its leader's copy, " +
+                             named(written->origin)}};
       if (copies_[held].erased) {
         return {{end.at,
                  had + " but " + no_tombstone() + ", so it accepted " + named(written->origin) +
@@ -434,6 +439,24 @@ Cause cause_of(const Replica& replica, const Operation& write) {
   return replica.lack(noun_of(write) + " " + to_name(write.id)).cause;
 }
 
+// Adds the failover that lost the write, if there was one, and what became of its copies.
+bool add_failover(const CausalLog& log, const Operation& write, Instant now, ReadDiagnosis& out) {
+  const auto holds = [&](NodeId node, Instant at) { return Replica(log, write, node, at).has(); };
+  const std::optional<Cause> failover = lossy_failover(log, write, now, holds);
+  if (!failover) return false;
+  out = {.summary = opening(write) + "; " + failover->says, .causes = {*failover}};
+  std::vector<Cause> losses;
+  for (const auto& [node, copies] : log.copies(write.key)) {
+    const Replica replica(log, write, node, now);
+    if (!replica.ever_had() || replica.has()) continue;
+    losses.push_back(replica.lack("it").cause);
+    out.causes.push_back(cause_of(replica, write));
+  }
+  std::ranges::stable_sort(losses, {}, &Cause::at);
+  for (const Cause& loss : losses) out.summary += sentence(loss.says);
+  return true;
+}
+
 // The nodes whose copies made the answer.
 std::vector<NodeId> copies_read(const CausalLog& log, const Operation& read) {
   const auto& quorums = log.read(read.id).quorums;
@@ -487,6 +510,9 @@ ReadDiagnosis why_read_missed(const CausalLog& log, const Operation& read,
                        : ", because this system does not show what its nodes store";
     return out;
   }
+  if (const std::string deposed = why::deposed_leader(log, read, missed); !deposed.empty())
+    return {.summary = out.summary + deposed};
+  if (why::add_failover(log, missed, log.read(read.id).returned, out)) return out;
   if (read.direct || log.world().is_fixed() || read.level == kUnstatedConsistency) {
     out.summary += why::of_copy(log, read, missed, read.served_by, "it", out.causes);
     return out;
@@ -512,6 +538,7 @@ ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
     return {.summary = why::of_preloaded(log.world(), write, violation.node)};
   const PartitionId partition = log.world().partition_of_key(write.key);
   const CausalLog::Instant now{violation.at, violation.event};
+  if (why::add_failover(log, write, now, out)) return out;
   const bool is_of_node =
       !violation.node.is_none() && !why::Replica(log, write, violation.node, now).has();
   for (const auto& [id, node] : log.world().nodes()) {
@@ -542,43 +569,6 @@ std::string why_without_log(const Schedule& schedule, const World& world, const 
   if (history.writes.size() != 1 || !should_have_it || !why::is_long(down, write)) return {};
   return why::opening(write) + "; " + why::never_reached(read.served_by, down, write) + ", and " +
          why::kNothingSince;
-}
-
-void explain(const Schedule& schedule, const RunOptions& options,
-             const std::vector<WrongRead>& wrong, RunRecord& record) {
-  if (wrong.empty()) return;
-  std::map<RequestId, const Operation*> operations;
-  for (const Operation& each : record.history) operations[each.id] = &each;
-  std::set<Key> keys;
-  MonotonicTime end{};
-  for (const WrongRead& each : wrong) {
-    keys.insert(each.key);
-    end = std::max(end, operations.at(each.read)->returned.value_or(end));
-  }
-  CausalLog log(schedule, {.keys = std::move(keys)});
-  if (record.shows_keys) {
-    Schedule replay = schedule;
-    replay.limits.virtual_time = end.time_since_epoch();
-    (void)run(replay, {.expectations = false,
-                       .trace = &log,
-                       .dispatch = options.dispatch,
-                       .weather = options.weather,
-                       .verdict_only = true});
-  }
-  std::map<RequestId, std::string> texts;
-  for (const WrongRead& each : wrong) {
-    // The history has no preloaded writes, and that of a long run none of a workload.
-    const Operation* const missed = operations.contains(each.missed)
-                                        ? operations.at(each.missed)
-                                        : log.world().find_write(each.missed);
-    if (missed == nullptr) continue;
-    const std::string& text = texts[each.read] =
-        why_read_missed(log, *operations.at(each.read), *missed).summary;
-    if (options.events != nullptr) options.events->stale_reads.at(each.read).why = text;
-  }
-  for (ReadRecord& read : record.reads) {
-    if (texts.contains(read.operation.id)) read.why = texts.at(read.operation.id);
-  }
 }
 
 }  // namespace rejoin::sim

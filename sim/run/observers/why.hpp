@@ -1,5 +1,5 @@
 // Why a read missed a write, or a node lacks one: the first link that broke between the write and
-// the copy. This is the only analysis of causes; `rejoin run` and `rejoin explain` both print it.
+// the copy. `rejoin run` and `rejoin explain` both print it.
 //
 // Invariants:
 // 1. Every statement follows from the causal log (causal_log.hpp). If the log does not show a

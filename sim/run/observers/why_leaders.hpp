@@ -1,0 +1,29 @@
+// The causes that lie in a change of a partition's leader. The invariants of why.hpp apply.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "sim/run/observers/causal_log.hpp"
+
+namespace rejoin::sim::why {
+
+// Whether a node had the write, or a newer one, at that instant.
+using Holds = std::function<bool(NodeId, CausalLog::Instant)>;
+
+// The first node that took over the partition without an acknowledged write, and still lacks it.
+[[nodiscard]] std::optional<ReadDiagnosis::Cause> lossy_failover(const CausalLog& log,
+                                                                 const Operation& write,
+                                                                 CausalLog::Instant now,
+                                                                 const Holds& holds);
+
+// Empty unless a former leader answered the read, and a successor had acknowledged the write.
+[[nodiscard]] std::string deposed_leader(const CausalLog& log, const Operation& read,
+                                         const Operation& missed);
+
+// Empty unless the partition's last leader was down from before the operation until `now`.
+[[nodiscard]] std::string missing_leader(const CausalLog& log, const Operation& failed,
+                                         CausalLog::Instant now);
+
+}  // namespace rejoin::sim::why

@@ -1,0 +1,50 @@
+// Replays a run with a causal log, to explain its stale reads.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "model/records/run_events.hpp"
+#include "sim/run/observers/causal_log.hpp"
+#include "sim/run/observers/why.hpp"
+
+namespace rejoin::sim {
+
+void explain(const Schedule& schedule, const RunOptions& options,
+             const std::vector<WrongRead>& wrong, RunRecord& record) {
+  if (wrong.empty()) return;
+  std::map<RequestId, const Operation*> operations;
+  for (const Operation& each : record.history) operations[each.id] = &each;
+  std::set<Key> keys;
+  MonotonicTime end{};
+  for (const WrongRead& each : wrong) {
+    keys.insert(each.key);
+    end = std::max(end, operations.at(each.read)->returned.value_or(end));
+  }
+  CausalLog log(schedule, {.keys = std::move(keys)});
+  if (record.shows_keys) {
+    Schedule replay = schedule;
+    replay.limits.virtual_time = end.time_since_epoch();
+    (void)run(replay, {.expectations = false,
+                       .trace = &log,
+                       .dispatch = options.dispatch,
+                       .weather = options.weather,
+                       .verdict_only = true});
+  }
+  std::map<RequestId, std::string> texts;
+  for (const WrongRead& each : wrong) {
+    // The history has no preloaded writes, and that of a long run none of a workload.
+    const Operation* const missed = operations.contains(each.missed)
+                                        ? operations.at(each.missed)
+                                        : log.world().find_write(each.missed);
+    if (missed == nullptr) continue;
+    const std::string& text = texts[each.read] =
+        why_read_missed(log, *operations.at(each.read), *missed).summary;
+    if (options.events != nullptr) options.events->stale_reads.at(each.read).why = text;
+  }
+  for (ReadRecord& read : record.reads) {
+    if (texts.contains(read.operation.id)) read.why = texts.at(read.operation.id);
+  }
+}
+
+}  // namespace rejoin::sim
