@@ -27,7 +27,7 @@ set_source_files_properties(support/machines.cpp support/test_main.cpp PROPERTIE
 
 # Protocols, the whole node included, are tested without any library of sim/.
 rejoin_suite(data FOLDERS protocols/reconcile protocols/versions protocols/store protocols/client
-    protocols/sync protocols/sync/hints protocols/sync/mechanisms
+    protocols/sync protocols/sync/hints protocols/sync/mechanisms protocols/replication
   LINK rejoin_protocols rejoin_model)
 rejoin_suite(consensus MERGE_INTO data FOLDERS model protocols/log protocols/raft protocols/membership
     protocols/partitioning protocols/coordinator protocols/node
@@ -94,7 +94,7 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors measurements operator_steps preload primary raft_groups rebalancing
-    reconciliation verdicts)
+    reconciliation verdicts combinations controls everything presets refill causes)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
@@ -183,6 +183,11 @@ if(REJOIN_REAL)
   rejoin_test("e2e/servers: Patroni, Redis Cluster and the Go store survive a failover" TIER extended
     TARGETS rejoin PACKAGES ${go} patroni python3-etcd
     COMMAND ${here}/e2e/servers/clusters.sh ${rejoin} patroni redis-cluster raft-store)
+  foreach(system redis postgres memberlist)
+    rejoin_test("e2e/servers: the model of ${system} has the timing of the real program" TIER extended
+      TARGETS rejoin PACKAGES ${go} patroni python3-etcd
+      COMMAND ${here}/e2e/servers/presets.sh ${rejoin} ${system})
+  endforeach()
   foreach(system etcd nats rabbitmq redis zookeeper)
     rejoin_test("e2e/servers: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
       COMMAND ${here}/e2e/servers/servers.sh ${rejoin} ${system})

@@ -56,8 +56,9 @@ class Detection(Case):
         self.passing(CRASH, *late, "check.dead-nodes-detected.within=30s")
 
     def test_views_that_have_just_started_do_not_count_as_agreement(self):
-        moved = CRASH.replace("crash: follower", "move: nodes")
-        self.assertIn("health-views-agree", self.broken(moved, "membership.detector=phi-accrual"))
+        restarted = CRASH.replace("crash: follower", "restart: nodes")
+        unheard = ("network.latency-by-purpose.membership=1h", "membership.remove-after=never")
+        self.assertIn("health-views-agree", self.broken(restarted, "membership.detector=phi-accrual", *unheard))
         self.assertEqual(self.report(CRASH, "membership.detector=none", "check=[health-views-agree]")["verdict"], "vacuous")
 
     def test_a_lost_health_check_is_no_disagreement(self):

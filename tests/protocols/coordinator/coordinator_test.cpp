@@ -499,7 +499,7 @@ TEST_CASE("messages from those who may not send them, or of no sense, are refuse
   bad.operation = static_cast<OperationKind>(9);
   CHECK_FALSE(accepts(client, bad));
   bad = good;
-  bad.level = static_cast<Consistency>(8);
+  bad.level = static_cast<Consistency>(9);
   CHECK_FALSE(accepts(client, bad));
   bad = make(2, kWrite, Consistency::one, "v");
   bad.direct = true;

@@ -267,24 +267,17 @@ TEST_CASE("an attempt that nobody answers is tried elsewhere after timeout and b
                        machine, consensus);
   test::ComponentHost host(env, bus, component);
   host.start();
-  host.run_to(test::at(10s));
+  // Each attempt lasts 10 s and asks the other seed after 1 s. The backoff doubles up to 8 s.
   CHECK(env.take_sent<JoinRequest>().size() == 1);
-  host.run_to(test::at(11s - 1ns));
-  CHECK(env.take_sent<JoinRequest>().empty());
-  host.run_to(test::at(11s));
-  auto second = env.take_sent<JoinRequest>();
-  REQUIRE(second.size() == 1);
-  CHECK(second[0].first == Address(2));
-  // 1 s, 2 s, 4 s, 8 s, and 8 s from then on.
-  host.run_to(test::at(23s));
-  CHECK(env.take_sent<JoinRequest>().size() == 1);
-  host.run_to(test::at(37s));
-  CHECK(env.take_sent<JoinRequest>().size() == 1);
-  host.run_to(test::at(55s));
-  CHECK(env.take_sent<JoinRequest>().size() == 1);
-  host.run_to(test::at(73s));
-  CHECK(env.take_sent<JoinRequest>().size() == 1);
-  CHECK(bus.facts_of<fact::JoinRequested>().size() == 6);
+  for (const Duration due : {1s, 11s, 12s, 23s, 24s, 37s, 38s, 55s, 56s, 73s}) {
+    CAPTURE(due.count());
+    host.run_to(test::at(due - 1ns));
+    CHECK(env.take_sent<JoinRequest>().empty());
+    host.run_to(test::at(due));
+    const auto sent = env.take_sent<JoinRequest>();
+    REQUIRE(sent.size() == 1);
+    if (due == 1s) CHECK(sent[0].first == Address(2));
+  }
 }
 
 TEST_CASE("a life is durable before anything is said in its name") {

@@ -83,6 +83,13 @@ class Schedule {
     if (!world_.is_up(leader)) return;
     const std::uint32_t n = some_node();
     // Servers 1 to 3 stay, so that who is asked to recover is always there.
+    if (n == 1) {
+      std::vector<std::uint32_t> voters = {1, 2, 3};
+      for (const std::uint32_t other : world_.nodes()) {
+        if (other > 3 && pick(2) == 0) voters.push_back(other);
+      }
+      (void)world_.set_voters(leader, voters);
+    }
     if (n <= 3) return;
     (void)(pick(2) == 0 ? world_.add(leader, n) : world_.remove(leader, n));
   }

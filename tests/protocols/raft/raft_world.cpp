@@ -46,9 +46,14 @@ struct ToText {
     return " refused " + std::to_string(m.index.value) + " hint " + at(m.hint_index, m.hint_term);
   }
   std::string operator()(const Heartbeat& m) const {
-    return " commit " + std::to_string(m.commit.value) + " match " + std::to_string(m.match.value);
+    return " commit " + std::to_string(m.commit.value) + " match " + std::to_string(m.match.value) +
+           (m.quiesce ? " quiesce" : "") + (m.timeout_now ? " timeout-now" : "");
   }
   std::string operator()(const HeartbeatResponse&) const { return ""; }
+  std::string operator()(const ReadIndex& /*m*/) const { return ""; }
+  std::string operator()(const ReadIndexResponse& m) const {
+    return " index " + std::to_string(m.index.value);
+  }
   std::string operator()(const InstallSnapshot& m) const {
     return " index " + at(m.index, m.index_term) + " bytes " + std::to_string(m.offset) + "+" +
            std::to_string(m.chunk.size()) + " of " + std::to_string(m.size_bytes);
@@ -111,6 +116,8 @@ void RaftWorld::boot(Host& host) {
   }
   host.core = std::make_unique<Core>(kGroup, options_, std::move(*restored), now_);
   rewrite_log(host);
+  host.reads.clear();
+  if (dynamic_) host.core->make_dynamic(*this, *dynamic_);
   host.core->set_identity(now_, host.id);
   drain(host);
 }
@@ -256,6 +263,58 @@ Proposed RaftWorld::add(std::uint32_t leader, std::uint32_t node, std::uint64_t 
   return proposed;
 }
 
+Proposed RaftWorld::set_voters(std::uint32_t leader, const std::vector<std::uint32_t>& nodes) {
+  Host& h = host(leader);
+  MemberChange change;
+  for (const std::uint32_t node : nodes) change.voters.emplace_back(node);
+  const Proposed proposed = h.core->propose_member(now_, change, {});
+  drain(h);
+  return proposed;
+}
+
+bool RaftWorld::transfer(std::uint32_t leader, std::uint32_t to) {
+  const bool has_begun = host(leader).core->transfer_leadership(now_, {NodeId(to)});
+  drain(host(leader));
+  return has_begun;
+}
+
+void RaftWorld::read(std::uint32_t node) {
+  Host& h = host(node);
+  Read read{{ClientId(node), ++reads_},
+            h.core->term(),
+            {},
+            committed_.empty() ? LogIndex{} : committed_.rbegin()->first};
+  if (h.core->role() == Role::leader) {
+    read.stamp = h.core->begin_read(now_);
+  } else {
+    h.core->ask_read_index(now_, read.id, 0);
+  }
+  h.reads.push_back(read);
+  drain(h);
+}
+
+void RaftWorld::answer_reads(Host& h, const std::vector<RequestId>& readable) {
+  std::erase_if(h.reads, [&](const Read& read) {
+    const bool is_confirmed =
+        !read.stamp.is_none() && read.term == h.core->term() && read.stamp <= h.core->confirmed();
+    if (!is_confirmed && std::ranges::count(readable, read.id) == 0) return false;
+    events_.push_back(to_name(h.id.node) + ": answers read " + std::to_string(read.id.n) +
+                      " at index " + std::to_string(h.core->commit().value));
+    if (h.core->commit() < read.committed) violate("a stale read");
+    return true;
+  });
+}
+
+void RaftWorld::set_live(std::uint32_t node, bool is_live) {
+  silent_.erase(node);
+  if (!is_live) silent_.insert(node);
+  for (auto& [id, h] : hosts_) {
+    if (h.core == nullptr || id == node) continue;
+    h.core->on_liveness(now_, NodeId(node));
+    drain(h);
+  }
+}
+
 Proposed RaftWorld::remove(std::uint32_t leader, std::uint32_t node) {
   Host& h = host(leader);
   const Proposed proposed =
@@ -330,6 +389,7 @@ void RaftWorld::drain(Host& h) {
   if (const auto draw = h.core->election_draw()) {
     h.core->supply_draw(random_bits(h.id.node, *draw));
   }
+  answer_reads(h, out.readable);
   if (out.caught_up) {
     const std::string missed = out.missed == 0 ? "" : ", missed " + std::to_string(out.missed);
     events_.push_back(to_name(h.id.node) + ": caught up" + missed);
@@ -459,7 +519,8 @@ std::string RaftWorld::summary(std::uint32_t node) const {
     text +=
         (server.voter ? " " : " (") + std::to_string(server.node.value) + (server.voter ? "" : ")");
   }
-  return text;
+  return text + (c.configuration().is_joint() ? " joint" : "") +
+         (c.is_quiescent() ? " quiescent" : "");
 }
 
 }  // namespace rejoin::raft

@@ -14,7 +14,7 @@
 
 namespace rejoin::raft {
 
-class RaftWorld {
+class RaftWorld : public Liveness {
  public:
   struct Envelope {
     NodeId from;
@@ -25,6 +25,7 @@ class RaftWorld {
   explicit RaftWorld(const RaftOptions& options = {}) : options_(options) {}
 
   // ---- Setting up ----
+  void make_dynamic(DynamicOptions options) { dynamic_ = options; }
   void found(const std::vector<std::uint32_t>& nodes);
   // An empty disk that waits to be added.
   void add_empty(std::uint32_t node, std::uint64_t incarnation = 1);
@@ -57,6 +58,13 @@ class RaftWorld {
   Proposed add(std::uint32_t leader, std::uint32_t node, std::uint64_t incarnation = 1);
   Proposed remove(std::uint32_t leader, std::uint32_t node);
   void compact(std::uint32_t node);
+  Proposed set_voters(std::uint32_t leader, const std::vector<std::uint32_t>& nodes);
+  bool transfer(std::uint32_t leader, std::uint32_t to);
+  // At a leader or a follower. The answer is an event, and a violation if it is stale.
+  void read(std::uint32_t node);
+  // All other nodes begin or cease to hear this one.
+  void set_live(std::uint32_t node, bool is_live);
+  [[nodiscard]] bool is_live(NodeId node) const override { return !silent_.contains(node.value); }
 
   void cut(std::uint32_t a, std::uint32_t b);
   void heal() { cuts_.clear(); }
@@ -80,6 +88,12 @@ class RaftWorld {
   [[nodiscard]] std::string summary(std::uint32_t node) const;
 
  private:
+  struct Read {
+    RequestId id;
+    Term term;
+    Stamp stamp;         // none at a follower
+    LogIndex committed;  // anywhere, when it began
+  };
   struct Host {
     ServerId id;
     std::unique_ptr<Core> core;  // null while it is down
@@ -93,11 +107,13 @@ class RaftWorld {
     bool rewrite = false;
     std::deque<std::shared_ptr<const Bytes>> saves;
     std::deque<Outgoing> waiting;
+    std::vector<Read> reads{};
     std::vector<std::string> state;
   };
 
   [[nodiscard]] Host& host(std::uint32_t node);
   void drain(Host& host);
+  void answer_reads(Host& host, const std::vector<RequestId>& readable);
   void put_in_bag(Host& host, const Outgoing& out);
   void apply(Host& host, const CommittedRange& range);
   void judge(const Host& host, const Fact& fact);
@@ -109,6 +125,9 @@ class RaftWorld {
 
   RaftOptions options_;
   MonotonicTime now_{};
+  std::optional<DynamicOptions> dynamic_;
+  std::set<std::uint32_t> silent_;
+  std::uint64_t reads_ = 0;
   std::map<std::uint32_t, Host> hosts_;
   std::vector<Envelope> bag_;
   std::set<std::pair<std::uint32_t, std::uint32_t>> cuts_;

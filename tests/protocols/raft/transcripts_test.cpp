@@ -1,19 +1,15 @@
-// Runs transcripts/*.txt: commands, `----`, what happened. With UPDATE_GOLDEN=1 in the environment
-// the files are rewritten; whoever does that reads the difference.
-//
-// A command is a line; those up to `----` form a step, a blank line ends what it printed. Lines
-// that start with # are comments.
+// Runs the transcripts of Raft's core (tests/support/transcript.hpp).
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
-#include <fstream>
+
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "raft_world.hpp"
+#include "tests/support/transcript.hpp"
 
 namespace rejoin::raft::transcripts_test {
 namespace {
@@ -35,8 +31,14 @@ class Transcript {
       }
     }
     if (name == "options") return set_options(words);
+    if (name == "dynamic") {
+      dynamic_ = {.leases = std::ranges::count(words, "leases") != 0,
+                  .promotes_learners = std::ranges::count(words, "joint") == 0};
+      return "";
+    }
     if (name == "servers") {
       world_ = std::make_unique<RaftWorld>(options_);
+      if (dynamic_) world_->make_dynamic(*dynamic_);
       world_->found(n);
       (void)world_->take_events();
       return states({});
@@ -48,6 +50,7 @@ class Transcript {
     for (const std::string& event : world_->take_events()) {
       // A step that settles shows what happened, not each message.
       if (quiet(name) && event.find(" -> ") != std::string::npos) continue;
+      if (dynamic_ && event.find('{') != std::string::npos) continue;  // facts
       out += event + "\n";
     }
     if (name == "settle" || name == "run" || name == "elect") out += states({});
@@ -78,6 +81,10 @@ class Transcript {
         options_.trailing_entries = value;
       else if (key == "snapshot_chunk_bytes")
         options_.snapshot_chunk_bytes = value;
+      else if (key == "in_flight_bytes")
+        options_.in_flight_bytes = value;
+      else if (key == "uncommitted_bytes")
+        options_.uncommitted_bytes = value;
       else
         return "unknown option " + key + "\n";
     }
@@ -145,6 +152,14 @@ class Transcript {
       world_->crash(n.at(0), n.size() > 1 ? n[1] : 0);
     else if (name == "restart")
       world_->restart(n.at(0));
+    else if (name == "read")
+      world_->read(n.at(0));
+    else if (name == "silent" || name == "heard")
+      world_->set_live(n.at(0), name == "heard");
+    else if (name == "transfer")
+      return world_->transfer(n.at(0), n.at(1)) ? "" : "refused\n";
+    else if (name == "voters")
+      return taken(world_->set_voters(n.at(0), {n.begin() + 1, n.end()}));
     else
       return "unknown command " + name + "\n";
     return "";
@@ -155,50 +170,12 @@ class Transcript {
   }
 
   RaftOptions options_;
+  std::optional<DynamicOptions> dynamic_;
   std::unique_ptr<RaftWorld> world_;
 };
 
-// The file as it would be written if what happens now were what it expects.
-std::string replay(const std::string& file) {
-  Transcript transcript;
-  std::istringstream in(file);
-  std::string out;
-  std::string printed;
-  std::string line;
-  while (std::getline(in, line)) {
-    if (line == "----") {
-      out += "----\n" + printed + "\n";
-      printed.clear();
-      while (std::getline(in, line) && !line.empty()) continue;
-      continue;
-    }
-    out += line + "\n";
-    if (!line.empty() && line[0] != '#') printed += transcript.run(line);
-  }
-  return out + printed;
-}
-
 TEST_CASE("the transcripts say what happens") {
-  const std::filesystem::path folder =
-      std::filesystem::path(REJOIN_SOURCE_DIR) / "tests/protocols/raft/transcripts";
-  std::vector<std::filesystem::path> files;
-  for (const auto& item : std::filesystem::directory_iterator(folder)) {
-    if (item.path().extension() == ".txt") files.push_back(item.path());
-  }
-  std::sort(files.begin(), files.end());
-  REQUIRE(files.size() >= 10);
-  for (const auto& path : files) {
-    INFO(path.filename().string());
-    std::ostringstream expected;
-    expected << std::ifstream(path).rdbuf();
-    const std::string actual = replay(expected.str());
-    CHECK(actual.find("VIOLATION") == std::string::npos);
-    if (std::getenv("UPDATE_GOLDEN") != nullptr) {
-      std::ofstream(path) << actual;
-    } else {
-      CHECK(actual == expected.str());
-    }
-  }
+  CHECK(test::check_transcripts<Transcript>("tests/protocols/raft/transcripts") >= 19);
 }
 
 }  // namespace

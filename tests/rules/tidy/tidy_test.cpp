@@ -193,7 +193,8 @@ TEST_CASE("a protocol includes only those that it is built on") {
       {"replication",
        {"client", "sync", "partitioning", "store", "versions", "membership", "raft", "log"}},
       {"coordinator",
-       {"client", "sync", "partitioning", "store", "versions", "membership", "raft", "log"}}};
+       {"client", "sync", "reconcile", "partitioning", "store", "versions", "membership", "raft",
+        "log"}}};
   static const std::regex include("^#include \"protocols/(\\w+)/(\\w+)");
   std::vector<std::string> complaints;
   for (const auto& [protocol, allowed] : built_on) {

@@ -70,7 +70,7 @@ TEST_CASE("in every built-in scenario, controls that are set to what they show c
     for (const ControlGroup& group : controls_of(*loaded)) {
       for (const Control& each : group.controls) setup.changes.push_back(set_to(each, each.value));
     }
-    CHECK(setup.changes.size() > 3);
+    if (loaded->scenario.features() == nullptr) CHECK(setup.changes.size() > 3);
     CHECK(run_of(setup) == before);
   }
 }

@@ -8,6 +8,7 @@
 #include "model/system.hpp"
 #include "protocols/node/node.hpp"
 #include "sim/run/run.hpp"
+#include "tests/oracles/metamorphic/relations.hpp"
 #include "tests/support/hand_world.hpp"
 #include "tests/support/seed_schedule.hpp"
 
@@ -122,6 +123,21 @@ std::map<MessageKind, FirstFrames::Sent> one_of_each_kind() {
   groups.cluster.nodes = 4;
   groups.node.replication.name = "raft";
   (void)run(groups, {.expectations = false, .trace = &sink});
+  // Throttles, reads at followers, full queues and downgrades.
+  for (const std::string settings :
+       {"sync: rejoin-sync\nfetch: { throttle: 1kB }",
+        "replicate: primary\nfetch: { throttle: 1kB }",
+        "replicate: { raft: { follower-reads: true } }", "host: { service: 10ms, queue: 1 }"}) {
+    (void)run(metamorphic::schedule_from(settings + R"(
+cluster: { partitions: 4, clients: 8 }
+timeline:
+  - { at: 2s, workload: { keys: key-1..key-50, operations: 200, clients: 8 } }
+  - { restart: { target: node-3, wipe: data } }
+  - { after: 5s, upgrade: { version: 2, every: 2s } }
+  - { after: 10s, upgrade: { target: node-1, version: 1 } }
+)"),
+              {.expectations = false, .trace = &sink});
+  }
   // And those of systems of others.
   Schedule own = test::seed_schedule("none");
   own.cluster.system = {.name = "primary-backup",

@@ -96,9 +96,10 @@ TEST_CASE("cassandra: an outage below the hint window is made good by hints, wit
 }
 
 TEST_CASE("cassandra: who restarts after hints have ended stays stale until it is read") {
-  const RunRecord record =
-      run(under("cases/hints-short-outage.yaml", "cassandra",
-                {{"sync.hinted-handoff.window", "1s"}, {"store.fsync", "always"}}));
+  const RunRecord record = run(under("cases/hints-short-outage.yaml", "cassandra",
+                                     {{"sync.hinted-handoff.window", "1s"},
+                                      {"sync.hinted-handoff.lifetime", "1s"},
+                                      {"store.fsync", "always"}}));
   CHECK(broken(record).contains("no-stale-read"));
   CHECK(*record.metrics.at("stale_keys") == 30);
   CHECK(*record.metrics.at("repairs_started") == 0);

@@ -36,7 +36,7 @@ void check_folder(const std::string& folder, std::size_t files_min, std::uint64_
     for (std::uint64_t seed = scenario->seed(); seed < scenario->seed() + seeds; ++seed) {
       const auto schedule = scenario->materialise(seed);
       REQUIRE(schedule.has_value());
-      const RunRecord record = run(test::shortened(*schedule));
+      const RunRecord record = run(folder == "overload" ? *schedule : test::shortened(*schedule));
       INFO(file << ", seed " << seed << ": " << record.verdict_says);
       CHECK(record.verdict == Verdict::pass);
     }
@@ -66,6 +66,10 @@ TEST_CASE("each file of scenarios/nemesis survives what it says") {
 TEST_CASE("each file of scenarios/faults shows what it says") {
   check_folder("faults", 6, 1);
 }
+TEST_CASE("each file of scenarios/overload shows what it says") {
+  check_folder("overload", 6, 1);
+}
+
 TEST_CASE("each file of scenarios/topology shows what it says") {
   check_folder("topology", 1, 3);
 }

@@ -11,7 +11,7 @@ TEST_CASE("an unknown key is pointed at, with the nearest name and all that are 
         R"(t.yaml:2:9: error: unknown key `heartbeet` in `raft`
   2 | raft: { heartbeet: 50ms }
     |         ^
-  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, initial, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
+  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, bytes-in-flight, check-quorum, election, entries-per-append, heartbeat, initial, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, uncommitted-bytes, voters-max
 )");
 }
 
@@ -20,7 +20,7 @@ TEST_CASE("an unknown key of the file itself is") {
         R"(t.yaml:2:1: error: unknown key `membrship` in a scenario
   2 | membrship: {}
     | ^
-  hint: did you mean `membership`? expected one of: about, candidates, check, client, cluster, conditions, conflict, coordinator, disk, expect, extends, fetch, fifo, format, found, goal, host, limits, measure, membership, name, nemesis, network, preload, profile, published, raft, read-fence, replicate, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
+  hint: did you mean `membership`? expected one of: about, candidates, check, client, cluster, conditions, conflict, coordinator, disk, expect, extends, features, fetch, fifo, format, found, goal, host, knobs, limits, measure, membership, name, nemesis, network, preload, profile, published, raft, read-fence, replicate, seed, store, sync, thresholds, timeline, tombstones, topology, trials, versions
 )");
 }
 
@@ -121,8 +121,9 @@ TEST_CASE("a value of the wrong kind is named") {
     |                       ^
   hint: the unit is missing: 100B or 100KiB?
 )");
-  CHECK(complaints(with_timeline(R"(client: { write: quorm })")) ==
-        R"(t.yaml:2:18: error: `write` takes one, quorum, all, 2, 3, 4, 5 or first, not `quorm`
+  CHECK(
+      complaints(with_timeline(R"(client: { write: quorm })")) ==
+      R"(t.yaml:2:18: error: `write` takes one, quorum, all, 2, 3, 4, 5, first or local-quorum, not `quorm`
   2 | client: { write: quorm }
     |                  ^
   hint: did you mean `quorum`?
@@ -470,7 +471,7 @@ TEST_CASE("each alternative of a pick is checked, not only that of the seed") {
 TEST_CASE("overrides are checked like files") {
   CHECK(complaints(with_timeline("seed: 1"), {{"raft.heartbeet", "1s"}}) ==
         R"(--set raft.heartbeet=1s: error: unknown key `heartbeet` in `raft`
-  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, check-quorum, election, entries-per-append, heartbeat, initial, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, voters-max
+  hint: did you mean `heartbeat`? expected one of: append-backoff, append-backoff-max, appends-in-flight, bytes-in-flight, check-quorum, election, entries-per-append, heartbeat, initial, learners, pre-vote, snapshot-chunk, snapshot-entries, trailing-entries, uncommitted-bytes, voters-max
 )");
   CHECK(complaints(with_timeline("seed: 1"), {{"timeline.T9.at", "3s"}}) ==
         R"(--set timeline.T9.at=3s: error: no step has the label `T9`
@@ -512,7 +513,7 @@ TEST_CASE("hosts that are not there are refused, each at its own place") {
   CHECK(
       complaints(with_steps(R"(  - { label: T0, crash: ledaer }
 )")) ==
-      R"(t.yaml:3:25: error: `target` takes a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), owner(KEY), owners(KEY), primary(KEY), zone(SITE), role(ROLE), random(ROLE), twin(NODE), followers, members, nodes, clients, all or others, not `ledaer`
+      R"(t.yaml:3:25: error: `target` takes a host: node-3, client-1, leader, follower, member, majority, minority, random, random(2), owner(KEY), owners(KEY), primary(KEY), follower(KEY), zone(SITE), role(ROLE), random(ROLE), twin(NODE), followers, members, nodes, clients, all or others, not `ledaer`
   3 |   - { label: T0, crash: ledaer }
     |                         ^
   hint: did you mean `leader`?

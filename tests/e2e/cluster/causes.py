@@ -1,0 +1,65 @@
+"""`rejoin explain` names failovers, former leaders and overload, and only where they are the cause."""
+
+import re
+import unittest
+
+from support import Case, rejoin
+
+FAILOVER = """
+cluster: { nodes: 3, partitions: 1, clients: 2 }
+membership: { remove-after: never }
+replicate: { primary: { acks: primary, fence: false } }
+timeline:
+  - { at: 1s, write: a }
+  - { label: split, at: 5s, partition: [[primary(a), client-1], [others, client-2]], for: 1m }
+  - { label: update, write: a }
+  - { label: look, at: 90s, read: a }
+check: [no-stale-read, acknowledged-writes-survive]
+"""
+
+
+class Causes(Case):
+    def cause(self, scenario, *settings):
+        done = rejoin("explain", *self.run_words(scenario, settings)[1:], "--reseeds", 0, "-v")
+        self.assertTrue(done.stdout, done.stderr)
+        return " ".join("".join(re.findall(r"(?m)^ *Cause: .*\n(?: +[^ \n].*\n)*", done.stdout)).split())
+
+    def test_the_promotion_that_lost_a_write_is_in_the_trace(self):
+        for seed in range(1, 6):
+            cause = self.cause(FAILOVER, f"seed={seed}")
+            node, time = re.search(r"(node-\d) became primary at ([\d.]+)s without the write", cause).groups()
+            trace = rejoin(*self.run_words(FAILOVER, [f"seed={seed}"]), "--trace").stdout
+            self.assertRegex(trace, rf"{time}\d*s +\d+ +{node} += BecamePrimary")
+            self.assertNotIn("repair", cause)
+
+    def test_a_former_primary_that_acknowledges_or_answers(self):
+        self.assertIn("had replaced it as primary", self.cause(FAILOVER, "timeline.update.at=40s"))
+        stale = self.cause(FAILOVER, "timeline.update.at=40s", "timeline.update.client=client-2", "timeline.look.at=50s")
+        self.assertIn("the former primary", stale)
+        self.assertNotIn("lease", stale)
+
+    def test_a_lease(self):
+        self.assertIn("trusting a lease", self.cause("raft/lease-slow-clock"))
+
+    def test_a_primary_that_resumes_without_its_unsynced_writes(self):
+        cause = self.cause("""
+cluster: { partitions: 1 }
+sync: redis
+timeline: [{ at: 2s, write: a }, { at: 9500ms, write: a }, { after: 100ms, restart: primary(a) }, { at: 40s, wait: true }]
+check: [acknowledged-writes-survive]
+""")
+        self.assertRegex(cause, "resumed as primary.*before it was durable.*its leader's copy")
+
+    def test_a_partition_without_a_leader(self):
+        text = "replicate: raft\ntimeline: [write: a, { at: 5s, crash: [primary(a), follower(a)] }, read: a]\n"
+        self.assertIn("no other replica had taken over", self.cause(text, "check=[last-reads-answered]"))
+
+    def test_overload(self):
+        self.assertRegex(self.cause("overload/retry-storm"), "queues.*Retries added")
+        self.assertIn("repair traffic filled the network ports", self.cause("overload/repair-storm"))
+
+    def test_a_slow_network_is_not_called_a_queue(self):
+        self.assertNotIn("queues", self.cause("overload/retry-storm", "host.service=1us", "network.latency-by-purpose.foreground=5s"))
+
+
+unittest.main()

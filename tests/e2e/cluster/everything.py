@@ -1,0 +1,91 @@
+"""`rejoin fuzz everything`, and the sections `features` and `knobs` behind it."""
+
+import itertools
+import json
+import re
+import tempfile
+import unittest
+from pathlib import Path
+
+from support import Case, rejoin
+
+SPACE = {
+    "replicate": ("quorum", "primary", "raft"),
+    "versions": ("none", "hlc", "dvv"),
+    "conflict": ("natural", "siblings"),
+    "sync": ("none", "read-repair"),
+    "store.fsync": ("always", "1s"),
+}
+PLAIN = "cluster: { partitions: 1 }\ntimeline: [{ at: 1s, write: a }]\ncheck: [one-map-an-epoch]\n"
+SMALL = f"{PLAIN}features: {json.dumps(SPACE)}\n"
+
+
+class Everything(Case):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def search(self, *words):
+        done = rejoin("fuzz", *words, "--save-dir", self.folder, "--out", "json=-")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        return json.loads(done.stdout)
+
+    def test_a_short_search_passes_and_draws_every_plugin(self):
+        report = self.search("everything", "--runs", 200)
+        self.assertEqual(report["verdict"], "pass", report["failures"])
+        drawn = {name.split("=")[1] for name in report["features"]}
+        for kind in "mechanisms", "presets", "placements", "detectors", "conflicts":
+            names = set(re.findall(r"^([\w-]+): ", rejoin("list", kind).stdout, re.MULTILINE))
+            self.assertGreater(len(names), 3)
+            self.assertLessEqual(names, drawn)
+
+    def test_a_retry_may_replace_a_value_that_came_back_for_lack_of_a_tombstone(self):
+        report = self.report("fuzz/everything", "seed=2011712")
+        self.assertEqual(report["violations"], [])
+
+    def test_the_covered_pairs_are_those_of_all_valid_configurations(self):
+        valid = set()
+        for values in itertools.product(*SPACE.values()):
+            settings = [f"{path}={value}" for path, value in zip(SPACE, values, strict=True)]
+            if rejoin("validate", *self.run_words(PLAIN, settings)[1:]).returncode == 0:
+                valid |= {f"{a} with {b}" for a, b in itertools.combinations(settings, 2)}
+        report = self.search(self.file(SMALL), "--seeds", "1001..1114")
+        self.assertEqual({pair for pair, seeds in report["feature_pairs"].items() if seeds}, valid)
+        self.assertEqual(report["untried_pairs"], [])
+
+    def test_pins_hold_and_bring_the_features_that_they_need(self):
+        features = self.search("everything", "--runs", 12, "--sync", "read-repair", "--set", "gate=fence")["features"]
+        for absent in " sync=", " preset=", "read-fence=", "versions=none", "replicate=raft":
+            self.assertNotIn(absent, " ".join(features))
+        report = self.search("everything", "--runs", 6, "--sync", "kafka")
+        self.assertIn("primary-reads-fresh", report["judged"])
+        self.assertNotRegex(" ".join(report["features"]), "replicate=|fsync=")
+
+    def test_contradicting_pins_and_misspelled_values_are_rejected_with_the_reason(self):
+        for reason, *pins in (
+            ("would save nothing", "replicate=raft", "store.fsync=1s"),
+            ("behind its back", "replicate=primary", "sync=merkle"),
+            ("which of two values is newer", "versions=none", "sync=read-repair"),
+            ("did you mean", "cluster.node=3"),
+        ):
+            done = rejoin("fuzz", *self.run_words("fuzz/everything", pins)[1:], "--save-dir", self.folder)
+            self.assertEqual(done.returncode, 2, pins)
+            self.assertIn(reason, " ".join(done.stderr.split()))
+        self.rejected("`versions=hlx` is never valid", SMALL.replace("hlc", "hlx"))
+        self.rejected("has no values to draw", PLAIN + "features: { cluster.nodes: any }\n")
+
+    def test_a_failure_is_saved_as_a_plain_scenario_with_default_settings(self):
+        path = self.file("""
+extends: builtin:seed/t0-t5.yaml
+check: [no-stale-read]
+features: { versions: [hlc], cluster.placement: [ring], store.fsync: [1s], sync: [read-repair] }
+""")
+        words = (path, "--runs", 1, "--set", "tombstones.rule=none")
+        saved = Path(self.search(*words)["failures"][0]["saved"])
+        self.assertIn("read-repair", saved.with_name("schedule.yaml").read_text())
+        self.assertNotRegex(saved.read_text(), "features|hlc|placement|fsync|read-repair")
+        self.assertIn("rule: none", saved.read_text())
+        self.assertEqual(rejoin("run", saved).returncode, 1)
+        self.assertTrue(self.search(*words)["replayed"])
+
+
+unittest.main()
