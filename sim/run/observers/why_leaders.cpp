@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "protocols/replication/replication.hpp"
-
 namespace rejoin::sim::why {
 
 namespace {
@@ -11,7 +9,7 @@ namespace {
 using Promotion = CausalLog::Promotion;
 
 std::string title_in(const CausalLog& log) {
-  return replication_of(log.options()).has_groups ? "leader" : "primary";
+  return log.options().replication.name == "primary" ? "primary" : "leader";
 }
 
 // The last promotion of the node that answered. Null if it had never led.
