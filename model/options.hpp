@@ -195,7 +195,7 @@ struct SyncOptions {
   std::uint64_t throttle_bytes_per_s = 0;
 };
 
-// Whose clock gives a write its timestamp.
+// The source of the timestamp of a write.
 enum class Timestamps : std::uint8_t {
   first_try,  // the coordinator's; a retry carries the client's time of the first try
   client,     // the client's, for every try

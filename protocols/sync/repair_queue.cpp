@@ -245,7 +245,7 @@ void RepairQueue::avoid_duplicates(Repair& repair) {
   question.is_race = request.merge == MergeRule::overwrite;
   const bool has_copied = copied_before_.erase(request.partition) != 0;
   question.has_most = !request.wipe && (has_copied || request.transfer.is_upkeep);
-  // What the sources leave out must be durable here, too.
+  // Records that the sources skip must be durable here, too.
   if (has_copied) repair.seq = context_.store.last_sequence();
 }
 

@@ -72,7 +72,7 @@ struct Batch {
                 chunk)
 };
 
-// What the primary wants from the next tick of the follower.
+// The request of the primary for the next poll of the follower.
 enum class Prompt : std::uint8_t { none, poll, full_poll };
 
 struct LogBatches {

@@ -1,4 +1,4 @@
-// What goes into the pure cores of a partition (leader.hpp, follower.hpp), and what comes out.
+// The inputs and outputs of the pure cores of a partition (leader.hpp, follower.hpp).
 //
 // A core reads its log, but never changes it, reads a clock or sends. After each input the driver
 // carries out the Output in the order of its fields. If the log has changed, it calls review().
@@ -14,7 +14,7 @@
 
 namespace rejoin::replication::primary {
 
-// What the node knows at the moment of an input.
+// The state of the node at the time of an input.
 struct Input {
   MonotonicTime now;
   WallTime wall;
@@ -57,7 +57,7 @@ struct Output {
   }
 };
 
-// What a core works on. The references outlive it.
+// The log, settings and output of a core. The references outlive it.
 struct Seat {
   NodeId self;
   PartitionId partition;
