@@ -3,6 +3,8 @@
 #include <array>
 #include <optional>
 
+#include "model/hash.hpp"
+#include "model/random.hpp"
 #include "model/text/printable.hpp"
 
 namespace rejoin {
@@ -30,7 +32,9 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "Claimed",           "LeadingShown",       "Logged",
     "ProgramFailed",     "ReplayMayDiffer",    "HealthChanged",
     "ClusterFounded",    "DiskBackedUp",       "DiskRestored",
-    "BecamePrimary",     "RecordRemoved",      "Asserted"};
+    "BecamePrimary",     "RecordRemoved",      "Asserted",
+    "InSyncChanged",     "StateReached",       "LeaseHeld",
+    "HintsRecovered"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list
@@ -94,6 +98,10 @@ std::string_view name_of(const Fact& fact) {
 }
 
 namespace fact {
+
+std::uint64_t content_hash(const Key& key, RequestId origin) {
+  return mix(hash64(key), mix(origin.client.value, origin.n));
+}
 
 std::string_view to_name(ChangeReason reason) {
   switch (reason) {

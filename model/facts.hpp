@@ -4,7 +4,7 @@
 // 1. A fact is published at the event at which it becomes true, once.
 // 2. An Observer cannot influence who publishes: it returns nothing and is reached by no message.
 // 3. Each fact folds into the digest of the run (fold below), so two runs that agree on digests
-//    agree on their facts.
+//    agree on their facts. The exceptions say so.
 //
 // A new fact is a struct here, a name and a fold in facts.cpp; invariants and `when` read it by
 // type. Facts carry what a judge needs without asking the node back.
@@ -183,6 +183,7 @@ struct LogRecovered {
   LogIndex last;
   Term term;
   std::vector<RaftServer> voters{};  // in force; in no digest, for it follows from the disk
+  NodeId vote{};                     // in that term; likewise
   REJOIN_FIELDS(group, snapshot, last, term)
 };
 
@@ -307,6 +308,9 @@ struct RepairCompleted {
   MonotonicTime started{};
   bool claims = true;        // that nothing is left to repair; false: a pass of upkeep
   std::uint64_t rounds = 0;  // questions that were asked side by side are one
+  // In an audit: the sources whose records were all fetched, and those that were sent all of ours.
+  std::vector<NodeId> pulled_from{};
+  std::vector<NodeId> pushed_to{};
   REJOIN_FIELDS(partition, records, changed, started, claims, rounds)
 };
 struct RepairFailed {
@@ -334,6 +338,17 @@ struct BecamePrimary {
   PartitionId partition;
   std::uint64_t epoch = 0;
   REJOIN_FIELDS(partition, epoch)
+};
+// The publishing node has applied this version of a partition's leadership. The controller and the
+// replicas that it names publish it. In no digest, because it follows from the cluster's log.
+struct InSyncChanged {
+  PartitionId partition;
+  std::uint64_t version = 0;
+  NodeId primary;  // none during an election
+  std::vector<NodeId> in_sync;
+  std::vector<NodeId> eligible;
+  bool must_be_complete = false;  // this very process is trusted to have every committed entry
+  REJOIN_FIELDS(partition, version, primary, in_sync, eligible)
 };
 
 // ---- Store ---------------------------------------------------------------------------------
@@ -404,6 +419,7 @@ struct StoreRecovered {
   std::uint64_t records = 0;
   std::uint64_t up_to = 0;
   std::uint64_t life = 0;  // of the store: another one once its files were lost
+  std::optional<std::uint64_t> contents{};  // in an audit: the sum of its records' content_hash
   REJOIN_FIELDS(records, up_to, life)
 };
 
@@ -477,6 +493,30 @@ struct Asserted {
   REJOIN_FIELDS(kind, message, must_be_hit, is_hit, holds)
 };
 
+// ---- Audits: see kAuditFacts -----------------------------------------------------------------
+// A replica's state, as of the entry of that term (or epoch) and index.
+struct StateReached {
+  enum class Of : std::uint8_t { cluster, configuration, partition };
+  Of of{};
+  std::uint32_t id = 0;  // of the group, or the partition
+  std::uint64_t term = 0;
+  std::uint64_t index = 0;
+  std::uint64_t digest = 0;  // of a partition: without its records, which other facts show
+  REJOIN_FIELDS(of, id, term, index, digest)
+};
+// The leader of that term would now answer a read without asking another server.
+struct LeaseHeld {
+  GroupId group;
+  Term term;
+  REJOIN_FIELDS(group, term)
+};
+struct HintsRecovered {
+  std::vector<std::uint64_t> seqs;  // ascending
+  REJOIN_FIELDS(seqs)
+};
+
+[[nodiscard]] std::uint64_t content_hash(const Key& key, RequestId origin);
+
 }  // namespace fact
 
 using Fact = std::variant<
@@ -494,7 +534,8 @@ using Fact = std::variant<
     fact::HintStored, fact::HintsDurable, fact::HintEnded, fact::Claimed, fact::LeadingShown,
     fact::Logged, fact::ProgramFailed, fact::ReplayMayDiffer, fact::HealthChanged,
     fact::ClusterFounded, fact::DiskBackedUp, fact::DiskRestored, fact::BecamePrimary,
-    fact::RecordRemoved, fact::Asserted>;
+    fact::RecordRemoved, fact::Asserted, fact::InSyncChanged, fact::StateReached, fact::LeaseHeld,
+    fact::HintsRecovered>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>
@@ -520,6 +561,11 @@ template <class... T>
   constexpr FactSet kKinds = fact_set<T...>();
   return kKinds.contains(fact.index());
 }
+
+// Nodes publish these only if a checker needs them, so only checkers see them: no digest, trace or
+// observer does.
+inline constexpr FactSet kAuditFacts =
+    fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered>();
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

@@ -29,6 +29,7 @@ struct FaultTraits {
   std::string_view command{};
   // Corrects the traits that depend on parameters. May be null.
   void (*refine)(const Params& params, FaultTraits& traits) = nullptr;
+  bool isolates = false;  // no other node can both reach its targets and hear from them
 
   [[nodiscard]] FaultTraits with(const Params& params) const {
     FaultTraits out = *this;

@@ -193,6 +193,7 @@ struct SyncOptions {
   Duration retry_backoff = 500ms;
   // Limits the repair traffic that a node sends, and that which it receives. 0: no limit.
   std::uint64_t throttle_bytes_per_s = 0;
+  std::uint32_t page_items = 4096;  // lowers the size of every batch that is counted in items
 };
 
 // The source of the timestamp of a write.

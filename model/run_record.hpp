@@ -71,6 +71,7 @@ struct NodeSnapshot {
   // Of partitions that it owns, where it is up and a member: older than the newest acknowledged.
   std::uint64_t stale_keys = 0;
   std::uint64_t missing_keys = 0;  // acknowledged, owned and absent
+  bool primary = false;            // of the only partition
 };
 
 // The cluster when a step had completed.
@@ -179,6 +180,10 @@ struct RunRecord {
   void add_unmet(Diagnosis miss);
   // Of an entry of `warnings` or `unmet`. Its code is `unspecified` if it was added as plain text.
   [[nodiscard]] Diagnosis diagnosis_of(const std::string& entry) const;
+  // Rows of the timeline that are not steps: `failover`, `removal` and `end`.
+  std::vector<Transition> incidents{};
+  // The causes of violations by invariant, and of missed expectations by their entry in `unmet`.
+  std::map<std::string, std::string> causes{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

@@ -236,6 +236,7 @@ struct Limits {
   Duration settle_quiet = 2s;
   // A step that waits for a fact for longer than this never fires: an unmet expectation.
   Duration patience = 10min;
+  bool audit = false;  // see sim/run/systems/audits.hpp
 };
 
 // A group of nodes that run the same system (roles.hpp).

@@ -34,7 +34,7 @@ rejoin_suite(consensus MERGE_INTO data FOLDERS model protocols/log protocols/raf
   LINK rejoin_protocols rejoin_model)
 rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults
   LINK rejoin_faults rejoin_kernel rejoin_distributions rejoin_model)
-rejoin_suite(invariants MERGE_INTO kernel FOLDERS sim/invariants
+rejoin_suite(invariants MERGE_INTO kernel FOLDERS sim/invariants sim/invariants/audits
   LINK rejoin_invariants rejoin_history rejoin_model)
 rejoin_suite(history MERGE_INTO kernel FOLDERS sim/history sim/history/workloads
   LINK rejoin_history rejoin_model)
@@ -94,10 +94,14 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors measurements operator_steps preload primary raft_groups rebalancing
-    reconciliation verdicts combinations controls everything presets refill causes)
+    reconciliation verdicts combinations controls everything presets refill causes audits)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("oracles/search: mutants, and searches for planted bugs" TIER default TARGETS rejoin-hunt
+  COMMAND python3 -B ${here}/oracles/search/self_test.py $<TARGET_FILE:rejoin-hunt>)
+rejoin_test("e2e/cluster: the causes of random failures" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/cluster/random_causes.py ${rejoin})
 rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/metamorphic/commands.py ${rejoin})
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default

@@ -115,6 +115,7 @@ struct Coordinator::Impl {
   void replicate(Request& request);
   void on_durable();
   void answer_if_held(Request& request);
+  void audit_quorums(const Request& request);
   void follow_map();
   void on_refused(const RequestId& id);
   void start_read(Request& request);

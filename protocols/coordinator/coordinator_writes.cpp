@@ -129,6 +129,18 @@ void Coordinator::Impl::follow_map() {
   }
 }
 
+// Stages 1 and 2 of rebalance.hpp.
+void Coordinator::Impl::audit_quorums(const Request& request) {
+  if (request.message.level == Consistency::local_quorum) return;
+  for (const NodeId absent : {request.move.from, request.move.to}) {
+    const auto holds = [&](NodeId owner) {
+      return owner != absent && contains(request.holders, owner);
+    };
+    bus.audit(std::cmp_greater_equal(std::ranges::count_if(request.owners, holds), request.needed),
+              "a write has a quorum of the old owners and of the new ones");
+  }
+}
+
 void Coordinator::Impl::answer_if_held(Request& request) {
   // Those that held it by an earlier attempt's map may be no owners any more.
   const auto is_held_without = [&](NodeId absent) {
@@ -142,6 +154,7 @@ void Coordinator::Impl::answer_if_held(Request& request) {
   if (request.answered || !is_held_without(request.move.to)) return;
   const bool is_joint = !request.move.from.is_none() && !MUTANT("rebalance-old-quorum");
   if (is_joint && !is_held_without(request.move.from)) return;
+  if (bus.is_audited()) audit_quorums(request);
   answer(request, ResultKind::ok);
 }
 
@@ -190,6 +203,8 @@ Version Coordinator::Impl::next_version(const ClientRequest& request) {
       next.timestamp = known.timestamp;
       next.logical = known.logical + 1;
     }
+    bus.audit(next > seen && next > store.newest(),
+              "a hybrid clock is ahead of all that it has seen");
   }
   last_version = next;
   last_reading = reading;

@@ -208,6 +208,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMember
       changed.joined.push_back(wanted.node);
     }
   }
+  bus_.audit(wanted.incarnation >= highest, "the incarnation of a node only grows");
   state_.members.edit()[wanted.node] = wanted;
   state_.incarnations.edit()[wanted.node] = wanted.incarnation;
   state_.admissions.erase(wanted.node);
@@ -266,6 +267,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::ChangeSet
     std::uint64_t& last = state_.sessions[request.client];
     // Invariant 3. A client has one request open at a time, so what is not newer than its last
     // is a retry of it, or was abandoned (dissertation 6.3).
+    if (request.n <= last) bus_.probe("cluster: retried setting recognized");
     if (request.n <= last && !MUTANT("cluster-apply-twice")) return;
     last = std::max(last, request.n);
   }

@@ -36,6 +36,18 @@ std::optional<Departure> departure_of(const ClusterState& state, NodeId node,
   return departure && incarnation <= departure->incarnation ? departure : std::nullopt;
 }
 
+std::optional<Departure> final_departure(const ClusterState& state, NodeId node,
+                                         Incarnation incarnation) {
+  const std::optional<Departure> departure = departure_of(state, node, incarnation);
+  if (!departure || !departure->drains || incarnation != departure->incarnation) return departure;
+  const Member* const member = state.find(node);
+  if (member != nullptr && member->incarnation != incarnation) return departure;
+  for (std::uint32_t p = 0; p < state.map->partition_count(); ++p) {
+    if (state.map->owns(node, PartitionId(p))) return std::nullopt;
+  }
+  return departure;
+}
+
 std::vector<NodeId> departing_members(const ClusterState& state) {
   std::vector<NodeId> out;
   for (auto at = state.registers.upper_bound(kFirstOperatorRegister); at != state.registers.end();

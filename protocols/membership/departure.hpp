@@ -24,6 +24,10 @@ struct Departure {
 // None unless that incarnation of the node has to go, or has gone.
 [[nodiscard]] std::optional<Departure> departure_of(const ClusterState& state, NodeId node,
                                                     Incarnation incarnation);
+// The same for a node that has been removed. None if it was evicted before it had drained, and its
+// partitions still wait for its data: it may then rejoin like any evicted member.
+[[nodiscard]] std::optional<Departure> final_departure(const ClusterState& state, NodeId node,
+                                                       Incarnation incarnation);
 // The members that have to go, ascending.
 [[nodiscard]] std::vector<NodeId> departing_members(const ClusterState& state);
 // The other members, ascending.

@@ -77,7 +77,7 @@ void Membership::check_next() {
   if (cycle_due_) begin_cycle();
 }
 
-void Membership::judge(NodeId node, bool healthy) {
+void Membership::review_health(NodeId node, bool healthy) {
   if (!checks() || std::erase(checking_, node) == 0) return;
   if (checking_.empty()) env_.disarm(membership::kCheckTimer);
   std::uint32_t failures = 0;
@@ -111,7 +111,7 @@ Membership::Watched& Membership::watched(NodeId node) {
 
 // Its process is dead, and its machine says so at once.
 void Membership::on_check_refused(Address by) {
-  if (const auto node = checked_at(by)) judge(*node, false);
+  if (const auto node = checked_at(by)) review_health(*node, false);
 }
 
 bool Membership::on_health_reply(Address from, const HealthReply& reply) {
@@ -120,8 +120,8 @@ bool Membership::on_health_reply(Address from, const HealthReply& reply) {
   const Member* member = cluster_.state().find(node);
   if (member != nullptr && member->address != from) return true;
   // Another process at the member's address, or another life of it, is not the member.
-  judge(node, member != nullptr && reply.ready && reply.node == member->node &&
-                  reply.incarnation == member->incarnation);
+  review_health(node, member != nullptr && reply.ready && reply.node == member->node &&
+                          reply.incarnation == member->incarnation);
   return true;
 }
 

@@ -288,7 +288,7 @@ void Membership::answer_as_leader(const JoinRequest& request, JoinReply& reply) 
   const Incarnation of_disk =
       request.incarnation.is_none() ? request.replaces : request.incarnation;
   const bool is_outside = member == nullptr || member->incarnation != of_disk;
-  const auto departure = departure_of(state, request.node, of_disk);
+  const auto departure = final_departure(state, request.node, of_disk);
   if (departure && is_outside && !request.cluster.is_none()) {
     reply.answer = departure->drains ? JoinAnswer::left : JoinAnswer::expelled;
   } else if (request.node == self_) {

@@ -79,7 +79,7 @@ void Membership::on_timer(TimerId timer) {
     if (protocol_ != nullptr) protocol_->on_timer(timer);
   } else {
     CHECK_THAT(timer == membership::kCheckTimer);
-    for (const NodeId node : std::vector(checking_)) judge(node, false);
+    for (const NodeId node : std::vector(checking_)) review_health(node, false);
   }
 }
 
@@ -219,7 +219,7 @@ void Membership::settle() {
 // only); a process that finds out at its start joins in any case.
 void Membership::on_removed() {
   CHECK_THAT(identity_ && !wants_life_);
-  if (const auto departure = departure_of(cluster_.state(), self_, identity_->incarnation)) {
+  if (const auto departure = final_departure(cluster_.state(), self_, identity_->incarnation)) {
     standing_ = Standing::evicted;
     return env_.halt(departure->drains ? kHasLeft : kWasRemoved);
   }

@@ -123,7 +123,7 @@ class Membership final : public Component {
   void on_cycle_timer();
   void begin_cycle();
   void check_next();
-  void judge(NodeId node, bool healthy);
+  void review_health(NodeId node, bool healthy);
   // The member at that address, if its check is unanswered.
   [[nodiscard]] std::optional<NodeId> checked_at(Address address) const;
   [[nodiscard]] Watched& watched(NodeId node);

@@ -43,4 +43,8 @@ std::uint64_t SubEnv::random(std::string_view label, std::uint64_t what, std::ui
   return machine_.random(label, mix(static_cast<std::uint64_t>(channel_), what), attempt);
 }
 
+void NodeBus::report_false(const char* claim) {
+  publish(fact::Asserted{.kind = "always", .message = claim, .is_hit = true, .holds = false});
+}
+
 }  // namespace rejoin

@@ -24,6 +24,7 @@
 #include "model/env.hpp"
 #include "model/facts.hpp"
 #include "model/partition_map.hpp"
+#include "model/probes.hpp"
 #include "model/shared.hpp"
 #include "protocols/node/sending.hpp"
 #include "protocols/node/throttle.hpp"
@@ -128,8 +129,24 @@ class NodeBus {
   [[nodiscard]] virtual Throttle* throttle() const { return nullptr; }
   [[nodiscard]] Commons& commons() const { return *commons_; }
 
+  void probe(ProbeSet probes) { instruments_.count(probes); }
+  void probe(CoverageProbe one) { probe(ProbeSet{std::uint64_t{1} << one.index}); }
+  // Code that depends on this may only publish kAuditFacts and call audit().
+  [[nodiscard]] bool is_audited() const { return instruments_.is_audited; }
+  // Unlike CHECK_THAT, a false claim is a violation of `assertions-hold` and the run goes on, so
+  // the failure can be shrunk and explained. The wording of `claim` is part of its signature.
+  void audit(bool holds, const char* claim) {
+    if (!is_audited()) return;
+    ++instruments_.assertions;
+    if (!holds) [[unlikely]]
+      report_false(claim);
+  }
+
  private:
+  void report_false(const char* claim);
+
   std::shared_ptr<Commons> commons_;
+  Instruments& instruments_ = commons_->of<Instruments>();
 };
 
 // An Env for one component: same machine, its own channel of messages, timers, tokens and files.

@@ -180,6 +180,11 @@ struct Node::Impl {
     if (spec == nullptr || find(frame->kind.channel()) == nullptr) {
       return bus.publish(fact::MessageRejected{"unknown kind of message"});
     }
+    // Other components also reject messages that were meant for an earlier process.
+    if (bus.is_audited() && frame->kind.channel() == Channel::sync) {
+      for (const auto& [node, member] : cluster.state().members)
+        bus.audit(member.address != from, "replicas accept each other's messages");
+    }
     bus.publish(fact::MessageRejected{std::string(spec->name) + " from " + to_name(from)});
   }
 

@@ -102,6 +102,13 @@ void Partitioning::on_leader_changed(const local::LeaderChanged& changed) {
   const bool is_moving =
       !cluster_.state().map->moves.empty() || !departing_members(cluster_.state()).empty();
   if (leading_ && (looks || is_first || is_moving)) schedule(options_.rebalance_delay);
+  if (!bus_.is_audited() || !leading_ || !options_.rebalance_on_leadership) return;
+  const auto is_gone = [this](NodeId owner) { return cluster_.state().find(owner) == nullptr; };
+  for (const std::vector<NodeId>& owners : cluster_.state().map->owners) {
+    bus_.audit(std::ranges::none_of(owners, is_gone) || is_staged_ || scheduled_ || proposed_ ||
+                   refused_for_ || !consensus_.leads(kClusterGroup),
+               "a leader replaces a map that names a removed node");
+  }
 }
 
 void Partitioning::on_cluster_changed(const local::ClusterChanged& changed) {

@@ -196,6 +196,8 @@ void Output::clear() {
   saves.clear();
   readable.clear();
   permits_wanted.clear();
+  turns_wanted.clear();
+  probes = {};
   rewrite_log = false;
   caught_up = false;
   missed = 0;

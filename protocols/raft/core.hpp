@@ -24,6 +24,7 @@
 
 #include "model/facts.hpp"
 #include "model/options.hpp"
+#include "model/probes.hpp"
 #include "model/time.hpp"
 #include "protocols/node/send_window.hpp"
 #include "protocols/raft/consensus.hpp"
@@ -78,11 +79,13 @@ struct Output {
 
   std::vector<RequestId> readable;     // see Core::ask_read_index
   std::vector<NodeId> permits_wanted;  // see Core::on_permit
+  std::vector<NodeId> turns_wanted;    // see Core::on_turn
+  ProbeSet probes;
 
   [[nodiscard]] bool has_only_messages() const {
     return facts.empty() && !restore && committed.empty() && records.empty() && saves.empty() &&
            !rewrite_log && !caught_up && !fell_behind && !confirmed && readable.empty() &&
-           permits_wanted.empty();
+           permits_wanted.empty() && turns_wanted.empty() && probes.bits == 0;
   }
   // Keeps the memory: most events ask for one message.
   void clear();
@@ -127,6 +130,7 @@ struct Progress {
   std::uint64_t offset = 0;  // acknowledged
   std::uint64_t sent_offset = 0;
   bool is_probed = false;  // it was asked for its offset, by an empty chunk
+  bool awaits_turn = false;
   SendWindow window;
   Permit permit;
   Stamp answered;         // the newest heartbeat that it has accepted
@@ -144,6 +148,7 @@ struct DynamicOptions {
   bool leases = false;            // all servers must agree on it
   bool promotes_learners = true;  // otherwise the owner does, with MemberChange::voters
   bool is_throttled = false;      // each message that repairs a follower needs a permit
+  bool takes_turns = false;       // a snapshot of several chunks waits for Core::on_turn
 };
 
 // So many heartbeats ago a server must have answered to count as one that follows.
@@ -196,6 +201,8 @@ class Core {
   void ask_read_index(MonotonicTime now, RequestId read, std::uint32_t attempt);
   // Answers Output::permits_wanted.
   void on_permit(MonotonicTime now, NodeId node);
+  // Answers Output::turns_wanted: the snapshot for that node may be sent now.
+  void on_turn(MonotonicTime now, NodeId node);
 
   // What the inputs since the last clear() ask for. Whoever carries it out clears it.
   [[nodiscard]] Output& output() { return output_; }
@@ -226,6 +233,8 @@ class Core {
   [[nodiscard]] std::optional<Refusal> refuse_change() const;
   // A majority has followed this leader since then, and it has applied all earlier terms.
   [[nodiscard]] Stamp confirmed() const;
+  // Leader only.
+  [[nodiscard]] bool has_lease() const;
   // Leader only: it answers, and has been sent the whole log.
   [[nodiscard]] bool is_current(NodeId node) const;
 
@@ -358,7 +367,7 @@ class Core {
   void next_stamp();
   [[gnu::noinline]] void count_stamps();
   [[nodiscard]] Duration since_confirmed() const;
-  [[nodiscard]] bool has_lease() const;
+
   bool read_index(Address from, const ReadIndex& m);
   bool read_index_response(const ReadIndexResponse& m);
   void release_reads();

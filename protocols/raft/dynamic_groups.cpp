@@ -19,6 +19,7 @@ void Raft::set_owner(GroupOwner& owner, DynamicOptions options) {
   CHECK_THAT(reads_left_ == 0 && !ready_);
   owner_ = &owner;
   dynamic_ = options;
+  dynamic_.takes_turns = true;
 }
 
 const Core* Raft::core_of(GroupId id) const {
@@ -31,9 +32,7 @@ bool Raft::recover_dynamic(GroupId id, GroupLog log) {
   group.incarnation = log.replica.incarnation;
   if (log.replica.is_removed) return true;
   if (!make_dynamic_core(id, group, std::move(log))) return false;
-  const Core& core = *group.core;
-  bus_.publish(fact::LogRecovered{id, core.snapshot_index(), core.log().last_index(), core.term(),
-                                  voters_of(core.configuration())});
+  report_recovered(*group.core);
   return true;
 }
 
@@ -98,6 +97,8 @@ void Raft::remove_group(GroupId id) {
 Stamp Raft::begin_read(GroupId id) {
   Group& g = group(id);
   const Stamp stamp = g.core->begin_read(env_.now());
+  if (bus_.is_audited() && stamp <= g.core->confirmed())
+    bus_.publish(fact::LeaseHeld{id, g.core->term()});
   drain(id, g);
   finish();
   return stamp;
@@ -127,6 +128,32 @@ void Raft::ask_for_permit(GroupId id, NodeId node) {
     drain(id, g);
     finish();
   });
+}
+
+// The snapshots of many groups would fill a slow link, and delay heartbeats until their leaders are
+// deposed. Each election would then start a snapshot again.
+void Raft::give_turns() {
+  constexpr int kSnapshotsPerReceiver = 2;
+  for (auto& [node, queue] : snapshot_queues_) {
+    int sending = 0;
+    for (std::size_t i = 0; i < queue.size() && sending < kSnapshotsPerReceiver;) {
+      const GroupId id = queue[i];
+      Group& g = group(id);
+      const Progress* const peer = g.core == nullptr ? nullptr : g.core->peers().find(node);
+      if (peer == nullptr || peer->mode != Progress::Mode::snapshot) {
+        std::erase(queue, id);
+        continue;
+      }
+      ++i;
+      // A replica that its node has lost must not hold up the others.
+      if (links_.is_live(node) && env_.now() - peer->heard > 10 * options_.election.max) continue;
+      ++sending;
+      if (!peer->awaits_turn) continue;
+      g.core->on_turn(env_.now(), node);
+      drain(id, g);
+    }
+  }
+  std::erase_if(snapshot_queues_, [](const auto& each) { return each.second.empty(); });
 }
 
 void Raft::wake(GroupId id) {
@@ -161,6 +188,8 @@ void Raft::on_liveness(NodeId node) {
   for (auto& [id, group] : groups_) {
     if (!group.is_dynamic() || group.machine == nullptr) continue;
     group.core->on_liveness(env_.now(), node);
+    bus_.audit(!group.core->is_quiescent() || group.told.leader.node != node,
+               "a follower wakes when the node of its leader goes silent or restarts");
     drain(id, group);
   }
 }

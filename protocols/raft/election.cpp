@@ -74,6 +74,7 @@ void Core::count_votes() {
       become_leader();
     }
   } else if (!would_win(true)) {
+    output_.probes.add("raft: election lost");
     become_follower(term_, std::nullopt);
   }
 }
@@ -150,6 +151,7 @@ bool Core::request_vote(Address from, const RequestVote& m) {
                                 (vote_.is_none() || vote_ == candidate);
   const bool behind = log_is_behind_mine(m) && !MUTANT("raft-no-log-check");
   const bool granted = free && !behind;
+  if (free && behind) output_.probes.add("raft: vote denied to a shorter log");
   if (granted && !m.pre) {
     if (vote_ != candidate) set_term(term_, candidate);
     // Raft 5.2: who votes waits for the candidate.

@@ -54,6 +54,7 @@ void Core::wake(MonotonicTime now) {
 }
 
 void Core::on_liveness(MonotonicTime now, NodeId node) {
+  now_ = now;
   if (role_ == Role::leader) {
     if (peers_.contains(node) && (liveness_->is_live(node) || !quorum_is_live())) wake(now);
   } else if (leader_ && leader_->node == node && !MUTANT("raft-follower-never-wakes")) {

@@ -136,8 +136,7 @@ bool Raft::recover_group(GroupId id, Group& group, GroupLog log) {
   group.applied = restored->snapshot.index;
   group.core =
       std::make_unique<Core>(id, options_, std::move(*restored), env_.now(), &bus_.commons());
-  bus_.publish(fact::LogRecovered{id, group.core->snapshot_index(), group.core->log().last_index(),
-                                  group.core->term(), voters_of(group.core->configuration())});
+  report_recovered(*group.core);
   return true;
 }
 
@@ -319,6 +318,7 @@ void Raft::drain(GroupId id, Group& group) {
   Output& out = core.output();
   const bool is_plain = out.has_only_messages();
   if (!is_plain && !take_state(id, group)) return;
+  if (bus_.is_audited()) audit(group);
   for (Outgoing& message : out.messages) {
     const PersistSeq after = message.after;
     after <= group.durable ? transmit(message)
@@ -355,6 +355,11 @@ bool Raft::take_state(GroupId id, Group& group) {
   if (out.confirmed) owner_->on_confirmed(id);
   for (const RequestId read : out.readable) owner_->on_readable(read);
   for (const NodeId node : out.permits_wanted) ask_for_permit(id, node);
+  for (const NodeId node : out.turns_wanted) {
+    std::erase(snapshot_queues_[node], id);
+    snapshot_queues_[node].push_back(id);
+  }
+  bus_.probe(out.probes);
   for (Record& record : out.records) {
     const auto* const append = std::get_if<record::Append>(&record);
     links_are_stale_ |= append != nullptr ? append->entry.configuration.has_value()
@@ -489,6 +494,7 @@ void Raft::send_beats(Beats<Frame>& beats) {
 // At the end of each event.
 void Raft::finish() {
   if (halted_) return;
+  if (!snapshot_queues_.empty()) give_turns();
   if (!beats_.due.empty()) send_beats(beats_);
   if (!beat_answers_.due.empty()) send_beats(beat_answers_);
   if (rewrite_wanted_ || !unwritten_.empty()) write_log();

@@ -157,6 +157,10 @@ class Raft final : public Component, public Consensus {
   void send_node_heartbeats();
   void expire_links();
   void ask_for_permit(GroupId id, NodeId node);
+  void give_turns();
+  [[gnu::noinline]] void audit(const Group& group);
+  void report_recovered(const Core& core);
+  void report_configuration(const Core& core);
   void arm_node_heartbeats();
   void drain(GroupId id, Group& group);
   void apply(GroupId id, Group& group, const CommittedRange& range);
@@ -215,6 +219,7 @@ class Raft final : public Component, public Consensus {
   std::map<Address, Address> moved_;
   wal::TailCheck tail_check_;
   NodeLinks links_;
+  std::map<NodeId, std::vector<GroupId>> snapshot_queues_;  // by receiver, oldest first
   bool links_are_stale_ = false;  // a configuration may have changed
   std::uint32_t process_ = 0;     // see NodeHeartbeat; 0 until the first group is opened
   Beats<Heartbeats> beats_;

@@ -43,7 +43,10 @@ std::size_t size_bytes(const Entry& entry) {
 // ---- Follower --------------------------------------------------------------------------------
 
 bool Core::accept_leader(Address from, const Header& header) {
-  if (header.term < term_) return false;
+  if (header.term < term_) {
+    output_.probes.add("raft: stale leader rejected");
+    return false;
+  }
   const Server* known = configuration().find(header.from.node);
   Server leader{.node = header.from.node, .incarnation = header.from.incarnation, .address = from};
   if (known != nullptr) leader.voter = known->voter;
@@ -185,6 +188,7 @@ void Core::truncate_log(LogIndex from) {
   log_.truncate(from);
   // Dissertation 4.1: a configuration that leaves the log is no longer in force.
   while (configurations_.size() > 1 && configurations_.back().index >= from) {
+    output_.probes.add("raft: configuration truncated");
     configurations_.pop_back();
   }
   const LogIndex last = log_.last_index();
@@ -320,6 +324,7 @@ bool Core::is_lost(const Progress& peer, std::uint64_t round) const {
 
 // The window starts anew.
 void Core::resend(Progress& peer, LogIndex syncing) {
+  output_.probes.add("raft: entries sent again");
   ++peer.resends;
   peer.in_flight.clear();
   if (peer.mode == Progress::Mode::snapshot) {
@@ -387,6 +392,7 @@ bool Core::append_entries_response(Address /*from*/, const AppendEntriesResponse
   const bool stale = peer->mode == Progress::Mode::replicate ? m.index <= peer->match
                                                              : m.index.next() != peer->next;
   if (stale) return true;
+  output_.probes.add("raft: append rejected by a follower");
   // Skip our entries of terms that the follower cannot have there (Raft 5.3).
   const LogIndex hint = std::min(m.hint_index, log_.last_index());
   const LogIndex agree = log_.last_index_of_term_at_most(hint, m.hint_term);
@@ -454,6 +460,7 @@ void Core::beat() {
       (is_followed && lately <= options_.election.max) || quorum_is_heard(options_.election.max);
   // Dissertation 6.2: a leader that cannot reach a quorum makes way for clients to find another.
   if (options_.check_quorum && !is_reached && !MUTANT("raft-no-check-quorum")) {
+    output_.probes.add("raft: leader steps down without a quorum");
     become_follower(term_, std::nullopt);
     return;
   }
@@ -514,6 +521,8 @@ void Core::advance_commit() {
     return peer == nullptr ? durable_ : peer->match;
   });
   if (held <= commit_) return;
+  if (log_.term_at(held) != term_)
+    output_.probes.add("raft: entry of an earlier term held by a majority");
   // Raft 5.4.2: only entries of the current term commit by counting, those before them with them.
   if (log_.term_at(held) != term_ && !MUTANT("raft-commit-old-term")) return;
   commit_to(held);

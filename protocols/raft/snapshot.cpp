@@ -135,12 +135,21 @@ void Core::begin_snapshot(Progress& peer) {
   peer.is_probed = false;
   peer.window = {};
   peer.in_flight.clear();
+  peer.awaits_turn = dynamic_.takes_turns && snapshot_bytes_ > kFirstChunkBytes;
+  if (peer.awaits_turn) output_.turns_wanted.push_back(peer.server.node);
   send_chunks(peer);
+}
+
+void Core::on_turn(MonotonicTime now, NodeId node) {
+  now_ = now;
+  peers_[node].awaits_turn = false;
+  send_chunks(peers_[node]);
 }
 
 // The cluster's own snapshot is small, so its chunks go one at a time. Others begin with small
 // chunks, because on a slow link a large one would delay heartbeats and cost the leader its term.
 void Core::send_chunks(Progress& peer) {
+  if (peer.awaits_turn) return;
   const bool is_windowed = liveness_ != nullptr;
   const std::uint64_t bytes =
       std::min(options_.snapshot_chunk_bytes,
@@ -195,6 +204,7 @@ bool Core::install_snapshot_response(Address /*from*/, const InstallSnapshotResp
   if (!std::exchange(peer->is_probed, false) && m.next_offset == peer->offset) return true;
   // Chunks were lost, or the follower has restarted.
   if (m.next_offset <= peer->offset || m.next_offset > peer->sent_offset) {
+    output_.probes.add("raft: snapshot resumed at an earlier chunk");
     peer->window = {};
     peer->sent_offset = m.next_offset;
   }
@@ -272,6 +282,7 @@ void Core::finish_install(Saving saved) {
     log_.compact(saved.meta.index);
   } else {
     if (log_.last_index() > commit_) {
+      output_.probes.add("raft: snapshot replaces uncommitted entries");
       output_.facts.emplace_back(fact::LogTruncated{group_, commit_.next()});
     }
     log_ = EntryLog(saved.meta.index, saved.meta.term);

@@ -40,6 +40,7 @@ bool Core::is_current(NodeId node) const {
 void Core::continue_transfer() {
   const Progress* const peer = peers_.find(transfer_to_);
   if (peer == nullptr || now_ >= transfer_until_) {
+    output_.probes.add("raft: leadership transfer abandoned");
     transfer_to_ = {};
     return;
   }

@@ -71,7 +71,7 @@ tl::expected<DigestListAnswer, Refusal> answer(const OrderedReplica& mine,
   DigestListAnswer out;
   out.exchange = request.exchange;
   out.number = request.number;
-  const std::size_t limit = request.items.size() + kAnswerExtra;
+  const std::size_t limit = request.items.size() + std::min(kAnswerExtra, mine.page_items);
   std::vector<Item> here = mine.first(request.range, limit + 1);
   if (here.size() > limit) {
     here.pop_back();

@@ -32,6 +32,7 @@ namespace rejoin::reconcile {
 // One side, as an exchange reads it: the first items of a range, at most `count`, ascending.
 struct OrderedReplica {
   std::function<std::vector<Item>(const KeyRange& range, std::size_t count)> first;
+  std::size_t page_items = 4096;  // the most items that one scan or answer should take
 };
 
 struct DigestListOptions {

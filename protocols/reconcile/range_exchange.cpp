@@ -209,8 +209,8 @@ tl::expected<RangeAnswer, Refusal> answer(const OrderedReplica& mine, const Rang
   for (ListReader in(request.ranges); in.next();) {
     const std::vector<Item> items = items_of(mine, in.range);
     if (in.is_list) {
-      const bool fits =
-          items.size() < request.options.list_below || found.size() + items.size() <= kMessageItems;
+      const bool fits = items.size() < request.options.list_below ||
+                        found.size() + items.size() <= std::min(kMessageItems, mine.page_items);
       if (fits || request.is_last) {
         compare(items, in.items, found);
         continue;

@@ -12,7 +12,6 @@ namespace {
 
 // Ends each source symbol, so that a key may end in zeros.
 constexpr std::uint8_t kEndMark = 1;
-constexpr std::size_t kScanItems = 4096;
 
 void sum_into(CodedSymbol& symbol, ByteView bytes, std::uint64_t checksum, std::uint32_t count) {
   Bytes& sum = symbol.sum;
@@ -50,9 +49,9 @@ std::optional<Item> pure_item(const CodedSymbol& symbol) {
 
 Sketch::Sketch(const OrderedReplica& replica, std::uint32_t sign) {
   for (KeyRange rest;;) {
-    const std::vector<Item> items = replica.first(rest, sketch_detail::kScanItems);
+    const std::vector<Item> items = replica.first(rest, replica.page_items);
     for (const Item& item : items) add(item, sign, nullptr);
-    if (items.size() < sketch_detail::kScanItems) break;
+    if (items.size() < replica.page_items) break;
     rest.after = items.back().key;
   }
 }

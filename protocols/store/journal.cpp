@@ -147,6 +147,7 @@ bool Journal::load_snapshot(ByteView file) {
     }
   }
   if (!reader.at_end()) return damaged("bytes behind the last record");
+  bus_.probe("store: start from a snapshot");
   last_ = header->seq;
   return true;
 }
@@ -166,6 +167,7 @@ void Journal::load_log(const IoDone& done) {
                      "it ends at " + std::to_string(last_) + ", before the log, which follows " +
                          std::to_string(log.base));
     }
+    if (log.base < last_) bus_.probe("store: crash between a snapshot and its log");
     life_ = log.life;
   } else if (snapshot_found_) {
     return corrupt(kLog, 0, "it is missing, but there is a snapshot");
@@ -174,6 +176,7 @@ void Journal::load_log(const IoDone& done) {
   }
   // In the snapshot already: a crash came between its exchange and that of the log.
   std::erase_if(log.entries, [this](const LogEntry& entry) { return entry.seq <= last_; });
+  if (log.damage) bus_.probe("store: torn tail cut off");
   if (log.damage) wal::report_cut(bus_, "store.log", *log.damage, last_ + log.entries.size());
   if (fsync_ != Duration::zero()) process_life_ = wal::draw_life(env_, "process");
   const Bytes content = encode_log(last_, log.entries, life_);

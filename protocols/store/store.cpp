@@ -144,6 +144,8 @@ struct Store::Impl {
       erasures.push(seq, {.seq = seq, .partition = id, .key = record.key});
     } else {
       partition.records.put(record, seq);
+      if (bus.is_audited())
+        bus.audit(partition.records.record_of(record.key) == record, "a write is visible at once");
     }
     bus.publish(fact_of(id, record, before, erased, cause, seq));
     tell(id, record.key, before ? &*before : nullptr, erased ? nullptr : &record);
@@ -225,6 +227,42 @@ struct Store::Impl {
     return count;
   }
 
+  [[nodiscard]] std::optional<std::uint64_t> audited_contents() const {
+    if (!bus.is_audited()) return std::nullopt;
+    std::uint64_t sum = 0;
+    for (const Partition& partition : partitions) {
+      partition.records.visit("", [&sum](const Held& held) {
+        const Record& record = held.record;
+        if (!record.origin.client.is_none()) sum += fact::content_hash(record.key, record.origin);
+        return true;
+      });
+    }
+    return sum;
+  }
+
+  // Invariant 1 of versions/merge.hpp.
+  void audit_merge(const Record& mine, const Record& theirs, const Record& result) const {
+    if (options.versions == VersionScheme::none) return;
+    bus.audit(merge(rules, &theirs, mine).record == result, "a merge is commutative");
+    bus.audit(!merge(rules, &result, theirs).changed, "a merge is idempotent");
+  }
+
+  void audit_dot(const Record& made, const Actor& actor) {
+    const std::uint64_t counter = made.causality->clock.of(actor);
+    bus.audit(std::exchange(last_dots[made.key], counter) < counter,
+              "a store never uses a dot twice");
+  }
+
+  // Its invariant 3.
+  void audit_update(const Record& before, const CausalWrite& write, const Record& after) const {
+    if (options.versions != VersionScheme::dvv) return;
+    const std::vector<RequestId> kept = origins_of(after);
+    for (const Sibling& each : siblings_of(before)) {
+      bus.audit(write.context.covers(each.dot) == (std::ranges::count(kept, each.origin) == 0),
+                "a write replaces exactly the siblings that its context covers");
+    }
+  }
+
   void list_large_tables() {
     for (std::size_t p = 0; p < partitions.size(); ++p) {
       if (partitions[p].records.size() < LargeTables::kRecordsMin) continue;
@@ -251,6 +289,7 @@ struct Store::Impl {
   std::vector<std::size_t> listed;  // its partitions in `large`
   ChangeListener listener;
   Version newest;
+  std::map<Key, std::uint64_t> last_dots;  // in an audit
   std::vector<Partition> partitions;
   wal::DurableQueue<Erasure> erasures;
   bool ready = false;
@@ -277,6 +316,7 @@ StoreWrite Store::put(PartitionId id, const Record& record, MergeRule rule,
   const std::optional<Record> known = get(id, record.key);
   if (rule == MergeRule::overwrite || blind) return impl_->write(id, Record(record), known, cause);
   Merged merged = merge(impl_->rules, known ? &*known : nullptr, record);
+  if (known && impl_->bus.is_audited()) impl_->audit_merge(*known, record, merged.record);
   if (rule == MergeRule::resolve) merged.changed |= merged.record.version == record.version;
   if (MUTANT("store-keeps-value") && known) merged.record.value = known->value;
   return impl_->store(id, std::move(merged), known, cause, &record);
@@ -288,6 +328,9 @@ StoreUpdate Store::update(PartitionId id, const Key& key, const CausalWrite& wri
   const Dot next{.actor = actor,
                  .counter = MUTANT("versions-counter-restarts") ? 1 : last_sequence() + 1};
   Merged merged = rejoin::update(impl_->rules, key, known ? &*known : nullptr, write, next);
+  if (known && merged.changed && impl_->bus.is_audited())
+    impl_->audit_update(*known, write, merged.record);
+  if (merged.changed && impl_->bus.is_audited()) impl_->audit_dot(merged.record, actor);
   const StoreWrite stored = impl_->store(id, Merged(merged), known, fact::WriteCause::foreground);
   return {.seq = stored.seq, .record = std::move(merged.record)};
 }
@@ -444,8 +487,10 @@ void Store::on_io(const IoDone& done) {
       impl_->ready = true;
       const std::uint64_t records = impl_->record_count();
       if (records >= LargeTables::kRecordsMin) impl_->list_large_tables();
-      impl_->bus.publish(
-          fact::StoreRecovered{.records = records, .up_to = last_sequence(), .life = actor_life()});
+      impl_->bus.publish(fact::StoreRecovered{.records = records,
+                                              .up_to = last_sequence(),
+                                              .life = actor_life(),
+                                              .contents = impl_->audited_contents()});
       impl_->bus.post(local::StoreRecovered{.records = records});
       return;
     }

@@ -1,6 +1,7 @@
 // What every part of the SyncManager stands on; one for each manager.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
 #include "model/options.hpp"
@@ -75,6 +76,10 @@ struct SyncContext {
   // no majority that this node is one of. Where there never were more nodes than copies nobody did.
   [[nodiscard]] bool may_be_replaced() const {
     return cluster.state().incarnations.size() > replication;
+  }
+  // The size of a batch that has at most `most` items, unless fetch.page is smaller.
+  [[nodiscard]] std::uint32_t page(std::size_t most) const {
+    return static_cast<std::uint32_t>(std::min<std::size_t>(most, options.page_items));
   }
 };
 

@@ -66,6 +66,7 @@ void RepairQueue::abandon(PartitionId partition, std::string_view reason) {
   const auto at = active_.find(partition);
   if (at != active_.end()) {
     client_.cancel(at->second.question.repair);
+    context_.bus.probe("repair: abandoned");
     context_.env.disarm(TimerId(kPauseTimers + partition.value));
     ended.push_back(std::move(at->second.wanted.request));
     const std::uint64_t rounds = at->second.rounds;
@@ -234,6 +235,8 @@ void RepairQueue::start(Wanted wanted) {
   context_.bus.publish(
       fact::RepairStarted{partition, repair.next, request.mechanism, request.claims});
   Repair& active = active_.emplace(partition, std::move(repair)).first->second;
+  context_.bus.audit(active_.size() <= context_.options.fetches_in_flight,
+                     "concurrent repairs are bounded");
   if (active.next.empty()) return settle(active);
   ask(active);
 }
@@ -306,6 +309,8 @@ void RepairQueue::ask(Repair& repair) {
     ++repair.in_flight;
     Transfer transfer = repair.wanted.request.transfer;
     transfer.push = gives(repair, source);
+    std::erase(repair.pushed_to, source);
+    if (transfer.push && context_.bus.is_audited()) repair.pushed_to.push_back(source);
     if (probing) {
       client_.probe(repair.question, source);
     } else {
@@ -485,10 +490,12 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
       if (repair->copied.size() == repair->target) return settle(*repair);
       break;
     case Outcome::incomplete:
+      context_.bus.probe("repair: source has lost data");
       repair->any_incomplete = true;
       break;
     case Outcome::unrepaired:
       repair->any_unrepaired = true;
+      context_.bus.probe("repair: source is itself unrepaired");
       ++repair->unrepaired;
       repair->refused.push_back(source);
       break;
@@ -505,6 +512,8 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
 void RepairQueue::settle(Repair& repair) {
   CHECK_THAT(repair.in_flight == 0);
   repair.phase = Phase::settling;
+  std::erase_if(repair.pushed_to,
+                [&repair](NodeId node) { return !contains(repair.copied, node); });
   repair.is_short |= repair.copied.size() < repair.needed || repair.to_hear != 0;
   if (may_wipe(repair)) wipe(repair);
   merge(repair, std::exchange(repair.buffer, {}));
@@ -526,9 +535,16 @@ void RepairQueue::complete(PartitionId partition) {
   const RepairRequest request = std::move(at->second.wanted.request);
   const bool claims = request.claims && !at->second.is_short;
   const PassEnd end = at->second.is_short ? PassEnd::incomplete : PassEnd::complete;
-  const fact::RepairCompleted fact{partition, at->second.records, at->second.changed, started,
-                                   claims,    at->second.rounds};
+  fact::RepairCompleted fact{partition, at->second.records, at->second.changed, started,
+                             claims,    at->second.rounds};
+  if (request.transfer.pull) fact.pulled_from = at->second.copied;
+  fact.pushed_to = std::move(at->second.pushed_to);
+  context_.bus.audit(at->second.seq <= context_.store.durable_sequence(),
+                     "a repair completes only when its records are durable");
+  context_.bus.audit(!claims || at->second.copied.size() >= at->second.needed,
+                     "a repair that claims to be whole has met every write quorum");
   if (request.claims && at->second.is_short) {
+    context_.bus.probe("repair: too few sources");
     // A former owner may hold it, whoever owns it now.
     Wanted again{.request = request, .asked_at = std::nullopt};
     const std::size_t asked = again.request.sources.size();

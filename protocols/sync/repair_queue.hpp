@@ -113,7 +113,8 @@ class RepairQueue final : public SourceListener {
     std::vector<NodeId> refused;  // asked in this round and to be asked again in the next
     std::vector<Freshness> fresh;
     std::size_t in_flight = 0;   // questions
-    std::vector<NodeId> copied;  // whole
+    std::vector<NodeId> pushed_to;  // in an audit
+    std::vector<NodeId> copied;     // whole
     std::vector<Record> buffer;  // of a request to wipe: what the sources answered
     std::size_t target = 0;      // sources to copy: complete at once when reached
     std::size_t least = 0;       // complete with these when there is nobody left to ask

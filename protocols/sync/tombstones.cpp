@@ -83,6 +83,7 @@ void TombstoneKeeper::on_change(PartitionId partition, const Key& key, const Rec
   // Else whoever sweeps later would give it back between two sweeps, and get it back after its own.
   // Not here: the store is in the middle of it.
   if (!tombstone.again) return;
+  context_.bus.probe("tombstone: back after its collection");
   again_.emplace_back(partition, key, print);
   context_.env.arm(kTombstoneTimer, context_.env.now());
 }
@@ -143,7 +144,12 @@ void TombstoneKeeper::on_sweep_timer() {
   for (const auto& [partition, tombstones] : held_) {
     std::vector<std::pair<Key, std::uint64_t>> ripe;
     for (const auto& [key, tombstone] : tombstones) {
-      if (is_ripe(partition, key, tombstone)) ripe.emplace_back(key, tombstone.print);
+      if (!is_ripe(partition, key, tombstone)) continue;
+      context_.bus.audit(tombstone.again ||
+                             context_.store.options().tombstones == TombstoneRule::grace ||
+                             tombstone.met.size() + 1 >= context_.replication,
+                         "a tombstone is collected only when every owner has had it");
+      ripe.emplace_back(key, tombstone.print);
     }
     for (const auto& [key, print] : ripe) collect(partition, key, print);
     if (!by_word || !leads(partition)) continue;
@@ -162,7 +168,8 @@ void TombstoneKeeper::collect_again() {
     if (!by_word || !leads(partition)) continue;
     TombstoneDrop& drop = drops[partition];
     drop.partition = partition;
-    if (drop.keys.size() == kOfferMax) continue;  // they come back, and are told then
+    if (drop.keys.size() == context_.page(kOfferMax))
+      continue;  // they come back, and are told then
     drop.keys.push_back(key);
     drop.prints.push_back(print);
   }
@@ -210,7 +217,7 @@ void TombstoneKeeper::offer(PartitionId partition, const Partition& held) {
   TombstoneOffer offered{.partition = partition, .epoch = context_.map().epoch};
   round.offered.clear();
   for (const auto& [key, tombstone] : held) {
-    if (offered.records.size() == kOfferMax) break;
+    if (offered.records.size() == context_.page(kOfferMax)) break;
     const std::optional<Record> record = context_.store.get(partition, key);
     const bool durable =
         context_.store.sequence_of(partition, key) <= context_.store.durable_sequence();
@@ -290,7 +297,7 @@ bool TombstoneKeeper::on_held(Address from, const TombstoneHeld& held) {
 void TombstoneKeeper::drop_acked(PartitionId partition, const Partition& held) {
   TombstoneDrop drop{.partition = partition};
   for (const auto& [key, tombstone] : held) {
-    if (drop.keys.size() == kOfferMax) break;
+    if (drop.keys.size() == context_.page(kOfferMax)) break;
     if (!tombstone.acked || context_.env.now() - *tombstone.acked < delay()) continue;
     drop.keys.push_back(key);
     drop.prints.push_back(tombstone.print);

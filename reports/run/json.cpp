@@ -44,6 +44,7 @@ Json transition_json(const RunRecord& record, const Transition& step) {
                                  {"stale_keys", node.stale_keys},
                                  {"missing_keys", node.missing_keys},
                                  {"leader", node.leader}};
+    if (node.primary) nodes[to_name(node.node)]["primary"] = true;
   }
   return {{"at_ns", ns(step.at)}, {"completed_ns", ns(step.completed)}, {"label", step.label},
           {"what", step.what},    {"nodes", std::move(nodes)},          {"seed", record.seed}};
@@ -149,6 +150,8 @@ Json file_json(const std::vector<RunRecord>& trials) {
   out["injected"] = sums.injected;
   out["faults"] = all(&RunRecord::faults, fault_json);
   out["transitions"] = all(&RunRecord::transitions, transition_json);
+  out["incidents"] = all(&RunRecord::incidents, transition_json);
+  out["causes"] = trials.front().causes;
   out["reads"] = all(&RunRecord::reads, read_json);
   out["metrics"] = metrics_json(trials);
   out["warnings"] = all(&RunRecord::warnings, as_it_is);

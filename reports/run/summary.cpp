@@ -54,11 +54,20 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
     screen.add(prefix + read_sentence(*read), style);
     if (!read->why.empty()) screen.add("Why: " + read->why + ".", style);
   }
+  // Several failures often have one cause.
+  std::vector<std::string> said;
+  if (read != record.reads.end() && (read_is_cause || !unexpected)) said.push_back(read->why);
+  const auto add_why = [&](const std::string& failure) {
+    const auto why = record.causes.find(failure);
+    if (why == record.causes.end() || std::ranges::count(said, why->second) != 0) return;
+    screen.add("Why: " + said.emplace_back(why->second) + ".", style);
+  };
   std::size_t causes = 0;
   for (const auto& [group, violations] : groups) {
     const Violation& first = *violations.front();
     if (group.first == unexpected || is_of_read(first) || ++causes > kCausesInSummary) continue;
     screen.add(cause_sentence(violations), style);
+    if (said.empty()) add_why(first.invariant);
     for (const std::string& line : cycle_lines(first.diagram)) {
       if (with_edges) screen.add(line, {.indent = 2, .most = kScreenRows});
     }
@@ -70,6 +79,7 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
   }
   for (const std::string& missed : record.unmet | ranges::views::take(2)) {
     if (missed != record.verdict_says) screen.add("Missed expectation: " + missed, style);
+    add_why(missed);
   }
   if (causes > kCausesInSummary || record.unmet.size() > 2) {
     screen.add("The full report lists more failures.", style);

@@ -169,6 +169,10 @@ void put_violations(Page& page, const RunRecord& record) {
         violations.size() <= kViolationsShown + 1 ? violations.size() : kViolationsShown;
     for (std::size_t i = 0; i < shown; ++i) put_violation(page, *violations[i], told);
     put_more(page, {violations.begin() + static_cast<std::ptrdiff_t>(shown), violations.end()});
+    const auto why = record.causes.find(group.second);
+    if (why != record.causes.end() &&
+        std::ranges::count(record.reads, why->second, &ReadRecord::why) == 0)
+      page.paragraph("Why: " + why->second + ".", 4, 4);
   }
 }
 
@@ -333,7 +337,11 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   put_timeline(page, record);
   put_reads(page, record);
   put_violations(page, record);
-  put_list(page, "Missed expectations", record.unmet, Paint::bad);
+  std::vector<std::string> missed = record.unmet;
+  for (std::string& each : missed) {
+    if (record.causes.contains(each)) each += ". Why: " + record.causes.at(each) + ".";
+  }
+  put_list(page, "Missed expectations", missed, Paint::bad);
   put_list(page, "Limits of this verdict", ScopeReport{record.judged, record.scope}.gaps(),
            Paint::warn);
   put_list(page, "Warnings", record.warnings, Paint::warn);

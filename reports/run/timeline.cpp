@@ -15,6 +15,18 @@ namespace {
 // With more nodes the table summarizes them, and names those that are down or behind.
 constexpr std::size_t kNodeColumnsMax = 6;
 
+// Parentheses tell an incident from a step, whatever its label.
+std::vector<Transition> timeline_rows(const RunRecord& record) {
+  std::vector<Transition> rows = record.transitions;
+  for (Transition incident : record.incidents) {
+    incident.label = "(" + incident.label + ")";
+    const auto later = std::ranges::find_if(
+        rows, [&incident](const Transition& row) { return row.at > incident.at; });
+    rows.insert(later, std::move(incident));
+  }
+  return rows;
+}
+
 bool serves(const NodeSnapshot& node) {
   return node.state == NodeState::alive || node.state == NodeState::syncing ||
          node.state == NodeState::evicted;
@@ -26,7 +38,7 @@ bool is_behind(const NodeSnapshot& node) {
 
 std::string node_text(const NodeSnapshot& node, bool shows_keys) {
   if (node.state == NodeState::unstarted) return "not started";
-  const std::string leader = node.leader ? " *" : "";
+  const std::string leader = std::string(node.primary ? " P" : "") + (node.leader ? " *" : "");
   if (!shows_keys) return (serves(node) ? "up" : "down") + leader;
   if (node.state == NodeState::offline) return "offline" + leader;
   std::string out = grouped(node.keys);
@@ -60,14 +72,14 @@ Table small_table(const RunRecord& record) {
   Table table{{{"step"}, {"time", Align::right}, {"event"}}};
   // A node may come later: columns are of every node that any row knows.
   std::map<NodeId, std::size_t> column;
-  for (const Transition& step : record.transitions) {
+  for (const Transition& step : timeline_rows(record)) {
     for (const NodeSnapshot& node : step.nodes) column.emplace(node.node, 0);
   }
   for (auto& [node, at] : column) {
     at = table.columns.size();
     table.columns.push_back({to_name(node)});
   }
-  for (const Transition& step : record.transitions) {
+  for (const Transition& step : timeline_rows(record)) {
     std::vector<Cell> cells = step_cells(record, step);
     cells.resize(table.columns.size(), Cell{"-", Paint::dim});
     for (const NodeSnapshot& node : step.nodes)
@@ -82,6 +94,7 @@ std::string outstanding(const Transition& step, bool shows_keys) {
   std::map<std::string, std::vector<std::string>> groups;
   for (NodeSnapshot node : step.nodes) {
     if (node.state == NodeState::alive && !is_behind(node)) continue;
+    node.primary = false;
     node.leader = false;  // has its own column
     groups[node_text(node, shows_keys)].push_back(to_name(node.node));
   }
@@ -99,7 +112,7 @@ Table large_table(const RunRecord& record) {
                {"behind", Align::right},
                {"keys per node", Align::right},
                {"down or behind"}}};
-  for (const Transition& step : record.transitions) {
+  for (const Transition& step : timeline_rows(record)) {
     std::vector<std::string> leaders;
     std::uint64_t up = 0;
     std::uint64_t behind = 0;
@@ -119,6 +132,9 @@ Table large_table(const RunRecord& record) {
                                                           : grouped(*least) + ".." + grouped(most);
     std::vector<Cell> cells = step_cells(record, step);
     cells.push_back({leaders.empty() ? "-" : name_ranges(leaders)});
+    for (const NodeSnapshot& node : step.nodes) {
+      if (node.primary) cells.back().text += "; " + to_name(node.node) + " P";
+    }
     cells.push_back({grouped(up)});
     cells.push_back({grouped(down), down == 0 ? Paint::plain : Paint::warn});
     cells.push_back({grouped(behind), behind == 0 ? Paint::plain : Paint::bad});
@@ -132,10 +148,11 @@ Table large_table(const RunRecord& record) {
 // Explains the words that the table uses, and no others.
 std::string legend(const RunRecord& record) {
   bool leader = false, missing = false, stale = false, outside = false, dead = false;
-  bool offline = false, syncing = false;
-  for (const Transition& step : record.transitions) {
+  bool offline = false, syncing = false, primary = false;
+  for (const Transition& step : timeline_rows(record)) {
     for (const NodeSnapshot& node : step.nodes) {
       leader |= node.leader;
+      primary |= node.primary;
       missing |= serves(node) && node.missing_keys != 0;
       stale |= serves(node) && node.stale_keys != 0;
       outside |= node.state == NodeState::evicted;
@@ -149,6 +166,7 @@ std::string legend(const RunRecord& record) {
   if (leader && record.nodes <= kNodeColumnsMax)
     out +=
         record.replicate.empty() ? " *: leader." : " *: leader of the cluster, not of a partition.";
+  if (primary) out += " P: leads the partition.";
   if (missing) out += " missing: acknowledged keys that the node lacks.";
   if (stale) out += " stale: keys with an outdated value.";
   if (syncing) out += " syncing: a repair is in progress.";
@@ -199,7 +217,7 @@ std::ptrdiff_t focus_of(const RunRecord& record) {
     at = groups.begin()->second.front()->at;
   }
   const auto is_earlier = [at](const Transition& step) { return step.at <= at; };
-  return std::max<std::ptrdiff_t>(std::ranges::count_if(record.transitions, is_earlier) - 1, 0);
+  return std::max<std::ptrdiff_t>(std::ranges::count_if(timeline_rows(record), is_earlier) - 1, 0);
 }
 
 }  // namespace

@@ -10,13 +10,15 @@ timeline:
     background: true
     workload: { keys: key-1..key-20, for: 40s, clients: 3, think: 100ms..900ms, mix: { read: 40%, write: 50%, delete: 10% } }
   - { label: change, at: 8s, set: { a: 1, b: 2, c: 3 }, background: true }
+  - { label: change-again, at: { pick: 10s..35s }, set: { a: 4, b: 5, c: 6 }, background: true }
   # Features replace these.
   - { label: direct, at: 10s, wait: true }
   - { label: grow, at: 10s, wait: true }
   - { label: tidy, after: 10s, wait: true }
   - { label: look, at: 50s, read: { keys: key-1..key-20, clients: 3 } }
+  - { label: later, wait: true }
 nemesis: { mode: bounded, from: 4s, until: 40s, preset: all }
-limits: { settle: 5m, settle-quiet: 6s }
+limits: { settle: 5m, settle-quiet: 6s, audit: true }
 check:
   - applied-exactly-once
   - membership-agrees
@@ -45,7 +47,28 @@ features:
   store.fsync: [always, always, 1s]
   membership.detector: [any, heartbeat]
   membership.remove-after: [0s, 5s, never]
+  detection:
+    usual: {}
+    # Immediate rebalancing does not tolerate the eviction of a majority.
+    fast-minority: { membership.interval: 400ms, membership.timeout: 150ms, nemesis.mode: bounded }
+    fast-staged: { membership.interval: 400ms, membership.timeout: 150ms, cluster.rebalance: staged }
+  # Faults seldom hit a repair that takes a millisecond.
+  repairs:
+    fast: {}
+    slow: { network.latency-by-purpose.repair: 20ms..200ms }
+  disk.sync: [200us..2ms, 2ms..30ms]
+  sizes:
+    usual: {}
+    tiny:
+      fetch.page: { pick: 1..4 }
+      fetch.chunk: 100B
+      raft.entries-per-append: { pick: 1..2 }
+      raft.snapshot-entries: { pick: [2, 8, 30] }
+      raft.trailing-entries: { pick: [0, 2] }
+      raft.snapshot-chunk: { pick: [200B, 1KiB] }
+      store.snapshot-log: 2KiB
   cluster.nodes: [3, 4, 5, 6]
+  cluster.replication: [3, 3, 3, 3, 2, 5]
   cluster.placement: any
   cluster.rebalance: [immediate, staged]
   zones:
@@ -59,6 +82,20 @@ features:
     mixed: {}
     contended: { timeline.load.workload.keys: key-1..key-2, timeline.look.read.keys: key-1..key-2 }
     large: { timeline.load.workload.keys: key-1..key-100, timeline.load.workload.value-size: 100B..4KiB }
+    # No overwrite hides a lost write.
+    write-once: { timeline.load.workload.keys: key-1..key-500 }
+    # No later write brings a lagging replica up to date.
+    read-only-phase:
+      timeline.load.workload.for: { pick: 5s..25s }
+      timeline.direct: { at: 25s, background: true, read: { keys: key-1..key-20, clients: 3, every: 2s } }
+    after-recovery:
+      timeline.look: { at: 110s, read: key-1..key-20 }
+      timeline.later: { workload: { keys: key-1..key-20, for: 2s, clients: 1, think: 100ms, mix: { read: 40%, write: 60% } } }
+    preloaded: { preload: { keys: key-11..key-30, value-size: 1KiB }, nemesis.preset: [hosts, network] }
+    registers:
+      timeline.load: { at: 1s, wait: true }
+      timeline.direct: { at: 10s, background: true, workload: { model: cas-register, for: 30s, clients: 3, think: 100ms..900ms } }
+      timeline.look: { at: 50s, wait: true }
     direct: { timeline.direct: { at: 10s, background: true, read: { keys: key-1..key-20, via: node-2, direct: true, every: 500ms } } }
   nemesis.preset: [all, hosts, network, disks, clocks, [hosts, network, disks], [hosts, network, disks], [hosts, network]]
   outages:
@@ -66,6 +103,21 @@ features:
     long: { nemesis.fault-window: 36s, nemesis.faults.crash: { every: 1s..4s, for: 15s..35s }, nemesis.faults.isolate: { every: 1s..4s, for: 15s..35s } }
     frequent: { nemesis.faults.crash: { every: 500ms..3s, for: 200ms..3s }, nemesis.faults.restart: { every: 500ms..3s } }
     total: { nemesis.mode: outages }
+    blackouts: { nemesis.mode: outages, nemesis.faults.crash: { every: 2s..10s, for: 100ms..2s, target: nodes } }
+    # A node is back before the messages for its last process arrive.
+    blinks:
+      nemesis.faults.crash-loop: { every: 200ms..2s, for: 1s..4s, down: 1ms..20ms, up: 300ms..1s }
+      nemesis.faults.reorder: { every: 200ms..2s, for: 1s..4s, share: 5%..30%, by: 10ms..200ms }
+    # Clients still reach every node.
+    splits:
+      nemesis.mode: outages
+      nemesis.faults.random-partition: { every: 100ms..2s, for: 500ms..5s, share: 20%..70% }
+      nemesis.faults.restart: { every: 300ms..3s, wipe: false }
+    lost-replies:
+      nemesis.mode: outages
+      nemesis.faults.loss: { every: 500ms..3s, for: 1s..8s, share: 30%..100%, from: nodes, to: clients, one-way: true }
+      nemesis.faults.crash: { every: 1s..5s, for: 200ms..5s }
+    lossy: { nemesis.faults.loss: { every: 100ms..500ms, for: 2s..8s, share: 5%..25% } }
   nemesis.swarm: [true, false]
   operator:
     none: {}
@@ -75,11 +127,17 @@ features:
       timeline.tidy: { after: { pick: 1s..20s }, cleanup: nodes }
     shrink: { nemesis.faults.leave: {}, nemesis.faults.join: {} }
     replace: { nemesis.faults.remove: {} }
+    # A node stays dead. A partition with a leader may then have to wait for an operator.
+    abandon:
+      replicate: quorum
+      cluster.replication: 3
+      timeline.grow: { at: { pick: 20s..40s }, crash: node-3, may-miss: true }
+      limits.must-recover: none
     upgrade: { nemesis.faults.upgrade: { every: 3s..10s } }
 
 knobs:
   cluster.partitions: [1, 16]
-  cluster.replication: [5]
+  cluster.rebalance-delay: [1s]
   cluster.transfers: [1]
   cluster.prefer-primary: [node-1, node-3]
   membership.interval: [1s]
@@ -89,15 +147,19 @@ knobs:
   raft.entries-per-append: [1]
   raft.bytes-in-flight: [256B]
   raft.uncommitted-bytes: [64B]
-  snapshots:
-    often: { raft.snapshot-entries: 8, raft.trailing-entries: 2, raft.snapshot-chunk: 1KiB, store.snapshot-log: 2KiB }
-  tombstones: [{ rule: none }, { rule: all-ack, ack-delay: 20s }, { rule: after-repair, repair-delay: 20s }]
+  raft.append-backoff: [10ms]
+  membership.found-after: [1h]
+  tombstones:
+    - { rule: none }
+    - { rule: grace, grace: 2s }
+    - { rule: all-ack, ack-delay: { pick: [1s, 20s] } }
+    - { rule: after-repair, repair-delay: { pick: [1s, 20s] } }
   coordinator.sloppy: [true]
   coordinator.digests: [true]
-  fetch.chunk: [100B]
   fetch.in-flight: [1]
   fetch.throttle: [50kB, 1MB]
   client.try-timeout: [100ms, 500ms]
+  client.timeout: [40s]  # Retries outlast a failover.
   client.backoff: [10ms..1s]
   client.cached-map: [true]
   client.read-first: [true]
@@ -107,6 +169,16 @@ knobs:
   parameters:
     period: [1s]
     backlog: [200B]
+    compact-after: [100B]
+    fanout: [2]
+    depth: [1, 3]
+    leaf-budget: [0]
+    buckets: [2]
+    list-below: [2]
+    batch: [1]
+    cap: [3, 1000]
+    build-rate: [20]
+    push-pull: [3s]
     min-in-sync: [2]
     # With `diverged: stop` or `failover: none`, only an operator could make the cluster recover.
     diverged: [truncate, copy]

@@ -75,7 +75,9 @@ class AssertionsHold final : public Invariant {
     "A false `always` or a reached `unreachable` is a "
     "violation. Each `sometimes`, `reachable` and `always` must be satisfied in some seed of a "
     "search, or the search fails, and guided search favours runs that satisfy new ones. An "
-    "assertion that is never reached is known only if the SDK declares it.");
+    "assertion that is never reached is known only if the SDK declares it. "
+    "With `limits.audit`, it also reports the assertions of the built-in protocols.",
+    false, {}, {.names_cause = true});
 
 }  // namespace
 

@@ -71,6 +71,10 @@ struct Aftermath {
   // These two are known from the start. Whether messages from one node to another are cut off now:
   std::function<bool(NodeId, NodeId)> is_cut{};
   Duration lease{};  // ReplicationSpec::lease
+  bool syncs_late = false;  // store.fsync is periodic
+  bool logs_first = false;  // writes are durable in a Raft log, before any store has them
+  Duration election{};      // the longest election timeout
+  std::function<bool()> has_faults{};  // whether any that lasts is in force, apart from crashes
 };
 
 class Invariant {
@@ -182,6 +186,8 @@ struct InvariantTraits {
   bool finds_lost_writes = false;
   // As a guarantee, it does not fail a file that expects the violation of another invariant.
   bool yields_to_expected = false;
+  bool needs_audit = false;  // it reads facts that the built-in nodes publish only on request
+  bool names_cause = false;  // a violation is a mistake in the code, and not a symptom of one
 };
 
 struct InvariantSpec {

@@ -29,8 +29,11 @@ class MergeNeverRegresses final : public Invariant {
     const Operation& newer = *world.find_write(*written.replaced);
     const Operation& older = *world.find_write(written.origin);
     // A delete without a tombstone takes the key's causal history with it, so a retried write looks
-    // new. If the deleted value has come back meanwhile, no store can order the two.
-    const auto deletes_it = [&](RequestId remove) { return world.older(newer.id, remove); };
+    // new. If the deleted value has come back meanwhile, or if another replica keeps the delete
+    // as a sibling, no store can order the two.
+    const auto deletes_it = [&](RequestId remove) {
+      return remove == newer.id || world.older(newer.id, remove);
+    };
     const bool is_resurrected =
         written.actors != 0 && std::ranges::any_of(forgotten_[written.key], deletes_it);
     const std::string cause = write_cause_text(written);

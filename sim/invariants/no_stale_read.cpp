@@ -44,7 +44,8 @@ class NoStaleRead final : public Invariant {
     "a read returns nothing older than a write acknowledged before the read was invoked",
     "Checked on every direct read that returns a value or NOT FOUND. A read through a coordinator "
     "is checked if the consistency levels guarantee fresh data: the write was acknowledged by W "
-    "replicas, the read uses R, and W + R exceeds the number of owners in the newest map. Reads "
+    "replicas, the read uses R, and W + R exceeds the number of owners in the newest map; or "
+    "both used `local-quorum` in the same site. Reads "
     "that follow no such write are not checked. Versions are ordered by the client history.");
 
 }  // namespace

@@ -18,18 +18,21 @@ namespace {
 class RaftAcknowledgedEntriesSurvive final : public Invariant {
  public:
   RaftAcknowledgedEntriesSurvive()
-      : Invariant(
-            fact_set<fact::DiskWiped, fact::SyncRequested, fact::SyncCompleted, fact::EntryAppended,
-                     fact::LogTruncated, fact::Committed, fact::SnapshotInstalled,
-                     fact::LogRecovered, fact::FaultInjected, fact::PartitionDropped>(),
-            true) {}
+      : Invariant(fact_set<fact::DiskWiped, fact::SyncRequested, fact::SyncCompleted,
+                           fact::EntryAppended, fact::LogTruncated, fact::Committed,
+                           fact::SnapshotInstalled, fact::LogRecovered, fact::FaultInjected,
+                           fact::FaultEnded, fact::PartitionDropped>(),
+                  true) {}
 
   void before(const FactEvent& event, const World& /*world*/) override {
     const NodeId node = event.source.node;
     if (const auto* fault = std::get_if<fact::FaultInjected>(&event.fact)) {
-      if (fault->traits.misreports_disk) untrue_.insert(fault->nodes.begin(), fault->nodes.end());
+      if (!fault->traits.misreports_disk) return;
+      untrue_.insert(fault->nodes.begin(), fault->nodes.end());
+      if (fault->lasts) lying_[fault->label] = fault->nodes;
       return;
     }
+    if (const auto* ended = std::get_if<fact::FaultEnded>(&event.fact)) lying_.erase(ended->label);
     // Of a twin nobody knows on which of the two disks an entry is that the name has acknowledged.
     if (event.source.twin) doubled_.insert(node);
     if (doubled_.contains(node)) return;
@@ -41,6 +44,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
       syncs_.erase(node);
       if (wiped->part == "data") return;
       untrue_.erase(node);
+      for (const auto& [label, nodes] : lying_) untrue_.insert(nodes.begin(), nodes.end());
       for (auto& [id, server] : servers_) {
         if (id.first == node) forget(server);
       }
@@ -232,6 +236,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   std::map<NodeId, std::vector<Server*>> syncing_;  // at least all with unsynced entries
   std::set<NodeId> doubled_;
   std::set<NodeId> untrue_;  // whose disk may have lied since it was empty
+  std::map<std::string, std::vector<NodeId>> lying_;  // by fault in force, which outlasts a wipe
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftAcknowledgedEntriesSurvive>(

@@ -22,8 +22,9 @@ class VersionVectorsBounded final : public Invariant {
         const auto& owners = applied->map->owners_of(partition);
         owners_[partition].insert(owners.begin(), owners.end());
       }
+      for (const Move& move : applied->map->moves) owners_[move.partition].insert(move.to);
     } else {
-      judge(event, std::get<fact::RecordWritten>(event.fact));
+      judge(event, std::get<fact::RecordWritten>(event.fact), world);
     }
   }
 
@@ -32,10 +33,10 @@ class VersionVectorsBounded final : public Invariant {
   }
 
  private:
-  void judge(const FactEvent& event, const fact::RecordWritten& written) {
+  void judge(const FactEvent& event, const fact::RecordWritten& written, const World& world) {
     if (!written.stored || written.actors == 0) return;
     count_judgement();
-    std::size_t most = 0;
+    std::size_t most = world.preloaded_write(written.key) == nullptr ? 0 : 1;
     for (const NodeId owner : owners_[written.partition]) most += lives_[owner].size();
     const NodeId node = event.source.node;
     if (written.actors <= most || !is_new(node, written.key)) return;
@@ -64,7 +65,8 @@ class VersionVectorsBounded final : public Invariant {
 [[maybe_unused]] const bool registered = register_invariant<VersionVectorsBounded>(
     "version-vectors-bounded", "version vectors grow with the replicas, not with clients or writes",
     "Checked whenever a store accepts a record with a version vector. The vector may have one "
-    "entry for each node that has owned the partition in any map, plus one for each time such a "
+    "entry for each node that has owned or been receiving the partition in any map, plus one for "
+    "each time such a "
     "node lost its data. More entries mean that the vector tracks other actors, such as clients, "
     "and will grow without bound (actor explosion).");
 

@@ -34,6 +34,7 @@ World::World(const ClusterShape& shape)
 
 void World::absorb(MonotonicTime at, std::uint64_t event, const FactSource& source,
                    const Fact& fact) {
+  if (kAuditFacts.contains(fact.index())) return;
   count_fact();
   prepare(source, fact);
   ShadowNode* node = source.twin ? nullptr : find_node(source.node);
@@ -131,6 +132,7 @@ std::optional<World::Cut> World::promised(const Operation& read) const {
   if (read.direct || is_fixed()) return cut;
   if (has_ownerless_partition() && map().owners_of(partition_of_key(read.key)).empty())
     return std::nullopt;
+  if (read.level == Consistency::local_quorum) cut.local_to = read.served_by;
   cut.replicas_min =
       copies_wanted() - std::min(replicas_needed(read.level, copies_wanted()), copies_wanted()) + 1;
   return cut;
@@ -187,6 +189,8 @@ std::vector<NodeSnapshot> World::snapshots() const {
   std::vector<NodeSnapshot> out;
   out.reserve(nodes().size());
   for (const auto& [id, node] : nodes()) out.push_back(without_copies(node));
+  if (const NodeId primary = primary_of({}); map().partition_count() == 1 && !primary.is_none())
+    place_of(out, &NodeSnapshot::node, primary)->primary = node(primary).up;
   for (const KeyHistory* history : histories()) {
     for (const NodeId owner : map().owners_of(history->partition)) {
       const Copy copy = copy_of_owner(owner, *history);

@@ -46,16 +46,19 @@ EventRecord& Engine::schedule(MonotonicTime at, std::uint64_t order, const Event
 }
 
 void Engine::publish(const FactSource& source, const Fact& fact) {
+  if (kAuditFacts.contains(fact.index())) return listener.on_fact(now, events, source, fact);
   scratch.clear();
   scratch.varint(source.incarnation.value);
   if (source.twin) scratch.varint(1);
   encode_fact(scratch, fact);
-  chain.fold({.at = now,
-              .kind = kChainFact,
-              .host = source.node.value,
-              .peer = source.client.value,
-              .id = events},
-             scratch.view());
+  if (!is_any<fact::InSyncChanged>(fact)) {
+    chain.fold({.at = now,
+                .kind = kChainFact,
+                .host = source.node.value,
+                .peer = source.client.value,
+                .id = events},
+               scratch.view());
+  }
   if (trace != nullptr) trace->on_fact(now, events, source, fact);
   told = true;
   ++listening;

@@ -16,6 +16,7 @@
 #include "sim/run/metrics/costs.hpp"
 #include "sim/run/observers/activity.hpp"
 #include "sim/run/observers/event_recorder.hpp"
+#include "sim/run/observers/incidents.hpp"
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
 #include "sim/run/observers/sampler.hpp"
@@ -67,7 +68,10 @@ class Runner final : public KernelListener {
                 invariants_to_check(schedule, *system_, system_->promises({}),
                                     /*with_workloads=*/false),
                 schedule.check_params, workloads_of(schedule)),
-        view_{.schedule = schedule, .kernel = kernel_, .world = judges_.world()},
+        view_{.schedule = schedule,
+              .kernel = kernel_,
+              .world = judges_.world(),
+              .system = system_.get()},
         activity_(view_, record_),
         scope_(view_, *system_),
         events_(options.events == nullptr
@@ -97,6 +101,10 @@ class Runner final : public KernelListener {
     };
     if (const auto lease = replication_of(schedule.node).lease)
       aftermath_.lease = lease(schedule.node, replication_params(schedule.node));
+    aftermath_.syncs_late = schedule.node.store.fsync != Duration::zero();
+    aftermath_.has_faults = [this] { return timeline_.has_faults(); };
+    aftermath_.logs_first = system_->has_groups();
+    aftermath_.election = schedule.node.raft.election.max;
     judges_.inform(aftermath_);
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
   }
@@ -126,6 +134,10 @@ class Runner final : public KernelListener {
 
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& told) override {
+    if (kAuditFacts.contains(told.index())) {
+      judges_.on_fact(at, event, source, told);
+      return;
+    }
     recorder_.before_fact(at, source, told);
     // The history that is kept is the one that is judged.
     const Fact& fact = judges_.on_fact(at, event, source, told);
@@ -152,6 +164,7 @@ class Runner final : public KernelListener {
     observers_.add(scope_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
       observers_.add(cluster_metrics_.emplace(view_));
+      if (options_.incidents) observers_.add(incidents_.emplace(view_, record_));
       if (options_.costs || Costs::are_needed_by(schedule_))
         observers_.add(costs_.emplace(view_, *system_));
     }
@@ -335,6 +348,11 @@ class Runner final : public KernelListener {
   // Most programs have no assertions, which matters only if the scenario asks for them.
   void omit_unused_assertions() {
     const std::string name = "assertions-hold";
+    const Instruments* const audit = system_->instruments();
+    if (audit != nullptr && audit->assertions != 0 && record_.judged.contains(name)) {
+      record_.judged[name] = audit->assertions;
+      record_.unjudged.erase(name);
+    }
     if (std::ranges::count(schedule_.check, name) != 0 || record_.judged[name] != 0) return;
     record_.judged.erase(name);
     record_.unjudged.erase(name);
@@ -386,6 +404,7 @@ class Runner final : public KernelListener {
   std::unique_ptr<RunObserver> features_;  // likewise
   std::optional<ClusterMetrics> cluster_metrics_;
   std::optional<Costs> costs_;
+  std::optional<IncidentRecorder> incidents_;
   std::optional<Sampler> sampler_;
   Observers observers_;
   Kernel kernel_;

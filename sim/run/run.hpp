@@ -58,6 +58,7 @@ struct RunOptions {
   bool costs = false;  // measure the metrics of MetricOf::cost, even if the schedule needs none
   // With `costs`: while copies are behind, the run goes on for up to this long after an outage.
   Duration repair_deadline{};
+  bool incidents = false;  // fill in RunRecord::incidents
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +19,8 @@
 #include "model/value_problem.hpp"
 
 namespace rejoin::sim {
+
+struct Tree;  // sim/scenario/yaml/tree.hpp
 
 struct Vocabulary {
   struct Plugin {
@@ -65,6 +69,8 @@ struct Vocabulary {
   bool (*keeps_majorities)(const Schedule& schedule, const std::set<NodeId>& lost) = nullptr;
   // Why a schedule cannot run, in sentences. May be null.
   std::vector<std::string> (*check)(const Schedule& schedule) = nullptr;
+  // See parse_known_override.
+  mutable std::map<std::pair<std::string, std::string>, std::shared_ptr<const Tree>> parsed{};
 };
 
 // The plugin with that name (`-` and `_` alike), or null.

@@ -1,4 +1,5 @@
 #include "protocols/replication/primary/controller.hpp"
+#include "protocols/membership/departure.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -85,14 +86,21 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
   std::vector<NodeId> owners = context_.map().owners_of(partition);
   std::ranges::stable_partition(
       owners, [this](NodeId node) { return context_.settings.layout.of(node).is_preferred; });
+  // An election must not wait for a replica that has handed over its data and left for good.
+  Leadership before = known.state;
+  const ClusterState& cluster = context_.cluster.state();
+  std::erase_if(before.eligible, [&cluster](const Holder& each) {
+    const auto left = final_departure(cluster, each.node, cluster.highest_incarnation(each.node));
+    return left && left->drains && cluster.find(each.node) == nullptr;
+  });
   const Leadership next =
-      decide(known.state, {.settings = context_.settings,
-                           .owners = owners,
-                           .registered = context_.registered,
-                           .live = live,
-                           .ballots = ballots_[partition],
-                           .change = is_asked ? &change->second : nullptr,
-                           .is_patient = elected_ > context_.env.now() - kFoundersWait});
+      decide(before, {.settings = context_.settings,
+                      .owners = owners,
+                      .registered = context_.registered,
+                      .live = live,
+                      .ballots = ballots_[partition],
+                      .change = is_asked ? &change->second : nullptr,
+                      .is_patient = elected_ > context_.env.now() - kFoundersWait});
   // A new version answers the primary, even if nothing else has changed.
   if (is_asked || next != known.state) out.writes[partition.value] = {known.version, encode(next)};
 }

@@ -94,6 +94,7 @@ void Follower::on_entries(const Input& in, const Batch& batch) {
 
 // KIP-279. If this log lacks the primary's epoch too, the next position finds an earlier one.
 void Follower::on_diverged(EpochOffset common) {
+  seat_.output.probes.add("primary: follower has diverged");
   seat_.output.repaired = 0;
   if (seat_.settings.diverged == Diverged::stop) {
     state_ = State::stopped;

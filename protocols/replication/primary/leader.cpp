@@ -61,6 +61,7 @@ bool Leader::serve(const Input& in, Address client, const ClientRequest& request
   const Session session = seat_.log.session_of(request.id.client);
   if (request.id.n < session.request) return true;  // its client has gone on
   const bool is_new = request.id.n > session.request;
+  if (!is_new) seat_.output.probes.add("primary: retry found in the log");
   if (is_new) {
     if (now == State::draining || !has_enough_in_sync(in)) return false;
     Record record{.key = request.key,
@@ -227,6 +228,7 @@ void Leader::propose(const Input& in) {
     if (!next.is_none() && is_current(next)) named_ = next;
     std::optional<Holders> set = named_.is_none() ? wanted_set(in) : in.known.state.in_sync;
     if (!set) return;
+    if (!named_.is_none()) seat_.output.probes.add("primary: successor named");
     // If the successor has left the set, a new epoch of its own lets this primary write again.
     const bool is_gone = !named_.is_none() && find_holder(*set, named_) == nullptr;
     proposed_ = {seat_.partition, in.known.version, *std::move(set), is_gone ? seat_.self : named_};
@@ -253,6 +255,15 @@ void Leader::on_position(const Input& in, const LogFetch& fetch, const Position&
   const bool has_news =
       offset < seat_.log.durable_end() || position.watermark < std::min(watermark(), offset);
   if (!has_sent && (position.wants_answer || (fetch.is_periodic && has_news))) follower.answer();
+}
+
+void Leader::forget_former_replicas(const Input& in) {
+  std::erase_if(followers_, [&](const auto& each) { return !is_replica(in, each.first); });
+}
+
+bool Leader::is_replica(const Input& in, NodeId node) const {
+  const auto is_in = [node](const Holders& set) { return find_holder(set, node) != nullptr; };
+  return is_assigned(in, node) || is_in(in.known.state.in_sync) || is_in(in.known.state.eligible);
 }
 
 void Leader::on_permit(const Input& in, NodeId node) {

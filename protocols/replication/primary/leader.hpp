@@ -41,8 +41,11 @@ class Leader {
   [[nodiscard]] const std::map<NodeId, Progress>& followers() const { return followers_; }
   // The node is known to have the whole log.
   [[nodiscard]] bool is_current(NodeId node) const;
+  // After a change of the map or the set: they may drop their logs, so their positions are void.
+  void forget_former_replicas(const Input& in);
 
  private:
+  [[nodiscard]] bool is_replica(const Input& in, NodeId node) const;
   struct Unanswered {
     Address client;
     ClientReply reply;

@@ -58,7 +58,10 @@ void Log::recover() {
   erase_notes_outside();
   if (entries_.empty()) return;
   if (const std::optional<Record>& last = entries_.back().entry.record) {
+    const std::uint64_t before = store_.last_sequence();
     apply(last->key, last, fact::WriteCause::repair);
+    if (store_.last_sequence() != before)
+      entries_.back().sequence = sequence_ = store_.last_sequence();
   }
   if (MUTANT("primary-truncate-to-watermark")) truncate(std::max(watermark_, start()));
 }

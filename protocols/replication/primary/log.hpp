@@ -79,6 +79,7 @@ class Log {
   // Entries below it are committed. It can be below start().
   [[nodiscard]] Offset watermark() const { return watermark_; }
   [[nodiscard]] Session session_of(ClientId client) const;
+  [[nodiscard]] const std::map<ClientId, Session>& sessions() const { return sessions_; }
   // As of the watermark, which must be at least start().
   [[nodiscard]] std::optional<Record> committed(const Key& key) const;
   // At least one, if there is one below `to`.

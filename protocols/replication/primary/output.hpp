@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/partition_map.hpp"
+#include "model/probes.hpp"
 #include "protocols/client/messages.hpp"
 #include "protocols/replication/primary/messages.hpp"
 
@@ -46,6 +47,7 @@ struct Output {
   std::optional<Addressed<Position>> position{};  // to no node: a ballot for the controller
   std::optional<Change> change{};
   std::vector<NodeId> permits_wanted{};
+  ProbeSet probes{};
 
   // Carries out `truncate`, `install`, `append` and `commit`. True if review() is due.
   bool apply_to(Log& log, fact::WriteCause cause) {

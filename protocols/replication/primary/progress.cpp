@@ -40,6 +40,7 @@ void Progress::acknowledge(MonotonicTime now, State state, std::uint64_t positio
   // Data goes by stream, so it is sent again only if the connection may have been reset.
   const bool is_lost =
       !window_.empty() && now - window_.waiting_since() >= seat_.settings.resend_after;
+  if (is_lost) seat_.output.probes.add("primary: entries sent again");
   if (state != state_ || is_lost) return enter(state, position);
   if (window_.empty()) next_ = position;
 }
@@ -100,6 +101,7 @@ void Progress::continue_copy(const Input& in, const Position& position) {
     copy_asked_ = in.now;
   }
   if (state_ == State::awaiting_copy && in.now - copy_asked_ >= seat_.settings.copy_delay) {
+    seat_.output.probes.add("primary: full copy");
     enter(State::copying, 0);
     copy_ = std::make_unique<const FullCopy>(seat_.log.copy());
   }

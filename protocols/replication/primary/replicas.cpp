@@ -5,6 +5,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "model/hash.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/replication/primary/controller.hpp"
 #include "protocols/replication/primary/fetch_session.hpp"
@@ -137,6 +138,8 @@ class Replicas final : public Component, public RequestHandler {
     std::unique_ptr<Leader> leader;
     std::unique_ptr<Follower> follower;
     bool is_cleanup_due = false;
+    std::uint64_t reported_version = 0;  // of its leadership
+    std::uint64_t followed_version = 0;  // the last one in which this process was a follower
   };
   struct Sessions {
     PollSender sender;
@@ -197,10 +200,15 @@ class Replicas final : public Component, public RequestHandler {
     if (!takes_part || state.epoch != replica.epoch) replica.follower.reset();
     replica.epoch = state.epoch;
     const bool is_founding = started_ == MonotonicTime{} && context_.map().epoch.value <= 1;
-    if (!context_.me.node.is_none() && !is_replica &&
+    // Until the version changes, the primary's proposal to add this replica may still be accepted.
+    const std::uint64_t version = context_.leaderships[partition.value].version;
+    if (takes_part && !leads) replica.followed_version = version;
+    if (replica.leader) replica.leader->forget_former_replicas(input(partition));
+    if (!context_.me.node.is_none() && !is_replica && version > replica.followed_version &&
         std::exchange(replica.is_cleanup_due, false) && log_of(partition).end() != 0) {
       replica.log->install({});
     }
+    if (takes_part || context_.consensus.leads(kClusterGroup)) report_leadership(partition);
     if (!is_replica) return context_.catch_up.abandon(partition);
     if (!replica.leader && !replica.follower && !is_founding &&
         !context_.catch_up.has_finished(partition)) {
@@ -226,8 +234,33 @@ class Replicas final : public Component, public RequestHandler {
 
   Log& log_of(PartitionId partition) {
     std::unique_ptr<Log>& log = replicas_[partition.value].log;
-    if (!log) log = std::make_unique<Log>(context_.store, partition, context_.settings);
+    if (!log) {
+      log = std::make_unique<Log>(context_.store, partition, context_.settings);
+      report_state(partition, *log);
+    }
     return *log;
+  }
+
+  void report_leadership(PartitionId partition) {
+    const auto& [version, state] = context_.leaderships[partition.value];
+    if (std::exchange(replicas_[partition.value].reported_version, version) == version) return;
+    fact::InSyncChanged changed{partition, version, state.primary.node, {}, {}};
+    const auto list = [&](const Holders& holders, std::vector<NodeId>& nodes) {
+      for (const Holder& each : holders) {
+        nodes.push_back(each.node);
+        changed.must_be_complete |= each == context_.me && context_.settings.acks == Acks::in_sync;
+      }
+    };
+    list(state.in_sync, changed.in_sync);
+    list(state.eligible, changed.eligible);
+    context_.bus.publish(changed);
+  }
+
+  void report_state(PartitionId partition, const Log& log) {
+    if (!context_.bus.is_audited() || log.last_epoch().is_none()) return;
+    context_.bus.publish(fact::StateReached{
+        fact::StateReached::Of::partition, partition.value, log.last_epoch().value, log.end(),
+        hash64(ByteView(encode(Prefix{.sessions = log.sessions()})))});
   }
 
   // ---- Driving the cores ----
@@ -259,6 +292,8 @@ class Replicas final : public Component, public RequestHandler {
     }
     const bool has_changed = out.apply_to(
         *replica.log, out.repaired ? fact::WriteCause::repair : fact::WriteCause::foreground);
+    if (has_changed) report_state(partition, *replica.log);
+    context_.bus.probe(out.probes);
     if (!replica.log->is_durable()) unsynced_.insert(partition);
     if (out.repaired) catch_up.count(partition, *out.repaired);
     if (out.caught_up) catch_up.finish(partition);

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "model/hash.hpp"
 #include "model/mutant.hpp"
+#include "model/random.hpp"
 
 namespace rejoin::replication::groups {
 
@@ -111,6 +113,7 @@ void PartitionState::apply(LogIndex index, Term term, ByteView bytes, bool /*lea
   const auto session = notes.find(request.client.value);
   const Note last = session == notes.end() ? Note{} : state_detail::note_of(session->second);
   if (request.n <= last.number && !MUTANT("raft-retry-applied-twice")) {
+    bus_.probe("raft: retry recognized by a partition");
     // A client has one request at a time, so nobody waits for an earlier one.
     if (request.n == last.number) listener_.on_applied(partition_, *command, last.succeeded);
     return;
@@ -119,8 +122,19 @@ void PartitionState::apply(LogIndex index, Term term, ByteView bytes, bool /*lea
   applied_ = position;
   store_.put_note(partition_, request.client.value,
                   state_detail::text_of({position, request.n, succeeded}));
+  report_state();
   bus_.publish(fact::CommandApplied{group_of(partition_), index, request});
   listener_.on_applied(partition_, *command, succeeded);
+}
+
+void PartitionState::report_state() {
+  if (!bus_.is_audited()) return;
+  std::uint64_t digest = epoch_.value;
+  for (const auto& [number, note] : store_.notes(partition_)) {
+    if (number != state_detail::kHeadNote) digest = mix(digest, mix(number, hash64(note)));
+  }
+  bus_.publish(fact::StateReached{fact::StateReached::Of::partition, partition_.value,
+                                  applied_.term.value, applied_.index.value, digest});
 }
 
 bool PartitionState::execute(const Command& command) {
@@ -173,6 +187,7 @@ tl::expected<void, raft::SnapshotRefused> PartitionState::restore(ByteView bytes
   epoch_ = image->epoch;
   store_.put_note(partition_, state_detail::kHeadNote,
                   state_detail::text_of({.position = applied_, .number = epoch_.value}));
+  report_state();
   return {};
 }
 

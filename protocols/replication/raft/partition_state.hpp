@@ -62,6 +62,7 @@ class PartitionState final : public raft::StateMachine {
 
  private:
   void read_notes();
+  void report_state();
   void erase_notes();
   [[nodiscard]] bool execute(const Command& command);
   void put(const Record& record, bool is_repair);

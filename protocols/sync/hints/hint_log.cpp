@@ -97,7 +97,13 @@ void HintLog::load(const IoDone& done) {
     life_ = content.life;
     last_ = content.last;
     hints_ = std::move(content.hints);
+    if (!hints_.empty()) bus_.probe("hints: recovered from disk");
     for (const auto& [seq, hint] : hints_) retained_.set(retained_.get() + size_of(hint));
+  }
+  if (bus_.is_audited()) {
+    fact::HintsRecovered found;
+    for (const auto& [seq, hint] : hints_) found.seqs.push_back(seq);
+    bus_.publish(found);
   }
   replace_file();
 }
@@ -153,7 +159,7 @@ void HintLog::replace_file() {
 void HintLog::continue_file() {
   if (!log_.idle() || last_ == log_.synced()) return;
   const std::uint64_t grown = log_.size_bytes() - fresh_bytes_;
-  if (grown > kWasteBytesMax && grown > fresh_bytes_) return replace_file();
+  if (grown > waste_bytes_max_ && grown > fresh_bytes_) return replace_file();
   log_.sync(last_, kSyncHints);
 }
 

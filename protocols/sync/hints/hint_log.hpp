@@ -12,7 +12,7 @@
 //    explains is published as StorageCorrupt and halts the process: a hint may be all that is left
 //    of a write that was acknowledged (a sloppy quorum).
 // 4. A failed operation halts the process, and is never tried again.
-// 5. The file is replaced by what is left of it when it has grown by kWasteBytesMax and has
+// 5. The file is replaced by what is left of it when it has grown by `waste_bytes_max` and has
 //    doubled.
 //
 // Not here: whom hints are for, how many are kept and for how long (hint_replay.hpp).
@@ -100,7 +100,8 @@ class HintLog {
   enum class Progress : std::uint8_t { none, recovered, durable };
 
   // `durable` false: nothing is written, and every hint counts as durable at once.
-  HintLog(SubEnv& env, NodeBus& bus, bool durable) : env_(env), bus_(bus), durable_kept_(durable) {}
+  HintLog(SubEnv& env, NodeBus& bus, bool durable, std::uint64_t waste_bytes_max = kWasteBytesMax)
+      : env_(env), bus_(bus), durable_kept_(durable), waste_bytes_max_(waste_bytes_max) {}
 
   // Reads the file; on_io says `recovered` when that is done. Not durable: ready at once.
   void start();
@@ -131,6 +132,7 @@ class HintLog {
   SubEnv& env_;
   NodeBus& bus_;
   bool durable_kept_;
+  std::uint64_t waste_bytes_max_;
   bool ready_ = false;
   std::uint64_t life_ = 0;
   std::uint64_t last_ = 0;

@@ -204,7 +204,7 @@ std::optional<std::uint64_t> HintReplay::choose() {
 
 void HintReplay::pump() {
   if (!log_.ready() || !context_.store.ready()) return;
-  while (in_flight_.size() < kInFlightMax && may_send_ <= context_.env.now()) {
+  while (in_flight_.size() < context_.page(kInFlightMax) && may_send_ <= context_.env.now()) {
     const std::optional<std::uint64_t> seq = choose();
     if (!seq) break;
     const Hint& hint = log_.hints().at(*seq);
@@ -242,6 +242,8 @@ void HintReplay::send(const Hint& hint, const std::vector<NodeId>& targets) {
   line.waiting.erase(hint.seq);
   ++line.under_way;
   Sent& sent = in_flight_[hint.seq];
+  context_.bus.audit(in_flight_.size() <= context_.page(kInFlightMax),
+                     "unanswered hints are bounded");
   sent.owner = hint.owner;
   sent.deadline = now + context_.options.fetch_timeout;
   sent.targets.insert(targets.begin(), targets.end());
@@ -315,12 +317,15 @@ void HintReplay::on_store_durable() {
 
 void HintReplay::held_by(std::uint64_t seq, NodeId target) {
   Sent& sent = in_flight_.at(seq);
+  context_.bus.audit(target != context_.self || sent.own_seq <= context_.store.durable_sequence(),
+                     "a hint is delivered only when its write is durable");
   sent.targets.erase(target);
   if (!sent.targets.empty()) return;
   if (sent.to_owner) return forget(seq, kDelivered);
   Line& line = lines_[sent.owner];
   --line.under_way;
   in_flight_.erase(seq);
+  context_.bus.probe("hints: delivered to other owners");
   held_elsewhere_.insert(seq);
   // The map may have changed while the answer was on its way.
   (is_for_owner(log_.hints().at(seq)) ? line.waiting : line.lent).insert(seq);
@@ -337,6 +342,7 @@ bool HintReplay::idle() const {
 }
 
 void HintReplay::take_back(std::uint64_t seq) {
+  context_.bus.probe("hints: delivery failed");
   const auto sent = in_flight_.extract(seq);
   Line& line = lines_[sent.mapped().owner];
   --line.under_way;
@@ -371,7 +377,7 @@ void HintReplay::arm() {
   for (const auto& [seq, sent] : in_flight_) next = std::min(next, sent.deadline);
   const bool more = std::any_of(lines_.begin(), lines_.end(),
                                 [](const auto& line) { return line.second.may_be_sent(); });
-  if (more && in_flight_.size() < kInFlightMax && !permit_.is_awaited())
+  if (more && in_flight_.size() < context_.page(kInFlightMax) && !permit_.is_awaited())
     next = std::min(next, may_send_);
   context_.env.arm(kHintTimer, next);
 }

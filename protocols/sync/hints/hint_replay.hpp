@@ -46,6 +46,7 @@ struct HintOptions {
   bool by_incarnation = false;  // a hint is for that life of the owner alone
   Duration retry = 10s;         // from one round, in which every owner is tried, to the next
   Duration lifetime{};          // of a stored hint; zero: the window
+  std::uint64_t compact_bytes = HintLog::kWasteBytesMax;
 };
 
 class HintReplay final : public HintKeeper {
@@ -53,7 +54,9 @@ class HintReplay final : public HintKeeper {
   static constexpr std::size_t kInFlightMax = 64;
 
   HintReplay(SyncContext& context, const HintOptions& options)
-      : context_(context), options_(options), log_(context.env, context.bus, options.durable) {}
+      : context_(context),
+        options_(options),
+        log_(context.env, context.bus, options.durable, options.compact_bytes) {}
 
   void start();
 

@@ -37,7 +37,8 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
                       .newest_first = params.get<std::string>("order") == "newest-first",
                       .by_incarnation = params.get<std::string>("keyed_by") == "incarnation",
                       .retry = params.get<Duration>("retry"),
-                      .lifetime = params.get<Duration>("lifetime")});
+                      .lifetime = params.get<Duration>("lifetime"),
+                      .compact_bytes = params.get<Size>("compact_after").bytes});
   return std::make_unique<HintedHandoff>();
 }
 
@@ -71,7 +72,9 @@ std::vector<ParamSpec> params() {
                  "time between attempts to reach an unresponsive owner")
           .as(ParamSpec::Role::pause),
       param_spec("lifetime", ParamType::duration, "0s",
-                 "a stored hint is dropped at this age; 0s means the window")};
+                 "a stored hint is dropped at this age; 0s means the window"),
+      param_spec("compact_after", ParamType::size, "1MiB",
+                 "rewrite the file of hints when it has grown by this much, and doubled")};
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add(

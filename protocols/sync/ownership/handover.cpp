@@ -99,6 +99,9 @@ void Handover::copy(const Move& move) {
     sources = covering_owners(owners, members, context_.replication);
   }
   if (MUTANT("rebalance-one-source")) sources.resize(1);
+  context_.bus.audit(
+      contains(sources, move.from) || owners.size() - sources.size() <= context_.replication / 2,
+      "a move copies from the owner that leaves, or from enough to meet every majority");
   copying_.insert(partition);
   const Epoch epoch = context_.map().changed_at(partition);
   queue_.add(

@@ -70,6 +70,7 @@ void DeltaKeeper::draw_id() {
   // The draw depends on the clocks, which can repeat after a reboot.
   if (id_ == inherited_.id) ++id_;
   if (MUTANT("delta-id-survives-restart") && inherited_.id != 0) id_ = inherited_.id;
+  context_.bus.audit(id_ != inherited_.id, "each process has a replication id of its own");
   id_logged_at_ = delta_notes::write(context_.store, delta_notes::kIdPartition,
                                      delta_notes::kIdNote, {.id = id_, .offset = 0});
 }
@@ -96,6 +97,8 @@ std::uint64_t DeltaKeeper::answer(const DeltaRequest& request, DeltaReply& reply
   const std::uint64_t after = request.since.offset;
   const bool has_gap = after < backlog.floor() && !MUTANT("delta-gap-ignored");
   if (!is_in_history(request.since) || has_gap) {
+    if (has_gap) context_.bus.probe("delta-log: backlog exceeded");
+    if (!has_gap) context_.bus.probe("delta-log: position in a lost history");
     reply.needs_copy = true;
     reply.until = backlog.head();
     reply.reached = {.id = id_, .offset = reply.until};

@@ -97,7 +97,9 @@ void SourceClient::begin_comparison(Session& session) {
     send_open(session);
   } else {
     auto& exchange = session.exchange.emplace<reconcile::DigestListExchange>(
-        session.question.repair, reconcile::DigestListOptions{});
+        session.question.repair,
+        reconcile::DigestListOptions{
+            .chunk_items = context_.page(reconcile::DigestListOptions().chunk_items)});
     send_round<ListAsk>(session, exchange.start(lists_of(session)));
   }
   progress(session);
@@ -105,13 +107,15 @@ void SourceClient::begin_comparison(Session& session) {
 
 // Who does not take equal versions for equal has no fingerprint in common with anybody.
 reconcile::OrderedReplica SourceClient::lists_of(const Session& session) const {
-  reconcile::OrderedReplica own = ordered_replica(context_.store, session.question.partition);
+  reconcile::OrderedReplica own = ordered_replica(context_, session.question.partition);
   if (!session.how.distrusts_equal) return own;
-  return {.first = [own](const reconcile::KeyRange& range, std::size_t count) {
-    std::vector<reconcile::Item> items = own.first(range, count);
-    for (reconcile::Item& item : items) item.fingerprint.hash.high ^= 1;
-    return items;
-  }};
+  return {.first =
+              [own](const reconcile::KeyRange& range, std::size_t count) {
+                std::vector<reconcile::Item> items = own.first(range, count);
+                for (reconcile::Item& item : items) item.fingerprint.hash.high ^= 1;
+                return items;
+              },
+          .page_items = own.page_items};
 }
 
 bool SourceClient::on_merkle(Address from, const MerkleTold& told) {
@@ -240,7 +244,7 @@ bool SourceClient::on_pulled(Address from, const PullReply& reply) {
   const auto keys = keys_asked(*session).first(static_cast<std::size_t>(reply.covered));
   session->pulled += keys.size();
   // With large values, most of a long list of keys would be sent again and again.
-  session->keys_max = std::min<std::size_t>(2 * keys.size(), 1024);
+  session->keys_max = std::min<std::size_t>(2 * keys.size(), context_.page(1024));
   ++session->step;
   take_records(*session, reply.records);
   if (session->how.push) {

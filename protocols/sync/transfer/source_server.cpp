@@ -10,17 +10,20 @@
 
 namespace rejoin::sync_detail {
 
-reconcile::OrderedReplica ordered_replica(const Store& store, PartitionId partition) {
-  return {.first = [&store, partition](const reconcile::KeyRange& range, std::size_t count) {
-    std::vector<reconcile::Item> out;
-    store.scan(partition, range.after.value_or(Key()), [&](const Record& record) {
-      if (out.size() == count || (range.last && *range.last < record.key)) return false;
-      if (MUTANT("sync-no-tombstones") && is_deleted(record)) return true;
-      out.push_back({record.key, reconcile::fingerprint_of(record)});
-      return true;
-    });
-    return out;
-  }};
+reconcile::OrderedReplica ordered_replica(const SyncContext& context, PartitionId partition) {
+  const Store& store = context.store;
+  return {.first =
+              [&store, partition](const reconcile::KeyRange& range, std::size_t count) {
+                std::vector<reconcile::Item> out;
+                store.scan(partition, range.after.value_or(Key()), [&](const Record& record) {
+                  if (out.size() == count || (range.last && *range.last < record.key)) return false;
+                  if (MUTANT("sync-no-tombstones") && is_deleted(record)) return true;
+                  out.push_back({record.key, reconcile::fingerprint_of(record)});
+                  return true;
+                });
+                return out;
+              },
+          .page_items = context.options.page_items};
 }
 
 template <class Head>
@@ -117,6 +120,7 @@ bool SourceServer::on_merkle(Address from, const MerkleAsk& ask) {
     });
     if (again != early_.end() || early_.size() == Outbox::kAnswersMax) {
       if (again != early_.end()) again->ask = ask;  // its last try is the one that it listens for
+      context_.bus.probe("merkle: request repeated during a build");
       told.state = SourceState::building;
       answer(from, told, 0);
       return true;
@@ -152,7 +156,7 @@ bool SourceServer::on_list(Address from, const ListAsk& ask) {
   if (!is_for_me(from, ask.head)) return false;
   ListTold told{.head = ask.head, .state = state(ask.head, comparisons_), .answer = {}};
   if (shows_data(told.state)) {
-    auto said = reconcile::answer(ordered_replica(context_.store, ask.head.partition), ask.request);
+    auto said = reconcile::answer(ordered_replica(context_, ask.head.partition), ask.request);
     if (!said) return false;
     told.answer = *std::move(said);
   }
@@ -164,8 +168,7 @@ bool SourceServer::on_ranges(Address from, const RangeQuery& query) {
   if (!is_for_me(from, query.head)) return false;
   RangeReply reply{.head = query.head, .state = state(query.head, comparisons_), .answer = {}};
   if (shows_data(reply.state)) {
-    auto ranges =
-        reconcile::answer(ordered_replica(context_.store, query.head.partition), query.request);
+    auto ranges = reconcile::answer(ordered_replica(context_, query.head.partition), query.request);
     if (!ranges) return false;
     reply.answer = *std::move(ranges);
   }
@@ -177,8 +180,7 @@ bool SourceServer::on_symbols(Address from, const SymbolQuery& query) {
   if (!is_for_me(from, query.head) || !reconcile::well_formed(query.request)) return false;
   SymbolReply reply{.head = query.head, .state = state(query.head, comparisons_), .answer = {}};
   if (shows_data(reply.state)) {
-    reply.answer =
-        snapshots_.answer(from, query, ordered_replica(context_.store, query.head.partition));
+    reply.answer = snapshots_.answer(from, query, ordered_replica(context_, query.head.partition));
   }
   answer(from, reply, 0);
   return true;

@@ -69,6 +69,7 @@ class SourceServer {
 };
 
 // The items of a partition in order of key, as comparisons by lists read them.
-[[nodiscard]] reconcile::OrderedReplica ordered_replica(const Store& store, PartitionId partition);
+[[nodiscard]] reconcile::OrderedReplica ordered_replica(const SyncContext& context,
+                                                        PartitionId partition);
 
 }  // namespace rejoin::sync_detail

@@ -38,7 +38,13 @@ class TreeKeeper {
   explicit TreeKeeper(SyncContext& context) : context_(context) {}
 
   // From now on trees of this kind are kept.
-  void keep(const TreeOptions& options) { options_ = options; }
+  void keep(const TreeOptions& options) {
+    constexpr std::uint32_t kItemBytes = 64;
+    reconcile::MerkleOptions& sizes = options_.emplace(options).exchange;
+    sizes.batch_nodes = context_.page(sizes.batch_nodes);
+    sizes.part_bytes = std::max(reconcile::MerkleOptions::kPartBytesMin,
+                                context_.page(sizes.part_bytes / kItemBytes) * kItemBytes);
+  }
   [[nodiscard]] bool keeps() const { return options_.has_value(); }
   [[nodiscard]] const TreeOptions& options() const { return *options_; }
 

@@ -1,8 +1,10 @@
 // `rejoin explain FILE`: why a run fails.
 #include "sim/explore/explain/explain.hpp"
 
+#include <cstdio>
 #include <filesystem>
 
+#include "model/text/printable.hpp"
 #include "reports/explanation/explanation.hpp"
 #include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
@@ -114,9 +116,21 @@ ExitStatus execute(const ExplainCommand& command) {
        .jobs = command.jobs,
        .run = {.expectations = command.selection.expectations, .dispatch = guarded_dispatch()},
        .stop = is_interrupted,
-       .progress = [&progress](std::string_view doing, std::uint64_t runs) {
-         progress.show(std::string(doing) + ": " + reports::counted(runs, "run") + " so far");
-       }});
+       .progress =
+           [&progress](std::string_view doing, std::uint64_t runs) {
+             progress.show(std::string(doing) + ": " + reports::counted(runs, "run") + " so far");
+           },
+       .on_cause =
+           [&](const Explanation::Failure& failure, const std::string& cause) {
+             if (command.json || outputs->takes_standard_output()) return;
+             progress.clear();
+             print(printable(failure.name + " at " + to_seconds_text(failure.at) + ": " +
+                             failure.says) +
+                   (cause.empty() ? "" : "\nWhy: " + printable(cause) + ".") +
+                   "\nLooking for the faults that it needs. Ctrl-C prints what is known by "
+                   "then.\n\n");
+             std::fflush(stdout);
+           }});
   progress.clear();
   if (!explanation) return complain(explanation.error(), arguments);
   if (job.trials > 1) {

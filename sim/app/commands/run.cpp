@@ -23,6 +23,7 @@
 #include "sim/app/outputs/trace.hpp"
 #include "sim/app/verify/bisect.hpp"
 #include "sim/app/verify/replay.hpp"
+#include "sim/explore/explain/explain.hpp"
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/hosting/file_keeper.hpp"
@@ -118,7 +119,8 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
                                 .dispatch = guarded_dispatch(),
                                 .events = events,
                                 .unexplained = &unexplained,
-                                .measurements = &job.scenario.measurements().all};
+                                .measurements = &job.scenario.measurements().all,
+                                .incidents = job.trials == 1};
   const auto start = std::chrono::steady_clock::now();
   const RunProgress progress(trace != nullptr);
   std::optional<sim::FileKeeper> keeper;
@@ -136,6 +138,7 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
   keeper.reset();
   sim::credit_samples(out.record);
   sim::explain(schedule, options, unexplained, out.record);
+  if (job.trials == 1) sim::add_causes(schedule, options, out.record);
   return out;
 }
 

@@ -12,6 +12,7 @@
 #include "sim/app/outputs/portrait.hpp"
 #include "sim/explore/fuzz/fuzz.hpp"
 #include "sim/os/file.hpp"
+#include "sim/scenario/yaml/tree.hpp"
 
 namespace rejoin::app::shrink_command {
 namespace {
@@ -29,15 +30,20 @@ bool is_missed(const sim::Signature& signature) {
          (signature.code == unmet::kMetric.code || signature.code == unmet::kHeld.code);
 }
 
-// What is to be kept: what broke first. The error, text for standard error: there is no such thing.
-tl::expected<sim::Signature, std::string> signature_to_keep(const sim::Trial& trial,
-                                                            const std::string& file,
+// The failure that the file was saved for, or else the first. The error is for standard error.
+tl::expected<sim::Signature, std::string> signature_to_keep(const sim::Trial& trial, const Job& job,
                                                             bool expectations) {
+  const std::string& file = job.file;
   if (!trial.failed()) {
     return tl::unexpected(error_text(file + " does not fail, so there is nothing to shrink",
                                      expectations
                                          ? "--no-expect makes expected violations failures, too"
                                          : "try another --seed or --sync"));
+  }
+  const sim::Tree* const found = job.scenario.tree().find("found");
+  const sim::Tree* const slug = found == nullptr ? nullptr : found->find("signature");
+  for (const sim::Signature& each : trial.signatures) {
+    if (slug != nullptr && slug->text == to_slug(each) && !is_missed(each)) return each;
   }
   // Violations come before expectations.
   if (!is_missed(trial.signatures.front())) return trial.signatures.front();
@@ -99,8 +105,8 @@ ExitStatus execute(const ShrinkCommand& command) {
     print(escape_line("UNKNOWN " + job.file + ": " + trial.says) + "\n");
     return ExitStatus::not_as_expected;
   }
-  const auto signature = signature_to_keep(sim::trial_of(schedule.seed, *answer), job.file,
-                                           command.selection.expectations);
+  const auto signature =
+      signature_to_keep(sim::trial_of(schedule.seed, *answer), job, command.selection.expectations);
   if (!signature) return fail_with(signature.error());
   std::optional<sim::Workers> sound;
   if (const sim::Work work = sound_work(run)) sound.emplace(sim::WorkerOptions{.count = 1}, work);

@@ -1,7 +1,7 @@
 // The chain from cause to violation. The causal past of a violation is nearly the whole run, since
 // heartbeats connect everything. So this starts from what the invariant names (operations, keys,
 // nodes, terms, entries), gathers what touched those, and keeps the links that matter most.
-// It only selects events; every statement about a cause comes from why.hpp or outages.cpp.
+// It only selects events; every statement about a cause comes from causes.cpp.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -11,6 +11,7 @@
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 #include "sim/run/observers/why.hpp"
 
 namespace rejoin::sim::explaining {
@@ -18,7 +19,6 @@ namespace {
 
 constexpr std::size_t kLinksMax = 28;
 constexpr std::size_t kFaultsMax = 5;
-constexpr std::size_t kOperationsMax = 4;
 constexpr std::size_t kEvidenceMax = 8;
 constexpr std::size_t kMessagesAnOperation = 6;
 constexpr std::size_t kHopsBack = 3;
@@ -60,6 +60,13 @@ constexpr auto kPartitionOf = [](const auto& fact) -> std::optional<PartitionId>
   return std::nullopt;
 };
 
+std::optional<GroupId> log_group_of(const Fact& fact) {
+  if (const auto* const cut = std::get_if<fact::LogTruncated>(&fact)) return cut->group;
+  if (const auto* const installed = std::get_if<fact::SnapshotInstalled>(&fact))
+    return installed->group;
+  return std::nullopt;
+}
+
 class ChainMaker {
  public:
   ChainMaker(const Recording& run, const Explanation::Failure& failure, const Labels& causes)
@@ -85,7 +92,8 @@ class ChainMaker {
       add_messages(*operation);
       if (!run_.record.shows_keys) add_missing_sync(*operation);
     }
-    const ReadDiagnosis diagnosis = diagnose();
+    ReadDiagnosis diagnosis = diagnose(run_, failure_);
+    if (diagnosis.summary.empty()) diagnosis.summary = broken_rule(failure_);
     for (const ReadDiagnosis::Cause& cause : diagnosis.causes)
       remark(Rank::essential, cause.at, "lost", cause.says);
     add_facts();
@@ -222,30 +230,6 @@ class ChainMaker {
     }
   }
 
-  // Of the last stale read that the failure names. If it names no read, of a write that is lacking.
-  [[nodiscard]] ReadDiagnosis diagnose() const {
-    if (std::string outage = why_unavailable(run_, failure_);
-        !outage.empty() || failure_.name == "operations-succeed")
-      return {.summary = std::move(outage)};
-    std::vector<const Operation*> latest(operations_.rbegin(), operations_.rend());
-    for (const Operation* read : latest) {
-      const auto stale = all_.stale_reads.find(read->id);
-      if (stale != all_.stale_reads.end())
-        return why_read_missed(*run_.log, *read, *run_.operation(stale->second.missed));
-    }
-    const Violation* const violation = run_.violation(failure_.name);
-    if (violation == nullptr || std::ranges::count(latest, OperationKind::read, &Operation::kind))
-      return {};
-    std::ranges::stable_partition(latest, [this](const Operation* each) {
-      return mentions(failure_.says, to_name(each->id));
-    });
-    for (const Operation* write : latest) {
-      ReadDiagnosis out = why_nodes_lack(*run_.log, *write, *violation);
-      if (!out.summary.empty()) return out;
-    }
-    return {};
-  }
-
   // Of a program that does not show its store, the disk still shows its syncs.
   void add_missing_sync(const Operation& write) {
     if (!changes_key(write.kind) || !write.returned) return;
@@ -362,6 +346,11 @@ class ChainMaker {
     if (const auto partition = std::visit(kPartitionOf, what)) {
       const auto key = partitions_.find(*partition);
       if (key == partitions_.end()) return;
+      if (const auto* const set = std::get_if<InSyncChanged>(&what)) {
+        if (said.emplace(to_name(*partition), std::to_string(set->version)).second)
+          add(Rank::context, "state", noted);
+        return;
+      }
       if (is_any<BecamePrimary>(what)) return add(Rank::data, "state", noted);
       if (!mentions(named_, noted.who) || !is_latest()) return;
       add(Rank::context, "state", noted,
@@ -370,6 +359,11 @@ class ChainMaker {
       // The leader of the built-in node has no part in reads and writes.
       const bool matters = operations_.empty() || !run_.record.system.empty();
       if (matters && noted.at <= last_answer()) add(Rank::data, "state", noted);
+    } else if (const auto group = log_group_of(what); group && *group != kClusterGroup) {
+      const auto is_its = [&group](const auto& each) {
+        return group_of_partition(each.first) == group;
+      };
+      if (std::ranges::any_of(partitions_, is_its)) add(Rank::data, "state", noted);
     } else if (is_any<MemberAdded, MemberRemoved>(what)) {
       add(Rank::context, "state", noted);
     } else if (!mentions(named_, noted.who)) {
@@ -417,7 +411,7 @@ class ChainMaker {
 }  // namespace
 
 std::vector<const Operation*> operations_in(const Recording& run,
-                                            const Explanation::Failure& failure) {
+                                            const Explanation::Failure& failure, std::size_t most) {
   std::string evidence;
   for (const std::string& line : evidence_of(run, failure.name)) evidence += line + "\n";
   std::vector<const Operation*> out;
@@ -430,7 +424,7 @@ std::vector<const Operation*> operations_in(const Recording& run,
     if (is_of_step || is_in_headline(&each) || mentions(evidence, to_name(each.id)))
       out.push_back(&each);
   }
-  while (out.size() > kOperationsMax) {
+  while (out.size() > most) {
     const auto lesser = std::find_if_not(out.begin(), out.end() - 1, is_in_headline);
     out.erase(lesser == out.end() - 1 ? out.begin() : lesser);
   }

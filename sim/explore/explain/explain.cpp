@@ -36,9 +36,10 @@ std::optional<Explanation::Failure> failure_to_explain(const Summary& run,
   for (const Explanation::Failure& each : run.failures) {
     if (normal_name(each.name) == normal_name(wanted)) return each;
   }
-  // A missed expectation is often good news: with --sync merkle, T5 finds its key.
+  // A missed expectation is usually a consequence of a violation, if there is one.
   std::vector<Explanation::Failure> broken = run.failures;
   std::erase_if(broken, [](const auto& each) { return each.name.starts_with("expect-"); });
+  if (broken.empty()) broken = run.failures;
   if (broken.empty() || !options.failure.empty()) return std::nullopt;
   const auto surprise = std::ranges::find(broken, false, &Explanation::Failure::expected);
   return surprise == broken.end() ? broken.front() : *surprise;
@@ -56,6 +57,10 @@ class Inquiry {
         fired_(lab.original().fired) {}
 
   void hold(const Explanation::Failure& failure) {
+    if (options_.on_cause && is_slow()) {
+      const bool is_builtin = schedule_.cluster.system.name.empty();
+      options_.on_cause(failure, is_builtin ? lab_.chain({}).summary : "");
+    }
     find_causes();
     if (lab_.original().digest.empty() && failure.event == 0) {
       out_.notes.emplace_back(
@@ -79,6 +84,15 @@ class Inquiry {
   }
 
  private:
+  // By the work ahead and not by the clock, so that the output is the same on every machine.
+  [[nodiscard]] bool is_slow() const {
+    constexpr std::uint64_t kEventsMax = 50'000'000;
+    constexpr std::uint64_t kRunsMax = 200;  // that start processes
+    const std::uint64_t runs = 10 * (faults_.size() + options_.weathers);
+    return runs * lab_.original().events > kEventsMax ||
+           (runs > kRunsMax && !schedule_.cluster.system.name.empty());
+  }
+
   void find_causes() {
     lab_.announce("removing faults");
     std::vector<Variant> singles;
@@ -272,6 +286,24 @@ tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule
   out.runs = lab.runs();
   out.interrupted = lab.stopped();
   return out;
+}
+
+void add_causes(const Schedule& schedule, const RunOptions& options, RunRecord& record) {
+  constexpr std::uint64_t kEventsMax = 500'000;
+  const bool is_long = schedule.preload.keys.count > kEventsMax / 50;
+  if (!record.system.empty() || record.events > kEventsMax || is_long) return;
+  // The stale read of a step has its own `why`, which the report shows instead.
+  const bool has_why =
+      std::ranges::any_of(record.reads, [](const ReadRecord& read) { return !read.why.empty(); });
+  if (record.verdict != Verdict::fail && (has_why || record.violations.empty())) return;
+  const explaining::Recording run = explaining::record_run(
+      schedule, {.expectations = options.expectations, .dispatch = options.dispatch});
+  for (const Explanation::Failure& failure : run.summary.failures) {
+    std::string why = explaining::diagnose(run, failure).summary;
+    if (!why.empty())
+      record.causes[run.violation(failure.name) != nullptr ? failure.name : failure.says] =
+          std::move(why);
+  }
 }
 
 }  // namespace rejoin::sim

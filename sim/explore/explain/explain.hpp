@@ -30,6 +30,8 @@ struct ExplainOptions {
   RunOptions run{};              // what every run starts from
   std::function<bool()> stop{};  // true: end with the parts that are finished
   std::function<void(std::string_view doing, std::uint64_t runs)> progress{};
+  // Receives the cause as soon as it is known, if the rest of the explanation will take long.
+  std::function<void(const Explanation::Failure& failure, const std::string& cause)> on_cause{};
 };
 
 struct NotExplained {
@@ -42,5 +44,9 @@ struct NotExplained {
 // A run that does not fail has an explanation too, with no `failure`.
 [[nodiscard]] tl::expected<Explanation, NotExplained> explain_failure(
     const Schedule& schedule, const ExplainOptions& options);
+
+// Fills in RunRecord::causes from one replay in this process, with the options of the recorded run.
+// It does nothing for an external system, or a run too long to record.
+void add_causes(const Schedule& schedule, const RunOptions& options, RunRecord& record);
 
 }  // namespace rejoin::sim

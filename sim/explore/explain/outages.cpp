@@ -1,9 +1,11 @@
 // The causes of outages: a partition without a leader, long queues, and saturated ports.
 #include <fmt/format.h>
 #include <algorithm>
+#include <map>
 
 #include "sim/explore/explain/recording.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/run/observers/why_leaders.hpp"
 
 namespace rejoin::sim::explaining {
@@ -13,11 +15,12 @@ namespace {
 using Message = RunEvents::Message;
 
 // When the last network fault ended. kForever if one has not.
-MonotonicTime network_healed(const Recording& run) {
+MonotonicTime network_healed(const Recording& run, MonotonicTime until) {
   MonotonicTime out{};
   for (const FaultRecord& fault : run.record.faults) {
     const FaultSpec& spec = *Faults::find(fault.fault);
     if (fault.did == 0 || spec.kind != FaultClass::network || spec.traits.heals) continue;
+    if (run.summary.fired.at(fault.label).at > until) continue;
     const auto end = std::ranges::find_if(run.log->facts(), [&](const Recording::Noted& noted) {
       const auto* const ended = std::get_if<fact::FaultEnded>(&noted.fact);
       return ended != nullptr && ended->label == fault.label;
@@ -27,10 +30,133 @@ MonotonicTime network_healed(const Recording& run) {
   return out;
 }
 
+// The repair traffic that was in flight, through either of its ports, when the message was sent.
+std::uint64_t repair_bytes_ahead(const RunEvents& all, const Message& message) {
+  std::uint64_t bytes = 0;
+  for (const Message& each : all.messages) {
+    if (each.purpose == Purpose::repair && (each.from == message.from || each.to == message.to) &&
+        each.serial < message.serial && each.arrived > message.sent)
+      bytes += each.bytes;
+  }
+  return bytes;
+}
+
+std::string of_ports(const Recording& run, NodeId evicted, MonotonicTime at) {
+  const RunEvents& all = run.pictured;
+  const MembershipOptions& checks = run.schedule.node.membership;
+  const std::uint64_t bandwidth = run.schedule.network.bandwidth_bytes_per_s;
+  if (bandwidth == 0) return {};
+  const std::string node = to_name(evicted);
+  const Duration window = (checks.interval + checks.timeout) * (checks.failures + 1);
+  for (const Message& each : all.messages) {
+    if (each.purpose != Purpose::membership || each.sent > at || at - each.sent > window) continue;
+    if (all.hosts[each.from] != node && all.hosts[each.to] != node) continue;
+    if (each.arrived && *each.arrived - each.sent <= checks.timeout) continue;
+    const Duration busy =
+        1ms * static_cast<std::int64_t>(repair_bytes_ahead(all, each) * 1000 / bandwidth);
+    if (busy < checks.timeout) continue;
+    return fmt::format(
+        "repair traffic filled the network ports, so health checks missed their timeout of {}. At "
+        "{}, {} behind repair data that takes {} to transmit",
+        rounded(checks.timeout), to_seconds_text(each.sent), told(all, each), rounded(busy));
+  }
+  return {};
+}
+
+bool is_lost(const RunEvents& all, const Message& message) {
+  return !message.arrived && !all.fates[message.fate].starts_with("under way");
+}
+
+// `3 of its 5 messages were lost. At 1.002s, node-1 sends ...`. Empty if none was.
+template <class Predicate>
+std::string of_losses(const RunEvents& all, const std::string& what, Predicate is_relevant) {
+  std::size_t sent = 0;
+  std::vector<const Message*> lost;
+  for (const Message& each : all.messages) {
+    if (!is_relevant(each)) continue;
+    ++sent;
+    if (is_lost(all, each)) lost.push_back(&each);
+  }
+  if (lost.empty()) return {};
+  return fmt::format("{} of the {} {} did not arrive. At {}, {}", lost.size(), sent, what,
+                     to_seconds_text(lost.back()->sent), told(all, *lost.back()));
+}
+
+// A fault on the receiving host that is in force when the message is sent, such as a pause.
+std::string fault_on_receiver(const Recording& run, const Message& message) {
+  std::map<std::string, std::string> in_force;
+  for (const Recording::Noted& noted : run.log->facts()) {
+    if (noted.at > message.sent) break;
+    if (const auto* const ended = std::get_if<fact::FaultEnded>(&noted.fact))
+      in_force.erase(ended->label);
+    const auto* const fault = std::get_if<fact::FaultInjected>(&noted.fact);
+    if (fault == nullptr || !fault->lasts || fault->traits.ended_by_start ||
+        Faults::find(fault->fault)->kind != FaultClass::host)
+      continue;
+    const auto effect = std::ranges::find(run.record.faults, fault->label, &FaultRecord::label);
+    if (effect != run.record.faults.end() && effect->did != 0 &&
+        mentions(list_text(fault->nodes), run.pictured.hosts[message.to]))
+      in_force[fault->label] = fault->target;
+  }
+  return in_force.empty() ? ""
+                          : in_force.begin()->second + " (step " + in_force.begin()->first + ")";
+}
+
+std::string why_slow(const Recording& run, const Message& slow, const std::string& effect,
+                     MonotonicTime until) {
+  const std::string out =
+      effect + ". At " + to_seconds_text(slow.sent) + ", " + told(run.pictured, slow);
+  if (const std::string fault = fault_on_receiver(run, slow); !fault.empty())
+    return out + " while " + fault;
+  if (std::string load = why_overloaded(run, until); !load.empty()) return load;
+  const std::uint64_t bandwidth = run.schedule.network.bandwidth_bytes_per_s;
+  if (bandwidth == 0) return out;
+  const Duration busy =
+      1ms * static_cast<std::int64_t>(repair_bytes_ahead(run.pictured, slow) * 1000 / bandwidth);
+  if (2 * busy < slow.arrived.value_or(until) - slow.sent) return out;
+  return out + " behind repair data that takes " + rounded(busy) + " to transmit";
+}
+
+// The owners that were down or outside the cluster, or had fenced the partition.
+std::vector<std::string> absent_owners(const Recording& run, const Operation& failed,
+                                       MonotonicTime end) {
+  const PartitionId partition = run.log->world().partition_of_key(failed.key);
+  std::map<NodeId, MonotonicTime> fenced;
+  const bool has_fence =
+      run.schedule.node.sync.gate != GateMode::open && failed.kind == OperationKind::read;
+  for (const Recording::Noted& noted : run.log->facts()) {
+    if (!has_fence || noted.at > end) break;
+    const auto* const closed = std::get_if<fact::GateClosed>(&noted.fact);
+    const auto* const opened = std::get_if<fact::GateOpened>(&noted.fact);
+    if (is_any<fact::ProcessStarted>(noted.fact) ||
+        (closed != nullptr && closed->partition == partition))
+      fenced[noted.node] = noted.at;
+    if (opened != nullptr && opened->partition == partition) fenced.erase(noted.node);
+  }
+  std::vector<std::string> out;
+  for (const NodeId owner :
+       failed.direct ? std::vector{failed.via} : run.log->owners_at(partition, end)) {
+    const CausalLog::Node& node = run.log->node(owner);
+    if (const auto down = why::span_at(node.down, end); down && down->from <= failed.invoked) {
+      out.push_back(to_name(owner) + " had been down since " + to_seconds_text(down->from));
+    } else if (const auto outside = why::span_at(node.outside, end);
+               outside && outside->from <= failed.invoked) {
+      out.push_back(to_name(owner) + " had not been a member since " +
+                    to_seconds_text(outside->from));
+    } else if (fenced.contains(owner)) {
+      out.push_back(to_name(owner) + " had not served reads of its partition since " +
+                    to_seconds_text(fenced.at(owner)) + ", because of `read-fence`");
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
 // A message counts as arrived when its receiver handles it, so its delay includes the queue.
-std::string of_queues(const Recording& run, MonotonicTime until) {
+std::string why_overloaded(const Recording& run, MonotonicTime until) {
   if (run.schedule.host.service == Duration::zero()) return {};
-  const MonotonicTime since = network_healed(run);
+  const MonotonicTime since = network_healed(run, until);
   const RunEvents& all = run.pictured;
   const Duration timeout = run.schedule.client.try_timeout;
   std::int64_t requests = 0;
@@ -66,57 +192,83 @@ std::string of_queues(const Recording& run, MonotonicTime until) {
               : "");
 }
 
-// The repair traffic that was in flight, through either of its ports, when the message was sent.
-std::uint64_t repair_bytes_ahead(const RunEvents& all, const Message& message) {
-  std::uint64_t bytes = 0;
-  for (const Message& each : all.messages) {
-    if (each.purpose == Purpose::repair && (each.from == message.from || each.to == message.to) &&
-        each.serial < message.serial && each.arrived > message.sent)
-      bytes += each.bytes;
+std::string why_unanswered(const Recording& run, const Operation& failed) {
+  if (failed.kind == OperationKind::configure) return {};  // it has no replicas
+  const MonotonicTime end = failed.returned.value_or(failed.invoked + run.schedule.client.timeout);
+  const auto next = std::ranges::upper_bound(run.events, end, {}, &Recording::Event::at);
+  const CausalLog::Instant now{end, static_cast<std::uint64_t>(next - run.events.begin())};
+  const std::string operation = "the " + std::string(to_name(failed.kind)) + " of " + failed.key +
+                                " at " + to_seconds_text(failed.invoked);
+  const RunEvents& all = run.pictured;
+  const std::string name = to_name(failed.id);
+  const auto is_its = [&](const Message& each) {
+    return each.sent >= failed.invoked && each.sent <= end &&
+           mentions(all.strings[each.text], name);
+  };
+  const auto has_left_client = [&](const Message& each) {
+    return is_its(each) && !is_lost(all, each);
+  };
+  if (std::ranges::none_of(all.messages, has_left_client))
+    return of_losses(all, "requests of " + operation, is_its);
+  if (run.log->maps().empty() || run.log->maps().front().first > end)
+    return "the cluster had no partition map yet";
+  if (std::string leader = why::missing_leader(*run.log, failed, now); !leader.empty())
+    return leader;
+  const std::uint32_t copies = run.schedule.node.partitioning.replication;
+  const bool has_leader = failed.level == kUnstatedConsistency;
+  const std::size_t owners =
+      failed.direct ? 1
+                    : run.log->owners_at(run.log->world().partition_of_key(failed.key), end).size();
+  const std::size_t needed = failed.direct || run.record.replicate == "primary" ? 1
+                             : has_leader                                       ? owners / 2 + 1
+                                          : replicas_needed(failed.level, copies);
+  std::vector<std::string> absent = absent_owners(run, failed, end);
+  if (failed.kind != OperationKind::configure && owners - absent.size() < needed) {
+    if (owners < copies && !failed.direct)
+      absent.push_back("the map had only " + count_text(owners, "owner") + " for it");
+    return operation + " needed " + count_text(needed, "replica") + ", but " + list_text(absent);
   }
-  return bytes;
+
+  const Duration timeout =
+      std::min(run.schedule.client.try_timeout, run.schedule.node.coordinator.timeout);
+  for (const Message& each : all.messages) {
+    if (!is_its(each) || is_lost(all, each) ||
+        each.arrived.value_or(end) - each.sent <= timeout / 2)
+      continue;
+    return why_slow(run, each, operation + " exceeded the timeout of " + rounded(timeout), end);
+  }
+  if (std::string lost = of_losses(all, "messages of " + operation, is_its); !lost.empty())
+    return lost;
+  if (!has_leader) return {};
+  const std::string replicas =
+      list_text(run.log->owners_at(run.log->world().partition_of_key(failed.key), end));
+  return of_losses(
+      all, "messages between the replicas during " + operation, [&](const Message& each) {
+        return each.sent >= failed.invoked && each.sent <= end &&
+               mentions(replicas, all.hosts[each.from]) && mentions(replicas, all.hosts[each.to]);
+      });
 }
 
-std::string of_ports(const Recording& run, const Violation& eviction) {
+std::string why_evicted(const Recording& run, NodeId node, MonotonicTime at) {
+  for (const Recording::Noted& noted : run.log->facts()) {
+    const auto* const order = std::get_if<fact::FaultInjected>(&noted.fact);
+    if (noted.at <= at && order != nullptr && order->traits.removes_member &&
+        order->nodes == std::vector{node})
+      return "step " + order->label + " had asked for the removal of " + to_name(node) + " at " +
+             to_seconds_text(noted.at);
+  }
+  if (const auto down = why::span_at(run.log->node(node).down, at))
+    return to_name(node) + " had been down since " + to_seconds_text(down->from) +
+           ", and was removed at " + to_seconds_text(at);
+  if (std::string ports = of_ports(run, node, at); !ports.empty()) return ports;
   const RunEvents& all = run.pictured;
   const MembershipOptions& checks = run.schedule.node.membership;
-  const std::uint64_t bandwidth = run.schedule.network.bandwidth_bytes_per_s;
-  if (bandwidth == 0) return {};
-  const std::string node = to_name(eviction.node);
-  const Duration window = (checks.interval + checks.timeout) * (checks.failures + 1);
-  for (const Message& each : all.messages) {
-    if (each.purpose != Purpose::membership || each.sent > eviction.at ||
-        eviction.at - each.sent > window)
-      continue;
-    if (all.hosts[each.from] != node && all.hosts[each.to] != node) continue;
-    if (each.arrived && *each.arrived - each.sent <= checks.timeout) continue;
-    const Duration busy =
-        1ms * static_cast<std::int64_t>(repair_bytes_ahead(all, each) * 1000 / bandwidth);
-    if (busy < checks.timeout) continue;
-    return fmt::format(
-        "repair traffic filled the network ports, so health checks missed their timeout of {}. At "
-        "{}, {} behind repair data that takes {} to transmit",
-        rounded(checks.timeout), to_seconds_text(each.sent), told(all, each), rounded(busy));
-  }
-  return {};
-}
-
-}  // namespace
-
-std::string why_unavailable(const Recording& run, const Explanation::Failure& failure) {
-  if (!run.record.system.empty()) return {};
-  if (failure.name == "no-false-eviction") return of_ports(run, *run.violation(failure.name));
-  if (failure.name == "operations-succeed") return of_queues(run, failure.at);
-  if (failure.name != "last-reads-answered" && !failure.name.starts_with("expect-")) return {};
-  for (const Operation* each : operations_in(run, failure)) {
-    if (each->result != ResultKind::none && each->result != ResultKind::unavailable) continue;
-    const MonotonicTime end = each->returned.value_or(each->invoked + run.schedule.client.timeout);
-    const auto next = std::ranges::upper_bound(run.events, end, {}, &Recording::Event::at);
-    const std::string leader = why::missing_leader(
-        *run.log, *each, {end, static_cast<std::uint64_t>(next - run.events.begin())});
-    return leader.empty() ? of_queues(run, end) : leader;
-  }
-  return {};
+  const std::string name = to_name(node);
+  return of_losses(all, "latest health messages to and from " + name, [&](const Message& each) {
+    return each.purpose == Purpose::membership && each.sent <= at &&
+           at - each.sent <= (checks.interval + checks.timeout) * checks.failures &&
+           (all.hosts[each.from] == name || all.hosts[each.to] == name);
+  });
 }
 
 }  // namespace rejoin::sim::explaining

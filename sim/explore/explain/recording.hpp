@@ -62,15 +62,22 @@ struct Recording {
 // ---- chain.cpp ----
 // The few operations that the failure is about, in order of invocation.
 [[nodiscard]] std::vector<const Operation*> operations_in(const Recording& run,
-                                                          const Explanation::Failure& failure);
+                                                          const Explanation::Failure& failure,
+                                                          std::size_t most = 4);
 // From the faults `causes` to the failure.
 [[nodiscard]] Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
                                           const Labels& causes);
 
-// ---- outages.cpp ----
-// Why operations went unanswered, or a healthy node was evicted. Empty if the run does not show it.
-[[nodiscard]] std::string why_unavailable(const Recording& run,
-                                          const Explanation::Failure& failure);
+// ---- causes.cpp ----
+// The summary is empty if the run does not show the cause.
+[[nodiscard]] ReadDiagnosis diagnose(const Recording& run, const Explanation::Failure& failure);
+// Empty unless the invariant is a rule of a protocol, so that its violation is itself the cause.
+[[nodiscard]] std::string broken_rule(const Explanation::Failure& failure);
+
+// ---- outages.cpp: each is empty if the run does not show the cause ----
+[[nodiscard]] std::string why_overloaded(const Recording& run, MonotonicTime until);
+[[nodiscard]] std::string why_unanswered(const Recording& run, const Operation& failed);
+[[nodiscard]] std::string why_evicted(const Recording& run, NodeId node, MonotonicTime at);
 
 // ---- contrast.cpp ----
 struct Twins {

@@ -53,6 +53,10 @@ struct Deed {
   Text operator()(const fact::BecamePrimary& f) const {
     return "begins to lead " + to_name(f.partition) + " in epoch " + std::to_string(f.epoch);
   }
+  Text operator()(const fact::InSyncChanged& f) const {
+    return "learns that the in-sync set of " + to_name(f.partition) + " is " +
+           (f.in_sync.empty() ? "empty" : list_text(f.in_sync));
+  }
   Text operator()(const fact::LostLeadership&) const { return "stops being the leader"; }
   Text operator()(const fact::LeadingShown& f) const {
     return f.leads ? "becomes the leader" : "is not the leader";

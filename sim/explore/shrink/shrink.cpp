@@ -8,6 +8,7 @@
 
 #include "sim/explore/fuzz/saved_code.hpp"
 #include "sim/explore/shrink/drawn_settings.hpp"
+#include "sim/explore/shrink/retries.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/run.hpp"
@@ -25,97 +26,7 @@ constexpr std::uint64_t kEventsFactor = 4;
 constexpr std::uint64_t kEventsFree = 100'000;
 // Of so many inexact runs, two have to show the signature.
 constexpr int kInexactConfirmations = 12;
-
-// None: it waits for nothing.
-std::optional<Schedule> with_longer_waits(const Schedule& schedule) {
-  constexpr Duration kMore = 2s;
-  return with_changed_steps(schedule, [&](Step& step) {
-    auto* const after = std::get_if<trigger::After>(&step.trigger);
-    auto* const quiet = std::get_if<trigger::Quiet>(&step.trigger);
-    if (after != nullptr) after->delay += kMore;
-    if (quiet != nullptr) quiet->length += kMore;
-    return after != nullptr || quiet != nullptr;
-  });
-}
-
-// Reads that follow at once wait for a while. None: there are none.
-std::optional<Schedule> with_later_reads(const Schedule& schedule) {
-  return with_changed_steps(schedule, [](Step& step) {
-    constexpr Duration kWait = 5s;
-    const auto* const operate = std::get_if<action::Operate>(&step.action);
-    const bool reads = operate != nullptr && operate->kind == OperationKind::read;
-    if (!reads || !std::holds_alternative<trigger::Next>(step.trigger)) return false;
-    step.trigger = trigger::After{kWait};
-    return true;
-  });
-}
-
-// Faults last longer, and what came at a time after the first of them was over comes later by as
-// much: what was left out may have kept somebody away. None: no fault has an end.
-std::optional<Schedule> with_longer_faults(const Schedule& schedule) {
-  constexpr Duration kMore = 2s;
-  Schedule out = schedule;
-  MonotonicTime over = kForever;
-  MonotonicTime now{};
-  for (Step& step : out.timeline) {
-    if (const auto* const at = std::get_if<trigger::At>(&step.trigger)) now = at->time;
-    auto* const inject = std::get_if<action::Inject>(&step.action);
-    if (inject == nullptr || !inject->lasts) continue;
-    over = std::min(over, now + *inject->lasts);
-    *inject->lasts += kMore;
-  }
-  if (over == kForever) return std::nullopt;
-  for (Step& step : out.timeline) {
-    auto* const at = std::get_if<trigger::At>(&step.trigger);
-    if (at != nullptr && at->time >= over) at->time += kMore;
-  }
-  return out;
-}
-
-// Every operation that may choose its coordinator asks that node. None: there is no such operation.
-std::optional<Schedule> with_coordinator(const Schedule& schedule, NodeId node) {
-  return with_changed_steps(schedule, [node](Step& step) {
-    if (auto* const workload = std::get_if<action::Workload>(&step.action)) {
-      return std::exchange(workload->via, node) != node;
-    }
-    auto* const operate = std::get_if<action::Operate>(&step.action);
-    const bool chooses =
-        operate != nullptr && !operate->direct && operate->kind != OperationKind::configure;
-    return chooses && std::exchange(operate->via, node) != node;
-  });
-}
-
-// Each step that waits for the one before it begins when it did, to the next full unit: its times
-// are for people to read. None: no step waits.
-std::optional<Schedule> in_time(const Schedule& schedule,
-                                std::map<std::string, MonotonicTime> began, Duration unit) {
-  for (auto& [label, time] : began) {
-    time = MonotonicTime((time.time_since_epoch() + unit - 1ns) / unit * unit);
-  }
-  return timed(schedule, began);
-}
-
-// The same with what a part that was left out may have been good for alone: the time that it took,
-// its turn among those who coordinate, and its luck. `began`: when each step did, with that part.
-std::vector<Schedule> made_up_for(const Schedule& candidate,
-                                  const std::map<std::string, MonotonicTime>& began) {
-  std::vector<Schedule> out;
-  for (const Duration unit : {Duration(1s), Duration(10ms)}) {
-    if (auto kept = in_time(candidate, began, unit)) out.push_back(*std::move(kept));
-  }
-  if (auto slower = with_longer_waits(candidate)) out.push_back(*std::move(slower));
-  if (auto later = with_later_reads(candidate)) out.push_back(*std::move(later));
-  if (auto longer = with_longer_faults(candidate)) out.push_back(*std::move(longer));
-  constexpr std::uint32_t kMost = 5;
-  for (std::uint32_t n = 1; n <= std::min(candidate.cluster.nodes, kMost); ++n) {
-    if (auto pinned = with_coordinator(candidate, NodeId(n))) out.push_back(*std::move(pinned));
-  }
-  // The removed part also shifted the draws of messages and timeouts; another seed may undo that.
-  for (const std::uint64_t seed : {1U, 2U}) {
-    if (seed != candidate.seed) out.emplace_back(candidate).seed = seed;
-  }
-  return out;
-}
+constexpr std::size_t kFewFaults = 3;
 
 // What a failure rests on: the conditions of what mechanisms promise, faults that do not end, and
 // the time that repairs take and have after the last one.
@@ -285,11 +196,16 @@ class Shrinker {
 
   std::optional<Shrunk> run() {
     const ScheduleSize from = size_of(schedule_);
+    const Schedule original = schedule_;
     if (!confirm()) return std::nullopt;
     recovery_ = recovery_time(schedule_, confirmed_->trial.began);
     events_max_ = confirmed_->trial.events * kEventsFactor + kEventsFree;
     if (options_.sound != nullptr && fails_soundly(schedule_)) options_.sound = nullptr;
-    if (runs_programs(schedule_)) shrink_frugally();
+    if (runs_programs(schedule_)) {
+      shrink_frugally();
+    } else if (from.faults > kFewFaults) {
+      reduce_faults();
+    }
     // In times that people read, if that does.
     for (const Duration unit : {Duration(1s), Duration(100ms), Duration(10ms), Duration(1ms)}) {
       if (take_if_it_shows(in_time(schedule_, confirmed_->trial.began, unit))) break;
@@ -303,11 +219,13 @@ class Shrinker {
       bool changed = false;
       for (const Removal& removal : removals()) changed = remove(removal) || changed;
       changed = simplify() || changed;
+      changed = changed || relabel(original);
       minimal = !changed && !is_over();
       // What was taken was run once each; chance has no part in a run, but in what ends its process
       // it may have.
       stable = confirm();
     }
+
     const bool is_it = stable && is_confirmed();
     return Shrunk{.schedule = std::move(confirmed_->schedule),
                   .trial = std::move(confirmed_->trial),
@@ -331,6 +249,49 @@ class Shrinker {
     remove(removals().front());
     is_frugal_ = false;
     if (!confirm()) schedule_ = confirmed_->schedule;
+  }
+
+  // The faults go first, while the whole workload is there to show the failure under other seeds.
+  void reduce_faults() {
+    is_frugal_ = true;
+    do {
+      remove(removal_of_faults());
+    } while (search_again());
+    is_frugal_ = false;
+    if (!confirm()) schedule_ = confirmed_->schedule;
+    const Trial& trial = confirmed_->trial;
+    if (trial.first_violation)
+      take_if_it_shows(cut_after(schedule_, trial.began, *trial.first_violation));
+  }
+
+  // True if it has found the failure with fewer faults.
+  bool search_again() {
+    constexpr std::uint64_t kRunsPerFault = 60;
+    constexpr std::uint64_t kRunsMax = 600;
+    const std::size_t faults = size_of(schedule_).faults;
+    if (faults <= kFewFaults) return false;
+    const std::uint64_t runs = std::min({kRunsPerFault * faults, kRunsMax, options_.runs_max / 8});
+    for (std::uint64_t n = 0; n < runs && !is_over();) {
+      std::vector<Schedule> candidates;
+      for (; n < runs && candidates.size() < batch(); ++n) {
+        const std::size_t kept[] = {1, 2, kFewFaults, faults * 3 / 4};
+        Schedule fewer = with_few_faults(schedule_, kept[n % std::size(kept)], n + 1);
+        if (size_of(fewer).faults < faults) candidates.push_back(std::move(fewer));
+      }
+      if (take_first(candidates)) return true;
+    }
+    return false;
+  }
+
+  // A label is part of its step's random draws, so a new one may need another seed.
+  bool relabel(const Schedule& original) {
+    constexpr std::uint64_t kSeedsMax = 20;
+    std::optional<Schedule> renamed = relabeled(schedule_, original);
+    for (std::uint64_t seed = 1; renamed && seed <= kSeedsMax && !is_over(); ++seed) {
+      if (take_if_it_shows(renamed)) return true;
+      renamed->seed = seed;
+    }
+    return false;
   }
 
   [[nodiscard]] bool is_confirmed() const {

@@ -1,6 +1,7 @@
 // `check: [{ judged-by: "python3 judge.py" }]`: a judge in any language. When the run has settled
 // it is told what clients did, what nodes claimed and which faults struck, a line of JSON each, and
 // answers with lists of what is wrong. Each run is judged by a process of its own.
+#include <cmath>
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -128,6 +129,7 @@ class JudgedBy final : public Invariant {
   }
 
   void add(const FactEvent& event, std::string_view type, const std::string& more) {
+    events_[event.at] = event.event;
     lines_ += "{\"type\":\"" + std::string(type) + "\",\"at\":" + json_time(event.at);
     if (!event.source.node.is_none()) {
       lines_ += ",\"node\":" + std::to_string(event.source.node.value);
@@ -160,6 +162,18 @@ class JudgedBy final : public Invariant {
         for (const auto& field : wrong["fields"].items())
           finding.fields[field.key()] = text_of(field.value());
       }
+      if (wrong.contains("at") && !wrong["at"].is_null()) {
+        const double end_ms = static_cast<double>(at.time_since_epoch().count()) / 1e6;
+        const double ms = wrong["at"].is_number() ? wrong["at"].get<double>() : -1;
+        if (ms < 0 || ms > end_ms) {
+          finding.evidence.push_back("its `at` is " + wrong["at"].dump() +
+                                     ", but must be milliseconds from 0 to " + json_time(at));
+        } else {
+          at = MonotonicTime(Duration(std::llround(ms * 1e6)));
+          if (const auto next = events_.lower_bound(at); next != events_.end())
+            event = next->second;
+        }
+      }
       if (wrong.contains("node")) finding.node = node_of(wrong["node"]);
       if (wrong.contains("key") && wrong["key"].is_string()) {
         finding.key = wrong["key"].get<std::string>();
@@ -183,6 +197,7 @@ class JudgedBy final : public Invariant {
 
   const ProgramOptions options_;
   std::string lines_;
+  std::map<MonotonicTime, std::uint64_t> events_;  // that the program receives
   std::vector<Operation> operations_;
   std::map<RequestId, std::size_t> places_;
 };
@@ -191,7 +206,8 @@ class JudgedBy final : public Invariant {
     "judged-by", "your own checker program finds no violation",
     "Checked at the end of the run. The program receives client operations, node claims, "
     "leadership changes and faults as JSON lines. It prints a list of violations, each with `says` "
-    "and optionally `node`, `key` and `evidence`. It is not sandboxed, so run only scenarios that "
+    "and optionally `at`, `node`, `key` and `evidence`. It is not sandboxed, so run only scenarios "
+    "that "
     "you trust.",
     false,
     {param_spec("command", ParamType::text, "", "shell command, such as python3 judge.py"),

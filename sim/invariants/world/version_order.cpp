@@ -12,6 +12,7 @@ VersionOrder::VersionOrder(const ClusterShape& shape)
     : partitions_(shape.partitions),
       copies_(shape.copies),
       is_fixed_(shape.is_fixed),
+      regions_(shape.regions),
       forgets_after_(shape.forgets_after) {
   if (!shape.preload.empty()) begin_preload(shape);
 }
@@ -244,10 +245,16 @@ bool VersionOrder::seen_by(const KeyHistory& history, std::size_t a, std::size_t
 // acknowledged before that invocation is older than it, and so is every write acknowledged
 // earlier still: the walk ends there, after as many steps as there are concurrent writes.
 std::vector<std::size_t> VersionOrder::newest(const KeyHistory& history, const Cut& cut) const {
-  const auto reaches = [&](std::size_t position) {
-    return replicas_needed(history.writes[position].level, copies_) >= cut.replicas_min;
+  const auto region_of = [this](NodeId node) {
+    return node.value - 1 < regions_.size() ? regions_[node.value - 1] : 0;
   };
-  if (history.replicas_max < cut.replicas_min) return {};
+  const auto reaches = [&](std::size_t position) {
+    const Operation& write = history.writes[position];
+    return replicas_needed(write.level, copies_) >= cut.replicas_min ||
+           (!cut.local_to.is_none() && write.level == Consistency::local_quorum &&
+            region_of(write.served_by) == region_of(cut.local_to));
+  };
+  if (history.replicas_max < cut.replicas_min && cut.local_to.is_none()) return {};
   const auto end = std::partition_point(
       history.acknowledged.begin(), history.acknowledged.end(), [&](std::size_t position) {
         return history.orders[position].acknowledged < cut.order &&

@@ -90,6 +90,7 @@ class VersionOrder {
     MonotonicTime time = kForever;
     std::uint64_t order = KeyHistory::kNever;
     std::uint32_t replicas_min = 0;
+    NodeId local_to{};  // if set, so do the local quorums of this node's site
   };
 
   struct Preloaded {
@@ -172,6 +173,7 @@ class VersionOrder {
   std::uint32_t partitions_;
   std::uint32_t copies_;
   bool is_fixed_;
+  std::vector<std::uint32_t> regions_;
   std::optional<Duration> forgets_after_;
   RequestId last_read_;                   // that ended, and is forgotten next
   std::unique_ptr<Preloaded> preloaded_;  // null without preloaded keys

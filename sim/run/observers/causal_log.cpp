@@ -58,6 +58,29 @@ std::span<const CausalLog::Promotion> CausalLog::promotions(PartitionId partitio
   return {all->second.begin(), std::ranges::upper_bound(all->second, until.event, {}, event_of)};
 }
 
+std::span<const CausalLog::Noted> CausalLog::in_sync_sets(PartitionId partition,
+                                                          Instant until) const {
+  const auto all = in_sync_sets_.find(partition);
+  if (all == in_sync_sets_.end()) return {};
+  return {all->second.begin(),
+          std::ranges::upper_bound(all->second, until.event, {}, &Noted::event)};
+}
+
+std::string CausalLog::mechanism_at(NodeId id, PartitionId partition, std::uint64_t event) const {
+  std::string out;
+  if (!node(id).repairs.contains(partition)) return out;
+  for (const Noted& noted : node(id).repairs.at(partition)) {
+    const auto* const started = std::get_if<fact::RepairStarted>(&noted.fact);
+    if (started != nullptr && noted.event <= event) out = started->mechanism;
+  }
+  return out;
+}
+
+std::vector<NodeId> CausalLog::owners_at(PartitionId partition, MonotonicTime at) const {
+  const auto next = std::ranges::upper_bound(maps_, at, {}, &Maps::value_type::first);
+  return next == maps_.begin() ? std::vector<NodeId>() : (next - 1)->second->owners_of(partition);
+}
+
 // ---- Messages ------------------------------------------------------------------------------
 
 // A former member is still where it was.
@@ -226,6 +249,13 @@ void CausalLog::note_node(const Noted& noted) {
   } else if (const auto* const primary = std::get_if<BecamePrimary>(&what)) {
     promotions_[primary->partition].push_back(
         {noted.node, primary->epoch, {noted.at, noted.event}});
+  } else if (const auto* const set = std::get_if<InSyncChanged>(&what)) {
+    std::vector<Noted>& known = in_sync_sets_[set->partition];
+    if (known.empty() || std::get<InSyncChanged>(known.back().fact).version < set->version)
+      known.push_back(noted);
+  } else if (const auto* const applied = std::get_if<MapApplied>(&what)) {
+    if (applied->map->epoch > (maps_.empty() ? Epoch{} : maps_.back().second->epoch))
+      maps_.emplace_back(noted.at, applied->map);
   } else if (const auto* const started = std::get_if<RepairStarted>(&what)) {
     node.repairs[started->partition].push_back(noted);
   } else if (const auto* const completed = std::get_if<RepairCompleted>(&what)) {

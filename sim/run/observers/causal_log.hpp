@@ -119,6 +119,15 @@ class CausalLog : public TraceSink {
   [[nodiscard]] const Read& read(RequestId id) const;
   [[nodiscard]] const Node& node(NodeId id) const;
   [[nodiscard]] std::span<const Promotion> promotions(PartitionId partition, Instant until) const;
+  // The first report of each version of a partition's in-sync set.
+  [[nodiscard]] std::span<const Noted> in_sync_sets(PartitionId partition, Instant until) const;
+  // Of the last repair of that partition that the node had begun by that event.
+  [[nodiscard]] std::string mechanism_at(NodeId id, PartitionId partition,
+                                         std::uint64_t event) const;
+  // Each map, with the time at which a node first applied it.
+  using Maps = std::vector<std::pair<MonotonicTime, std::shared_ptr<const PartitionMap>>>;
+  [[nodiscard]] const Maps& maps() const { return maps_; }
+  [[nodiscard]] std::vector<NodeId> owners_at(PartitionId partition, MonotonicTime at) const;
 
   void on_event(const TraceEvent& event) override;
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
@@ -152,6 +161,8 @@ class CausalLog : public TraceSink {
   std::map<RequestId, Read> reads_;
   std::map<NodeId, Node> nodes_;
   std::map<PartitionId, std::vector<Promotion>> promotions_;
+  std::map<PartitionId, std::vector<Noted>> in_sync_sets_;
+  Maps maps_;
   std::map<std::pair<MessageKind, std::uint64_t>, RequestId> tagged_;  // writes by their Tag
   std::uint64_t view_ = 0;     // World::view when membership was last noted
   Quorum* hearing_ = nullptr;  // the one that gets an answer in this event

@@ -34,10 +34,41 @@ unsigned needs_met_by(const Schedule& schedule) {
   return out;
 }
 
+// Of the messages that unreached() lists.
+bool can_send(std::string_view message, const Schedule& schedule, bool has_groups) {
+  const NodeOptions& node = schedule.node;
+  if (message == "NodeHeartbeat" || message == "ReplicaRequest" || message == "ReplicaReply" ||
+      message == "ReadIndex")
+    return has_groups;
+  if (message.starts_with("Swim")) return node.membership.detector.starts_with("swim");
+  if (message == "PhiHeartbeats") return node.membership.detector == "phi-accrual";
+  if (message == "ControllerRequest") return node.replication.name == "primary";
+  if (message == "ThrottleNotice") return node.sync.throttle_bytes_per_s != 0;
+  if (message == "MoveReport") return schedule.cluster.nodes > node.partitioning.replication;
+  if (message == "DrainReport") return any_fault(schedule, &FaultTraits::removes_member);
+  if (message == "FormatRejected") return any_fault(schedule, &FaultTraits::is_rolling);
+  if (message == "Envelope" || message.starts_with("Cluster"))
+    return node.membership.found_after != kNoLimit ||
+           any_fault(schedule, &FaultTraits::founds_cluster);
+  return true;
+}
+
+bool can_reach(const ProbeSpec& probe, const NodeOptions& node, unsigned met) {
+  const std::string_view needs = probe.needs;
+  if (needs.empty() || needs == node.replication.name) return true;
+  if (needs == "crashes") return (met & kNeedsCrashes) != 0;
+  if (needs == "check-quorum") return node.raft.check_quorum;
+  if (needs == "evictions") return node.membership.remove_after != kNoLimit;
+  if (node.replication.name != "quorum") return false;
+  if (needs == "repairs") return (met & kNeedsRepairs) != 0;
+  if (needs == "collection") return (met & kNeedsCollection) != 0;
+  return std::ranges::count(node.sync.mechanisms, needs, &SyncOptions::Mechanism::name) != 0;
+}
+
 }  // namespace
 
-Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
-                    const Traffic& traffic) {
+Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts, const Traffic& traffic,
+                    const Instruments* probes) {
   Reached out;
   const bool has_groups = system_of(schedule)->has_groups();
   const unsigned met = needs_met_by(schedule);
@@ -45,13 +76,15 @@ Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
     const bool is_reachable = (kMilestones[i].needs & ~met) == 0;
     if (is_reachable || counts[i] != 0) out.phases.emplace(kMilestones[i].name, counts[i]);
   }
+  for (std::size_t i = 0; probes != nullptr && i < probes->hits.size(); ++i) {
+    if (probes->hits[i] != 0 || can_reach(kProbes[i], schedule.node, met))
+      out.phases.emplace(kProbes[i].name, probes->hits[i]);
+  }
   for (const MessageSpec& spec : message_specs()) {
     const bool is_sent = traffic.kinds[spec.kind.value % traffic.kinds.size()];
     // The kinds of message that an external system could send are unknown.
     if (!is_sent && ((met & kNeedsBuiltin) == 0 || spec.kind == kOwnMessage)) continue;
-    const bool is_of_groups = spec.name == "NodeHeartbeat" || spec.name == "ReplicaRequest" ||
-                              spec.name == "ReplicaReply";
-    if (is_of_groups && !has_groups) continue;
+    if (!is_sent && !can_send(spec.name, schedule, has_groups)) continue;
     out.messages.emplace(spec.name, is_sent ? 1U : 0U);
   }
   return out;
@@ -65,6 +98,11 @@ std::vector<Unreached> unreached(const Reached& reached) {
     if (at == reached.phases.end() || at->second != 0) continue;
     out.push_back({.what = std::string(spec.name), .how = std::string(spec.how)});
     said.insert(spec.message);
+  }
+  for (const ProbeSpec& spec : kProbes) {
+    const auto at = reached.phases.find(std::string(spec.name));
+    if (at != reached.phases.end() && at->second == 0)
+      out.push_back({.what = at->first, .how = std::string(spec.how)});
   }
   for (const MessageSpec& spec : message_specs()) {
     const bool is_core = spec.purpose == Purpose::consensus || spec.purpose == Purpose::membership;

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/probes.hpp"
 #include "model/records/campaign_record.hpp"
 #include "model/schedule.hpp"
 #include "sim/kernel/kernel.hpp"
@@ -93,6 +94,6 @@ struct Milestone {
 using MilestoneCounts = std::array<std::uint64_t, std::size(kMilestones)>;
 
 [[nodiscard]] Reached coverage_of(const Schedule& schedule, const MilestoneCounts& counts,
-                                  const Traffic& traffic);
+                                  const Traffic& traffic, const Instruments* probes = nullptr);
 
 }  // namespace rejoin::sim

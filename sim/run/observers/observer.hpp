@@ -22,11 +22,14 @@
 
 namespace rejoin::sim {
 
+class System;  // sim/run/systems/system.hpp
+
 // Valid from RunObserver::on_start to RunObserver::on_end.
 struct RunView {
   const Schedule& schedule;
   const Kernel& kernel;
   const World& world;
+  const System* system = nullptr;
 };
 
 class RunObserver : public TraceSink {

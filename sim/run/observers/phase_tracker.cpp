@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/run/systems/system.hpp"
 #include "sim/run/timeline/targets.hpp"
 
 namespace rejoin::sim {
@@ -314,7 +315,8 @@ void PhaseTracker::on_injected(const Step& step, const std::string& /*says*/,
 void PhaseTracker::on_end(const RunRecord& /*record*/) {
   if (options_.sightings != nullptr) options_.sightings->strikes = std::move(seen_);
   if (options_.reached != nullptr) {
-    *options_.reached = coverage_of(run_.schedule, counts_, run_.kernel.traffic());
+    *options_.reached =
+        coverage_of(run_.schedule, counts_, run_.kernel.traffic(), run_.system->instruments());
   }
 }
 

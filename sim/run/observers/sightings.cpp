@@ -42,6 +42,7 @@ class FeatureObserver final : public RunObserver {
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override {
     if (source.twin) return;
     ++facts_[fact.index()];
+    see_probes();
     if (const auto* const assertion = std::get_if<fact::Asserted>(&fact)) {
       if (assertion->is_hit) see(asserted, hash64(assertion->message), assertion->holds ? 1 : 0);
     }
@@ -84,6 +85,7 @@ class FeatureObserver final : public RunObserver {
     for (std::size_t kind = 0; kind < facts_.size(); ++kind) {
       if (facts_[kind] != 0) see(count, kind, magnitude(facts_[kind]));
     }
+    see_probes();
     const auto& sent = run_.kernel.traffic().kinds;
     for (const MessageSpec& spec : message_specs()) {
       if (sent[spec.kind.value % sent.size()]) see(mix(message, spec.kind.value));
@@ -99,12 +101,22 @@ class FeatureObserver final : public RunObserver {
     interrupted,
     sequence,
     message,
-    asserted
+    asserted,
+    probe
   };
 
   // Counts in powers of two, so that ten elections differ from two but not from eleven.
   static std::uint64_t magnitude(std::uint64_t number) {
     return static_cast<std::uint64_t>(std::bit_width(number));
+  }
+  // A probe is dated by the next fact.
+  void see_probes() {
+    if (instruments_ == nullptr) instruments_ = run_.system->instruments();
+    if (instruments_ == nullptr || instruments_->reached.bits == probes_.bits) return;
+    probes_ = instruments_->reached;
+    for (std::size_t i = 0; i < std::size(kProbes); ++i) {
+      if (probes_.contains(i)) see(probe, i, 0);
+    }
   }
   void see(Family family, std::uint64_t a, std::uint64_t b) { see(mix(mix(family, a), b)); }
   void see(std::uint64_t feature) {
@@ -118,6 +130,8 @@ class FeatureObserver final : public RunObserver {
   const RunView& run_;
   const PhaseTracker& phases_;
   Sightings& out_;
+  const Instruments* instruments_ = nullptr;
+  ProbeSet probes_;                                  // that were seen
   std::map<NodeId, std::uint64_t> last_message_;     // a hash of its name and size
   std::map<std::uint64_t, MonotonicTime> in_force_;  // until when, by the hash of a fault's name
   std::vector<bool> seen_ = std::vector<bool>(kFeatureCount);

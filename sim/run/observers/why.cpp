@@ -159,6 +159,8 @@ class Replica {
   // removed a key.
   [[nodiscard]] bool covers(const Copy& copy) const {
     return std::ranges::any_of(copy.writes, [&](RequestId id) {
+      // In a counter or a set, another client's update replaces nothing.
+      if (write_.kind > OperationKind::remove && id.client != write_.id.client) return false;
       return id == write_.id || log_.world().older(write_.id, id) ||
              (id.is_none() && copy.erased && write_.kind == OperationKind::remove);
     });
@@ -258,6 +260,11 @@ class Replica {
         return {{end.at, had + ", but discarded it with a tombstone" + when}};
       if (by_repair && write_.level == kUnstatedConsistency)
         return {{end.at, had + ", but" + when + " it went back to its leader's copy, " +
+                             named(written->origin)}};
+      if (by_repair && log_.options().store.versions != VersionScheme::none &&
+          log_.mechanism_at(node_, partition(), end.event) == "hook-copy")
+        return {{end.at, had + ", but" + when +
+                             " hook-copy, which ignores versions, replaced it with " +
                              named(written->origin)}};
       if (copies_[held].erased) {
         return {{end.at,
@@ -410,7 +417,10 @@ class Replica {
       end = start == &noted ? nullptr : end == nullptr ? &noted : end;
     }
     if (start == nullptr || (end != nullptr && end->at < broke)) return {};
-    const std::vector<NodeId>& sources = std::get<fact::RepairStarted>(start->fact).sources;
+    // A follower may have had several leaders since it fell behind.
+    const std::vector<NodeId> sources = write_.level == kUnstatedConsistency
+                                            ? std::vector<NodeId>()
+                                            : std::get<fact::RepairStarted>(start->fact).sources;
     const Text repair = "; the repair" + (sources.empty() ? "" : " from " + list_text(sources));
     if (end == nullptr) return repair + " that began at " + seconds(start->at) + " had not ended";
     const Text ended = repair + " that ended at " + seconds(end->at);
@@ -420,6 +430,11 @@ class Replica {
     for (const NodeId id : sources) {
       const Replica source(log_, write_, id, {start->at, start->event});
       if (!source.has()) continue;
+      if (source.has_record() &&
+          std::ranges::count(std::get<fact::RepairCompleted>(end->fact).pulled_from, id) == 0) {
+        reason = ": " + to_name(id) + " had it, but the repair did not copy from there";
+        continue;
+      }
       if (source.has_record()) return ended + " did not bring it (" + kUnknown + ")";
       reason = ": " + to_name(id) + " " + source.no_tombstone();
     }
@@ -539,6 +554,11 @@ ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
   const PartitionId partition = log.world().partition_of_key(write.key);
   const CausalLog::Instant now{violation.at, violation.event};
   if (why::add_failover(log, write, now, out)) return out;
+  const auto holds = [&](NodeId node, CausalLog::Instant at) {
+    return why::Replica(log, write, node, at).has();
+  };
+  if (const auto move = why::stranding_move(log, write, now, holds))
+    out = {.summary = why::opening(write) + "; " + move->says, .causes = {*move}};
   const bool is_of_node =
       !violation.node.is_none() && !why::Replica(log, write, violation.node, now).has();
   for (const auto& [id, node] : log.world().nodes()) {

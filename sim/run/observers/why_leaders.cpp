@@ -1,4 +1,5 @@
 #include "sim/run/observers/why_leaders.hpp"
+#include "sim/invariants/evidence.hpp"
 
 #include <algorithm>
 
@@ -26,6 +27,41 @@ bool reads_by_lease(const CausalLog& log) {
   const Params& params = log.options().replication.params;
   return params.has("reads") && params.get<std::string>("reads") == "lease" &&
          !(params.has("follower_reads") && params.get<bool>("follower_reads"));
+}
+
+// Empty unless the in-sync set kept the operation from being served.
+std::string of_in_sync_set(const CausalLog& log, const Operation& failed, CausalLog::Instant now) {
+  const auto sets = log.in_sync_sets(log.world().partition_of_key(failed.key), now);
+  if (sets.empty()) return {};
+  const auto set_of = [](const CausalLog::Noted& noted) {
+    return std::get<fact::InSyncChanged>(noted.fact);
+  };
+  const bool has_primary = !set_of(sets.back()).primary.is_none();
+  const auto trusted = [&](const CausalLog::Noted& noted) {
+    const fact::InSyncChanged set = set_of(noted);
+    return has_primary || !set.in_sync.empty() ? set.in_sync : set.eligible;
+  };
+  const std::vector<NodeId> nodes = trusted(sets.back());
+  std::size_t first = sets.size() - 1;
+  while (first > 0 && trusted(sets[first - 1]) == nodes) --first;
+  const std::string shrunk = "the in-sync set of " + failed.key + " had shrunk to " +
+                             (nodes.empty() ? "nothing" : list_text(nodes)) + " at " +
+                             to_seconds_text(sets[first].at);
+  const Params& params = log.options().replication.params;
+  const std::int64_t least =
+      params.has("min_in_sync") ? params.get<std::int64_t>("min_in_sync") : 1;
+  if (has_primary)
+    return changes_key(failed.kind) && std::ssize(nodes) < least
+               ? shrunk + ", and min-in-sync is " + std::to_string(least)
+               : "";
+  std::vector<std::string> reasons;
+  for (const NodeId node : nodes) {
+    const std::optional<Span> down = span_at(log.node(node).down, now.at);
+    if (!down) return {};
+    reasons.push_back(to_name(node) + " had been down since " + to_seconds_text(down->from));
+  }
+  return shrunk + (reasons.empty() ? "" : ", and " + list_text(reasons)) +
+         ", so no replica could be elected";
 }
 
 }  // namespace
@@ -64,9 +100,39 @@ std::string deposed_leader(const CausalLog& log, const Operation& read, const Op
          (reads_by_lease(log) ? ", trusting a lease that it measures by its own clock" : "");
 }
 
+std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at) {
+  for (const Span& each : spans) {
+    if (each.from <= at && each.until.value_or(kForever) > at) return each;
+  }
+  return std::nullopt;
+}
+
+std::optional<ReadDiagnosis::Cause> stranding_move(const CausalLog& log, const Operation& write,
+                                                   CausalLog::Instant now, const Holds& holds) {
+  const PartitionId partition = log.world().partition_of_key(write.key);
+  std::vector<NodeId> holders;
+  for (const auto& [node, copies] : log.copies(write.key)) {
+    if (holds(node, now)) holders.push_back(node);
+  }
+  std::optional<ReadDiagnosis::Cause> out;
+  bool was_owned = false;
+  for (const auto& [at, map] : log.maps()) {
+    if (at > now.at) break;
+    const std::vector<NodeId>& owners = map->owners_of(partition);
+    const bool is_owned = std::ranges::find_first_of(owners, holders) != owners.end();
+    if (is_owned) out.reset();
+    if (!std::exchange(was_owned, is_owned) || is_owned) continue;
+    out = {at, "the map of " + to_seconds_text(at) + " gave " + to_name(partition) + " to " +
+                   list_text(owners) + ", which left it only on the former " +
+                   (holders.size() == 1 ? "owner " : "owners ") + list_text(holders)};
+  }
+  return out;
+}
+
 std::string missing_leader(const CausalLog& log, const Operation& failed, CausalLog::Instant now) {
   const auto promotions = log.promotions(log.world().partition_of_key(failed.key), now);
-  if (promotions.empty() || failed.direct) return {};
+  if (promotions.empty() || failed.direct || failed.kind == OperationKind::configure) return {};
+  if (std::string set = of_in_sync_set(log, failed, now); !set.empty()) return set;
   const NodeId last = std::ranges::max(promotions, {}, &Promotion::epoch).node;
   for (const Span& down : log.node(last).down) {
     if (down.from > failed.invoked || down.until.value_or(kForever) < now.at) continue;

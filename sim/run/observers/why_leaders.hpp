@@ -22,7 +22,16 @@ using Holds = std::function<bool(NodeId, CausalLog::Instant)>;
 [[nodiscard]] std::string deposed_leader(const CausalLog& log, const Operation& read,
                                          const Operation& missed);
 
-// Empty unless the partition's last leader was down from before the operation until `now`.
+// The span that includes that time.
+[[nodiscard]] std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at);
+
+// The change of the map that left the write only on former owners.
+[[nodiscard]] std::optional<ReadDiagnosis::Cause> stranding_move(const CausalLog& log,
+                                                                 const Operation& write,
+                                                                 CausalLog::Instant now,
+                                                                 const Holds& holds);
+
+// Empty unless the partition's last leader was down, or its in-sync set allowed no service.
 [[nodiscard]] std::string missing_leader(const CausalLog& log, const Operation& failed,
                                          CausalLog::Instant now);
 

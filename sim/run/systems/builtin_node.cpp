@@ -16,6 +16,7 @@
 #include "sim/faults/fault.hpp"
 #include "sim/run/long_run.hpp"
 #include "sim/run/scaling.hpp"
+#include "sim/run/systems/audits.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/layout.hpp"
 #include "sim/run/systems/system.hpp"
@@ -71,6 +72,7 @@ class BuiltinNode final : public System {
     // Any number will do, as long as no other cluster has it.
     const ClusterId cluster(mix(hash64(schedule_.name), schedule_.seed));
     const auto commons = commons_ = std::make_shared<Commons>();
+    commons->of<Instruments>().is_audited = is_audited(schedule_);
     const Layout layout = layout_of(schedule_);
     const Founding founding(cluster, founders, options_, commons.get(), layout);
     PartitionMap map;
@@ -106,6 +108,10 @@ class BuiltinNode final : public System {
                      .partitions = options_.partitioning.partitions,
                      .copies = options_.partitioning.replication,
                      .replays_log = replication_of(options_).has_groups};
+    if (!schedule_.topology.sites.empty()) {
+      const Layout layout = layout_of(schedule_);
+      for (const Layout::Machine& each : layout.machines) out.regions.push_back(each.region());
+    }
     if (!is_long_run(schedule_)) return out;
     out.preload = schedule_.preload;
     if (!out.preload.empty())
@@ -128,6 +134,9 @@ class BuiltinNode final : public System {
   }
   [[nodiscard]] const StorageUse* storage_use() const override {
     return commons_ == nullptr ? nullptr : &commons_->of<StorageUse>();
+  }
+  [[nodiscard]] const Instruments* instruments() const override {
+    return commons_ == nullptr ? nullptr : &commons_->of<Instruments>();
   }
   [[nodiscard]] FactSet publishes() const override { return ~FactSet{0}; }
 

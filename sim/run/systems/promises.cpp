@@ -7,6 +7,7 @@
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/run/systems/audits.hpp"
 
 namespace rejoin::sim {
 
@@ -165,20 +166,24 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
         if (promise.unmet.empty()) promise.first_unmet = each->name;
         promise.unmet.emplace_back(each->says);
       }
-      if (!damage.is_rolled_back) continue;
-      // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
-      if (promise.unmet.empty()) promise.first_unmet = "no-rollback";
-      promise.unmet.emplace_back("no `restore` or `force-new-cluster`");
+      
     }
   };
   const ReplicationSpec* const replication = Replications::find(schedule.node.replication.name);
   if (replication != nullptr && replication->has_leader) {
     add(schedule.node.replication.name, *replication, replication_params(schedule.node));
-    return out;
+  } else {
+    for (const SyncOptions::Mechanism& mechanism : schedule.node.sync.mechanisms) {
+      const MechanismSpec* spec = Mechanisms::find(mechanism.name);
+      if (spec != nullptr) add(mechanism.name, *spec, mechanism.params);
+    }
   }
-  for (const SyncOptions::Mechanism& mechanism : schedule.node.sync.mechanisms) {
-    const MechanismSpec* spec = Mechanisms::find(mechanism.name);
-    if (spec != nullptr) add(mechanism.name, *spec, mechanism.params);
+  if (schedule.limits.audit && replication != nullptr) add_audits(schedule, terms, out);
+  if (!damage.is_rolled_back) return out;
+  // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
+  for (Promise& promise : out) {
+    if (promise.unmet.empty()) promise.first_unmet = "no-rollback";
+    promise.unmet.emplace_back("no `restore` or `force-new-cluster`");
   }
   return out;
 }

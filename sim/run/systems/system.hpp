@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "model/options.hpp"
+#include "model/probes.hpp"
 #include "model/schedule.hpp"
 #include "protocols/node/storage_use.hpp"
 #include "sim/invariants/invariant.hpp"
@@ -55,6 +56,8 @@ class System {
 
   // Of the nodes that add_nodes made. Null if they do not count it.
   [[nodiscard]] virtual const StorageUse* storage_use() const { return nullptr; }
+  // Null if it has no probes, and before add_nodes.
+  [[nodiscard]] virtual const Instruments* instruments() const { return nullptr; }
 
   // What judges know before anything has happened.
   [[nodiscard]] virtual ClusterShape shape() const = 0;

@@ -47,6 +47,9 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
     past.active.erase(completed->partition);
     past.failed.erase(completed->partition);
+  } else if (const auto* opened = std::get_if<fact::GateOpened>(&fact)) {
+    // A removal cancels repairs as a crash does, and not every strategy repeats them on return.
+    if (opened->claims_repaired) past.failed.erase(opened->partition);
   }
 }
 
@@ -76,7 +79,7 @@ void LastPhase::restart_quiet() {
 
 bool LastPhase::is_over() {
   // Without a fact nothing has changed, and a large cluster is not looked at for each event.
-  if (looked_at_ == world_.order()) return false;
+  if (looked_at_ == world_.order()) return had_recovered_;
   if (revive() || is_stale_node_repairing() || is_hint_due()) {
     quiet_from_ = kernel_.now();
     return false;
@@ -87,7 +90,7 @@ bool LastPhase::is_over() {
     return false;
   }
   looked_at_ = world_.order();
-  return has_recovered();
+  return had_recovered_ = has_recovered();
 }
 
 bool LastPhase::would_go_on_after(MonotonicTime limit) const {
@@ -131,6 +134,14 @@ bool LastPhase::has_recovered() const {
       std::ranges::any_of(world_.nodes(), catches_up)) {
     return false;
   }
+  // No pass of anti-entropy runs between replicas that still wait for their own repairs.
+  const auto is_unrepaired = [this](const auto& each) {
+    return each.second.up && each.second.member && past_.contains(each.first) &&
+           repairs(each.first);
+  };
+  if (schedule_.limits.heal && schedule_.limits.promises &&
+      std::ranges::any_of(world_.nodes(), is_unrepaired))
+    return false;
   return !somebody_lags() && !awaits_rejoin() && world_.map().moves.empty() &&
          std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
 }

@@ -36,8 +36,8 @@ class LastPhase final : public RunObserver {
 
   [[nodiscard]] FactSet interests() const override {
     return fact_set<fact::ProcessStarted, fact::ProcessHalted, fact::StorageCorrupt,
-                    fact::DiskWiped, fact::DiskRestored, fact::RepairStarted, fact::RepairFailed,
-                    fact::RepairCompleted>();
+                    fact::GateOpened, fact::DiskWiped, fact::DiskRestored, fact::RepairStarted,
+                    fact::RepairFailed, fact::RepairCompleted>();
   }
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
 
@@ -89,6 +89,7 @@ class LastPhase final : public RunObserver {
   MonotonicTime began_{};
   MonotonicTime quiet_from_{};
   std::optional<std::uint64_t> looked_at_;  // World::order, when it was last found not to be over
+  bool had_recovered_ = false;              // at `looked_at_`
 };
 
 }  // namespace rejoin::sim

@@ -380,6 +380,14 @@ void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fac
   }
 }
 
+bool Timeline::has_faults() const {
+  for (std::size_t step = 0; step < steps_.size(); ++step) {
+    if (steps_[step].injection.end && !traits_of(schedule_.timeline[step]).ended_by_start)
+      return true;
+  }
+  return false;
+}
+
 std::uint64_t Timeline::done_by(std::size_t step) const {
   return sim::done_by(steps_[step].injection, kernel_);
 }

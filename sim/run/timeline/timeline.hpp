@@ -59,6 +59,8 @@ class Timeline final : public Agenda {
   // The expectations of operator steps that were missed.
   [[nodiscard]] const std::vector<Diagnosis>& unmet() const { return unmet_; }
   [[nodiscard]] bool is_unmet(std::size_t step) const { return steps_[step].is_unmet; }
+  // Whether a fault other than a crash is in force.
+  [[nodiscard]] bool has_faults() const;
   // The first such miss of a step that may miss. Empty: none.
   [[nodiscard]] const Diagnosis& first_excused() const { return first_excused_; }
   // Ends every fault that is in force and can be taken back.

@@ -22,6 +22,7 @@ void add_unused_settings(const Schedule& schedule, std::vector<std::string>& war
   warn_if(node.sync.fetch_attempts != usual.sync.fetch_attempts, "fetch.attempts");
   warn_if(node.sync.retry_backoff != usual.sync.retry_backoff, "fetch.backoff");
   warn_if(node.sync.fetches_in_flight != usual.sync.fetches_in_flight, "fetch.in-flight");
+  warn_if(node.sync.page_items != usual.sync.page_items, "fetch.page");
   warn_if(node.store.tombstone_ack_delay != usual.store.tombstone_ack_delay,
           "tombstones.ack-delay");
   warn_if(node.store.tombstone_grace != usual.store.tombstone_grace, "tombstones.grace");

@@ -146,6 +146,15 @@ Tree FeatureSpace::tree_of(const Choice& choice, bool with_nemesis, Problems& pr
 
 tl::expected<Schedule, std::string> FeatureSpace::validate(const Choice& choice,
                                                            bool with_nemesis) const {
+  // The later one would win, and the report would count a feature that the run does not have.
+  std::map<std::string_view, std::string_view> values;
+  for (const auto& feature : choice) {
+    if (!dimensions_[feature.first].is_feature) break;
+    for (const auto& [path, value] : option(feature).overrides) {
+      if (path != "sync" && values.try_emplace(path, value).first->second != value)
+        return tl::unexpected("two features give different values to " + path);
+    }
+  }
   Problems problems;
   Tree tree = tree_of(choice, with_nemesis, problems);
   resolve_picks_of_round(tree, 0, problems);
@@ -186,32 +195,66 @@ bool FeatureSpace::is_set_by_preset(const Choice& choice, const Dimension::Optio
       choice, [&](const auto& each) { return overlaps(option(each).implied, wanted); });
 }
 
+template <class IsValid>
+void FeatureSpace::draw_option(std::size_t d, std::uint64_t key, Choice& choice,
+                               IsValid is_valid) const {
+  const Dimension& dimension = dimensions_[d];
+  // Keyed by name, so that a new plugin changes few other draws.
+  DrawKey dice{.seed = key, .domain = Domain::pick, .who = hash64(dimension.options.front().name)};
+  if (below(rejoin::draw(dice), 100) >= dimension.percent) return;
+  std::vector<std::size_t> lots;
+  for (std::size_t o = 0; o < dimension.options.size(); ++o)
+    lots.insert(lots.end(), dimension.options[o].weight, o);
+  while (!lots.empty()) {
+    ++dice.attempt;
+    Choice next = choice;
+    const std::size_t lot = next[d] =
+        lots[static_cast<std::size_t>(below(rejoin::draw(dice), lots.size()))];
+    std::erase(lots, lot);
+    if (is_set_by_preset(choice, dimension.options[lot]) || !is_valid(next, dimension.options[lot]))
+      continue;
+    choice = std::move(next);
+    return;
+  }
+}
+
+// Most options are valid, and validation is slow. So it draws several dimensions at once, and goes
+// through them one by one only if the result is invalid.
 FeatureSpace::Choice FeatureSpace::walk(Choice choice, const Choice& fixed,
                                         std::uint64_t key) const {
+  constexpr std::size_t kAtOnce = 4;
   Schedule schedule = validate(choice, false).value_or(Schedule{});
-  for (std::size_t d = 0; d < dimensions_.size(); ++d) {
-    const Dimension& dimension = dimensions_[d];
-    // Keyed by name, so that a new plugin changes few other draws.
-    DrawKey dice{
-        .seed = key, .domain = Domain::pick, .who = hash64(dimension.options.front().name)};
-    if (fixed.contains(d) || below(rejoin::draw(dice), 100) >= dimension.percent) continue;
-    if (!dimension.plugin.empty() && !uses_plugin(schedule, dimension.plugin)) continue;
-    std::vector<std::size_t> lots;
-    for (std::size_t o = 0; o < dimension.options.size(); ++o) {
-      if (!is_set_by_preset(choice, dimension.options[o]))
-        lots.insert(lots.end(), dimension.options[o].weight, o);
+  const auto is_open = [&](std::size_t d) {
+    return !fixed.contains(d) &&
+           (dimensions_[d].plugin.empty() || uses_plugin(schedule, dimensions_[d].plugin));
+  };
+  const auto accepts = [&](const Choice& next, bool with_nemesis) {
+    auto valid = validate(next, with_nemesis);
+    if (valid) schedule = std::move(valid.value());
+    return valid.has_value();
+  };
+  for (std::size_t d = 0, end = 0; d < dimensions_.size(); d = end) {
+    Choice hoped = choice;
+    bool with_nemesis = false;
+    // The parameters of plugins wait until the plugins are known.
+    for (; end < dimensions_.size() && hoped.size() < choice.size() + kAtOnce &&
+           dimensions_[end].plugin.empty() == dimensions_[d].plugin.empty();
+         ++end) {
+      if (!is_open(end)) continue;
+      draw_option(end, key, hoped, [&](const Choice&, const Dimension::Option& drawn) {
+        with_nemesis = with_nemesis || overlaps({"nemesis"}, drawn);
+        return true;
+      });
     }
-    while (!lots.empty()) {
-      ++dice.attempt;
-      Choice next = choice;
-      const std::size_t lot = next[d] =
-          lots[static_cast<std::size_t>(below(rejoin::draw(dice), lots.size()))];
-      std::erase(lots, lot);
-      auto valid = validate(next, overlaps({"nemesis"}, dimension.options[lot]));
-      if (!valid) continue;
-      schedule = *std::move(valid);
-      choice = std::move(next);
-      break;
+    if (accepts(hoped, with_nemesis)) {
+      choice = std::move(hoped);
+      continue;
+    }
+    for (; d < end; ++d) {
+      if (!is_open(d)) continue;
+      draw_option(d, key, choice, [&](const Choice& next, const Dimension::Option& drawn) {
+        return accepts(next, overlaps({"nemesis"}, drawn));
+      });
     }
   }
   return choice;

@@ -61,6 +61,9 @@ class FeatureSpace {
   [[nodiscard]] std::optional<Choice> completed(Feature a, Feature b) const;
   [[nodiscard]] bool is_set_by_preset(const Choice& choice, const Dimension::Option& wanted) const;
   [[nodiscard]] Choice walk(Choice choice, const Choice& fixed, std::uint64_t key) const;
+  // The first valid option in this seed's order, if the seed draws the dimension at all.
+  template <class IsValid>
+  void draw_option(std::size_t d, std::uint64_t key, Choice& choice, IsValid is_valid) const;
 
   Tree file_;
   std::vector<Override> pins_;

@@ -304,6 +304,10 @@ const std::vector<Field>& fields() {
             kSubject, {"open", "fence", "redirect"}),
       FIELD("fetch.in-flight", node.sync.fetches_in_flight, "Partitions repaired at once", kCount),
       FIELD("fetch.chunk", node.sync.fetch_chunk_bytes, "Size of one response", kPositive),
+      FIELD("fetch.page", node.sync.page_items,
+            "Most keys, tree nodes, hints or tombstones in one batch. Some batches have a lower "
+            "limit of their own",
+            kCount),
       FIELD("fetch.throttle", node.sync.throttle_bytes_per_s,
             "Bytes per second that a node may send, and receive, for repairs and moves (0B: "
             "unlimited)"),
@@ -353,6 +357,10 @@ const std::vector<Field>& fields() {
       FIELD("limits.promises", limits.promises,
             "Check liveness and the guarantees of the mechanisms. If false, only safety is checked",
             {.traits = Field::kOfWorkload | Field::kNeverReset}),
+      FIELD("limits.audit", limits.audit,
+            "Also check the internal promises of the built-in protocols, each at the moment when "
+            "it is made",
+            {.traits = Field::kBuiltinNode | Field::kOfWorkload | Field::kNeverReset}),
       FIELD("limits.virtual-time", limits.virtual_time, "Maximum simulated time", kPositive),
       FIELD("limits.events", limits.events, "Maximum number of events", kPositive),
       FIELD("limits.settle", limits.settle,

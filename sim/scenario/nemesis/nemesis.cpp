@@ -170,7 +170,8 @@ class Reader {
     for (const NemesisSpec::Value& value : spec.values) {
       const std::string_view draw =
           is_own() && !value.of_others.empty() ? value.of_others : value.draw;
-      auto tree = parse_override({std::string(value.param), std::string(draw)}, problems_);
+      auto tree = parse_known_override({std::string(value.param), std::string(draw)}, vocabulary_,
+                                       problems_);
       if (!tree) return false;
       if (is_pick(*tree) && hides_leader())
         std::erase_if(tree->entries[0].value.items, names_leader);

@@ -372,7 +372,7 @@ std::vector<std::string> params_left(const Tree& was, const Tree& is) {
 
 void apply_override(Tree& file, const Override& change, const Vocabulary& vocabulary,
                     Problems& problems) {
-  std::optional<Tree> value = parse_override(change, problems);
+  std::optional<Tree> value = parse_known_override(change, vocabulary, problems);
   if (!value) return;
   std::vector<std::string> path = split_at(change.path, ".");
   if (std::find(path.begin(), path.end(), "") != path.end() || path.size() > kDepthMax) {

@@ -315,6 +315,18 @@ std::optional<Tree> parse_override(const Override& change, Problems& problems) {
   return parse(source, change.value, problems);
 }
 
+std::optional<Tree> parse_known_override(const Override& change, const Vocabulary& vocabulary,
+                                         Problems& problems) {
+  constexpr std::size_t kKnownMax = 4096;
+  const std::pair key(change.path, change.value);
+  if (const auto known = vocabulary.parsed.find(key); known != vocabulary.parsed.end())
+    return *known->second;
+  std::optional<Tree> tree = parse_override(change, problems);
+  if (tree && problems.empty() && vocabulary.parsed.size() < kKnownMax)
+    vocabulary.parsed.emplace(key, std::make_shared<const Tree>(*tree));
+  return tree;
+}
+
 std::optional<std::string> read_file(const std::string& file, const Mark& asked_by,
                                      Problems& problems) {
   auto source = std::make_shared<Source>();

@@ -21,6 +21,10 @@ inline constexpr std::size_t kDepthMax = 32;
                                              Problems& problems);
 // One value of an override: the same, in one line, marked as a whole.
 [[nodiscard]] std::optional<Tree> parse_override(const Override& change, Problems& problems);
+// The same, but it remembers the result: a search reads the same few values for every seed.
+[[nodiscard]] std::optional<Tree> parse_known_override(const Override& change,
+                                                       const Vocabulary& vocabulary,
+                                                       Problems& problems);
 
 // The file's bytes; none when it cannot be read or is too large.
 [[nodiscard]] std::optional<std::string> read_file(const std::string& file, const Mark& asked_by,

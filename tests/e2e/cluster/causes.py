@@ -54,6 +54,30 @@ check: [acknowledged-writes-survive]
         text = "replicate: raft\ntimeline: [write: a, { at: 5s, crash: [primary(a), follower(a)] }, read: a]\n"
         self.assertIn("no other replica had taken over", self.cause(text, "check=[last-reads-answered]"))
 
+    def test_an_in_sync_set_that_allows_no_election(self):
+        cause = self.cause("""
+cluster: { nodes: 5, partitions: 1, replication: 2 }
+membership: { remove-after: never }
+replicate: primary
+timeline: [write: a, { at: 5s, crash: follower(a), for: 60s }, { at: 40s, crash: primary(a) }, { at: 80s, read: a }]
+check: [last-reads-answered]
+""")
+        self.assertRegex(cause, r"in-sync set of a had shrunk to (node-\d) .* \1 had been down since 40.000s")
+
+    def test_missed_expectations(self):
+        words = self.run_words("seed/t0-t5", ("sync=merkle", "versions=timestamp"))[1:]
+        found = rejoin("explain", *words, "--failure", "expect-T5", "--reseeds", 0)
+        self.assertIn("node-3 got by a repair", " ".join(found.stdout.split()))
+        text = "client: { write: all }\ntimeline: [{ at: 1s, crash: node-3 }, { write: a, expect: ok }]\n"
+        self.assertIn("Why: the write of a at 1.000s needed 3 replicas, but node-3", rejoin(*self.run_words(text, ())).stdout)
+        lost = self.report(FAILOVER, "expect.metrics.lost_writes=0")
+        self.assertIn("became primary", lost["causes"][lost["unmet"][0]])
+
+    def test_the_timeline_shows_the_failover_the_removal_and_the_end(self):
+        rows = {each["label"]: each for each in self.report(FAILOVER, "membership.remove-after=5s")["incidents"]}
+        self.assertEqual(list(rows), ["failover", "removal", "end"])
+        self.assertTrue(rows["end"]["nodes"][rows["failover"]["what"].split()[0]]["primary"])
+
     def test_overload(self):
         self.assertRegex(self.cause("overload/retry-storm"), "queues.*Retries added")
         self.assertIn("repair traffic filled the network ports", self.cause("overload/repair-storm"))

@@ -31,6 +31,11 @@ class LocalQuorum(Case):
     def test_remote_replicas_do_not_count(self):
         self.assertTrue(self.report(REGIONS, *LOCAL, "timeline.fault={ at: 5s, crash: node-2 }")["unmet"])
 
+    def test_a_local_read_must_see_the_writes_of_its_own_site(self):
+        settings = (*LOCAL, "check=[no-stale-read]")
+        self.assertEqual(self.passing(REGIONS, *settings)["judged"]["no-stale-read"], 8)
+        self.assertEqual(self.report(REGIONS, *settings, "timeline.look.read.via=node-4")["judged"]["no-stale-read"], 0)
+
     def test_without_sites_it_is_a_quorum(self):
         plain = self.report("seed/t0-t5", "client.write=quorum", "client.read=quorum")
         self.assertEqual(self.report("seed/t0-t5", *LOCAL)["digest"], plain["digest"])

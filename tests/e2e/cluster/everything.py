@@ -38,9 +38,14 @@ class Everything(Case):
             self.assertGreater(len(names), 3)
             self.assertLessEqual(names, drawn)
 
-    def test_a_retry_may_replace_a_value_that_came_back_for_lack_of_a_tombstone(self):
-        report = self.report("fuzz/everything", "seed=2011712")
-        self.assertEqual(report["violations"], [])
+    def test_a_retry_may_replace_a_newer_version_for_lack_of_a_tombstone(self):
+        path = "../tests/e2e/cluster/late_retry"
+        self.assertEqual(self.broken(path, "check=[merge-never-regresses]"), {"merge-never-regresses"})
+        self.assertEqual(self.broken(path), set())
+
+    def test_a_copy_that_a_removal_cancels_is_not_awaited_forever(self):
+        done = rejoin(*self.run_words("../tests/e2e/cluster/cancelled_copy", ()))
+        self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_the_covered_pairs_are_those_of_all_valid_configurations(self):
         valid = set()

@@ -31,6 +31,7 @@ const std::vector<std::vector<Override>> kContexts = {
     {},
     {{"sync", "rejoin-sync"}, {"fetch.timeout", "20ms"}, {"client.write", "all"}},
     {{"cluster.nodes", "3"}},
+    {{"sync", "digest-list"}, {"cluster.partitions", "1"}},
     {{"client.read", "quorum"}},
     {{"timeline.leader", "{ at: 7s, background: true, set: { a: 1 } }"},
      {"timeline.wipe", "{ at: 7s, client: client-2, set: { b: " + std::string(80, 'x') + " } }"},
@@ -65,6 +66,7 @@ struct Probe {
   Schedule schedule;
   Hash128 digest;
   std::vector<std::string> doubts;
+  std::map<std::string, std::uint64_t> judged;
 
   [[nodiscard]] bool notices(const Field& field) const {
     bool is_ever_accepted = false;
@@ -78,9 +80,9 @@ struct Probe {
         continue;
       }
       is_ever_accepted = true;
-      if (system_of(changed)->doubts() != doubts ||
-          run(changed, {.verdict_only = true}).digest != digest)
-        return true;
+      if (system_of(changed)->doubts() != doubts) return true;
+      const auto outcome = run(changed, {.verdict_only = true});
+      if (outcome.digest != digest || outcome.judged != judged) return true;
     }
     return !is_ever_accepted;
   }
@@ -95,7 +97,8 @@ TEST_CASE("every setting changes some run of each kind of replication, or gets a
       context.push_back({"replicate", replicate});
       const Schedule schedule = schedule_from(kProbe, context);
       if (!check_schedule(schedule).empty()) continue;
-      probes.push_back({schedule, run(schedule).digest, system_of(schedule)->doubts()});
+      const auto outcome = run(schedule, {.verdict_only = true});
+      probes.push_back({schedule, outcome.digest, system_of(schedule)->doubts(), outcome.judged});
     }
     std::string ignored;
     for (const Field& field : fields()) {

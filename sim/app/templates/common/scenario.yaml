@@ -20,4 +20,6 @@ nemesis:
     isolate: { every: 500ms..2s, for: 200ms..2s, target: random }
     slow-disk: { every: 500ms..2s, for: 500ms..2s, target: random, factor: 2..5 }
     loss: { every: 200ms..1s, for: 500ms..2s, share: 5%..30% }
+    blink: { fault: crash-loop, every: 2s..6s, for: 200ms..600ms, target: random, down: 1ms..20ms, up: 300ms..1s }
+    lost-replies: { fault: loss, every: 2s..6s, for: 200ms..1s, share: 50%..100%, from: nodes, to: clients, one-way: true }
 check: [linearizable, acknowledged-writes-survive]

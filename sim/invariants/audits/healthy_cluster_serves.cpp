@@ -1,0 +1,71 @@
+// Checks that a minute after the last fault, every operation is served.
+#include <algorithm>
+#include <string>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/invariant.hpp"
+
+namespace rejoin::sim::invariants::healthy_cluster_serves {
+
+namespace {
+
+class HealthyClusterServes final : public Invariant {
+ public:
+  HealthyClusterServes()
+      : Invariant(fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted,
+                           fact::OperationReturned, fact::OperationAbandoned, fact::MapApplied>()) {
+  }
+
+  void after(const FactEvent& event, const World& world) override {
+    const Fact& what = event.fact;
+    if (const auto* returned = std::get_if<fact::OperationReturned>(&what))
+      return check(event, returned->operation, world);
+    if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&what))
+      return check(event, abandoned->operation, world);
+    disturbed_ = event.at;
+  }
+
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no operation began a minute after the last fault";
+  }
+
+ private:
+  static constexpr Duration kRecovery = 1min;
+
+  void check(const FactEvent& event, const Operation& operation, const World& world) {
+    if (operation.direct || operation.invoked < disturbed_ + kRecovery) return;
+    if (!operation.via.is_none() && !world.node(operation.via).up) return;
+    if (aftermath().has_faults && aftermath().has_faults()) return;
+    const auto is_well = [](const auto& each) {
+      return each.second.starts == 0 || each.second.state() == NodeState::alive;
+    };
+    if (world.members().size() < world.copies_wanted() ||
+        !std::ranges::all_of(world.nodes(), is_well))
+      return;
+    count_judgement();
+    if (operation.returned && operation.result != ResultKind::unavailable) return;
+    report(
+        event,
+        {.says = "the " + std::string(to_name(operation.kind)) + " of " + operation.key + " at " +
+                 to_seconds_text(operation.invoked) +
+                 " failed, although nothing had disturbed the cluster since " +
+                 to_seconds_text(disturbed_),
+         .evidence = Evidence().add(operation).lines(),
+         .code = operation.returned ? "unavailable" : "no-answer",
+         .fields =
+             Details().add("request", to_name(operation.id)).add("disturbed", disturbed_).take()});
+  }
+
+  MonotonicTime disturbed_{};
+};
+
+[[maybe_unused]] const bool registered = register_invariant<HealthyClusterServes>(
+    "healthy-cluster-serves", "a minute after the last fault, every operation is served",
+    "Checked on each operation that begins at least a minute after the last fault, process start "
+    "or change of the map, if every node that has ever run is a member, is up and has no repair "
+    "pending. Direct reads are not checked. Overload, or timeouts that are too short for the "
+    "network, violate it too.");
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::healthy_cluster_serves

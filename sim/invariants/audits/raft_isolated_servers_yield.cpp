@@ -1,0 +1,113 @@
+// Checks that an isolated server neither keeps leading nor keeps raising its term.
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/invariant.hpp"
+
+namespace rejoin::sim::invariants::raft_isolated_servers_yield {
+
+namespace {
+
+class RaftIsolatedServersYield final : public Invariant {
+ public:
+  RaftIsolatedServersYield()
+      : Invariant(fact_set<fact::FaultInjected, fact::FaultEnded, fact::VoteGranted,
+                           fact::BecameLeader, fact::EntryAppended>()) {}
+
+  void before(const FactEvent& event, const World& world) override {
+    const Fact& what = event.fact;
+    const NodeId node = event.source.node;
+    if (const auto* fault = std::get_if<fact::FaultInjected>(&what)) {
+      on_fault(event, *fault, world);
+    } else if (const auto* ended = std::get_if<fact::FaultEnded>(&what)) {
+      others_.erase(ended->label);
+      if (const auto over = isolated_.extract(ended->label))
+        check_leader(event, over.mapped(), world);
+    } else if (const auto* won = std::get_if<fact::BecameLeader>(&what)) {
+      has_sole_voter_ |= won->group == kClusterGroup && won->voters.size() == 1;
+    } else if (const auto* entry = std::get_if<fact::EntryAppended>(&what)) {
+      has_sole_voter_ |= entry->group == kClusterGroup && entry->voters.size() == 1;
+    } else if (const auto& vote = std::get<fact::VoteGranted>(what);
+               vote.group == kClusterGroup && vote.candidate == node) {
+      check_candidate(event);
+    }
+  }
+
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no node was isolated for long enough";
+  }
+
+ private:
+  struct Isolation {
+    NodeId node{};
+    MonotonicTime since{};
+    std::uint32_t elections = 0;
+    bool is_disturbed = false;  // another fault may have stopped its timers
+  };
+
+  void on_fault(const FactEvent& event, const fact::FaultInjected& fault, const World& world) {
+    for (const auto& [label, each] : isolated_) {
+      if (fault.traits.heals) check_leader(event, each, world);
+    }
+    if (fault.traits.heals || fault.traits.changes_address) isolated_.clear();
+    if (fault.traits.isolates && fault.nodes.size() == 1 && !world.is_fixed()) {
+      isolated_[fault.label] = {.node = fault.nodes.front(), .since = event.at};
+    } else if (fault.lasts && !fault.traits.ended_by_heal) {
+      others_[fault.label] = fault.nodes;
+    }
+    for (auto& [label, each] : isolated_) {
+      for (const auto& [other, nodes] : others_)
+        each.is_disturbed |= std::ranges::count(nodes, each.node) != 0;
+    }
+  }
+
+  void check_leader(const FactEvent& event, const Isolation& over, const World& world) {
+    if (has_sole_voter_ || over.is_disturbed ||
+        event.at - over.since < 4 * aftermath().election + 2s)
+      return;
+    count_judgement();
+    if (!world.node(over.node).leader) return;
+    report(event,
+           {.node = over.node,
+            .says = to_name(over.node) +
+                    " still considered itself the leader, although it had been isolated since " +
+                    to_seconds_text(over.since),
+            .code = "still-leading",
+            .fields = Details().add("isolated", over.since).take()});
+  }
+
+  void check_candidate(const FactEvent& event) {
+    // Messages that were in flight, and a transfer of leadership, can each start one.
+    constexpr std::uint32_t kElectionsMax = 4;
+    for (auto& [label, each] : isolated_) {
+      if (has_sole_voter_ || each.node != event.source.node) continue;
+      count_judgement();
+      if (++each.elections <= kElectionsMax) continue;
+      report(event, {.node = each.node,
+                     .says = to_name(each.node) + " has raised its term " +
+                             count_text(each.elections, "time") + " since it was isolated at " +
+                             to_seconds_text(each.since),
+                     .code = "term-inflated",
+                     .fields = Details().add("isolated", each.since).take()});
+    }
+  }
+
+  std::map<std::string, Isolation> isolated_;          // by the label of the fault
+  std::map<std::string, std::vector<NodeId>> others_;  // likewise
+  bool has_sole_voter_ = false;                        // at some time; it needs nobody to lead
+};
+
+[[maybe_unused]] const bool registered = register_invariant<RaftIsolatedServersYield>(
+    "raft-isolated-servers-yield",
+    "an isolated server neither keeps leading nor keeps raising its term",
+    "Checked for the cluster's Raft group while `isolate` cuts off one node. The node may start at "
+    "most four elections. If the fault lasts for four election timeouts and 2 s, and no other "
+    "fault affects the node, it must not lead when the fault ends. It needs `raft.pre-vote` and "
+    "`raft.check-quorum`. See the Raft dissertation, sections 6.2 and 9.6.",
+    false, {}, {.names_cause = true});
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::raft_isolated_servers_yield

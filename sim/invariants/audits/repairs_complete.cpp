@@ -1,0 +1,97 @@
+// Checks that a completed repair has transferred everything that its source had.
+#include <map>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/invariant.hpp"
+
+namespace rejoin::sim::invariants::repairs_complete {
+
+namespace {
+
+class RepairsComplete final : public Invariant {
+ public:
+  RepairsComplete() : Invariant(fact_set<fact::RepairStarted, fact::RepairCompleted>()) {}
+
+  void after(const FactEvent& event, const World& world) override {
+    const NodeId self = event.source.node;
+    if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact)) {
+      std::map<NodeId, Mark>& marks = began_[{self, started->partition}];
+      const auto mark = [&](NodeId id) {
+        marks[id] = {world.node(id).starts, world.node(id).durable_seq, event.at};
+      };
+      mark(self);
+      for (const NodeId source : started->sources) mark(source);
+      return;
+    }
+    const auto& done = std::get<fact::RepairCompleted>(event.fact);
+    for (const NodeId source : done.pulled_from)
+      check(event, done.partition, {source, self}, world);
+    for (const NodeId source : done.pushed_to) check(event, done.partition, {self, source}, world);
+  }
+
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no repair completed from a source with data";
+  }
+
+ private:
+  // A node when the repair began.
+  struct Mark {
+    std::uint32_t starts = 0;
+    std::uint64_t durable = 0;
+    MonotonicTime at{};
+  };
+  struct Flow {
+    NodeId from;
+    NodeId to;
+  };
+
+  void check(const FactEvent& event, PartitionId partition, Flow flow, const World& world) {
+    std::map<NodeId, Mark>& marks = began_[{event.source.node, partition}];
+    for (const NodeId id : {flow.from, flow.to}) {
+      if (!world.node(id).up || world.node(id).starts != marks[id].starts) return;
+    }
+    const auto* const places = world.node(flow.from).records.find(partition.value);
+    if (places == nullptr || !world.map().takes_writes(flow.to, partition)) return;
+    count_judgement();
+    const Mark began = marks[flow.from];
+    const ShadowNode& receiver = world.node(flow.to);
+    for (const ShadowNode::Place& place : *places) {
+      const std::optional<ShadowRecord>& given = place.record();
+      if (!given || given->erased || given->seq > began.durable) continue;
+      const ShadowRecord* const held = place.of->remembered_by(receiver);
+      const RequestId origin = given->origin;
+      const auto is_as_new = [&](RequestId own) {
+        return own == origin || !world.older(own, origin);
+      };
+      if (held != nullptr && held->any_origin(is_as_new)) continue;
+      const Key& key = place.of->key;
+      return report(
+          event,
+          {.node = flow.to,
+           .key = key,
+           .says = "the repair that began at " + to_seconds_text(began.at) +
+                   " completed without bringing the " + version_text(origin, world) + " of " + key +
+                   " from " + to_name(flow.from) + " to " + to_name(flow.to),
+           .evidence = Evidence()
+                           .add_held(event.at, flow.from, key, world)
+                           .add_held(event.at, flow.to, key, world)
+                           .lines(),
+           .code = flow.to == event.source.node ? "not-pulled" : "not-pushed",
+           .fields = Details().add("write", to_name(origin)).add("source", flow.from).take()});
+    }
+  }
+
+  std::map<std::pair<NodeId, PartitionId>, std::map<NodeId, Mark>> began_;
+};
+
+[[maybe_unused]] const bool registered = register_invariant<RepairsComplete>(
+    "repairs-complete", "a completed repair has transferred everything that its source had",
+    "Checked with `replicate: quorum`, whenever a repair or a pass of anti-entropy completes. The "
+    "receiver must hold each record that the sender held durably throughout, or a version that is "
+    "not older. So a second mechanism or a later pass cannot hide an omission. It needs versions "
+    "that follow the order of writes, and tombstones that are kept.",
+    false, {}, {.needs_audit = true, .names_cause = true});
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::repairs_complete

@@ -1,0 +1,67 @@
+#include "sim/run/observers/incidents.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim {
+
+void IncidentRecorder::add(MonotonicTime at, const char* label, std::string what) {
+  failed_over_.clear();
+  if (record_.incidents.size() == kRowsMax) {
+    ++omitted_;
+    return;
+  }
+  record_.incidents.push_back({at, at, label, std::move(what), run_.world.snapshots()});
+}
+
+void IncidentRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  if (source.twin) return;
+  if (const auto* const promoted = std::get_if<fact::BecamePrimary>(&fact)) {
+    on_promotion(at, source.node, promoted->partition);
+  } else if (const auto* const removed = std::get_if<fact::MemberRemoved>(&fact)) {
+    if (removed_.emplace(removed->node, removed->incarnation).second) leaving_ = removed->node;
+  } else if (!leaving_.is_none()) {
+    add(at, "removal", to_name(std::exchange(leaving_, {})) + " is removed from the cluster");
+  }
+}
+
+// The partitions of a failed node change hands within moments, and share a row.
+void IncidentRecorder::on_promotion(MonotonicTime at, NodeId node, PartitionId partition) {
+  const NodeId before = std::exchange(primaries_[partition], node);
+  if (before.is_none()) return;
+  const std::string title = record_.replicate == "primary" ? "primary" : "leader";
+  if (omitted_ == 0 && !failed_over_.empty() && at - record_.incidents.back().at < 1s &&
+      failed_over_.insert(partition).second) {
+    record_.incidents.back().what =
+        count_text(failed_over_.size(), "partition") + " get a new " + title;
+    return;
+  }
+  add(at, "failover",
+      to_name(node) + (node == before ? " resumes" : " replaces " + to_name(before)) + " as " +
+          title + (record_.partitions == 1 ? "" : " of " + to_name(partition)));
+  failed_over_.insert(partition);
+}
+
+void IncidentRecorder::on_end(const RunRecord& record) {
+  std::vector<Transition>& rows = record_.incidents;
+  // A step that waited for the event already shows it.
+  std::erase_if(rows, [&record](const Transition& row) {
+    return std::ranges::count(record.transitions, row.at, &Transition::at) != 0;
+  });
+  if (record.transitions.empty()) return;
+  const auto shown = [](const NodeSnapshot& n) {
+    return std::tuple(n.state, n.keys, n.stale_keys, n.missing_keys);
+  };
+  std::vector<NodeSnapshot> last = run_.world.snapshots();
+  if (rows.empty() && std::ranges::equal(last, record.transitions.back().nodes, {}, shown, shown))
+    return;
+  rows.push_back({record.virtual_end, record.virtual_end, "end",
+                  "the run ends" + (omitted_ == 0 ? ""
+                                                  : ", after " + std::to_string(omitted_) +
+                                                        " more failovers and removals"),
+                  std::move(last)});
+}
+
+}  // namespace rejoin::sim

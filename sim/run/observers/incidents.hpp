@@ -1,0 +1,38 @@
+// Adds the rows of the timeline that no step causes directly: RunRecord::incidents.
+#pragma once
+
+#include <map>
+#include <set>
+#include <utility>
+
+#include "sim/run/observers/observer.hpp"
+
+namespace rejoin::sim {
+
+class IncidentRecorder final : public RunObserver {
+ public:
+  // Each row compares every copy of every key, and nobody reads more of them.
+  static constexpr std::size_t kRowsMax = 30;
+
+  IncidentRecorder(const RunView& run, RunRecord& record) : run_(run), record_(record) {}
+
+  [[nodiscard]] FactSet interests() const override {
+    return fact_set<fact::BecamePrimary, fact::MemberRemoved, fact::MembersApplied>();
+  }
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
+  void on_end(const RunRecord& record) override;
+
+ private:
+  void on_promotion(MonotonicTime at, NodeId node, PartitionId partition);
+  void add(MonotonicTime at, const char* label, std::string what);
+
+  const RunView& run_;
+  RunRecord& record_;
+  std::map<PartitionId, NodeId> primaries_;
+  std::set<PartitionId> failed_over_;  // in the last row
+  std::set<std::pair<NodeId, Incarnation>> removed_;
+  NodeId leaving_;  // its row waits for the new list of members
+  std::size_t omitted_ = 0;
+};
+
+}  // namespace rejoin::sim

@@ -1,0 +1,131 @@
+#include "sim/run/systems/audits.hpp"
+
+#include <algorithm>
+
+#include "protocols/partitioning/placement.hpp"
+#include "protocols/replication/replication.hpp"
+#include "protocols/sync/promises.hpp"
+#include "sim/invariants/invariant.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+class AuditList {
+ public:
+  AuditList(const Schedule& schedule, const Terms& terms, std::vector<Promise>& out)
+      : schedule_(schedule), terms_(terms), node_(terms.node), out_(out) {}
+
+  void add_all() {
+    for (const char* name :
+         {"assertions-hold", "raft-leader-waits", "recovery-complete", "replica-states-match"})
+      add(name);
+    if (node_.raft.pre_vote && node_.raft.check_quorum) add("raft-isolated-servers-yield");
+    if (node_.membership.detector.starts_with("swim") ||
+        node_.membership.detector == "phi-accrual") {
+      for (const char* name :
+           {"dead-nodes-detected", "departed-stay-departed", "health-views-agree"})
+        add(name);
+    }
+    if (has_slack()) add("healthy-cluster-serves", {true_clocks_, intact_disks_});
+    const ReplicationSpec& replication = replication_of(node_);
+    if (replication.has_groups) return add("leases-disjoint", {true_clocks_});
+    add("acknowledgements-durable");
+    replication.has_leader ? add_of_primary() : add_of_quorums();
+  }
+
+ private:
+  void add(const char* invariant, const std::vector<Condition>& conditions = {}) {
+    Promise& promise = out_.emplace_back();
+    promise.mechanism = "the audit";
+    promise.invariant = invariant;
+    for (const Condition& each : conditions) {
+      if (each.met(terms_, {})) continue;
+      if (promise.unmet.empty()) promise.first_unmet = each.name;
+      promise.unmet.emplace_back(each.says);
+    }
+  }
+
+  // Whether the settings alone cannot make an operation fail.
+  [[nodiscard]] bool has_slack() const {
+    const NetworkOptions& network = schedule_.network;
+    const ClientOptions usual;
+    const NetworkOptions plain;
+    const bool is_fast =
+        network.latency == plain.latency &&
+        network.latency_by_purpose == plain.latency_by_purpose && network.links.empty() &&
+        network.bandwidth_bytes_per_s == plain.bandwidth_bytes_per_s &&
+        network.receive_bandwidth_bytes_per_s + network.link_bandwidth_bytes_per_s == 0;
+    const bool is_reliable = network.loss == Share{} && network.corrupt == Share{} &&
+                             network.reorder == Share{} &&
+                             network.weather.slot == Duration::zero() && network.queue_bytes == 0 &&
+                             network.mtu_bytes == plain.mtu_bytes;
+    return is_fast && is_reliable && schedule_.topology.sites.empty() &&
+           schedule_.host.service == Duration::zero() && schedule_.disk.sync.max <= 50ms &&
+           node_.sync.throttle_bytes_per_s == 0 &&
+           node_.coordinator.timeout >= CoordinatorOptions().timeout &&
+           terms_.client.try_timeout >= usual.try_timeout &&
+           terms_.client.timeout >= usual.timeout && terms_.client.tries == 0;
+  }
+
+  // An in-sync set is complete under the same conditions under which no write is lost.
+  void add_of_primary() {
+    const auto durable =
+        std::ranges::find(out_, "acknowledged-writes-survive", &Promise::invariant);
+    if (durable != out_.end())
+      out_.emplace_back(Promise(*durable)).invariant = "in-sync-replicas-complete";
+  }
+
+  void add_of_quorums() {
+    const StoreOptions& store = node_.store;
+    if (tracks_causality(store.versions)) add("version-vectors-bounded");
+    if (store.versions == VersionScheme::none || store.tombstones != TombstoneRule::keep ||
+        terms_.client.timestamps == Timestamps::each_try ||
+        has_mechanism(node_.sync, &MechanismSpec::overwrites))
+      return;
+    const bool wipes =
+        std::ranges::any_of(node_.sync.mechanisms, [](const SyncOptions::Mechanism& each) {
+          return each.params.has("mode") && each.params.get<std::string>("mode") == "wipe";
+        });
+    if (wipes) return;
+    add("repairs-complete", {true_clocks_});
+    const bool has_majorities =
+        condition::quorum_writes().met(terms_, {}) && !node_.coordinator.sloppy;
+    if (!has_majorities || !is_staged(node_.partitioning)) return;
+    const std::vector<Condition> intact{true_clocks_, condition::synced_writes(), intact_disks_};
+    add("rebalance-keeps-copies", intact);
+    if (store.conflict == "counter") return add("counters-add-up", intact);
+    if (store.conflict == "set") return add("sets-keep-elements", intact);
+    if (!terms_.direct_reads && condition::latest_shown().met(terms_, {}) &&
+        2 * replicas_needed(terms_.client.read, node_.partitioning.replication) >
+            node_.partitioning.replication)
+      add("no-stale-read", intact);
+  }
+
+  const Schedule& schedule_;
+  const Terms& terms_;
+  const NodeOptions& node_;
+  std::vector<Promise>& out_;
+  const Condition true_clocks_{
+      .name = "agreeing-clocks",
+      .says = "clocks agree",
+      .met = [](const Terms& terms, const Params&) { return terms.clocks_agree; }};
+  const Condition intact_disks_{
+      .name = "intact-disks",
+      .says = "no node loses synced data",
+      .met = [](const Terms& terms, const Params&) { return terms.disk_losses == 0; }};
+};
+
+}  // namespace
+
+bool is_audited(const Schedule& schedule) {
+  return schedule.limits.audit || std::ranges::any_of(schedule.check, [](const std::string& name) {
+           return Invariants::find(name)->traits.needs_audit;
+         });
+}
+
+void add_audits(const Schedule& schedule, const Terms& terms, std::vector<Promise>& promises) {
+  AuditList(schedule, terms, promises).add_all();
+}
+
+}  // namespace rejoin::sim

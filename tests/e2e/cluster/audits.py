@@ -1,0 +1,57 @@
+"""`limits.audit`, the coverage probes, and the defects that searches found with them."""
+
+import json
+import tempfile
+import unittest
+
+from support import Case, rejoin
+
+
+class Audits(Case):
+    def test_an_audit_does_not_change_the_run(self):
+        for replicate in "quorum", "primary", "{ raft: { reads: lease } }":
+            plain, audited = (self.report("seed/t0-t5", f"replicate={replicate}", f"limits.audit={on}") for on in ("false", "true"))
+            self.assertEqual((plain["digest"], plain["metrics"]), (audited["digest"], audited["metrics"]))
+            self.assertGreater(audited["judged"]["replica-states-match"], 0)
+
+    def test_a_slow_clock_makes_leases_overlap(self):
+        self.assertIn("leases-disjoint", self.broken("raft/lease-slow-clock", "check=[leases-disjoint]"))
+
+    def test_a_search_lists_only_what_its_configuration_could_reach(self):
+        with tempfile.TemporaryDirectory() as folder:
+            report = json.loads(rejoin("fuzz", "partition-rejoin", "--runs", 10, "--save-dir", folder, "--out", "json=-").stdout)
+        missed = "\n".join(each["what"] for each in report["unreached"])
+        self.assertIn("store: torn tail cut off", missed)
+        self.assertNotRegex(missed, "raft: entries sent again|primary:|hints:|Swim")
+
+    def test_tiny_pages_need_more_messages_for_the_same_repair(self):
+        for sync in "merkle", "digest-list":
+            settings = (f"sync={sync}", "versions=timestamp", "cluster.partitions=1", "limits.audit=true")
+            usual, tiny = (self.report("seed/t0-t5", *settings, f"fetch.page={page}") for page in (4096, 1))
+            self.assertEqual(tiny["violations"], [])
+            self.assertGreater(tiny["metrics"]["repair_messages"], usual["metrics"]["repair_messages"], sync)
+
+    def test_a_disk_that_loses_syncs_is_not_trusted_after_a_wipe(self):
+        self.assertFalse(self.broken("""
+cluster: { nodes: 5 }
+timeline: [leave: node-5, lost-sync: node-5, { at: 1400ms, join: node-5 }, { at: 1420ms, restart: node-5 }]
+check: [raft-acknowledged-entries-survive]
+"""))
+
+    def test_a_replica_keeps_its_log_while_it_may_still_join_the_in_sync_set(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/cleanup_race"))
+
+    def test_members_that_are_evicted_while_they_drain_bring_their_data_back(self):
+        self.assertFalse(self.broken("""
+cluster: { nodes: 5, partitions: 16, rebalance: staged }
+network: { latency-by-purpose: { repair: 1s } }
+timeline:
+  - { at: 2s, leave: node-4 }
+  - { at: 2100ms, leave: node-5 }
+  - { at: 3s, crash: [node-4, node-5], for: 40s }
+  - { at: 60s, wait: true }
+check: [no-under-replicated-partitions]
+"""))
+
+
+unittest.main()

@@ -1,0 +1,16 @@
+// Right and wrong histories for healthy-cluster-serves.
+#include "tests/sim/invariants/audits/support.hpp"
+
+namespace rejoin::sim::audits_test::healthy_cluster_serves_test {
+
+TEST_CASE("healthy-cluster-serves allows failures only soon after a fault") {
+  check_audit("healthy-cluster-serves", "no-answer", [](Story& story, bool is_right) {
+    story.at(100s)
+        .write(kWrite, "k")
+        .tell(0, isolation())
+        .tell(0, fact::FaultEnded{"isolate", "cut"});
+    story.at(is_right ? 150s : 170s).begin_write(request(1, 2), "k").abandon(request(1, 2));
+  });
+}
+
+}  // namespace rejoin::sim::audits_test::healthy_cluster_serves_test
