@@ -8,6 +8,10 @@ from support import Case, rejoin
 
 
 class Audits(Case):
+    def test_the_shipped_examples_pass(self):
+        for name in "quorum", "primary", "raft":
+            self.passing(f"audits/audited-{name}")
+
     def test_an_audit_does_not_change_the_run(self):
         for replicate in "quorum", "primary", "{ raft: { reads: lease } }":
             plain, audited = (self.report("seed/t0-t5", f"replicate={replicate}", f"limits.audit={on}") for on in ("false", "true"))
