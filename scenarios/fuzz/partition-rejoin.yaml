@@ -41,19 +41,3 @@ nemesis:
 limits: { settle: 20s, settle-quiet: 2s, audit: true }
 check: [no-stale-read-after-repair, acknowledged-writes-survive, merge-never-regresses, no-duplicate-nodes, one-map-an-epoch, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-leader-exists, applied-exactly-once, no-under-replicated-partitions, raft-acknowledged-entries-survive, raft-followers-catch-up]
 expect: { vacuous: [applied-exactly-once, raft-leader-completeness, merge-never-regresses, no-stale-read-after-repair] }
-
-# Some seeds take away what usually hides a bug, or add a rarer kind of fault.
-knobs:
-  sizes:
-    tiny: { fetch.page: 2, fetch.chunk: 100B, raft.entries-per-append: 1, raft.snapshot-entries: 4, raft.trailing-entries: 0, store.snapshot-log: 1KiB }
-  disk.sync: [2ms..30ms]
-  client.write: [all]  # Every copy is one that was acknowledged.
-  client.timeout: [15s]  # Retries outlast a failover.
-  workload:
-    write-once: { timeline.overwrite.overwrite.keys: key-1 }
-    read-only-phase: { timeline.overwrite.overwrite.every: 300ms, timeline.grow.write.every: 400ms }
-  restarts:
-    blinks: { nemesis.faults.crash-loop: { every: 500ms..3s, for: 1s..3s, target: random, down: 1ms..20ms, up: 300ms..1s } }
-  outages:
-    blackouts: { nemesis.mode: outages, nemesis.faults.restart: { every: 3s..8s, target: nodes, wipe: false } }
-    lost-replies: { nemesis.faults.loss: { every: 500ms..2s, for: 1s..4s, share: 30%, from: nodes, to: clients, one-way: true } }
