@@ -235,7 +235,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   std::map<NodeId, std::uint64_t> syncs_;           // requested so far, of the machine
   std::map<NodeId, std::vector<Server*>> syncing_;  // at least all with unsynced entries
   std::set<NodeId> doubled_;
-  std::set<NodeId> untrue_;  // whose disk may have lied since it was empty
+  std::set<NodeId> untrue_;                           // whose disk may have lied since it was empty
   std::map<std::string, std::vector<NodeId>> lying_;  // by fault in force, which outlasts a wipe
 };
 

@@ -172,7 +172,7 @@ struct ClusterShape {
   // ends the leadership of the others.
   enum class Leaders : std::uint8_t { all, newest, only_newest };
   Leaders leaders = Leaders::all;
-  bool replays_log = false;  // a log restores whatever a crash takes from a store
+  bool replays_log = false;              // a log restores whatever a crash takes from a store
   std::vector<std::uint32_t> regions{};  // from node-1 on; empty without sites
 };
 

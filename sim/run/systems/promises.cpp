@@ -166,7 +166,6 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
         if (promise.unmet.empty()) promise.first_unmet = each->name;
         promise.unmet.emplace_back(each->says);
       }
-      
     }
   };
   const ReplicationSpec* const replication = Replications::find(schedule.node.replication.name);
