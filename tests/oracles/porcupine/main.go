@@ -33,6 +33,14 @@ type line struct {
 	Return *int64
 }
 
+// Operations of a workload with a model go to that model's checker, which check/ compares.
+func hasOwnModel(text []byte) bool {
+	var operation struct {
+		Model string `json:"rejoin/model"`
+	}
+	return json.Unmarshal(text, &operation) == nil && operation.Model != ""
+}
+
 // What a register holds, or what a read found: nothing is "".
 type call struct {
 	reads bool
@@ -156,7 +164,7 @@ func main() {
 	input := bufio.NewReaderSize(os.Stdin, 1<<20)
 	for {
 		text, err := input.ReadBytes('\n')
-		if len(text) != 0 {
+		if len(text) != 0 && !hasOwnModel(text) {
 			var next line
 			if problem := json.Unmarshal(text, &next); problem != nil {
 				fmt.Fprintln(os.Stderr, "this is no line of a history:", problem)
