@@ -175,6 +175,20 @@ bool SearchSettings::allows(const std::string& path, const std::string& value) c
   return has_lower && has_higher;
 }
 
+// A drawn value can also change the defaults of other settings, as a detector does for its
+// interval.
+bool SearchSettings::is_drawn(const std::string& path) const {
+  if (features_ == nullptr || features_->pins(path)) return false;
+  if (features_->draws(path)) return true;
+  if (examples_.empty()) {
+    for (const Schedule& each : features_->examples())
+      examples_.push_back(settings::values_of(each));
+  }
+  return std::ranges::any_of(examples_, [&](const Values& each) {
+    return settings::value_at(each, path) != settings::value_at(variants_.front(), path);
+  });
+}
+
 // What a mechanism promises depends on the timeline too, so the saved schedule decides that.
 bool SearchSettings::is_checked(const std::string& invariant, const Schedule& saved) const {
   if (checked_.contains(invariant) || std::ranges::count(saved.check, invariant) == 0) return true;
@@ -196,12 +210,13 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
   const bool is_checked_now = features_ != nullptr || is_checked(failure.what, saved);
   for (const std::string& path : paths) {
     if (!settings::matters(path, failure)) continue;
-    if (features_ != nullptr && !features_->pins(path)) continue;
+
     if (!is_checked_now && path.starts_with("check.")) continue;
     const std::string value = settings::value_at(values, path);
     const std::string was = settings::value_at(original, path);
     if (allows(path, value) || allows(path, was)) continue;
     if (!as_found && settings::may_be_shrunk(path, value, saved)) continue;
+    if (is_drawn(path)) continue;
     std::set<std::string> now;
     for (const Values& variant : variants_) now.insert(shown(settings::value_at(variant, path)));
     return fmt::format("another `{}` ({}, now {})", path, shown(was), fmt::join(now, " or "));

@@ -39,6 +39,7 @@ class SearchSettings {
  private:
   using Values = std::map<std::string, std::string>;  // by path: `cluster.nodes`
 
+  [[nodiscard]] bool is_drawn(const std::string& path) const;
   [[nodiscard]] bool allows(const std::string& path, const std::string& value) const;
   [[nodiscard]] bool is_checked(const std::string& invariant, const Schedule& saved) const;
 
@@ -46,6 +47,7 @@ class SearchSettings {
   std::vector<Values> variants_;
   std::set<std::string> checked_;
   const FeatureSpace* features_;  // of the scenario, which outlives this; may be null
+  mutable std::vector<Values> examples_;  // of the features, read when they are first needed
 };
 
 }  // namespace rejoin::sim

@@ -187,7 +187,7 @@ std::optional<FeatureSpace::Choice> FeatureSpace::completed(Feature a, Feature b
   // Each of the two may need a feature of its own, and so may the pins.
   for (const Feature& each : {a, b}) both.merge(completed({each}).value_or(Choice{}));
   both.merge(start_.value_or(Choice{}));
-  return both.size() > 2 ? completed(both) : std::nullopt;
+  return both != Choice{a, b} ? completed(both) : std::nullopt;
 }
 
 bool FeatureSpace::is_set_by_preset(const Choice& choice, const Dimension::Option& wanted) const {
@@ -292,6 +292,17 @@ std::vector<std::string> FeatureSpace::pair_names() const {
   out.reserve(pairs_.size());
   for (const auto& [a, b] : pairs_) out.push_back(pair_name(option(a).name, option(b).name));
   std::ranges::stable_sort(out);
+  return out;
+}
+
+std::vector<Schedule> FeatureSpace::examples() const {
+  std::vector<Schedule> out;
+  for (std::size_t d = 0; d < dimensions_.size(); ++d) {
+    for (std::size_t o = 0; o < dimensions_[d].options.size(); ++o) {
+      if (const auto choice = completed({d, o}, {d, o}))
+        out.push_back(validate(*choice, true).value());
+    }
+  }
   return out;
 }
 

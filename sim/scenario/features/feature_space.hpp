@@ -35,6 +35,8 @@ class FeatureSpace {
   [[nodiscard]] Tree draw(std::uint64_t seed, DrawnFeatures& drawn) const;
   // The names of all pairs, valid or not.
   [[nodiscard]] std::vector<std::string> pair_names() const;
+  // The plainest schedule that has an option, for each option that can be drawn.
+  [[nodiscard]] std::vector<Schedule> examples() const;
   // Whether seeds may differ in this setting, directly or by a preset.
   [[nodiscard]] bool draws(const std::string& path) const;
   [[nodiscard]] bool pins(const std::string& path) const;

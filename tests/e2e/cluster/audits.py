@@ -28,6 +28,20 @@ class Audits(Case):
         self.assertIn("store: torn tail cut off", missed)
         self.assertNotRegex(missed, "raft: entries sent again|primary:|hints:|Swim")
 
+    def test_a_saved_failure_applies_only_if_the_search_could_draw_its_settings(self):
+        file = self.file("""
+versions: timestamp
+client: { write: quorum }
+timeline: [crash: node-3, write: a, restart: node-3, { after: 20s, read: { keys: a, via: node-3, direct: true } }]
+check: [no-stale-read]
+features: { membership.detector: [swim] }
+""")
+        search = ("fuzz", file, "--runs", 1, "--no-shrink", "--save-dir", file.parent / "found")
+        self.assertEqual(rejoin(*search).returncode, 1)
+        self.assertIn("still fails", rejoin(*search).stdout)
+        file.write_text(file.read_text() + "sync: rejoin-sync\n")
+        self.assertIn("another `sync`", rejoin(*search).stdout)
+
     def test_tiny_pages_need_more_messages_for_the_same_repair(self):
         for sync in "merkle", "digest-list":
             settings = (f"sync={sync}", "versions=timestamp", "cluster.partitions=1", "limits.audit=true")
