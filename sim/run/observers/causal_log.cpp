@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "model/node_map.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 #include "sim/run/metrics/stale_copies.hpp"
 
 namespace rejoin::sim {
@@ -262,10 +263,31 @@ void CausalLog::note_node(const Noted& noted) {
     node.repairs[completed->partition].push_back(noted);
   } else if (const auto* const failed = std::get_if<RepairFailed>(&what)) {
     node.repairs[failed->partition].push_back(noted);
+  } else if (is_any<EntryAppended, SnapshotInstalled, LogCompacted>(what)) {
+    note_raft_log(noted);
   } else if (const auto* const hint = std::get_if<HintStored>(&what)) {
     note_write(hint->origin, noted);
   } else if (const auto* const ended = std::get_if<HintEnded>(&what)) {
     note_write(ended->origin, noted);
+  }
+}
+
+void CausalLog::note_raft_log(const Noted& noted) {
+  const auto advance = [&](const auto& reached) {
+    Node::RaftLog& log = nodes_[noted.node].logs[reached.group];
+    log.end = reached.index;
+    set_span(log.outrun, false, noted.at);
+  };
+  if (const auto* const entry = std::get_if<fact::EntryAppended>(&noted.fact))
+    return advance(*entry);
+  if (const auto* const snapshot = std::get_if<fact::SnapshotInstalled>(&noted.fact))
+    return advance(*snapshot);
+  const auto& [group, start] = std::get<fact::LogCompacted>(noted.fact);
+  for (const auto& [partition, leaders] : promotions_) {
+    if (group_of_partition(partition) != group || leaders.back().node != noted.node) continue;
+    for (auto& [id, node] : nodes_) {
+      if (node.logs[group].end < start) set_span(node.logs[group].outrun, true, noted.at);
+    }
   }
 }
 

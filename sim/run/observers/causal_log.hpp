@@ -78,6 +78,11 @@ class CausalLog : public TraceSink {
     std::vector<Span> outside;   // not a member; includes the time before it joined
     std::vector<Span> starting;  // from a start until the process first serves, stores or repairs
     std::map<PartitionId, std::vector<Noted>> repairs;
+    struct RaftLog {
+      LogIndex end;
+      std::vector<Span> outrun;  // the leader has compacted entries that it lacks
+    };
+    std::map<GroupId, RaftLog> logs{};
   };
   // A node becomes the primary or the Raft leader of a partition.
   struct Promotion {
@@ -146,6 +151,7 @@ class CausalLog : public TraceSink {
   Transfer* end_transfer(Instant now, Address from, Address to, const Tag& tag);
   void note_look(RequestId id, NodeId node, Instant when, std::uint32_t attempt);
   void note_client(const Noted& noted);
+  void note_raft_log(const Noted& noted);
   void note_node(const Noted& noted);
   void note_copy(const Key& key, const Noted& cause);
   void note_write(RequestId id, const Noted& noted);

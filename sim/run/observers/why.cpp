@@ -422,7 +422,9 @@ class Replica {
                                             ? std::vector<NodeId>()
                                             : std::get<fact::RepairStarted>(start->fact).sources;
     const Text repair = "; the repair" + (sources.empty() ? "" : " from " + list_text(sources));
-    if (end == nullptr) return repair + " that began at " + seconds(start->at) + " had not ended";
+    if (end == nullptr)
+      return repair + " that began at " + seconds(start->at) + " had not ended" +
+             awaited_snapshot(log_, *start, now_);
     const Text ended = repair + " that ended at " + seconds(end->at);
     if (const auto* const failed = std::get_if<fact::RepairFailed>(&end->fact))
       return ended + " failed: " + failed->reason;

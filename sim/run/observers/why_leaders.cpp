@@ -1,7 +1,9 @@
 #include "sim/run/observers/why_leaders.hpp"
-#include "sim/invariants/evidence.hpp"
 
 #include <algorithm>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 
 namespace rejoin::sim::why {
 
@@ -141,6 +143,17 @@ std::string missing_leader(const CausalLog& log, const Operation& failed, Causal
            ", and no other replica had taken over by " + to_seconds_text(now.at);
   }
   return {};
+}
+
+std::string awaited_snapshot(const CausalLog& log, const CausalLog::Noted& start,
+                             CausalLog::Instant now) {
+  const CausalLog::Node& node = log.node(start.node);
+  const PartitionId partition = std::get<fact::RepairStarted>(start.fact).partition;
+  const auto own = node.logs.find(group_of_partition(partition));
+  const auto outrun = own == node.logs.end() ? std::nullopt : span_at(own->second.outrun, now.at);
+  if (!outrun) return {};
+  return ": it needed a snapshot from the leader, which had compacted its log at " +
+         to_seconds_text(outrun->from);
 }
 
 }  // namespace rejoin::sim::why

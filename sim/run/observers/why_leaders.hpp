@@ -35,4 +35,8 @@ using Holds = std::function<bool(NodeId, CausalLog::Instant)>;
 [[nodiscard]] std::string missing_leader(const CausalLog& log, const Operation& failed,
                                          CausalLog::Instant now);
 
+// Empty unless the catch-up that began with `start`, a RepairStarted, still needed a snapshot.
+[[nodiscard]] std::string awaited_snapshot(const CausalLog& log, const CausalLog::Noted& start,
+                                           CausalLog::Instant now);
+
 }  // namespace rejoin::sim::why

@@ -32,6 +32,23 @@ class Causes(Case):
             self.assertRegex(trace, rf"{time}\d*s +\d+ +{node} += BecamePrimary")
             self.assertNotIn("repair", cause)
 
+    def test_a_follower_that_waits_for_a_snapshot(self):
+        lagging = """
+cluster: { partitions: 1 }
+membership: { remove-after: never }
+replicate: raft
+read-fence: open
+raft: { snapshot-entries: 5, trailing-entries: 0 }
+network: { latency-by-purpose: { repair: 3s } }
+timeline:
+  - { at: 5s, crash: node-3, for: 25s }
+  - { at: 15s, write: key-1..key-30 }
+  - { at: 32500ms, read: { keys: key-1, via: node-3, direct: true } }
+check: [no-stale-read]
+"""
+        self.assertIn("needed a snapshot from the leader", self.cause(lagging))
+        self.assertRegex(self.cause(lagging, "raft.snapshot-entries=1000"), r"had not ended\.")
+
     def test_a_former_primary_that_acknowledges_or_answers(self):
         self.assertIn("had replaced it as primary", self.cause(FAILOVER, "timeline.update.at=40s"))
         stale = self.cause(FAILOVER, "timeline.update.at=40s", "timeline.update.client=client-2", "timeline.look.at=50s")
