@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/check.hpp"
 #include "model/limits.hpp"
 
 namespace rejoin {
@@ -38,6 +39,7 @@ MapCache::Taken MapCache::take(const PartitionMap& map) {
     owners_.insert(owners_.end(), owners.begin(), owners.end());
     starts_.push_back(static_cast<std::uint32_t>(owners_.size()));
   }
+  CHECK_THAT(starts_.size() == map.partition_count() + 1 && starts_.back() == owners_.size());
   return Taken::replaced;
 }
 

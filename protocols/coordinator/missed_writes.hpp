@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/check.hpp"
 #include "model/ids.hpp"
 #include "model/record.hpp"
 #include "model/time.hpp"
@@ -38,6 +39,7 @@ class MissedWrites {
     remove(id);
     due_.emplace(write.due, id);
     writes_.emplace(id, std::move(write));
+    CHECK_THAT(due_.size() == writes_.size());  // invariant 1
   }
   // The owner holds the write, or somebody keeps a hint for it.
   void held(const RequestId& id, NodeId owner, const Version& version) {

@@ -251,6 +251,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::SetMap& c
   if (count == 0 || (!current.epoch.is_none() && count != current.partition_count())) return;
   local::ClusterChanged changed;
   changed.old_map = std::exchange(state_.map, shared_map(commons(), command.map));
+  bus_.audit(state_.map->epoch == changed.old_map->epoch.next(), "map epochs count up by one");
   publish_map(leading);
   took_effect(index, RequestId{}, std::move(changed));
 }

@@ -54,6 +54,8 @@ struct DetectorHost {
   Incarnation incarnation;
   // Call when the health of a member changes. `version` is that of fact::HealthChanged.
   std::function<void(NodeId member, fact::Health health, std::uint64_t version)> report;
+  // An assertion that `limits.audit` checks, as in protocols/node/component.hpp.
+  std::function<void(bool holds, const char* claim)> audit = [](bool, const char*) {};
 };
 
 class DetectorProtocol {
@@ -86,6 +88,8 @@ struct DetectorSpec {
   // Why it cannot work with these options, as a sentence; empty if it can. May be null.
   std::string (*refuses)(const MembershipOptions& options, const Params& params) = nullptr;
   std::uint64_t pair_bytes = 0;  // memory that each member needs for each other one
+  // Every member finds each dead one, and their views come to agree. `limits.audit` checks this.
+  bool has_converging_views = false;
 };
 
 using Detectors = Registry<DetectorSpec>;

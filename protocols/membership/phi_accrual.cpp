@@ -256,7 +256,8 @@ std::string refuses(const MembershipOptions& /*options*/, const Params& params) 
      .unused = {"timeout", "failures", "every-member-checks", "concurrent-checks",
                 "ready-needs-map-members"},
      .refuses = &refuses,
-     .pair_bytes = 512});
+     .pair_bytes = 512,
+     .has_converging_views = true});
 
 }  // namespace
 

@@ -31,7 +31,8 @@ void Membership::start_protocol() {
                      .self = self_,
                      .incarnation = incarnation,
                      .report = [this](NodeId node, fact::Health health,
-                                      std::uint64_t version) { on_health(node, health, version); }},
+                                      std::uint64_t version) { on_health(node, health, version); },
+                     .audit = [this](bool holds, const char* claim) { bus_.audit(holds, claim); }},
                     with_defaults(options_.detector_params, detector_.params));
   protocol_->start();
 }

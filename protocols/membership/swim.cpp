@@ -104,6 +104,7 @@ bool add(DetectorSpec spec) {
   spec.run = &run;
   spec.unused = {"failures", "every-member-checks", "concurrent-checks", "ready-needs-map-members"};
   spec.refuses = &refuses;
+  spec.has_converging_views = true;
   return Detectors::add(std::move(spec));
 }
 

@@ -1,4 +1,5 @@
 #include "protocols/node/throttle.hpp"
+#include "model/check.hpp"
 
 namespace rejoin {
 
@@ -38,6 +39,10 @@ void Throttle::on_timer() {
       waiters_, [this](const Waiter& each) { return ready_at(each) <= env_.now(); });
   if (next != waiters_.end()) {
     const Waiter waiter = std::move(*next);
+    const auto is_same_queue = [&waiter](const Waiter& each) {
+      return each.peer == waiter.peer && each.direction == waiter.direction;
+    };
+    CHECK_THAT(std::none_of(waiters_.begin(), next, is_same_queue));  // invariant 2
     waiters_.erase(next);
     if (waiter.direction == Direction::receive) requested_ = env_.now();
     waiter.proceed();

@@ -26,6 +26,7 @@ void Backlog::add(std::uint64_t offset, const Record& record) {
     used_bytes_ -= oldest->second.size_bytes;
     changes_.erase(oldest);
   }
+  CHECK_THAT(changes_.empty() == (used_bytes_ == 0));  // invariant 2
 }
 
 std::uint64_t Backlog::head() const {

@@ -87,6 +87,7 @@ void AntiEntropy::visit_next() {
     Transfer transfer = options_.transfer;
     transfer.is_upkeep = true;
     ++under_way_;
+    CHECK_THAT(under_way_ <= options_.concurrency);  // invariant 1
     manager_.repair({.partition = partition,
                      .sources = {peer},
                      .rule = SourceRule::first,

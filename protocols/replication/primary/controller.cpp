@@ -8,6 +8,27 @@ namespace rejoin::replication::primary {
 
 namespace {
 
+void audit_decision(Context& context, const Leadership& before, const Leadership& next) {
+  const Settings& settings = context.settings;
+  context.bus.audit(next.primary == before.primary || next.epoch > before.epoch,
+                    "another process leads only in a new epoch");
+  if (!settings.eligible || settings.acks != Acks::in_sync || settings.unclean ||
+      settings.failover == Failover::none || next.in_sync.size() >= settings.min_in_sync)
+    return;
+  // KIP-966: the watermark stands still now, so these replicas stay complete.
+  for (const Holder& each : before.in_sync) {
+    const auto process = context.registered.find(each.node);
+    if (process == context.registered.end() || process->second != each) continue;
+    context.bus.audit(find_holder(next.in_sync, each.node) != nullptr ||
+                          find_holder(next.eligible, each.node) != nullptr,
+                      "a replica stays eligible if too few remain in sync");
+  }
+}
+
+}  // namespace
+
+namespace {
+
 // How long the first controller waits for all owners of a partition to register.
 constexpr Duration kFoundersWait = 1s;
 
@@ -101,6 +122,7 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
                       .ballots = ballots_[partition],
                       .change = is_asked ? &change->second : nullptr,
                       .is_patient = elected_ > context_.env.now() - kFoundersWait});
+  if (context_.bus.is_audited()) audit_decision(context_, before, next);
   // A new version answers the primary, even if nothing else has changed.
   if (is_asked || next != known.state) out.writes[partition.value] = {known.version, encode(next)};
 }

@@ -44,6 +44,10 @@ class Leader {
   // After a change of the map or the set: they may drop their logs, so their positions are void.
   void forget_former_replicas(const Input& in);
 
+  // Up to where the node is known to have the log durably.
+  [[nodiscard]] Offset end_of(NodeId node) const;
+  [[nodiscard]] Offset epoch_start() const { return epoch_start_; }
+
  private:
   [[nodiscard]] bool is_replica(const Input& in, NodeId node) const;
   struct Unanswered {
@@ -55,7 +59,7 @@ class Leader {
   [[nodiscard]] Offset watermark() const {
     return seat_.output.commit.value_or(seat_.log.watermark());
   }
-  [[nodiscard]] Offset end_of(NodeId node) const;
+
   [[nodiscard]] Offset held_by(const Holders& holders) const;
   [[nodiscard]] bool is_assigned(const Input& in, NodeId node) const;
   [[nodiscard]] bool is_lagging(const Input& in, NodeId node) const;

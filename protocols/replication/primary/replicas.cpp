@@ -281,6 +281,22 @@ class Replicas final : public Component, public RequestHandler {
     carry_out(partition);
   }
 
+  // Unlike `in-sync-replicas-complete`, this also covers entries that no client was told of.
+  void audit_leader(PartitionId partition, const Output& out) {
+    if (context_.settings.acks != Acks::in_sync) return;
+    const Leader& leader = *replicas_[partition.value].leader;
+    const Holders& in_sync = context_.leaderships[partition.value].state.in_sync;
+    for (const Holder& each : in_sync) {
+      context_.bus.audit(leader.end_of(each.node) >= out.commit.value_or(0),
+                         "every in-sync replica holds the log below the watermark");
+    }
+    for (const NodeId node : out.joining) {
+      context_.bus.audit(
+          leader.end_of(node) >= std::max(log_of(partition).watermark(), leader.epoch_start()),
+          "a replica joins the in-sync set with all that may have been committed");
+    }
+  }
+
   // True if the log has changed.
   bool carry_out(PartitionId partition) {
     const Replica& replica = replicas_[partition.value];
@@ -293,6 +309,7 @@ class Replicas final : public Component, public RequestHandler {
     const bool has_changed = out.apply_to(
         *replica.log, out.repaired ? fact::WriteCause::repair : fact::WriteCause::foreground);
     if (has_changed) report_state(partition, *replica.log);
+    if (replica.leader && context_.bus.is_audited()) audit_leader(partition, out);
     context_.bus.probe(out.probes);
     if (!replica.log->is_durable()) unsynced_.insert(partition);
     if (out.repaired) catch_up.count(partition, *out.repaired);

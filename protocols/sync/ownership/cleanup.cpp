@@ -70,6 +70,9 @@ void Cleanup::drop_released() {
   if (!keeper_.is_durable()) return;
   for (const PartitionId partition : std::exchange(released_, {})) {
     if (!is_former(partition)) continue;
+    context_.bus.audit(
+        keeper_.is_durable() && !context_.map().takes_writes(context_.self, partition),
+        "only a former owner drops its copy, after it has stopped vouching for it");
     deltas_.forget_positions(partition);
     context_.store.drop(partition);
   }

@@ -39,6 +39,7 @@ void StateFile::start() {
 
 std::optional<Turn> StateFile::on_io(const IoDone& done) {
   if (done.token == kWriteState) {
+    bus_.audit(io_ == Io::writing, "one replacement of the sync state is under way at a time");
     io_ = Io::idle;
     if (done.status != IoStatus::ok) {
       env_.halt("the sync state could not be written");

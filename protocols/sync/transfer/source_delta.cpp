@@ -59,6 +59,10 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
       following->differing.insert(item.key);
     }
   }
+  if (context_.bus.is_audited() && !(reply.records.empty() && following->differing.empty())) {
+    context_.bus.audit(deltas_.position(partition, session->source) != reply.reached,
+                       "a position is logged after the records that it covers");
+  }
   take_records(*session, std::move(reply.records));
   ++session->step;
   if (reply.reached.offset == reply.until) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
@@ -21,8 +22,7 @@ class AuditList {
          {"assertions-hold", "raft-leader-waits", "recovery-complete", "replica-states-match"})
       add(name);
     if (node_.raft.pre_vote && node_.raft.check_quorum) add("raft-isolated-servers-yield");
-    if (node_.membership.detector.starts_with("swim") ||
-        node_.membership.detector == "phi-accrual") {
+    if (Detectors::find(node_.membership.detector)->has_converging_views) {
       for (const char* name :
            {"dead-nodes-detected", "departed-stay-departed", "health-views-agree"})
         add(name);
