@@ -79,10 +79,15 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
   if (is_return) instead_ = corrected(told);
   const Fact& fact = is_return && instead_ ? *instead_ : told;
   const std::vector<Invariant*>& interested = interested_[fact.index()];
+  const std::uint32_t successions = world_.clusters().successions();
+  if (interested.empty()) {
+    world_.absorb(at, event, source, fact);
+    if (world_.clusters().successions() != successions) begin_anew();
+    return fact;
+  }
   const FactEvent shown{at, event, source, fact, told};
   const bool is_hidden =
       world_.clusters().is_foreign(source.node) && !Clusters::kOfMachine.contains(fact.index());
-  const std::uint32_t successions = world_.clusters().successions();
   const auto sees = [&source, is_hidden](const Invariant* invariant) {
     return !is_hidden && (!source.twin || invariant->sees_twins());
   };

@@ -24,7 +24,7 @@ class VersionVectorsBounded final : public Invariant {
       }
       for (const Move& move : applied->map->moves) owners_[move.partition].insert(move.to);
     } else {
-      judge(event, std::get<fact::RecordWritten>(event.fact), world);
+      check_vector(event, std::get<fact::RecordWritten>(event.fact), world);
     }
   }
 
@@ -33,7 +33,8 @@ class VersionVectorsBounded final : public Invariant {
   }
 
  private:
-  void judge(const FactEvent& event, const fact::RecordWritten& written, const World& world) {
+  void check_vector(const FactEvent& event, const fact::RecordWritten& written,
+                    const World& world) {
     if (!written.stored || written.actors == 0) return;
     count_judgement();
     std::size_t most = world.preloaded_write(written.key) == nullptr ? 0 : 1;

@@ -1,6 +1,7 @@
 #include "sim/scenario/on_disk.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -163,14 +164,17 @@ tl::expected<std::string, Unreadable> read_from_disk(const std::string& file, bo
   }
   errno = 0;
   std::ifstream in(file, std::ios::binary);
-  std::string text(kFileBytesMax + 1, '\0');
-  if (in) in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad() || (in.gcount() == 0 && errno != 0)) {
+  std::string text;
+  for (std::array<char, 16'384> block{}; in && text.size() <= kFileBytesMax;) {
+    in.read(block.data(), block.size());
+    text.append(block.data(), static_cast<std::size_t>(in.gcount()));
+  }
+  if (!in.is_open() || in.bad() || (text.empty() && errno != 0)) {
     const std::string why = errno != 0 ? std::strerror(errno) : "it is not a file";
     return tl::unexpected(
         Unreadable{"cannot read `" + file + "`: " + why, hint_for_missing(file, typed)});
   }
-  text.resize(static_cast<std::size_t>(in.gcount()));
+
   if (text.size() > kFileBytesMax) {
     return tl::unexpected(Unreadable{"`" + file + "` is larger than 10 MB", ""});
   }

@@ -1,9 +1,9 @@
 // Checks that a write is durable on enough replicas when it is acknowledged.
 #include <algorithm>
 #include <map>
-#include <set>
 #include <vector>
 
+#include "model/flat_map.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 
@@ -55,7 +55,7 @@ class AcknowledgementsDurable final : public Invariant {
     std::vector<Unsynced> records;
     std::vector<Unsynced> hints;
     std::uint64_t durable = 0;
-    std::map<std::uint64_t, std::uint64_t> syncs;  // under way, with the events that began them
+    FlatMap<std::uint64_t> syncs;    // under way, with the events that began them
     std::uint64_t synced_event = 0;  // the latest event that began a sync which has completed
   };
 
@@ -87,10 +87,16 @@ class AcknowledgementsDurable final : public Invariant {
     }
   }
 
+  void add_holder(RequestId write, NodeId node) {
+    std::vector<NodeId>& nodes = holders_[write];
+    nodes.reserve(4);
+    if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
+  }
+
   void on_written(const FactEvent& event, const fact::RecordWritten& written, Machine& machine) {
     const auto add = [&](RequestId write) {
       if (aftermath().syncs_late || written.seq <= machine.durable) {
-        holders_[write].insert(event.source.node);
+        add_holder(write, event.source.node);
       } else {
         machine.records.push_back(
             {write, event.source.node, written.seq, written.stored ? event.event : 0});
@@ -106,7 +112,7 @@ class AcknowledgementsDurable final : public Invariant {
                std::uint64_t up_to) {
     std::erase_if(waiting, [&](const Unsynced& each) {
       if (each.seq > up_to) return false;
-      holders_[each.write].insert(each.owner);
+      add_holder(each.write, each.owner);
       if (each.event > machine.synced_event) {
         report(event,
                {.node = event.source.node,
@@ -141,7 +147,7 @@ class AcknowledgementsDurable final : public Invariant {
     for (const RequestId write : read.observed) {
       if (write.client.is_none()) continue;  // preloaded
       count_judgement();
-      if (holders_.contains(write)) continue;
+      if (holders_.find(write) != nullptr) continue;
       report(event,
              {.key = read.key,
               .says = to_name(read.served_by) + " answered a read of " + read.key + " with the " +
@@ -154,7 +160,7 @@ class AcknowledgementsDurable final : public Invariant {
 
   std::map<NodeId, Machine> machines_;
   std::map<Key, std::vector<RequestId>> open_;     // unacknowledged writes
-  std::map<RequestId, std::set<NodeId>> holders_;  // for which it has ever been durable
+  FlatMap<std::vector<NodeId>, RequestId> holders_;  // for which it has ever been durable
   bool merges_values_ = false;
   bool is_blind_ = false;
 };
