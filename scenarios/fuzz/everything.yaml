@@ -113,6 +113,11 @@ features:
       nemesis.mode: outages
       nemesis.faults.random-partition: { every: 100ms..2s, for: 500ms..5s, share: 20%..70% }
       nemesis.faults.restart: { every: 300ms..3s, wipe: false }
+    # Leaders change faster than their logs can converge.
+    failovers:
+      nemesis.mode: outages
+      nemesis.faults.restart: { every: 200ms..2s, target: { pick: [primary(key-1), primary(key-1), leader] }, wipe: false }
+      nemesis.faults.cut: { every: 100ms..1s, for: 1s..6s }
     lost-replies:
       nemesis.mode: outages
       nemesis.faults.loss: { every: 500ms..3s, for: 1s..8s, share: 30%..100%, from: nodes, to: clients, one-way: true }
@@ -158,7 +163,7 @@ knobs:
   coordinator.digests: [true]
   fetch.in-flight: [1]
   fetch.throttle: [50kB, 1MB]
-  client.try-timeout: [100ms, 500ms]
+  client.try-timeout: [20ms, 100ms, 500ms]
   client.timeout: [40s]  # Retries outlast a failover.
   client.backoff: [10ms..1s]
   client.cached-map: [true]

@@ -77,6 +77,7 @@ cluster:
     program: {program}
 {folder}{requests}timeline:
   {off}- {{ label: load, at: 1s, workload: {{ keys: key-1..key-5, for: 10s, clients: 2, think: 10ms..100ms }} }}
+  {off}- {{ label: read-only, read: key-1..key-5 }}
 {watch}# Each seed draws different outages.
 nemesis:
   from: 2s
@@ -84,6 +85,8 @@ nemesis:
   mode: outages
   faults:
     crash: {{ every: 1s..3s, for: 500ms..2s }}
+    blink: {{ fault: crash, every: 2s..6s, for: 1ms..20ms, target: nodes }}
+    lost-replies: {{ fault: loss, every: 2s..6s, for: 200ms..1s, share: 100%, from: nodes, to: clients, one-way: true }}
     {isolate_off}isolate: {{ every: 1s..3s, for: 500ms..2s }}{isolate_hint}
 {off}check: [linearizable]
 )",
