@@ -86,7 +86,9 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   void on_begin(std::uint64_t seed) override { journal_.begin(options_.file, seed); }
 
   bool on_trial(const Trial& trial) override {
+    longest_wait_ = std::max(longest_wait_, Clock::now() - last_result_.value_or(started_));
     take(trial);
+    last_result_ = Clock::now();
     // A setup that fails in each of the first seeds is unlikely to work in later ones.
     constexpr std::uint64_t kSetupAttempts = 5;
     setup_errors_ += trial.reason == kSetupFailed ? 1U : 0U;
@@ -125,7 +127,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     }
     if (options_.interrupted()) {
       interrupt();
-    } else if (options_.time_max && Clock::now() - started_ >= *options_.time_max) {
+    } else if (options_.time_max && Clock::now() - started_ >= *options_.time_max &&
+               !awaits_overdue_seed()) {
       result_.record.stopped = "reached the time limit";
     } else if (journal_.failure()) {
       result_.record.stopped = *journal_.failure();
@@ -158,6 +161,12 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   }
   [[nodiscard]] double seconds_max() const {
     return options_.time_max ? std::chrono::duration<double>(*options_.time_max).count() : 0;
+  }
+
+  // The time limit cancels the seeds that are running. That must not hide one that hangs.
+  [[nodiscard]] bool awaits_overdue_seed() const {
+    constexpr int kSlowdownMax = 4;
+    return last_result_ && Clock::now() - *last_result_ > kSlowdownMax * longest_wait_;
   }
 
   // A search with a setup error never passes, but the error must not hide a failure.
@@ -434,6 +443,8 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   std::uint64_t setup_errors_ = 0;
   std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
   FuzzResult result_;
+  std::optional<Clock::time_point> last_result_;  // of a seed on this machine
+  Clock::duration longest_wait_{};                // for such a result
 };
 
 }  // namespace

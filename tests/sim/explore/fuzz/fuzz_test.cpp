@@ -480,6 +480,24 @@ TEST_CASE("fuzz: a seed whose drawing kills or hangs its process is a finding li
   CHECK(result.record.groups[0].says.find('\xff') == std::string::npos);
 }
 
+TEST_CASE("fuzz: the time limit does not hide a seed that hangs" *
+          doctest::test_suite("extended")) {
+  const Folder folder;
+  const Scenario scenario = partition_rejoin("rejoin-sync");
+  FuzzOptions options{.seeds = {1, 2}};
+  options.shrinks = false;
+  options.time_max = 5s;
+  options.patience = 3s;
+  options.work = [honest = trial_work(scenario, options.run)](ByteView task) {
+    const volatile bool hangs = std::ranges::equal(task, task_of_seed(2));
+    while (hangs) {}
+    return honest(task);
+  };
+  const FuzzResult result = run_fuzz(scenario, folder.path(), options);
+  REQUIRE(result.record.groups.size() == 1);
+  CHECK(result.record.groups[0].what == "hang");
+}
+
 TEST_CASE("fuzz: what a process said before it died does not spoil the file that is saved") {
   const Folder folder;
   const Scenario scenario = partition_rejoin("rejoin-sync");
