@@ -138,6 +138,7 @@ class Replicas final : public Component, public RequestHandler {
     std::unique_ptr<Leader> leader;
     std::unique_ptr<Follower> follower;
     bool is_cleanup_due = false;
+    Change proposed{};                   // the last one sent; only kept in an audit
     std::uint64_t reported_version = 0;  // of its leadership
     std::uint64_t followed_version = 0;  // the last one in which this process was a follower
   };
@@ -284,8 +285,17 @@ class Replicas final : public Component, public RequestHandler {
   // Unlike `in-sync-replicas-complete`, this also covers entries that no client was told of.
   void audit_leader(PartitionId partition, const Output& out) {
     if (context_.settings.acks != Acks::in_sync) return;
-    const Leader& leader = *replicas_[partition.value].leader;
-    const Holders& in_sync = context_.leaderships[partition.value].state.in_sync;
+    if (!out.commit && !out.change) return;
+    Replica& replica = replicas_[partition.value];
+    const Leader& leader = *replica.leader;
+    const Versioned& known = context_.leaderships[partition.value];
+    // The controller may have accepted a change that it has not answered yet.
+    const bool is_pending = replica.proposed.version == known.version;
+    Holders in_sync = is_pending ? replica.proposed.in_sync : Holders{};
+    context_.bus.audit(!is_pending || !out.change || out.change->in_sync == in_sync,
+                       "a primary proposes one change of the in-sync set at a time");
+    if (out.change) replica.proposed = *out.change;
+    in_sync.insert(in_sync.end(), known.state.in_sync.begin(), known.state.in_sync.end());
     for (const Holder& each : in_sync) {
       context_.bus.audit(leader.end_of(each.node) >= out.commit.value_or(0),
                          "every in-sync replica holds the log below the watermark");
