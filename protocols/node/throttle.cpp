@@ -1,4 +1,7 @@
 #include "protocols/node/throttle.hpp"
+
+#include <algorithm>
+
 #include "model/check.hpp"
 
 namespace rejoin {

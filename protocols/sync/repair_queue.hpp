@@ -25,8 +25,7 @@
 //    and is asked for again, of all members: at once if that asks anyone new, else when one joins.
 // 7. While nodes are removed, a repair by quorum is also short unless it met every write quorum.
 // 8. After owners have changed, a repair by quorum that accepts unrepaired sources asks every
-// member,
-//    and is short unless the nodes that did not answer are too few for a write quorum.
+//    member, and is short unless the nodes that did not answer are too few for a write quorum.
 //
 // Not here: when a partition needs repair, and what a repaired one means for its gate.
 #pragma once

@@ -25,10 +25,6 @@ void audit_decision(Context& context, const Leadership& before, const Leadership
   }
 }
 
-}  // namespace
-
-namespace {
-
 // How long the first controller waits for all owners of a partition to register.
 constexpr Duration kFoundersWait = 1s;
 

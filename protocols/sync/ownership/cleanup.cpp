@@ -70,9 +70,8 @@ void Cleanup::drop_released() {
   if (!keeper_.is_durable()) return;
   for (const PartitionId partition : std::exchange(released_, {})) {
     if (!is_former(partition)) continue;
-    context_.bus.audit(
-        keeper_.is_durable() && !context_.map().takes_writes(context_.self, partition),
-        "only a former owner drops its copy, after it has stopped vouching for it");
+    context_.bus.audit(!keeper_.vouches_for(partition),
+                       "a node stops vouching for a copy before it drops it");
     deltas_.forget_positions(partition);
     context_.store.drop(partition);
   }

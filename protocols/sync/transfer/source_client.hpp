@@ -12,8 +12,7 @@
 //    held durably and the source did not is durable at the source (`push`).
 // 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times.
 // 6. The sources of a repair compare at the same time, but send records in turn, and leave out
-// those
-//    that the repair has. A source that times out loses its turn.
+//    those that the repair has. A source that times out loses its turn.
 //
 // Not here: which sources to ask, in which order, and what to do with the records.
 #pragma once

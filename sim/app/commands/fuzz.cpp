@@ -94,7 +94,7 @@ FirstLook look_at(const Job& job, std::uint64_t seed) {
   const Schedule schedule = job.schedule(seed);
   const std::string& replicate = schedule.node.replication.name;
   if (const auto* const features = job.scenario.features();
-      features != nullptr && features->draws("sync"))
+      features != nullptr && (features->draws("sync") || features->draws("replicate")))
     return {.wrong = {}, .system = {}, .sync = "drawn by seed"};
   return {.wrong = {},
           .system = sim::words_of(schedule.cluster.system),

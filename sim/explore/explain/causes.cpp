@@ -93,13 +93,26 @@ std::string of_elections(const Recording& run) {
   return {};
 }
 
+ReadDiagnosis of_low_metric(const Recording& run, const std::string& metric,
+                            const Explanation::Failure& failure) {
+  if (metric == "acknowledged_writes" || metric == "operations_per_s")
+    return of_failed_operations(run, failure.at);
+  ReadDiagnosis out;
+  for (const Recording::Noted& noted : run.log->facts()) {
+    if (metric != "elections" || !is_any<fact::BecameLeader>(noted.fact)) continue;
+    out.summary =
+        "no election was won after that of " + noted.who + " at " + to_seconds_text(noted.at);
+  }
+  return out;
+}
+
 // The first event that a metric counts, if there were too many.
 ReadDiagnosis of_metric(const Recording& run, const std::string& metric,
                         const Explanation::Failure& failure) {
   const auto bound = run.schedule.expect.metrics.find(metric);
   if (bound == run.schedule.expect.metrics.end() || !run.record.metrics.contains(metric)) return {};
   const auto most = bound->second.at_most ? bound->second.at_most : bound->second.equals;
-  if (!most || run.record.metrics.at(metric) <= most) return {};
+  if (!most || run.record.metrics.at(metric) <= most) return of_low_metric(run, metric, failure);
   if (metric == "elections") return {.summary = of_elections(run)};
   if (metric == "lost_writes") return of_lost_write(run, failure);
   if (metric.starts_with("unavailable") || metric == "failed_operations" ||

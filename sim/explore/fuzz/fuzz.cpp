@@ -86,7 +86,6 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   void on_begin(std::uint64_t seed) override { journal_.begin(options_.file, seed); }
 
   bool on_trial(const Trial& trial) override {
-    longest_wait_ = std::max(longest_wait_, Clock::now() - last_result_.value_or(started_));
     take(trial);
     last_result_ = Clock::now();
     // A setup that fails in each of the first seeds is unlikely to work in later ones.
@@ -164,9 +163,12 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   }
 
   // The time limit cancels the seeds that are running. That must not hide one that hangs.
+  // A search without any result does not pass anyway.
   [[nodiscard]] bool awaits_overdue_seed() const {
     constexpr int kSlowdownMax = 4;
-    return last_result_ && Clock::now() - *last_result_ > kSlowdownMax * longest_wait_;
+    if (!last_result_ || *last_result_ - started_ >= options_.time_max) return false;
+    const auto mean = (*last_result_ - started_) / static_cast<std::int64_t>(tally_.ran);
+    return Clock::now() - *last_result_ > kSlowdownMax * mean;
   }
 
   // A search with a setup error never passes, but the error must not hide a failure.
@@ -444,7 +446,6 @@ class Fuzz final : public CampaignListener, public ChunkListener {
   std::optional<SeedChunk> last_chunk_;  // in which failures_max is reached
   FuzzResult result_;
   std::optional<Clock::time_point> last_result_;  // of a seed on this machine
-  Clock::duration longest_wait_{};                // for such a result
 };
 
 }  // namespace

@@ -55,7 +55,10 @@ void IncidentRecorder::on_end(const RunRecord& record) {
     return std::tuple(n.state, n.keys, n.stale_keys, n.missing_keys);
   };
   std::vector<NodeSnapshot> last = run_.world.snapshots();
-  if (rows.empty() && std::ranges::equal(last, record.transitions.back().nodes, {}, shown, shown))
+  const bool has_later_load = !record.history.empty() &&
+                              record.history.back().invoked > record.transitions.back().completed;
+  if (rows.empty() && !has_later_load &&
+      std::ranges::equal(last, record.transitions.back().nodes, {}, shown, shown))
     return;
   rows.push_back({record.virtual_end, record.virtual_end, "end",
                   "the run ends" + (omitted_ == 0 ? ""

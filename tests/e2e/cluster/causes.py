@@ -49,6 +49,9 @@ check: [no-stale-read]
         self.assertIn("needed a snapshot from the leader", self.cause(lagging))
         self.assertRegex(self.cause(lagging, "raft.snapshot-entries=1000"), r"had not ended\.")
 
+    def test_a_metric_that_is_too_low(self):
+        self.assertIn("no election was won after", self.cause(FAILOVER, "check=[]", "expect.metrics.elections=50"))
+
     def test_a_former_primary_that_acknowledges_or_answers(self):
         self.assertIn("had replaced it as primary", self.cause(FAILOVER, "timeline.update.at=40s"))
         stale = self.cause(FAILOVER, "timeline.update.at=40s", "timeline.update.client=client-2", "timeline.look.at=50s")

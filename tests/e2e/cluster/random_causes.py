@@ -25,7 +25,8 @@ class RandomCauses(unittest.TestCase):
             causes += found
             trace = rejoin(*words, "--trace").stdout if found else ""
             times = set(re.findall(r"(?m)^ *(\d+\.\d{3})", trace))
-            for cause in found:
+            explained = rejoin("explain", *words[1:], "--reseeds", 0, "-v").stdout if found and seed <= 60 else ""
+            for cause in found + [" ".join(each.split()) for each in re.findall(r"(?m)^ *Cause: .*\n(?: +[^ \n].*\n)*", explained)]:
                 instants = set(re.findall(TIME + "(?! behind| ahead)", cause))  # an offset of a clock is no instant
                 self.assertEqual(instants - times, set(), (seed, cause))
                 for pattern, fact in FACTS.items():

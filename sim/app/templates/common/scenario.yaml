@@ -7,9 +7,11 @@ network: { latency: 1ms..10ms }
 disk: { sync: 1ms..50ms }
 client: { try-timeout: 200ms }
 timeline:
-  # Few keys and short pauses, so that operations on one key overlap.
+  # Few keys and short pauses, so that operations on one key overlap. Some seeds take many keys
+  # instead, so that no overwrite hides a lost write.
   - label: load
-    workload: { keys: key-1..key-2, for: 8s, clients: 4, think: 1ms..50ms, mix: { read: 70%, write: 30% } }
+    workload: { keys: { pick: [key-1..key-2, key-1..key-2, key-1..key-2, key-1..key-200] }, for: 8s, clients: 4, think: 1ms..50ms, mix: { read: 70%, write: 30% } }
+  - { label: read-only, read: { keys: key-1..key-2, clients: 2 } }
 # Each seed generates different faults.
 nemesis:
   from: 500ms
