@@ -14,6 +14,7 @@
 #include <set>
 
 #include "model/wire.hpp"
+#include "sim/explore/shrink/reductions.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/vocabulary.hpp"
 
@@ -451,7 +452,12 @@ TEST_CASE("fuzz: an interrupt while the last failure is shrunk is one, and saves
   CHECK(result.interrupted);
   REQUIRE_FALSE(result.record.groups.empty());
   for (const FailureGroup& group : result.record.groups) {
-    CHECK(group.saved.ends_with("/schedule.yaml"));
+    // The attempt before the interrupt may have succeeded.
+    const auto original = std::filesystem::path(group.saved).replace_filename("schedule.yaml");
+    const auto weight = [](const std::string& file) {
+      return weight_of(load_scenario(file, words(), {}).value().materialise(1).value());
+    };
+    CHECK((group.saved == original.string() || weight(group.saved) < weight(original.string())));
     CHECK(run_saved(group.saved).failed());
   }
 }

@@ -109,6 +109,7 @@ TEST_CASE("shrink: what was promised in time for repairs to come is promised the
   Workers workers({.count = 1}, fails_with("", signature));
   const auto found = shrink(schedule, signature, words(), workers);
   REQUIRE(found.has_value());
+  CAPTURE(to_short_yaml(found->schedule, words()));
   CHECK(found->schedule.timeline.empty());
   CHECK(promises(found->schedule));
   CHECK(found->schedule.limits.settle >= schedule.limits.settle);
