@@ -97,18 +97,20 @@ class Ground {
   [[nodiscard]] bool ends_as_much(const Schedule& candidate) const {
     return std::ranges::includes(endless_, endless(candidate)) && dead(candidate) <= dead_;
   }
-  // How many more steps leave somebody dead than start somebody.
-  static std::ptrdiff_t dead(const Schedule& schedule) {
-    std::ptrdiff_t out = 0;
+  // How many more steps leave somebody dead than start somebody. None, which is less than any
+  // number, if no step leaves anybody dead: then every restart may go.
+  static std::optional<std::ptrdiff_t> dead(const Schedule& schedule) {
+    std::ptrdiff_t kills = 0;
+    std::ptrdiff_t starts = 0;
     for (const Step& step : schedule.timeline) {
       const auto* const inject = std::get_if<action::Inject>(&step.action);
       if (inject == nullptr) continue;
       for (const Claim& claim : Faults::find(inject->fault)->claims) {
-        if (claim.hold == Hold::kills && !inject->lasts) ++out;
-        if (claim.hold == Hold::renews) --out;
+        if (claim.hold == Hold::kills && !inject->lasts) ++kills;
+        if (claim.hold == Hold::renews) ++starts;
       }
     }
-    return out;
+    return kills == 0 ? std::nullopt : std::optional(kills - starts);
   }
   // Labels of faults that go on for ever.
   static std::set<std::string> endless(const Schedule& schedule) {
@@ -130,7 +132,7 @@ class Ground {
   std::set<std::pair<std::string, std::string>> promised_;
   bool needs_all_ = true;
   std::set<std::string> endless_;
-  std::ptrdiff_t dead_ = 0;
+  std::optional<std::ptrdiff_t> dead_;
   std::map<const Field*, Duration> longest_;
   Duration settle_{};
   Duration settle_quiet_{};
