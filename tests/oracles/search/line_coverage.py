@@ -40,7 +40,7 @@ def executions(variant: Variant) -> Counter[tuple[str, int]]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path)
-    parser.add_argument("seeds", type=int, nargs="?", default=2000)
+    parser.add_argument("seeds", type=int, nargs="?", default=4000)
     arguments = parser.parse_args()
     variant = Variant(arguments.build.resolve(), "coverage")
     if errors := variant.compile(DUMP_WHEN_KILLED, "-Og", "-DXXH_NO_INLINE_HINTS=1", "--coverage"):
