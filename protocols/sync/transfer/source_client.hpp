@@ -4,8 +4,8 @@
 // Invariants:
 // 1. One session at a time with a source of a repair; its outcome is told to the listener once,
 //    unless it was cancelled.
-// 2. An answer that is not the awaited one (other repair, source or step) changes nothing; one that
-//    no correct source would give is rejected.
+// 2. An answer that is not the awaited one (other repair, source, round or step) changes nothing;
+//    one that no correct source would give is rejected.
 // 3. probe() and transfer() never call the listener back from inside the call, but for on_round().
 // 4. A comparison is `answered` (or `incomplete`, as the source says) when every record that
 //    differed was fetched and told to the listener (`pull`), and everything that this node then
@@ -179,7 +179,6 @@ class SourceClient {
 
   // ---- Comparisons (source_compare.cpp) ----
   [[nodiscard]] Session* awaiting(Address from, const CompareHead& head, Phase phase);
-  [[nodiscard]] Session* awaiting_this_round(Address from, const CompareHead& head);
   [[nodiscard]] reconcile::OrderedReplica lists_of(const Session& session) const;
   template <class Ask>
   void send(Session& session, const Ask& message);

@@ -13,16 +13,11 @@ namespace rejoin::sync_detail {
 SourceClient::Session* SourceClient::awaiting(Address from, const CompareHead& head, Phase phase) {
   Session* const session = find({head.repair, head.source}, phase);
   if (session == nullptr || from != session->address) return nullptr;
+  // Each round numbers its requests from the start, and they may ask about other keys.
+  if (head.attempt / context_.options.fetch_attempts != session->question.round) return nullptr;
   // An exchange has several requests open, and tells late answers itself.
   const bool in_turn = phase == Phase::comparing || head.step == session->step;
   return in_turn && head.partition == session->question.partition ? session : nullptr;
-}
-
-// A source that refused is asked again in a new session, whose requests have the same numbers.
-SourceClient::Session* SourceClient::awaiting_this_round(Address from, const CompareHead& head) {
-  Session* const session = awaiting(from, head, Phase::comparing);
-  const std::uint32_t round = head.attempt / context_.options.fetch_attempts;
-  return session != nullptr && session->question.round == round ? session : nullptr;
 }
 
 // Each step has its own place in tags: digests, lists, pulls and pushes count apart by their kind.
@@ -158,7 +153,7 @@ bool SourceClient::on_list(Address from, const ListTold& told) {
 
 bool SourceClient::on_ranges(Address from, const RangeReply& reply) {
   if (!context_.knows(reply.head.partition) || !known(reply.state)) return false;
-  Session* const session = awaiting_this_round(from, reply.head);
+  Session* const session = awaiting(from, reply.head, Phase::comparing);
   if (session == nullptr) return true;  // late
   auto* const exchange = std::get_if<reconcile::RangeExchange>(&session->exchange);
   if (exchange == nullptr || !goes_on(*session, reply.state)) return true;
@@ -172,7 +167,7 @@ bool SourceClient::on_ranges(Address from, const RangeReply& reply) {
 
 bool SourceClient::on_symbols(Address from, const SymbolReply& reply) {
   if (!context_.knows(reply.head.partition) || !known(reply.state)) return false;
-  Session* const session = awaiting_this_round(from, reply.head);
+  Session* const session = awaiting(from, reply.head, Phase::comparing);
   if (session == nullptr) return true;  // late
   auto* const exchange = std::get_if<reconcile::SymbolExchange>(&session->exchange);
   if (exchange == nullptr || !goes_on(*session, reply.state)) return true;

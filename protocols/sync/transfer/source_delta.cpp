@@ -34,7 +34,7 @@ bool SourceClient::well_formed_delta(const DeltaRequest& request, const DeltaRep
 bool SourceClient::on_delta(Address from, DeltaReply reply) {
   const PartitionId partition = reply.head.partition;
   if (!context_.knows(partition) || !known(reply.state)) return false;
-  Session* const session = awaiting_this_round(from, reply.head);
+  Session* const session = awaiting(from, reply.head, Phase::comparing);
   auto* const following = session == nullptr ? nullptr : std::get_if<Following>(&session->exchange);
   if (following == nullptr || reply.head.step != session->step) return true;  // late
   if (!well_formed_delta(delta_request(*session, *following), reply)) return false;

@@ -59,6 +59,9 @@ check: [raft-acknowledged-entries-survive]
     def test_a_replica_keeps_its_log_while_it_may_still_join_the_in_sync_set(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/cleanup_race"))
 
+    def test_a_repair_ignores_the_answers_of_its_earlier_rounds(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/late_round"))
+
     def test_members_that_are_evicted_while_they_drain_bring_their_data_back(self):
         self.assertFalse(self.broken("""
 cluster: { nodes: 5, partitions: 16, rebalance: staged }
