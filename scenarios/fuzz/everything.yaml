@@ -136,7 +136,7 @@ features:
     abandon:
       replicate: quorum
       cluster.replication: 3
-      timeline.grow: { at: { pick: 20s..40s }, crash: node-3, may-miss: true }
+      timeline.grow: { at: { pick: 20s..40s }, crash: node-3, may-miss: true, if-tolerated: true }
       limits.must-recover: none
     upgrade: { nemesis.faults.upgrade: { every: 3s..10s } }
 
