@@ -13,9 +13,6 @@ namespace rejoin::sync_detail {
 
 namespace {
 
-// The pause after the n-th failure in a row doubles up to this many times.
-constexpr std::uint32_t kDoublingsMax = 4;
-
 void add_missing(std::vector<NodeId>& nodes, const std::vector<NodeId>& more) {
   for (const NodeId node : more) {
     if (!contains(nodes, node)) nodes.push_back(node);
@@ -504,6 +501,7 @@ void RepairQueue::on_copied(std::uint64_t id, NodeId source, Outcome outcome) {
       break;
     case Outcome::silent:
       repair->any_unheard = true;
+      repair->silent.push_back(source);
       break;
   }
   ask(*repair);
@@ -567,26 +565,6 @@ void RepairQueue::complete(PartitionId partition) {
   if (request.claims) completed_(partition, started, claims);
   schedule(context_.env.now());
   tell_ended(request, end);
-}
-
-void RepairQueue::fail(PartitionId partition, std::string_view reason) {
-  const auto at = active_.find(partition);
-  Wanted wanted = std::move(at->second.wanted);
-  wanted.accept_unrepaired |= at->second.any_unrepaired;
-  if (at->second.records != 0 || at->second.question.has_most) copied_before_.insert(partition);
-  client_.cancel(at->second.question.repair);
-  const std::uint64_t rounds = at->second.rounds;
-  active_.erase(at);
-  context_.bus.publish(fact::RepairFailed{partition, std::string(reason), rounds});
-  if (!wanted.request.claims) {
-    schedule(context_.env.now());
-    return tell_ended(wanted.request);
-  }
-  const std::uint32_t doublings = std::min(wanted.failures, kDoublingsMax);
-  ++wanted.failures;
-  wanted.not_before =
-      context_.env.now() + context_.options.retry_backoff * (std::int64_t{1} << doublings);
-  enqueue(std::move(wanted));
 }
 
 RepairQueue::Repair* RepairQueue::find(std::uint64_t id) {

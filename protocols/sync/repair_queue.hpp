@@ -123,6 +123,7 @@ class RepairQueue final : public SourceListener {
     std::uint64_t joins = 0;   // of members, before it began
     bool is_short = false;     // all that could be asked have answered, too few of them whole
     bool any_unheard = false;  // of all that could be asked, someone showed nothing
+    std::vector<NodeId> silent;
     bool any_unrepaired = false;
     std::size_t unrepaired = 0;  // of those asked in this round
     std::uint64_t records = 0;
@@ -152,6 +153,7 @@ class RepairQueue final : public SourceListener {
   void wipe(Repair& repair);
   void settle(Repair& repair);
   void complete(PartitionId partition);
+  static void learn_from(const Repair& failed, Wanted& waiting);
   void fail(PartitionId partition, std::string_view reason);
   [[nodiscard]] Repair* find(std::uint64_t repair);
 

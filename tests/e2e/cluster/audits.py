@@ -62,6 +62,17 @@ check: [raft-acknowledged-entries-survive]
     def test_a_repair_ignores_the_answers_of_its_earlier_rounds(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/late_round"))
 
+    def test_restarted_nodes_wait_for_a_dead_owner_once_and_not_for_each_partition(self):
+        report = self.report("""
+membership: { remove-after: never }
+versions: timestamp
+sync: merkle
+client: { write: quorum }
+timeline: [{ at: 2s, crash: node-1 }, write: key-1..key-50, crash: node-3, restart: [node-1, node-2], { after: 20m, wait: true }]
+check: [replicas-converge]
+""")
+        self.assertLess(report["metrics"]["converged_after_ns"], 60e9)
+
     def test_members_that_are_evicted_while_they_drain_bring_their_data_back(self):
         self.assertFalse(self.broken("""
 cluster: { nodes: 5, partitions: 16, rebalance: staged }
