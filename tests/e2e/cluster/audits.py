@@ -68,6 +68,7 @@ membership: { remove-after: never }
 versions: timestamp
 sync: merkle
 client: { write: quorum }
+preload: { keys: key-1..key-1000 }
 timeline: [{ at: 2s, crash: node-1 }, write: key-1..key-50, crash: node-3, restart: [node-1, node-2], { after: 20m, wait: true }]
 check: [replicas-converge]
 """)
