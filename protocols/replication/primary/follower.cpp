@@ -14,6 +14,7 @@ Follower::Follower(const Seat& seat, const Input& in, State state)
       primary_(in.known.state.primary.node),
       state_(state),
       behind_since_(in.serial) {
+  on_leadership(in);
   // The primary may also be an earlier process of this node.
   if (!primary_.is_none() && primary_ != seat.self) return;
   fall_behind(in);
@@ -27,12 +28,19 @@ void Follower::fall_behind(const Input& in) {
   seat_.output.fell_behind = true;
 }
 
+void Follower::on_leadership(const Input& in) {
+  const bool is_in_sync = find_holder(in.known.state.in_sync, seat_.self) != nullptr;
+  const std::uint64_t before = std::exchange(joins_at_, is_in_sync ? 0 : in.known.version);
+  has_news_ = has_news_ || (before != 0 && joins_at_ > before && state_ == State::following);
+}
+
 void Follower::review() {
   if (has_news_ || reported_ < seat_.log.durable_end())
     send_position(is_behind() ? Purpose::repair : Purpose::foreground);
 }
 
 void Follower::on_tick(const Input& in, bool is_heard) {
+  on_leadership(in);
   if (!is_heard) fall_behind(in);
   send_position(is_behind() && is_heard ? Purpose::repair : Purpose::consensus);
 }
@@ -53,7 +61,8 @@ void Follower::send_position(Purpose purpose) {
                           .wants_answer = state_ != State::following,
                           .wants_copy = state_ == State::copying,
                           .copy = copy_,
-                          .copied = copied_.size()};
+                          .copied = copied_.size(),
+                          .joins_at = joins_at_};
   CHECK_THAT(log.is_durable() ? position.end == end()
                               : position.end.offset <= log.end());  // invariant 1
   // A voter that crashed during a full copy cannot say which entries it had acknowledged.

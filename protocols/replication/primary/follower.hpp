@@ -30,6 +30,8 @@ class Follower {
 
   // Sends its position if that is new.
   void review();
+  // The leadership may have changed within the epoch.
+  void on_leadership(const Input& in);
   // `is_heard`: the primary's node has answered lately.
   void on_tick(const Input& in, bool is_heard);
   void on_batch(const Input& in, const Batch& batch);
@@ -54,6 +56,7 @@ class Follower {
   NodeId primary_;
   State state_;
   bool has_news_ = true;
+  std::uint64_t joins_at_ = 0;  // as in Position
   // The last end that it has reported, if it has only appended since.
   std::optional<Offset> reported_;
   std::optional<EpochOffset> missed_at_;  // where an empty answer last showed a longer log

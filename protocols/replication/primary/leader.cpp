@@ -204,7 +204,8 @@ std::optional<Holders> Leader::wanted_set(const Input& in) const {
         MUTANT("primary-join-by-watermark") ? watermark() : std::max(watermark(), epoch_start_);
     const bool is_heard = in.now - follower.fetched() <= seat_.settings.poll + kTick;
     if (find_holder(set, node) != nullptr || !is_assigned(in, node) || !is_heard ||
-        follower.end() < needed || is_lagging(in, node)) {
+        follower.joins_at() != in.known.version || follower.end() < needed ||
+        is_lagging(in, node)) {
       continue;
     }
     set.push_back(follower.holder());

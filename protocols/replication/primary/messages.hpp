@@ -21,8 +21,15 @@ struct Position {
   bool wants_copy = false;
   EpochOffset copy{};        // the end of the full copy that it is receiving
   std::uint64_t copied = 0;  // its records so far
+  // The version of the leadership that it knows, if that leaves it out of the in-sync set. It keeps
+  // its log until it sees a later one, so only a change of this version may add it.
+  std::uint64_t joins_at = 0;
   friend bool operator==(const Position&, const Position&) = default;
-  REJOIN_FIELDS(partition, epoch, end, watermark, wants_answer, wants_copy, copy, copied)
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar REJOIN_EACH_FIELD(partition, epoch, end, watermark, wants_answer, wants_copy, copy, copied);
+    if (!std::is_const_v<Self> || self.joins_at != 0) ar REJOIN_EACH_FIELD(joins_at);
+  }
 };
 
 // Makes a periodic fetch incremental (fetch_session.hpp).

@@ -86,6 +86,7 @@ bool Progress::on_position(const Input& in, const LogFetch& fetch, const Positio
   if (!end_ || offset >= goal_.first) goal_ = {log.end(), in.now};
   end_ = offset;
   fetched_ = in.now;
+  joins_at_ = position.joins_at;
   return true;
 }
 

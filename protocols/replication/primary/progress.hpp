@@ -39,6 +39,7 @@ class Progress {
   // The last time at which the primary's log was no longer than this follower's is now.
   [[nodiscard]] MonotonicTime caught_up() const { return caught_up_; }
   [[nodiscard]] MonotonicTime fetched() const { return fetched_; }
+  [[nodiscard]] std::uint64_t joins_at() const { return joins_at_; }
 
  private:
   void enter(State state, std::uint64_t next);
@@ -61,6 +62,7 @@ class Progress {
   std::optional<Offset> end_;
   MonotonicTime caught_up_{};
   MonotonicTime fetched_{};
+  std::uint64_t joins_at_ = 0;
   std::pair<Offset, MonotonicTime> goal_{};  // the end of the primary's log at an earlier fetch
 
   std::uint64_t next_ = 0;  // an offset of the log, or the number of a record in `copy_`

@@ -204,6 +204,7 @@ class Replicas final : public Component, public RequestHandler {
     // Until the version changes, the primary's proposal to add this replica may still be accepted.
     const std::uint64_t version = context_.leaderships[partition.value].version;
     if (takes_part && !leads) replica.followed_version = version;
+    if (replica.follower) replica.follower->on_leadership(input(partition));
     if (replica.leader) replica.leader->forget_former_replicas(input(partition));
     if (!context_.me.node.is_none() && !is_replica && version > replica.followed_version &&
         std::exchange(replica.is_cleanup_due, false) && log_of(partition).end() != 0) {

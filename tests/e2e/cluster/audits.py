@@ -58,6 +58,7 @@ check: [raft-acknowledged-entries-survive]
 
     def test_a_replica_keeps_its_log_while_it_may_still_join_the_in_sync_set(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/cleanup_race"))
+        self.assertFalse(self.broken("../tests/e2e/cluster/cleanup_behind"))
 
     def test_a_repair_ignores_the_answers_of_its_earlier_rounds(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/late_round"))
