@@ -1,4 +1,5 @@
 #include "sim/invariants/key_invariants.hpp"
+#include "sim/invariants/world/synced.hpp"
 
 namespace rejoin::sim::invariants::durable_copies {
 
@@ -8,8 +9,9 @@ class DurableCopies final : public AcknowledgedKeys {
   static bool has_copy(const World& world, const Key& key, NodeId owner) {
     const ShadowRecord* held = world.stored(owner, key);
     if (held == nullptr) return world.missed_write(key, {}, kForever) == nullptr;
-    return held->seq <= world.node(owner).durable_seq &&
-           world.missed_write(key, held->origins(), kForever) == nullptr;
+    return holds_durably(world.node(owner), *held, [&](const ShadowRecord& each) {
+      return world.missed_write(key, each.origins(), kForever) == nullptr;
+    });
   }
 
   void check(const World& world, const Key& key, const KeyHistory& /*history*/,

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/world/synced.hpp"
 
 namespace rejoin::sim::invariants::last_copy_survives {
 
@@ -74,12 +75,13 @@ class LastCopySurvives final : public Invariant {
     if (deleted) return false;
     return std::none_of(world.nodes().begin(), world.nodes().end(), [&](const auto& each) {
       const ShadowRecord* held = world.stored(each.first, key);
-      if (each.first == node || held == nullptr || held->seq > each.second.durable_seq)
-        return false;
-      // A leader's log orders concurrent writes too.
-      if (world.has_primaries() && !world.older(held->origin, write.id)) return true;
-      return held->any_origin(
-          [&](RequestId origin) { return origin == write.id || world.older(write.id, origin); });
+      if (each.first == node || held == nullptr) return false;
+      return holds_durably(each.second, *held, [&](const ShadowRecord& copy) {
+        // A leader's log orders concurrent writes too.
+        if (world.has_primaries() && !world.older(copy.origin, write.id)) return true;
+        return copy.any_origin(
+            [&](RequestId origin) { return origin == write.id || world.older(write.id, origin); });
+      });
     });
   }
 };

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "model/node_map.hpp"
+#include "sim/invariants/world/synced.hpp"
 
 namespace rejoin::sim {
 
@@ -117,11 +118,13 @@ bool World::delete_survives(const KeyHistory& history, const Operation& remove,
     const ShadowNode& each = node(id);
     const ShadowRecord* known = history.stored->remembered_by(each);
     if (known == nullptr) continue;
-    const bool current = known->any_origin([&](RequestId origin) {
-      return find_write(origin) != nullptr && !older(origin, remove.id);
-    });
-    if (current && known->seq <= each.durable_seq) return true;
-    hides |= !current && !known->deleted;
+    const auto is_current = [&](const ShadowRecord& record) {
+      return record.any_origin([&](RequestId origin) {
+        return find_write(origin) != nullptr && !older(origin, remove.id);
+      });
+    };
+    if (holds_durably(each, *known, is_current)) return true;
+    hides |= !is_current(*known) && !known->deleted;
   }
   return !hides;
 }

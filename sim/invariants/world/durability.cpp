@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "sim/invariants/world.hpp"
+#include "sim/invariants/world/synced.hpp"
 
 namespace rejoin::sim {
 
@@ -322,8 +323,9 @@ bool Durability::is_durable_on(const World& world, const KeyHistory& history,
   const auto holds_it = [&](NodeId owner) {
     const ShadowNode& node = world.node(owner);
     const ShadowRecord* const record = history.stored->remembered_by(node);
-    return record != nullptr && !record->erased && record->seq <= node.durable_seq &&
-           record->any_origin(stands_in);
+    return record != nullptr && holds_durably(node, *record, [&](const ShadowRecord& each) {
+             return !each.erased && each.any_origin(stands_in);
+           });
   };
   return std::ranges::any_of(owners, holds_it) || may_be_deleted(world, history, write.id);
 }

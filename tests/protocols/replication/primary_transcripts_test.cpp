@@ -111,6 +111,9 @@ class Transcript {
   void accept() {
     ++known_.version;
     known_.state.in_sync = change_.in_sync;
+    for (std::uint32_t node = 1; node <= hosts_.size(); ++node) {
+      if (host(node).follower) host(node).follower->on_leadership(input());
+    }
     change_.successor.is_none() ? finish(known_.state.primary.node.value)
                                 : appoint(change_.successor.value);
   }

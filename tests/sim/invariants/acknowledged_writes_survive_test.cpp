@@ -49,6 +49,14 @@ TEST_CASE("acknowledged-writes-survive rejects copies that are old, volatile, or
   CHECK(violations[2].evidence[2].ends_with("for volatile, not durably"));
 }
 
+TEST_CASE(
+    "acknowledged-writes-survive counts the durable copy below a rewrite that is not synced") {
+  Story story({kName});
+  story.cluster().write(request(1, 1), "k").put_durably({1}, "k", request(1, 1));
+  story.put(1, "k", request(1, 1)).end();
+  CHECK(story.violations().empty());
+}
+
 TEST_CASE("acknowledged-writes-survive judges no key of which every owner is down") {
   Story story({kName});
   story.cluster().write(request(1, 1), "k").crash(1).crash(2).crash(3).end();
