@@ -148,9 +148,18 @@ bool LastPhase::has_recovered() const {
 
 bool LastPhase::is_stale_node_repairing() const {
   if (!schedule_.limits.heal || !schedule_.limits.promises) return false;
-  const auto is_repairing = [this](NodeId node) {
+  // A restarted node begins its repair when it hears from a leader, and an election may take longer
+  // than the quiet period.
+  constexpr int kElectionsMax = 4;
+  const NodeOptions& options = schedule_.node;
+  const bool awaits_leader =
+      schedule_.cluster.system.name.empty() && world_.leader().is_none() &&
+      (!options.sync.mechanisms.empty() || replication_of(options).has_leader) &&
+      (kernel_.now() - began_) / kElectionsMax < options.raft.election.max;
+  const auto is_repairing = [this, awaits_leader](NodeId node) {
     const auto past = past_.find(node);
-    return past != past_.end() && !past->second.active.empty() && world_.node(node).up;
+    return past != past_.end() && (awaits_leader || !past->second.active.empty()) &&
+           world_.node(node).up;
   };
   if (std::ranges::none_of(past_, [&](const auto& each) { return is_repairing(each.first); })) {
     return false;

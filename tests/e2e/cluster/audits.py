@@ -75,6 +75,17 @@ check: [replicas-converge]
 """)
         self.assertLess(report["metrics"]["converged_after_ns"], 60e9)
 
+    def test_the_recovery_phase_waits_for_a_slow_election(self):
+        wiped_leader = """
+raft: { heartbeat: 1s, election: 3s..6s }
+versions: timestamp
+sync: rejoin-sync
+timeline: [{ at: 20s, write: a }, { at: 30s, restart: { target: leader, wipe: data } }]
+check: [replicas-converge]
+"""
+        for seed in range(1, 21):
+            self.passing(wiped_leader, f"seed={seed}")
+
     def test_members_that_are_evicted_while_they_drain_bring_their_data_back(self):
         self.assertFalse(self.broken("""
 cluster: { nodes: 5, partitions: 16, rebalance: staged }
