@@ -17,6 +17,7 @@
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
+#include "model/records/cost_details.hpp"
 #include "model/scope.hpp"
 #include "model/time.hpp"
 
@@ -184,6 +185,7 @@ struct RunRecord {
   std::vector<Transition> incidents{};
   // The causes of violations by invariant, and of missed expectations by their entry in `unmet`.
   std::map<std::string, std::string> causes{};
+  CostDetails cost_details{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

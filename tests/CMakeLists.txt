@@ -106,7 +106,7 @@ rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default
   COMMAND python3 -B ${here}/oracles/metamorphic/commands.py ${rejoin})
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
   TARGETS rejoin PACKAGES git COMMAND python3 -B ${here}/e2e/released/released.py ${rejoin})
-foreach(subject racing recommendations)
+foreach(subject racing recommendations service whole_cost)
   rejoin_test("e2e/compare: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/compare/${subject}.py ${rejoin})
 endforeach()

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "model/fields.hpp"
+#include "model/records/recommendation.hpp"
 #include "model/release.hpp"
 #include "model/run_record.hpp"
 
@@ -46,18 +47,23 @@ struct Requirement {
 
 // `goal` of a file: how to choose among the candidates of a comparison.
 struct Goal {
-  std::string minimize = "repair_bytes";
+  std::string minimize = "repair_bytes";  // the metric that decides, also with `maximizes`
   std::vector<Requirement> require = {{.metric = "lost_writes", .at_most = 0, .is_default = true},
                                       {.metric = "converged_after_ns", .is_default = true}};
   bool is_asked = false;  // the file has `goal` or `candidates`
+  bool maximizes = false;
+  bool has_metric = false;              // the file names it
+  bool needs_same_service = true;       // false if the file has its own limit on failed operations
+  std::vector<std::string> tolerate{};  // invariants of `check` that a candidate may violate
 };
 
 // What broke in a run. Promised: a mechanism promises it, and its conditions are met.
 struct BrokenInvariant {
   std::string invariant;
   bool promised = false;
+  bool is_listed = false;  // in the `check` of the file
   friend bool operator==(const BrokenInvariant&, const BrokenInvariant&) = default;
-  REJOIN_FIELDS(invariant, promised)
+  REJOIN_FIELDS(invariant, promised, is_listed)
 };
 
 // Copies that were stale or missing when a step had completed.
@@ -93,9 +99,10 @@ struct ComparedRun {
   Duration length{};                   // in virtual time
   std::uint64_t promises = 0;          // invariants that were promised, with their conditions met
   std::uint64_t promises_checked = 0;  // those of them that checked something
+  CostDetails details{};
   friend bool operator==(const ComparedRun&, const ComparedRun&) = default;
   REJOIN_FIELDS(end, verdict, says, digest, broken, metrics, lags, staleness, length, promises,
-                promises_checked)
+                promises_checked, details)
 };
 
 // A value of the scenario that was varied.
@@ -120,6 +127,9 @@ struct Confirmation {
   ComparedRun run{};
 };
 
+// Increases when the definition of a metric is corrected.
+inline constexpr int kMetricsVersion = 3;
+
 // What an earlier comparison of the same scenario left, to compare with.
 struct ComparisonBaseline {
   std::string name;
@@ -132,6 +142,7 @@ struct ComparisonBaseline {
   // Saved by a version that measured some metrics differently.
   bool older_metrics = false;
   int simulation_version = kSimulationVersion;
+  int metrics_version = kMetricsVersion;
 };
 
 struct ComparisonRecord {
@@ -164,6 +175,7 @@ struct ComparisonRecord {
   bool is_raced = false;           // candidates got only as many seeds as their rank needed
   std::uint32_t scale = 1;  // above 1, the metrics of `runs` are estimates (sim/run/scaling.hpp)
   std::vector<Confirmation> confirmations;
+  Recommendations recommendations{};  // see sim/explore/compare/ranking.hpp
 
   // Null if there is none.
   [[nodiscard]] const ComparedRun* at_full_size(std::size_t strategy, std::size_t cell) const;

@@ -23,6 +23,7 @@ struct StorageUse {
   // By owner: of hints that were sent again, to find out if it is back.
   std::map<NodeId, std::uint64_t> probe_bytes;
   PollBytes poll_bytes;
+  std::uint64_t full_copies = 0;  // that replaced a primary's log or a backlog
 };
 
 // One owner's part of StorageUse::retained_bytes.

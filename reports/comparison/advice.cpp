@@ -6,6 +6,8 @@
 #include <cstdlib>
 
 #include "model/params.hpp"
+#include "reports/comparison/defeats.hpp"
+#include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
 namespace rejoin::reports {
@@ -31,14 +33,6 @@ std::string requirement_words(const Requirement& wanted) {
   if (!wanted.at_most) return words + " of at least " + text(wanted.at_least);
   if (wanted.at_least == wanted.at_most) return words + " of " + text(wanted.at_most);
   return words + " from " + text(wanted.at_least) + " to " + text(wanted.at_most);
-}
-
-// The label of a step, if the path gives its length. Otherwise the last part.
-std::string short_name(const std::string& path) {
-  constexpr std::string_view kTimeline = "timeline.";
-  if (!path.starts_with(kTimeline) || !path.ends_with(".for"))
-    return path.substr(path.rfind('.') + 1);
-  return path.substr(kTimeline.size(), path.find('.', kTimeline.size()) - kTimeline.size());
 }
 
 std::string listed(const std::vector<std::string>& names) {
@@ -98,6 +92,40 @@ std::string confirmation_words(const Goal& goal, const RankedCandidate& best) {
   return fmt::format("{} ({:+.0f}%)", cost, 100 * (ratio - 1));
 }
 
+// The sum of these metrics in the candidate's worst run. A median would hide a rare loss.
+Cell worst_count(const ComparisonRecord& record, const RankedCandidate& candidate,
+                 std::initializer_list<const char*> metrics) {
+  std::int64_t most = -1;
+  for (const ComparedRun& run : runs_of(record, candidate.strategy, candidate.cell)) {
+    if (!metric_of(run, *metrics.begin())) continue;
+    std::int64_t sum = 0;
+    for (const char* metric : metrics) sum += metric_of(run, metric).value_or(0);
+    most = std::max(most, sum);
+  }
+  return {most < 0 ? "-" : grouped(most), most > 0 ? Paint::warn : Paint::plain};
+}
+
+// Empty unless the goal counts a part of the traffic, and a loser sends over 5% less in total.
+std::string reversal_by_total(const ComparisonRecord& record, const Recommendation& condition) {
+  const std::string& metric = record.goal.minimize;
+  const bool is_stored = metric.starts_with("disk_") || metric == "retained_peak_bytes";
+  const RankedCandidate* const best = condition.best();
+  if (best == nullptr || !metric.ends_with("_bytes") || is_stored || metric == "total_day_bytes")
+    return {};
+  const auto total = [&record](const RankedCandidate& each) {
+    return each.rank == CandidateRank::disqualified
+               ? kNever
+               : candidate_median(record, each, "total_day_bytes").value_or(kNever);
+  };
+  const RankedCandidate& least = *std::ranges::min_element(condition.candidates, {}, total);
+  if (total(*best) == kNever || total(least) >= total(*best) - total(*best) / 20) return {};
+  return fmt::format(
+      "The goal counts only a part of the traffic. In total{}, {} sends {} a day and {} only {}; "
+      "`minimize: total-day-bytes` ranks by that.",
+      condition.values.empty() ? "" : " with " + condition_words(condition), best->name,
+      cost_text("bytes", total(*best)), least.name, cost_text("bytes", total(least)));
+}
+
 std::string by_winners(const std::vector<Recommendation>& all) {
   Groups groups;
   for (const Recommendation& each : all) groups.add(winner_words(each), condition_words(each));
@@ -117,14 +145,14 @@ std::string goal_sentence(const Goal& goal) {
   std::vector<std::string> required;
   required.reserve(goal.require.size());
   for (const Requirement& each : goal.require) required.push_back(advice::requirement_words(each));
-  return "Goal: minimize " + metric_words(goal.minimize) +
+  return (goal.maximizes ? "Goal: maximize " : "Goal: minimize ") + metric_words(goal.minimize) +
          (required.empty() ? "" : ", with " + advice::listed(required)) + ".";
 }
 
 std::string advice_sentence(const Goal& goal, const Recommendations& all) {
   if (!all.paths.empty()) {
     return fmt::format(
-        "Best by {}: {}.", join(all.paths, "/"),
+        "Best by {}: {}.", join(all.paths, "/", condition_name),
         all.is_ordered ? advice::by_ranges(all.conditions) : advice::by_winners(all.conditions));
   }
   const Recommendation& only = all.conditions.front();
@@ -138,7 +166,7 @@ std::string advice_sentence(const Goal& goal, const Recommendations& all) {
 Table advice_table(const Goal& goal, const Recommendations& all) {
   Table out;
   // Whole paths are too wide.
-  for (const std::string& path : all.paths) out.columns.push_back({advice::short_name(path)});
+  for (const std::string& path : all.paths) out.columns.push_back({condition_name(path)});
   out.columns.insert(out.columns.end(),
                      {{"best"},
                       {all.scale > 1 ? "estimate" : metric_words(goal.minimize), Align::right},
@@ -153,7 +181,7 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
     std::vector<Cell>& row = out.rows.emplace_back();
     for (const std::string& value : condition.values) row.push_back({value});
     if (const RankedCandidate* const best = condition.best()) {
-      const std::optional<Interval>& interval = best->interval;
+      const auto& interval = best->interval;
       row.push_back({best->name, Paint::good});
       row.push_back({cost(best->cost)});
       row.push_back({interval ? cost(interval->low) + ".." + cost(interval->high) : "-"});
@@ -162,7 +190,7 @@ Table advice_table(const Goal& goal, const Recommendations& all) {
       row.push_back({"none qualifies", Paint::warn});
     }
     if (const RankedCandidate* const second = condition.runner_up()) {
-      row.push_back({second->name + (second->rank == Rank::tied ? " (tied)" : "")});
+      row.push_back({second->name + (second->rank == CandidateRank::tied ? " (tied)" : "")});
       row.push_back({cost(second->ranked_cost()) + (second->is_refuted() ? " (full size)" : "")});
     }
     row.resize(out.columns.size(), Cell{"-"});
@@ -174,7 +202,7 @@ std::string costs_sentence(const Recommendations& all) {
   if (all.scale == 1) return "Costs are medians.";
   const auto is_refuted = [](const Recommendation& condition) {
     return std::ranges::any_of(condition.candidates, [](const RankedCandidate& each) {
-      return each.rank != Rank::disqualified && each.is_refuted();
+      return each.rank != CandidateRank::disqualified && each.is_refuted();
     });
   };
   return fmt::format(
@@ -184,17 +212,120 @@ std::string costs_sentence(const Recommendations& all) {
           : "");
 }
 
-std::vector<std::string> loser_sentences(const Recommendations& all) {
-  std::vector<std::string> out;
+std::string condition_name(const std::string& path) {
+  constexpr std::string_view kTimeline = "timeline.";
+  const std::string last = path.substr(path.rfind('.') + 1);
+  if (!path.starts_with(kTimeline)) {
+    std::string words = path.starts_with("cluster.") ? last : path;
+    std::ranges::replace(words, '.', ' ');
+    return words;
+  }
+  const std::string label =
+      path.substr(kTimeline.size(), path.find('.', kTimeline.size()) - kTimeline.size());
+  if (last == "after") return "time until " + label;
+  return last == "for" || last == label ? label : label + " " + last;
+}
+
+Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
+                       std::span<const Recommendation> conditions) {
+  const std::vector<std::string>& paths = record.recommendations.paths;
+  Table out;
+  if (!paths.empty()) out.columns.push_back({join(paths, "/", condition_name)});
+  out.columns.insert(out.columns.end(), {{"candidate"},
+                                         {record.scale > 1        ? "estimate"
+                                          : record.goal.maximizes ? "value"
+                                                                  : "cost",
+                                          Align::right},
+                                         {"failed ops", Align::right},
+                                         {"stale reads", Align::right},
+                                         {"lost writes", Align::right},
+                                         {"guarantees"},
+                                         {"result"}});
+  for (const Recommendation& condition : conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      std::vector<Cell>& row = out.rows.emplace_back();
+      if (!paths.empty()) row.push_back({advice::condition_words(condition)});
+      row.push_back({each.name, each.rank <= CandidateRank::tied ? Paint::good : Paint::plain});
+      row.push_back({each.cost ? cost_text(record.goal.minimize, each.cost) : "not measured"});
+      row.push_back(advice::worst_count(record, each, {"failed_operations"}));
+      row.push_back(
+          advice::worst_count(record, each, {"stale_reads", "missing_reads", "phantom_reads"}));
+      row.push_back(advice::worst_count(record, each, {"lost_writes"}));
+      row.push_back(guarantees_cell(analysis.strategies[each.strategy].in(each.cell).promises()));
+      row.push_back({std::string(to_name(each.rank))});
+    }
+  }
+  return out;
+}
+
+Cell guarantees_cell(Promises status) {
+  if (status == Promises::none) return {"none", Paint::dim};
+  if (status == Promises::unchecked) return {"unchecked", Paint::warn};
+  if (status == Promises::kept) return {"held", Paint::good};
+  return {status == Promises::broken ? "VIOLATED" : "INVALID", Paint::bad};
+}
+
+Table traffic_table(const ComparisonRecord& record) {
+  const Recommendations& all = record.recommendations;
+  std::vector<TrafficPart> parts(std::begin(kTrafficParts), std::end(kTrafficParts));
+  parts.push_back({"total", "total_day_bytes"});
+  if (metric_names(record).contains("cross_zone_day_bytes"))
+    parts.insert(parts.end(),
+                 {{"within zones", "same_zone_day_bytes"}, {"between", "cross_zone_day_bytes"}});
+  Table out{.columns = {{"candidate"}}};
+  for (const TrafficPart& part : parts) out.columns.push_back({part.name, Align::right});
   for (const Recommendation& condition : all.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      if (!candidate_median(record, each, "total_day_bytes")) continue;
+      std::vector<Cell>& row = out.rows.emplace_back();
+      row.push_back(
+          {each.name + (all.paths.empty() ? "" : ", " + advice::condition_words(condition))});
+      for (const TrafficPart& part : parts)
+        row.push_back({cost_text(part.metric, candidate_median(record, each, part.metric))});
+    }
+  }
+  return out;
+}
+
+std::vector<std::string> loser_sentences(const ComparisonRecord& record,
+                                         std::span<const Recommendation> conditions) {
+  std::vector<std::string> out;
+  for (const Recommendation& condition : conditions) {
     std::string reasons;
     for (const RankedCandidate& each : condition.candidates) {
-      if (!each.why.empty()) append_item(reasons, each.name + " " + each.why, "; ");
+      if (!each.defeat) continue;
+      const std::string cause = defeat_cause(record, condition, each);
+      append_item(reasons,
+                  each.name + " " + defeat_words(record.goal, each) +
+                      (cause.empty() ? "" : " (" + cause + ")"),
+                  "; ");
     }
     if (reasons.empty()) continue;
     const std::string where = advice::condition_words(condition);
     out.push_back(fmt::format("{}: {}.", where.empty() ? "Others" : "With " + where, reasons));
   }
+  return out;
+}
+
+std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
+  std::vector<std::string> out;
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    std::string reversal = advice::reversal_by_total(record, condition);
+    if (out.empty() && !reversal.empty()) out.push_back(std::move(reversal));
+  }
+  std::vector<std::string> overloaded;
+  std::string first;
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    const auto runs = runs_of(record, s, {});
+    const auto run = std::ranges::find_if(
+        runs, [](const auto& each) { return !each.details.missed_rate.empty(); });
+    if (run == runs.end()) continue;
+    if (overloaded.empty()) first = run->details.missed_rate;
+    overloaded.push_back(record.strategies[s]);
+  }
+  if (!overloaded.empty())
+    out.push_back(fmt::format("The clients fell behind with {}. For example, {}.",
+                              advice::listed(overloaded), first));
   return out;
 }
 

@@ -2,23 +2,36 @@
 // Except for goal_sentence, these need at least one condition.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
-#include "reports/comparison/recommendation.hpp"
+#include "reports/comparison/comparison.hpp"
 #include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
 
 // `Goal: minimize repair bytes, with no lost writes and convergence.`
 [[nodiscard]] std::string goal_sentence(const Goal& goal);
-// `Best by timeline.back.after: hints from 15s to 1m; merkle at 4m.`
+// `Best by outage: hints from 15s to 1m; merkle at 4m.`
 [[nodiscard]] std::string advice_sentence(const Goal& goal, const Recommendations& all);
 // A row for each condition: the best candidate, its cost and interval, and the runner-up.
 [[nodiscard]] Table advice_table(const Goal& goal, const Recommendations& all);
 // Says whether the costs in that table are medians or scaled estimates.
 [[nodiscard]] std::string costs_sentence(const Recommendations& all);
 // Why the other candidates lose: a sentence for each condition in which one does.
-[[nodiscard]] std::vector<std::string> loser_sentences(const Recommendations& all);
+[[nodiscard]] std::vector<std::string> loser_sentences(const ComparisonRecord& record,
+                                                       std::span<const Recommendation> conditions);
+// A row for each candidate in each condition: its cost, and the service that it gave.
+[[nodiscard]] Table candidates_table(const ComparisonRecord& record, const Analysis& analysis,
+                                     std::span<const Recommendation> conditions);
+inline constexpr const char* kCountsSentence = " Counts are those of the worst seed.";
+// The parts of each candidate's traffic for a day. It has no rows if that was not measured.
+[[nodiscard]] Table traffic_table(const ComparisonRecord& record);
+// Reasons to doubt the recommendation.
+[[nodiscard]] std::vector<std::string> advice_warnings(const ComparisonRecord& record);
+// A varied path in words: `outage` for `timeline.outage.workload.for`.
+[[nodiscard]] std::string condition_name(const std::string& path);
+[[nodiscard]] Cell guarantees_cell(Promises status);
 
 }  // namespace rejoin::reports

@@ -17,6 +17,10 @@ std::vector<std::string> corrected_since(const ComparisonBaseline& baseline) {
   std::vector<std::string> out;
   if (baseline.older_metrics) out = {"converged_after_ns", "min_copies"};
   if (baseline.simulation_version < 2) out.emplace_back("lost_writes");
+  if (baseline.metrics_version < 3) {
+    out.insert(out.end(), {"operations_per_s", "redundant_after_ns", "repair_latency_p99_ns",
+                           "unavailable_ns"});
+  }
   return out;
 }
 

@@ -16,49 +16,13 @@ namespace rejoin::reports {
 namespace {
 
 // Shown when any run has something else than 0 of them.
-constexpr std::string_view kTold[] = {
-    "stale_reads",   "missing_reads",        "phantom_reads",      "unavailable_reads",
-    "lost_writes",   "resurrections",        "conflicts_lost",     "failed_operations",
-    "repair_rounds", "repair_messages",      "foreground_bytes",   "disk_bytes",
-    "hints_dropped", "write_latency_p99_ns", "read_latency_p99_ns"};
+constexpr std::string_view kTold[] = {"stale_reads",       "missing_reads",    "phantom_reads",
+                                      "unavailable_reads", "lost_writes",      "resurrections",
+                                      "conflicts_lost",    "failed_operations"};
 // Shown for a file that asks a question.
 constexpr std::string_view kOperatorCosts[] = {
     "steady_day_bytes", "outage_bytes",       "repair_cross_zone_bytes", "disk_read_bytes",
     "disk_bytes",       "redundant_after_ns", "repair_latency_p99_ns",   "retained_peak_bytes"};
-// Less of what is told is better, too; of what is in no list, more is only different.
-constexpr std::string_view kMoreIsBetter[] = {"min_copies", "operations_per_s",
-                                              "acknowledged_writes"};
-constexpr std::string_view kLessIsBetter[] = {"abandoned_operations",
-                                              "bytes",
-                                              "consensus_bytes",
-                                              "cross_zone_bytes",
-                                              "disk_read_bytes",
-                                              "outage_bytes",
-                                              "outage_day_bytes",
-                                              "redundant_after_ns",
-                                              "repair_cross_zone_bytes",
-                                              "repair_latency_p99_ns",
-                                              "retained_peak_bytes",
-                                              "steady_day_bytes",
-                                              "detection_first_ns",
-                                              "detection_last_ns",
-                                              "false_positives",
-                                              "false_suspicions",
-                                              "load_deviation_ppm",
-                                              "load_excess_ppm",
-                                              "partitions_moved",
-                                              "membership_bytes",
-                                              "messages",
-                                              "missing_keys",
-                                              "repairs_failed",
-                                              "stale_copies_max",
-                                              "stale_keys",
-                                              "stale_ns",
-                                              "staleness_max_ns",
-                                              "staleness_versions_max",
-                                              "hints_stored",
-                                              "read_latency_p50_ns",
-                                              "write_latency_p50_ns"};
 
 template <class List>
 bool holds(const List& list, std::string_view name) {
@@ -74,10 +38,8 @@ std::vector<std::string> worth_showing(const ComparisonRecord& record) {
     const bool is_wanted = record.goal.is_asked && known.contains(std::string(name));
     if (is_wanted && !holds(out, name)) out.emplace_back(name);
   }
-  constexpr std::size_t kAlways =
-      8;  // of kTold: what is wrong with answers; the rest is on request
-  for (std::size_t i = 0; i < kAlways; ++i) {
-    const std::string name(kTold[i]);
+  for (const std::string_view told : kTold) {
+    const std::string name(told);
     const bool any = std::ranges::any_of(record.runs, [&name](const ComparedRun& run) {
       return metric_of(run, name).value_or(0) != 0;
     });
@@ -186,7 +148,11 @@ void judge_threshold(const ComparisonRecord& record, const Threshold& threshold,
     out.cell = cell;
     if (values.empty()) continue;
     out.actual = nearest_rank(values, percent_of(threshold.of));
-    out.held = *out.actual != kNever &&
+    const auto whole =
+        std::ranges::count(runs_of(record, strategy, cell), RunEnd::whole, &ComparedRun::end);
+    // A seed that did not measure the metric has not met the limit.
+    if (std::ssize(values) < whole) out.actual.reset();
+    out.held = out.actual && *out.actual != kNever &&
                (!threshold.at_least || *out.actual >= *threshold.at_least) &&
                (!threshold.at_most || *out.actual <= *threshold.at_most);
   }
@@ -212,7 +178,7 @@ void judge_thresholds(const ComparisonRecord& record, Analysis& analysis) {
 std::optional<std::int64_t> metric_of(const ComparedRun& run, const std::string& name) {
   const auto found = run.metrics.find(name);
   if (found == run.metrics.end()) return std::nullopt;
-  return found->second.value_or(kNever);
+  return !found->second && may_be_never(name) ? kNever : found->second;
 }
 
 std::set<std::string> metric_names(const ComparisonRecord& record) {
@@ -332,13 +298,6 @@ bool Analysis::shows(const std::string& metric) const {
   return holds(metrics, metric);
 }
 
-Better better_of(std::string_view metric) {
-  if (holds(kFrontMetrics, metric) || holds(kTold, metric) || holds(kLessIsBetter, metric)) {
-    return Better::less;
-  }
-  return holds(kMoreIsBetter, metric) ? Better::more : Better::neither;
-}
-
 MetricSummary summarise(const MetricValues& values, const MetricValues& reference,
                         std::size_t seeds) {
   MetricSummary out;
@@ -379,7 +338,7 @@ Analysis analyse(const ComparisonRecord& record) {
       strategy.cells.push_back(outcome_of(record, s, cell, shown));
     }
   }
-  recommend(record, out);
+  out.recommendations = record.recommendations;
   mark_fronts(record, out);
   add_curves(record, out);
   add_fits(record, out);

@@ -18,7 +18,8 @@
 #include <vector>
 
 #include "model/records/comparison_record.hpp"
-#include "reports/comparison/recommendation.hpp"
+#include "model/records/metrics.hpp"
+#include "model/records/recommendation.hpp"
 #include "reports/statistics.hpp"
 
 namespace rejoin::reports {
@@ -83,6 +84,9 @@ struct Outcome {
   // rounded up: medians over its whole runs. A run that has ended keeps its last count.
   // Empty over several cells.
   std::vector<std::uint64_t> curve;
+  std::vector<std::uint64_t>
+      fine_curve;  // the same in `fine_slot`, the shortest that its cell allows
+  Duration fine_slot{};
 
   // Every run was whole, and kept what its mechanisms promise.
   [[nodiscard]] bool kept_its_word() const;
@@ -113,7 +117,7 @@ struct ThresholdSummary {
   const Threshold* threshold = nullptr;
   std::string strategy;
   std::size_t cell = 0;
-  std::optional<std::int64_t> actual{};  // none: no run was whole
+  std::optional<std::int64_t> actual{};  // none: no run was whole, or one did not measure it
   bool held = false;
 };
 
@@ -156,8 +160,8 @@ struct Analysis {
 // The record outlives what is made.
 [[nodiscard]] Analysis analyse(const ComparisonRecord& record);
 
-enum class Better : std::uint8_t { less, more, neither };
-[[nodiscard]] Better better_of(std::string_view metric);
+using rejoin::Better;
+using rejoin::better_of;
 
 // The four in which strategies are weighed.
 inline constexpr const char* kFrontMetrics[] = {"repair_bytes", "stale_key_ns",

@@ -72,6 +72,16 @@ std::vector<std::int64_t> curve_of(const ComparedRun& run, Duration slot, std::s
   return out;
 }
 
+Duration slot_of(const ComparisonRecord& record, std::size_t cell) {
+  Duration out{};
+  for (std::size_t s = 0; s < record.strategies.size(); ++s) {
+    for (const ComparedRun& run : runs_of(record, s, cell)) {
+      if (!run.staleness.copies_ns.empty()) out = std::max(out, run.staleness.slot);
+    }
+  }
+  return out;
+}
+
 // As long as the longest of the runs.
 std::vector<std::uint64_t> median_curve(const std::vector<const ComparedRun*>& runs,
                                         Duration slot) {
@@ -109,18 +119,18 @@ void add_fits(const ComparisonRecord& record, Analysis& analysis) {
 }
 
 void add_curves(const ComparisonRecord& record, Analysis& analysis) {
-  for (const ComparedRun& run : record.runs) {
-    if (!run.staleness.copies_ns.empty()) {
-      analysis.slot = std::max(analysis.slot, run.staleness.slot);
-    }
-  }
+  for (std::size_t cell = 0; cell < record.cells(); ++cell)
+    analysis.slot = std::max(analysis.slot, slot_of(record, cell));
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
       std::vector<const ComparedRun*> runs;
       for (const ComparedRun& run : runs_of(record, s, cell)) {
         if (!run.staleness.copies_ns.empty()) runs.push_back(&run);
       }
-      analysis.strategies[s].in(cell).curve = median_curve(runs, analysis.slot);
+      Outcome& outcome = analysis.strategies[s].in(cell);
+      outcome.curve = median_curve(runs, analysis.slot);
+      outcome.fine_slot = slot_of(record, cell);
+      outcome.fine_curve = median_curve(runs, outcome.fine_slot);
     }
   }
 }

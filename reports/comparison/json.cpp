@@ -6,6 +6,7 @@
 #include "reports/json.hpp"
 #include "model/json_depth.hpp"
 #include "reports/comparison/advice.hpp"
+#include "reports/comparison/defeats.hpp"
 #include "reports/comparison/parts.hpp"
 #include "reports/comparison/words.hpp"
 
@@ -145,14 +146,15 @@ Json page_outcome(const Outcome& outcome, const Analysis& analysis) {
   std::map<std::string, MetricSummary> metrics = outcome.metrics;
   std::erase_if(metrics, [&](const auto& each) { return !analysis.shows(each.first); });
   const Json copies =
-      array_of(outcome.curve, [](auto value) { return static_cast<double>(value) / 1'000; });
+      array_of(outcome.fine_curve, [](auto value) { return static_cast<double>(value) / 1'000; });
   return {{"invalid", invalid},
+          {"seeds", outcome.runs},
           {"broken", array_of(outcome.broken, broken_json)},
           {"front", outcome.front},
           {"promises", to_name(outcome.promises())},
           {"peak", outcome.peak},
           {"summary", object_of(metrics, summary_json)},
-          {"curve", {{"slot_ns", analysis.slot.count()}, {"copies", copies}}}};
+          {"curve", {{"slot_ns", outcome.fine_slot.count()}, {"copies", copies}}}};
 }
 
 Json page_strategy(const ComparisonRecord& record, const Analysis& analysis, std::size_t s) {
@@ -221,14 +223,17 @@ Json goal_json(const Goal& goal) {
                 {"at_least", number(each.at_least)},
                 {"at_most", number(each.at_most)}};
   };
-  return {{"minimize", goal.minimize}, {"require", array_of(goal.require, requirement)}};
+  return {{"minimize", goal.maximizes ? Json() : Json(goal.minimize)},
+          {"maximize", goal.maximizes ? Json(goal.minimize) : Json()},
+          {"tolerate", goal.tolerate},
+          {"require", array_of(goal.require, requirement)}};
 }
 
 Json recommendations_json(const ComparisonRecord& record, const Recommendations& all) {
   const auto name = [](const RankedCandidate* each) {
     return each == nullptr ? Json() : Json(each->name);
   };
-  const auto candidate = [&record](const RankedCandidate& each) {
+  const auto candidate = [&record](const Recommendation& condition, const RankedCandidate& each) {
     return Json{{"name", each.name},
                 {"strategy", record.strategies[each.strategy]},
                 {"cell", each.cell},
@@ -236,7 +241,9 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"cost", number(each.cost)},
                 {"low", each.interval ? number(each.interval->low) : Json()},
                 {"high", each.interval ? number(each.interval->high) : Json()},
-                {"why", each.why},
+                {"why", defeat_words(record.goal, each)},
+                {"reason", each.defeat ? Json(to_name(each.defeat->kind)) : Json()},
+                {"cause", defeat_cause(record, condition, each)},
                 {"seeds", each.seeds},
                 {"is_estimate", record.scale > 1},
                 {"full_size_cost", number(each.full_size_cost)}};
@@ -248,19 +255,42 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"best", name(each.best())},
                 {"winners", each.winners()},
                 {"runner_up", name(each.runner_up())},
-                {"candidates", array_of(each.candidates, candidate)}};
+                {"candidates", array_of(each.candidates, [&](const RankedCandidate& one) {
+                   return candidate(each, one);
+                 })}};
+  });
+}
+
+// For each condition, the parts of each candidate's daily traffic.
+Json page_traffic(const ComparisonRecord& record) {
+  return array_of(record.recommendations.conditions, [&record](const Recommendation& condition) {
+    Json bars = Json::array();
+    for (const RankedCandidate& each : condition.candidates) {
+      const auto total = candidate_median(record, each, "total_day_bytes");
+      if (!total) continue;
+      Json bar = {{"name", each.name},
+                  {"total", *total},
+                  {"cross_zone", number(candidate_median(record, each, "cross_zone_day_bytes"))}};
+      for (const TrafficPart& part : kTrafficParts)
+        bar[part.name] = number(candidate_median(record, each, part.metric));
+      bars.push_back(std::move(bar));
+    }
+    return Json{{"condition", join(condition.values, "/")}, {"bars", std::move(bars)}};
   });
 }
 
 // Null unless the file asks a question.
-Json page_question(const ComparisonRecord& record, const Recommendations& all) {
+Json page_question(const ComparisonRecord& record, const Analysis& analysis) {
+  const Recommendations& all = record.recommendations;
   if (!record.goal.is_asked) return {};
   const Table table = advice_table(record.goal, all);
+  const Table candidates = candidates_table(record, analysis, all.conditions);
   const auto texts = [](const std::vector<Cell>& row) { return array_of(row, &Cell::text); };
   std::vector<std::vector<std::size_t>> disqualified(record.strategies.size());
   for (const Recommendation& condition : all.conditions) {
     for (const RankedCandidate& each : condition.candidates) {
-      if (each.rank == Rank::disqualified) disqualified[each.strategy].push_back(each.cell);
+      if (each.rank == CandidateRank::disqualified)
+        disqualified[each.strategy].push_back(each.cell);
     }
   }
   return {{"goal", goal_sentence(record.goal)},
@@ -270,7 +300,15 @@ Json page_question(const ComparisonRecord& record, const Recommendations& all) {
           {"costs", costs_sentence(all)},
           {"scale", record.scale},
           {"raced", record.is_raced},
-          {"losers", loser_sentences(all)},
+          {"losers", loser_sentences(record, all.conditions)},
+          {"candidates",
+           {{"heads", array_of(candidates.columns, &Table::Column::title)},
+            {"rows", array_of(candidates.rows, texts)},
+            {"caption", costs_sentence(all) + kCountsSentence}}},
+          {"warnings", advice_warnings(record)},
+          {"traffic", page_traffic(record)},
+          {"path_words",
+           array_of(record.vary, [](const VariedPath& each) { return condition_name(each.path); })},
           {"disqualified", disqualified},
           {"settings", record.settings},
           {"command", compare_command(record)}};
@@ -305,8 +343,6 @@ Json document(const ComparisonRecord& record, const Analysis& analysis, Reader r
 }
 
 constexpr int kBaselineFormat = 1;
-// Raise it when a metric is measured differently. Files without the key have version 1.
-constexpr int kMetricsVersion = 2;
 
 }  // namespace
 }  // namespace comparison_documents
@@ -327,7 +363,7 @@ std::string comparison_page(const ComparisonRecord& record, const Analysis& anal
   out.update({{"kind", "comparison"},
               {"about", record.about},
               {"subject", record.subject},
-              {"question", docs::page_question(record, analysis.recommendations)},
+              {"question", docs::page_question(record, analysis)},
               {"metrics", array_of(analysis.metrics, metric)}});
   return dumped(out) + "\n";
 }
@@ -340,7 +376,7 @@ std::string baseline_json(const ComparisonRecord& record, const std::string& set
   });
   const Json out = {{"kind", "rejoin-baseline"},
                     {"format", docs::kBaselineFormat},
-                    {"metrics_version", docs::kMetricsVersion},
+                    {"metrics_version", kMetricsVersion},
                     {"simulation_version", kSimulationVersion},
                     {"scenario", record.scenario},
                     {"fingerprint", record.fingerprint},
@@ -366,7 +402,8 @@ tl::expected<SavedBaseline, std::string> read_baseline(const std::string& text) 
       return tl::unexpected(std::string("has an unsupported format; save it again"));
     }
     ComparisonBaseline& baseline = out.baseline;
-    baseline.older_metrics = file.value("metrics_version", 1) < docs::kMetricsVersion;
+    baseline.metrics_version = file.value("metrics_version", 1);
+    baseline.older_metrics = baseline.metrics_version < 2;
     baseline.simulation_version = file.value("simulation_version", 1);
     file.at("scenario").get_to(out.scenario);
     file.at("fingerprint").get_to(out.fingerprint);

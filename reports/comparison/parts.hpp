@@ -27,7 +27,6 @@ namespace rejoin::reports {
 // test, the median difference decides.
 [[nodiscard]] char sign_of(const std::vector<Paired>& differences);
 
-void recommend(const ComparisonRecord& record, Analysis& analysis);
 void mark_fronts(const ComparisonRecord& record, Analysis& analysis);
 void add_fits(const ComparisonRecord& record, Analysis& analysis);
 void add_curves(const ComparisonRecord& record, Analysis& analysis);

@@ -46,11 +46,8 @@ OutcomeColumns front_columns(const ComparisonRecord& record, const char* mark) {
 OutcomeColumn guarantee_column(const ComparisonRecord& record, bool with_names) {
   const auto cell = [with_names](const Outcome& outcome) -> Cell {
     const Promises status = outcome.promises();
-    if (status == Promises::none) return {"none", Paint::dim};
-    if (status == Promises::unchecked) return {"unchecked", Paint::warn};
-    if (status == Promises::kept) return {"held", Paint::good};
-    if (with_names) return {broken_promises(outcome), Paint::bad};
-    return {status == Promises::broken ? "VIOLATED" : "INVALID", Paint::bad};
+    if (with_names && !outcome.kept_its_word()) return {broken_promises(outcome), Paint::bad};
+    return guarantees_cell(status);
   };
   return {compares_systems(record) ? "checks" : "guarantees", cell};
 }
@@ -103,7 +100,14 @@ struct ComparisonSections {
     note(goal_sentence(record.goal), Paint::plain);
     note(advice_sentence(record.goal, all), Paint::strong);
     if (all.scale > 1) note(costs_sentence(all), Paint::plain);
-    for (std::string& sentence : loser_sentences(all)) note(std::move(sentence), Paint::plain);
+    for (std::string& sentence : loser_sentences(record, all.conditions))
+      note(std::move(sentence), Paint::plain);
+    warn(advice_warnings(record));
+    if (!record.goal.is_asked) return;
+    add("Candidates", candidates_table(record, analysis, all.conditions));
+    note(costs_sentence(all) + kCountsSentence, Paint::dim);
+    if (Table traffic = traffic_table(record); !traffic.rows.empty())
+      add("Traffic for a day", std::move(traffic));
   }
 
   void wide() {

@@ -50,7 +50,7 @@ class ComparisonText {
   std::string brief(bool advises) {
     verdict();
     if (record_.goal.is_asked) {
-      recommendation();
+      candidates();
     } else {
       answer(advises);
     }
@@ -124,9 +124,35 @@ class ComparisonText {
     page_.paragraph(costs_sentence(all) +
                         (omitted == 0 ? "" : " Not shown: " + counted(omitted, "more row") + "."),
                     2, 2, Paint::dim);
-    const std::vector<std::string> losers = loser_sentences(all);
+    const std::vector<std::string> losers = loser_sentences(record_, all.conditions);
     if (!losers.empty()) page_.blank();
     say_some(losers, Paint::plain, detail_ / 2);
+  }
+
+  // It may leave out whole conditions, but never a candidate or the cause of its defeat.
+  void candidates() {
+    constexpr std::size_t kConditionsMax = 6;
+    const Recommendations& all = analysis_.recommendations;
+    const auto shown =
+        std::span(all.conditions).first(std::min(all.conditions.size(), kConditionsMax));
+    page_.paragraph(goal_sentence(record_.goal), 0, 2);
+    page_.paragraph(advice_sentence(record_.goal, all), 0, 2, Paint::strong);
+    page_.blank();
+    page_.table(candidates_table(record_, analysis_, shown));
+    const std::size_t omitted = all.conditions.size() - shown.size();
+    page_.paragraph(
+        costs_sentence(all) + kCountsSentence +
+            (omitted == 0 ? "" : " Not shown: " + counted(omitted, "more condition") + "."),
+        2, 2, Paint::dim);
+    if (!record_.confirmations.empty()) {
+      Table confirmed = advice_table(record_.goal, all);
+      confirmed.rows.resize(shown.size());
+      page_.blank();
+      page_.table(confirmed);
+    }
+    const std::vector<std::string> losers = loser_sentences(record_, shown);
+    if (!losers.empty()) page_.blank();
+    for (const std::string& sentence : losers) page_.paragraph(sentence, 0, 2);
   }
 
   void answer(bool advises) {
@@ -205,6 +231,8 @@ class ComparisonText {
   }
 
   void warnings() {
+    for (const std::string& warning : advice_warnings(record_))
+      page_.paragraph(warning, 0, 2, Paint::warn);
     if (record_.seeds < kPairsForInterval && (!record_.is_raced || !record_.stopped.empty())) {
       say(fmt::format(
               "Differences may be due to chance: too few seeds. An interval needs {} seeds.",
@@ -266,6 +294,7 @@ std::string comparison_text(const ComparisonRecord& record, const Analysis& anal
                             const ComparisonTextOptions& options) {
   if (!options.max_lines) return ComparisonText(record, analysis, options).full();
   const std::size_t lines = *options.max_lines;
+  if (record.goal.is_asked) return ComparisonText(record, analysis, options, lines).brief(true);
   // The recommendation for the default goal may shorten the table of metrics to one configuration.
   const std::size_t conditions = analysis.recommendations.conditions.size();
   const std::size_t least = std::max({record.strategies.size(), 2 * conditions, std::size_t{4}});

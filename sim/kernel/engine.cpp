@@ -76,6 +76,8 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
     ++traffic.messages_by_purpose[purpose];
     traffic.bytes += bytes;
     traffic.bytes_by_purpose[purpose] += bytes;
+    if (tag.purpose == Purpose::foreground && (is_client(from) || is_client(to)))
+      traffic.client_bytes += bytes;
     if (!options.topology.sites.empty()) count_zones(from, to, tag.purpose, bytes);
   }
   if (trace != nullptr) trace->on_send(now, events, from, to, frame, tag);

@@ -188,6 +188,7 @@ struct Traffic {
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
   std::array<bool, std::size_t{16} * 256>
       kinds{};  // that were sent, by value: a channel is below 16
+  std::uint64_t client_bytes = 0;  // foreground traffic to and from clients
 };
 
 class Kernel {

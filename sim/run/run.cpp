@@ -312,6 +312,8 @@ class Runner final : public KernelListener {
                 costs_ ? costs_->daily_polls() : PollBytes{}},
                record_);
     }
+    if (costs_) costs_->add_totals(record_);
+
     record_.violations = judges_.violations();
     if (!setup_.error().empty()) {
       Violation& error = record_.violations.emplace_back();

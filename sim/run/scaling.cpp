@@ -7,10 +7,10 @@
 #include <variant>
 
 #include "model/distribution.hpp"
+#include "model/records/metrics.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/long_run.hpp"
-#include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/layout.hpp"
 
 namespace rejoin::sim {

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/records/metrics.hpp"
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "model/unmet.hpp"
@@ -14,7 +15,6 @@
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/workload_checker.hpp"
-#include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {

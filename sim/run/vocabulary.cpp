@@ -2,6 +2,7 @@
 
 #include <type_traits>
 
+#include "model/records/metrics.hpp"
 #include "model/system.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/partitioning/placement.hpp"
@@ -12,7 +13,6 @@
 #include "sim/faults/fault.hpp"
 #include "sim/history/workload.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/layout.hpp"
 #include "sim/run/validate/check.hpp"
 

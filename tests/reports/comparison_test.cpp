@@ -11,6 +11,7 @@
 #include "model/random.hpp"
 #include "reports/comparison/words.hpp"
 #include "reports/terminal/screen.hpp"
+#include "sim/explore/compare/ranking.hpp"
 
 namespace rejoin::reports::comparison_test {
 namespace {
@@ -347,7 +348,7 @@ TEST_CASE("a baseline of an older version opens, and a corrected metric is no re
   const Analysis same = analyse(record);
   CHECK_FALSE(same.failed);
   const std::string text = comparison_text(record, same, {.width = 400});
-  CHECK(has(text, "converged_after_ns and min_copies differently"));
+  CHECK(has(text, "converged_after_ns, min_copies,"));
   CHECK(has(text, "does not have the metric stale_copies_max"));
   CHECK(has(text, "Save the baseline again"));
   for (std::size_t i = 0; i < 8; ++i) record.runs[i].metrics["repair_bytes"] = 1 << 30;
@@ -421,7 +422,8 @@ TEST_CASE("lines of the text fit a terminal of 80 columns, and one of 120") {
 }
 
 TEST_CASE("the short comparison gives the verdict, the answer, one table and a command") {
-  const ComparisonRecord record = hand_comparison();
+  ComparisonRecord record = hand_comparison();
+  record.recommendations = sim::recommend(record);
   const std::string text = comparison_text(record, analyse(record), {.max_lines = 31});
   INFO(text);
   CHECK(text.starts_with("PASS hand: 3 strategies, 8 seeds (3..10)\nGoal: minimize repair"));

@@ -323,6 +323,7 @@ class Replicas final : public Component, public RequestHandler {
     if (replica.leader && context_.bus.is_audited()) audit_leader(partition, out);
     context_.bus.probe(out.probes);
     if (!replica.log->is_durable()) unsynced_.insert(partition);
+    if (out.install) ++context_.store.use().full_copies;
     if (out.repaired) catch_up.count(partition, *out.repaired);
     if (out.caught_up) catch_up.finish(partition);
     if (out.gave_up) catch_up.abandon(partition, "its log has diverged from the primary's");

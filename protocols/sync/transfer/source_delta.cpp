@@ -44,6 +44,7 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
   if (MUTANT("delta-position-before-data"))
     deltas_.advance(partition, session->source, reply.reached);
   if (reply.needs_copy) {
+    ++context_.store.use().full_copies;
     // The copy is read after the position was taken, so it has every change up to there.
     session->exchange.emplace<std::monostate>();
     session->phase = Phase::copying;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "model/params.hpp"
+#include "model/records/metrics.hpp"
 #include "reports/comparison/comparison.hpp"
 #include "reports/html.hpp"
 #include "reports/terminal/page.hpp"
@@ -20,7 +21,7 @@
 #include "sim/app/search/compare_runs.hpp"
 #include "sim/explore/compare/compare.hpp"
 #include "sim/explore/compare/race.hpp"
-#include "sim/run/metrics/metrics.hpp"
+#include "sim/explore/compare/ranking.hpp"
 
 namespace rejoin::app::compare_command {
 namespace {
@@ -53,7 +54,20 @@ Duration repair_deadline(const Goal& goal) {
     if (each.metric == "redundant_after_ns" || each.metric == "converged_after_ns")
       out = std::max(out, Duration(each.at_most.value_or(0)));
   }
+  constexpr Duration kWithoutLimit = 1h;
+  if (out == 0ns &&
+      (goal.minimize == "redundant_after_ns" || goal.minimize == "converged_after_ns"))
+    out = kWithoutLimit;
   return out;
+}
+
+bool needs_daily_costs(const ComparisonRecord& record) {
+  const auto is_daily = [](const std::string& metric) {
+    return metric.ends_with("_day_bytes") || metric == "outage_bytes";
+  };
+  return record.goal.is_asked || is_daily(record.goal.minimize) ||
+         std::ranges::any_of(record.metrics, is_daily) ||
+         std::ranges::any_of(record.thresholds, is_daily, &Threshold::metric);
 }
 
 sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand& command) {
@@ -67,7 +81,8 @@ sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand&
           .interrupted = is_interrupted,
           .scale = plan.record.scale,
           .full_size_jobs = plan.full_size_jobs,
-          .longest_run = plan.longest_run};
+          .longest_run = plan.longest_run,
+          .prices_passes = needs_daily_costs(plan.record)};
 }
 
 void enter_runs(sim::Compared compared, ComparisonRecord& record) {
@@ -75,6 +90,7 @@ void enter_runs(sim::Compared compared, ComparisonRecord& record) {
   record.confirmations = std::move(compared.confirmations);
   record.seeds = compared.seeds;
   if (compared.interrupted) record.stopped = "interrupted";
+  record.recommendations = sim::recommend(record);
 }
 
 // Fills in the record. Returns a status if the command cannot go on.
@@ -295,7 +311,7 @@ std::vector<Vary> read_vary(Args& args) {
 
 Words read_metrics(Args& args) {
   Words known;
-  for (const sim::MetricSpec& spec : sim::metric_specs()) known.emplace_back(spec.name);
+  for (const MetricSpec& spec : metric_specs()) known.emplace_back(spec.name);
   Words out;
   for (const std::string& name : args.list("--metrics")) {
     const auto found = std::ranges::find_if(

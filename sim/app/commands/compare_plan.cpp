@@ -9,11 +9,11 @@
 #include <variant>
 
 #include "model/hash.hpp"
+#include "model/records/metrics.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/shell.hpp"
 #include "sim/os/file.hpp"
 #include "sim/run/long_run.hpp"
-#include "sim/run/metrics/metrics.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/doubts.hpp"
 #include "sim/scenario/builtin.hpp"
@@ -201,6 +201,22 @@ void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& recor
   }
 }
 
+// Then repair traffic says little, because ordinary reads and writes differ in cost too.
+bool replicate_differently(const Scenarios& scenarios, std::uint64_t seed) {
+  std::set<std::string> kinds;
+  std::set<std::uint32_t> copies;
+  for (const auto& cells : scenarios) {
+    for (const sim::Scenario& each : cells) {
+      const auto schedule = each.materialise(seed);
+      if (!schedule || !schedule->cluster.system.name.empty()) return false;
+      kinds.insert(schedule->node.replication.name);
+      // Between cells, this is a condition.
+      if (&each == &cells.front()) copies.insert(schedule->node.partitioning.replication);
+    }
+  }
+  return kinds.size() > 1 || copies.size() > 1;
+}
+
 // A step that writes this many keys stands for a data set.
 void note_small_values(const sim::Scenario& scenario, std::uint64_t seed) {
   constexpr std::size_t kDataSetKeys = 5'000;
@@ -336,7 +352,7 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   out.is_raced = out.goal.is_asked && !command.has_seeds && out.thresholds.empty() &&
                  command.baseline.empty() && command.save_baseline.empty();
   out.settings = job.scenario.resolved();
-  for (const sim::MetricSpec& spec : sim::metric_specs()) {
+  for (const MetricSpec& spec : metric_specs()) {
     out.help.emplace(spec.name, spec.help);
   }
   out.metrics = command.metrics;
@@ -435,6 +451,9 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   if (!scenarios) return tl::unexpected(scenarios.error());
   warn_of_placement(*scenarios, plan->record);
   note_small_values(scenarios->front().front(), plan->record.first_seed);
+  if (Goal& goal = plan->record.goal;
+      !goal.has_metric && replicate_differently(*scenarios, plan->record.first_seed))
+    goal.minimize = "total_day_bytes";
   plan->scenarios = *std::move(scenarios);
   if (auto problem = plan_size(command, *plan)) return tl::unexpected(*std::move(problem));
   return plan;

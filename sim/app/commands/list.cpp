@@ -8,6 +8,7 @@
 #include "model/check.hpp"
 #include "model/distribution.hpp"
 #include "model/mutant.hpp"
+#include "model/records/metrics.hpp"
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "protocols/membership/detector.hpp"
@@ -22,7 +23,6 @@
 #include "sim/faults/fault.hpp"
 #include "sim/history/workload.hpp"
 #include "sim/invariants/invariant.hpp"
-#include "sim/run/metrics/metrics.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/selectors.hpp"
 
@@ -349,8 +349,7 @@ const std::vector<ListKind>& list_kinds() {
        &replications},
       {"conflicts", "Ways to resolve concurrent writes (`conflict:`).", &conflicts},
       {"mutants", "Bugs that rejoin-hunt can plant in the protocols.", &planted_bugs},
-      {"metrics", "Measurements of a run (`expect: { metrics: }`).",
-       &plain_entries<&sim::metric_specs>},
+      {"metrics", "Measurements of a run (`expect: { metrics: }`).", &plain_entries<&metric_specs>},
       {"scenarios", "Built-in scenarios: `rejoin run t0-t5` works in any directory.", nullptr,
        &put_scenario_folders, &list_scenarios, &scenario_names},
   };

@@ -10,6 +10,7 @@
 #include "model/check.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
+#include "sim/explore/compare/pass_price.hpp"
 #include "sim/explore/trial.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/verdict.hpp"
@@ -29,7 +30,7 @@ ComparedRun run_of(const Scenario& scenario, const CompareTask& task,
   auto schedule = draw_runnable(scenario, Variation::of_seed(task.seed));
   if (!schedule) return without_end(schedule.error());
   schedule->preload.scale = task.is_full_size ? 1 : options.scale;
-  return compared_run(*schedule, options.run);
+  return compared_run(*schedule, options.run, options.prices_passes);
 }
 
 // Of the tasks in `asked`, which are in the order of their rounds.
@@ -61,8 +62,9 @@ void assemble(const std::vector<CompareTask>& asked, const FinishedRuns& finishe
 
 }  // namespace
 
-ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
-  const RunRecord record = checked_run(schedule, options);
+ComparedRun compared_run(const Schedule& schedule, const RunOptions& options, bool prices_passes) {
+  RunRecord record = checked_run(schedule, options);
+  if (prices_passes) price_passes(schedule, options, record);
   ComparedRun out;
   out.end = record.verdict == Verdict::unbounded ? RunEnd::unbounded
             : !record.unfired.empty()            ? RunEnd::cut_short
@@ -88,10 +90,12 @@ ComparedRun compared_run(const Schedule& schedule, const RunOptions& options) {
   std::map<std::string, bool> broken;
   for (const Violation& each : record.violations)
     broken[each.invariant] |= promises_all || each.is_guaranteed;
-  for (const auto& [name, is_promised] : broken) out.broken.push_back({name, is_promised});
+  for (const auto& [name, is_promised] : broken)
+    out.broken.push_back({name, is_promised, std::ranges::count(schedule.check, name) != 0});
   if (out.end == RunEnd::whole) {
     out.metrics = record.metrics;
     out.staleness = record.staleness;
+    out.details = record.cost_details;
   }
   for (const Transition& step : record.transitions) {
     StepLag& lag = out.lags.emplace_back();

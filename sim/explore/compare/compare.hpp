@@ -70,6 +70,7 @@ struct CompareOptions {
   FinishedRuns* finished = nullptr;
   // Takes the place of run_tasks.
   std::function<bool(const std::vector<CompareTask>&, FinishedRuns&, const GoesOn&)> elsewhere{};
+  bool prices_passes = false;  // with further runs, if need be (pass_price.hpp)
 };
 
 // `scenarios`: of each strategy its cells.
@@ -82,6 +83,7 @@ struct CompareOptions {
                              FinishedRuns& finished, const GoesOn& goes_on);
 
 // What one of them came to.
-[[nodiscard]] ComparedRun compared_run(const Schedule& schedule, const RunOptions& options);
+[[nodiscard]] ComparedRun compared_run(const Schedule& schedule, const RunOptions& options,
+                                       bool prices_passes = false);
 
 }  // namespace rejoin::sim

@@ -4,27 +4,21 @@
 #include <cstdlib>
 
 #include "reports/comparison/parts.hpp"
+#include "sim/explore/compare/ranking.hpp"
 
 namespace rejoin::sim {
 
 namespace racing {
 namespace {
 
-using reports::Rank;
-using reports::RankedCandidate;
-
 constexpr std::uint64_t kSeedsToDrop = 3;
-
-reports::MetricValues costs(const ComparisonRecord& record, const RankedCandidate& candidate) {
-  return reports::values_of(record, candidate.strategy, record.goal.minimize, candidate.cell);
-}
 
 bool has_clearly_lost(const ComparisonRecord& record, const RankedCandidate& other,
                       const RankedCandidate& best) {
-  if (other.rank == Rank::disqualified) return true;
+  if (other.rank == CandidateRank::disqualified) return true;
   if (other.seeds < kSeedsToDrop || best.seeds < kSeedsToDrop) return false;
-  const std::int64_t cheapest = reports::sorted_of(costs(record, other)).front();
-  const std::int64_t dearest = reports::sorted_of(costs(record, best)).back();
+  const std::int64_t cheapest = reports::sorted_of(oriented_costs(record, other)).front();
+  const std::int64_t dearest = reports::sorted_of(oriented_costs(record, best)).back();
   return cheapest - dearest > std::abs(dearest) / 4;
 }
 
@@ -37,10 +31,10 @@ std::uint64_t seeds_wanted(const ComparisonRecord& record, const RankedCandidate
     return std::abs(difference.value) > std::abs(best.cost.value_or(0)) / 100;
   };
   const bool is_open =
-      other.rank == Rank::tied &&
-      std::ranges::any_of(
-          reports::differences_of(costs(record, other), costs(record, best), record.seeds),
-          is_large);
+      other.rank == CandidateRank::tied &&
+      std::ranges::any_of(reports::differences_of(oriented_costs(record, other),
+                                                  oriented_costs(record, best), record.seeds),
+                          is_large);
   return is_open ? 2 * pairs : pairs;
 }
 
@@ -57,24 +51,23 @@ std::uint64_t seeds_for_best(const ComparisonRecord& record, const RankedCandida
 
 std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
   std::vector<CompareTask> out;
-  const auto run_up_to = [&](const racing::RankedCandidate& candidate, std::uint64_t seeds) {
+  const auto run_up_to = [&](const RankedCandidate& candidate, std::uint64_t seeds) {
     for (std::uint64_t i = candidate.seeds; i < std::min(seeds, record.seeds_asked); ++i) {
       out.push_back(
           {.seed = record.first_seed + i, .cell = candidate.cell, .strategy = candidate.strategy});
     }
   };
-  const reports::Analysis analysis = reports::analyse(record);
-  for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
-    const racing::RankedCandidate* const best = condition.best();
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    const RankedCandidate* const best = condition.best();
     if (best == nullptr) continue;
     std::uint64_t most = racing::seeds_for_best(record, *best);
-    std::vector<const racing::RankedCandidate*> contenders = {best};
-    for (const racing::RankedCandidate& other : condition.candidates) {
+    std::vector<const RankedCandidate*> contenders = {best};
+    for (const RankedCandidate& other : condition.candidates) {
       if (&other == best || racing::has_clearly_lost(record, other, *best)) continue;
       contenders.push_back(&other);
       most = std::max({most, best->seeds, other.seeds, racing::seeds_wanted(record, other, *best)});
     }
-    for (const racing::RankedCandidate* const each : contenders) run_up_to(*each, most);
+    for (const RankedCandidate* const each : contenders) run_up_to(*each, most);
   }
   // Tasks are distinct: no ties.
   std::sort(out.begin(), out.end());
@@ -83,13 +76,13 @@ std::vector<CompareTask> next_seeds(const ComparisonRecord& record) {
 
 std::vector<CompareTask> next_confirmations(const ComparisonRecord& record) {
   std::vector<CompareTask> out;
-  const reports::Analysis analysis = reports::analyse(record);
-  for (const reports::Recommendation& condition : analysis.recommendations.conditions) {
-    const racing::RankedCandidate* const best = condition.best();
-    for (const racing::RankedCandidate& each : condition.candidates) {
-      const bool may_win =
-          each.rank <= racing::Rank::tied ||
-          (each.is_near_limit && (best == nullptr || each.cost < best->ranked_cost()));
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    const RankedCandidate* const best = condition.best();
+    for (const RankedCandidate& each : condition.candidates) {
+      const bool may_win = each.rank <= CandidateRank::tied ||
+                           (each.is_near_limit &&
+                            (best == nullptr || oriented(record.goal, each.cost) <
+                                                    oriented(record.goal, best->ranked_cost())));
       if (!may_win || record.at_full_size(each.strategy, each.cell) != nullptr) continue;
       out.push_back({.seed = record.first_seed,
                      .cell = each.cell,

@@ -4,9 +4,9 @@
 #include <numeric>
 #include <variant>
 
+#include "model/records/metrics.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/metrics/figures.hpp"
-#include "sim/run/metrics/metrics.hpp"
 
 namespace rejoin::sim {
 
@@ -30,8 +30,8 @@ FactSet Costs::interests() const {
   return fact_set<fact::RecordWritten, fact::RecordRemoved, fact::OperationReturned,
                   fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::FaultEnded,
                   fact::StoreRecovered, fact::PartitionDropped, fact::MembersApplied,
-                  fact::MapApplied, fact::RepairStarted, fact::RepairCompleted,
-                  fact::RepairFailed>();
+                  fact::MapApplied, fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed,
+                  fact::HintEnded, fact::SnapshotInstalled, fact::OperationAbandoned>();
 }
 
 void Costs::on_injected(const Step& step, const std::string& /*says*/, const Injection& injection) {
@@ -39,6 +39,7 @@ void Costs::on_injected(const Step& step, const std::string& /*says*/, const Inj
   const MonotonicTime now = run_.kernel.now();
   if (is_steady_) end_steady_state();
   const FaultTraits fault = traits_of(step);
+  if (fault.is_outage && !fault.ended_by_start) causes_.on_outage(now, step.label);
   has_only_crashes_ = has_only_crashes_ && (fault.ended_by_start || fault.starts);
   // Any fault may lead to a removal, and so to a repair.
   begin_repair(now, fault.heals);
@@ -53,6 +54,7 @@ void Costs::in_steady_state(MonotonicTime at, const Fact& fact) {
 
 void Costs::end_steady_state() {
   is_steady_ = false;
+  day_.on_first_fault(run_.kernel, *system_.storage_use());
   const Duration steady = run_.kernel.now().time_since_epoch();
   upkeep_.sample(steady, repair_bytes_of(run_.kernel));
   const PollBytes& polls = system_.storage_use()->poll_bytes;
@@ -62,35 +64,63 @@ void Costs::end_steady_state() {
 
 // A repair that is under way goes on, unless the fault that has ended may have blocked it.
 void Costs::begin_repair(MonotonicTime at, bool ends_fault) {
-  if (!behind_.empty() && (has_only_crashes_ || !ends_fault)) return;
-  if (behind_.empty()) longest_repair_ = std::max(longest_repair_, caught_up_ - outage_ended_);
+  if (is_repairing() && (has_only_crashes_ || !ends_fault)) return;
+  if (!is_repairing()) longest_repair_ = std::max(longest_repair_, caught_up_ - outage_ended_);
   outage_ended_ = at;
   has_traffic_ = false;
+}
+
+void Costs::on_workload(const Step& step, int change) {
+  if (std::holds_alternative<action::Workload>(step.action))
+    day_.on_workloads(change, run_.kernel, *system_.storage_use());
+}
+
+void Costs::on_operation(MonotonicTime at, const Operation& operation, bool has_failed) {
+  has_traffic_ = true;
+  if (!is_repairing()) return;
+  latencies_.add(at - operation.invoked, has_failed);
+  if (!has_failed && changes_key(operation.kind)) look_at_key(at, operation.key, true);
+}
+
+bool Costs::absorb_repair(NodeId node, const Fact& fact) {
+  if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
+    if (started->claims) catching_up_.emplace(node, started->partition);
+  } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
+    catching_up_.erase({node, completed->partition});
+  } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
+    catching_up_.erase({node, failed->partition});
+  } else if (const auto* snapshot = std::get_if<fact::SnapshotInstalled>(&fact)) {
+    snapshots_ += snapshot->group == kClusterGroup ? 0U : 1U;
+  } else {
+    if (is_any<fact::ProcessStarted>(fact))
+      std::erase_if(catching_up_, [node](const auto& each) { return each.first == node; });
+    return is_any<fact::HintEnded>(fact);
+  }
+  return true;
+}
+
+void Costs::look_at_key(MonotonicTime at, const Key& key, bool is_acknowledged) {
+  const KeyHistory* const history = behind_.empty() ? nullptr : run_.world.history_of(key);
+  if (history == nullptr) return;
+  for (const NodeId owner : run_.world.map().owners_of(history->partition))
+    look_at(at, owner, *history,
+            is_acknowledged && catching_up_.contains({owner, history->partition}));
 }
 
 void Costs::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   const World& world = run_.world;
   if (source.twin) return;
+  causes_.absorb(at, source, fact);
   if (is_steady_) return in_steady_state(at, fact);
-  if (is_any<fact::RepairStarted, fact::RepairCompleted, fact::RepairFailed>(fact)) return;
-  const auto changed = [&](const Key& key) {
-    const KeyHistory* const history = behind_.empty() ? nullptr : world.history_of(key);
-    if (history == nullptr) return;
-    for (const NodeId owner : world.map().owners_of(history->partition)) {
-      look_at(at, owner, *history, false);
-    }
-  };
+  if (absorb_repair(source.node, fact)) return;
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
-    if (written->stored) changed(written->key);
+    if (written->stored) look_at_key(at, written->key, false);
   } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
-    changed(removed->key);
+    look_at_key(at, removed->key, false);
   } else if (const auto* returned = std::get_if<fact::OperationReturned>(&fact)) {
-    const Operation& operation = returned->operation;
-    has_traffic_ = true;
-    if (behind_.empty() || operation.result == ResultKind::unavailable) return;
-    latencies_.push_back(at - operation.invoked);
-    // A delete that is acknowledged makes a missing copy current.
-    if (operation.kind == OperationKind::remove) changed(operation.key);
+    on_operation(at, returned->operation, returned->operation.result == ResultKind::unavailable);
+  } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
+    on_operation(at, abandoned->operation, true);
   } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
     const auto* const places = world.node(source.node).records.find(dropped->partition.value);
     if (places == nullptr) return;
@@ -115,7 +145,13 @@ void Costs::look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bo
 
 void Costs::look_at_all(MonotonicTime at) {
   view_ = run_.world.view();
-  if (!behind_.empty()) caught_up_ = at;
+  if (is_repairing()) caught_up_ = at;
+  const PartitionMap& map = run_.world.map();
+  is_replacing_ = std::ranges::any_of(map.moves, [&](const Move& move) {
+    const auto is_member = [this](NodeId owner) { return run_.world.node(owner).member; };
+    const auto copies = std::ranges::count_if(map.owners_of(move.partition), is_member);
+    return std::cmp_less(copies, run_.world.copies_wanted());
+  });
   behind_.clear();
   for (const KeyHistory* const history : run_.world.histories()) {
     for (const NodeId owner : run_.world.map().owners_of(history->partition)) {
@@ -154,19 +190,33 @@ void Costs::add_to(RunRecord& record) {
 
   const Duration end = kernel.now().time_since_epoch();
   if (is_steady_) end_steady_state();
-  if (const auto price = upkeep_.price(end, repair_bytes_of(kernel))) {
-    const std::uint64_t day = price->day_bytes + daily_polls_.peer + daily_polls_.partition;
-    set("steady_day_bytes", day);
-    set("outage_bytes", price->outage_bytes);
-    set("outage_day_bytes", day + price->outage_bytes);
-  }
+  const Upkeep::Price price = upkeep_.price(end, repair_bytes_of(kernel));
+  const std::uint64_t day = price.day_bytes + daily_polls_.peer + daily_polls_.partition;
+  lacks_passes_ = price.lacks_passes;
+  set("steady_day_bytes", day);
+  set("outage_bytes", price.outage_bytes);
+  set("outage_day_bytes", day + price.outage_bytes);
+  set("full_copies", storage.full_copies + snapshots_);
+  causes_.add_to(record.cost_details, run_.schedule.node.sync);
 
   const Duration longest = std::max(longest_repair_, caught_up_ - outage_ended_);
   record.metrics["redundant_after_ns"] =
       is_fully_redundant() ? std::optional(longest.count()) : std::nullopt;
   // A repair may be too short to meet an operation. Without any traffic, nothing is known.
-  if (has_traffic_ || !latencies_.empty())
-    record.metrics["repair_latency_p99_ns"] = percentile_of(latencies_, 99).value_or(0);
+  latencies_.report("repair_latency_p99_ns", 99, record.metrics, record.cost_details);
+  if (has_traffic_ && latencies_.empty()) set("repair_latency_p99_ns", 0);
+}
+
+void Costs::add_totals(RunRecord& record) {
+  day_.add_to(record, run_.kernel, *system_.storage_use(),
+              std::max(run_.schedule.preload.scale, 1U));
+  if (!lacks_passes_) return;
+  for (const char* name :
+       {"steady_day_bytes", "outage_bytes", "outage_day_bytes", "upkeep_day_bytes",
+        "total_day_bytes", "same_zone_day_bytes", "cross_zone_day_bytes"}) {
+    if (record.metrics.contains(name))
+      record.cost_details.without_passes[name] = std::exchange(record.metrics[name], std::nullopt);
+  }
 }
 
 }  // namespace rejoin::sim

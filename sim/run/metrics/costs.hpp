@@ -1,7 +1,8 @@
 // The metrics of MetricOf::cost: what a strategy costs the operator of a cluster.
 //
-// A repair lasts from the end of an outage until the
-// copies that were behind then are current. Writes that are merely on their way do not prolong it.
+// A repair lasts from the end of an outage, or from its start if the node is replaced, until every
+// partition has all its copies and they have caught up. Writes that are merely on their way prolong
+// it only for a replica that is still catching up.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +13,9 @@
 #include <vector>
 
 #include "protocols/node/storage_use.hpp"
+#include "sim/run/metrics/day_traffic.hpp"
+#include "sim/run/metrics/figures.hpp"
+#include "sim/run/metrics/repair_causes.hpp"
 #include "sim/run/metrics/upkeep.hpp"
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/systems/system.hpp"
@@ -29,17 +33,29 @@ class Costs final : public RunObserver {
   [[nodiscard]] FactSet interests() const override;
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
+  void on_fired(const Step& step) override { on_workload(step, 1); }
+  void on_drained(const Step& step, MonotonicTime /*last_invoked*/) override {
+    on_workload(step, -1);
+  }
   void add_to(RunRecord& record);
+  // After the metrics of a scaled run have been scaled up.
+  void add_totals(RunRecord& record);
   // The part of steady_day_bytes that is not repair traffic.
   [[nodiscard]] const PollBytes& daily_polls() const { return daily_polls_; }
   // When the repair that is under way began. None if no copy is behind.
   [[nodiscard]] std::optional<MonotonicTime> repairing_since() const {
-    return behind_.empty() ? std::nullopt : std::optional(outage_ended_);
+    return is_repairing() ? std::optional(outage_ended_) : std::nullopt;
   }
 
  private:
   void in_steady_state(MonotonicTime at, const Fact& fact);
   void end_steady_state();
+  void on_workload(const Step& step, int change);
+  void on_operation(MonotonicTime at, const Operation& operation, bool has_failed);
+  // True if the fact changes no copy.
+  bool absorb_repair(NodeId node, const Fact& fact);
+  void look_at_key(MonotonicTime at, const Key& key, bool is_acknowledged);
+  [[nodiscard]] bool is_repairing() const { return !behind_.empty() || is_replacing_; }
   void begin_repair(MonotonicTime at, bool ends_fault);
   void look_at(MonotonicTime at, NodeId node, const KeyHistory& history, bool may_add);
   void look_at_all(MonotonicTime at);
@@ -48,6 +64,12 @@ class Costs final : public RunObserver {
   const RunView& run_;
   const System& system_;
   Upkeep upkeep_;
+  DayTraffic day_;
+  RepairCauses causes_;
+  bool lacks_passes_ = false;
+  bool is_replacing_ = false;  // a staged move is under way for a partition with a removed owner
+  std::set<std::pair<NodeId, PartitionId>> catching_up_;
+  std::uint64_t snapshots_ = 0;  // that the Raft groups of partitions installed
   PollBytes daily_polls_;
   bool is_steady_ = true;
   bool has_only_crashes_ = true;
@@ -57,7 +79,7 @@ class Costs final : public RunObserver {
   MonotonicTime outage_ended_{};
   MonotonicTime caught_up_{};
   Duration longest_repair_{};        // of the earlier outages
-  std::vector<Duration> latencies_;  // of operations that were answered during a repair
+  Latencies latencies_;              // of operations that ended during a repair
 };
 
 }  // namespace rejoin::sim

@@ -1,6 +1,7 @@
 #include "sim/run/metrics/figures.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "sim/history/transport.hpp"
@@ -39,37 +40,68 @@ Figure percentile_of(std::vector<Duration> times, std::size_t percent) {
   return place->count();
 }
 
+void Latencies::add(Duration took, bool has_failed) {
+  if (has_failed) {
+    ++failed_;
+  } else {
+    answered_.push_back(took);
+  }
+}
+
+void Latencies::report(const std::string& name, std::size_t percent, CostDetails::Metrics& metrics,
+                       CostDetails& details) const {
+  metrics[name] = percentile_of(answered_, percent);
+  if (failed_ == 0) return;
+  std::vector<Duration> all = answered_;
+  all.insert(all.end(), failed_, Duration::max());
+  details.latencies_with_failures[name] = percentile_of(std::move(all), percent);
+}
+
 void ClientFigures::add(const Operation& operation, MonotonicTime until, bool is_given_up) {
   ++operations_;
   first_ = std::min(first_, operation.invoked);
-  const bool refused = operation.result == ResultKind::unavailable;
-  failed_ += refused || is_given_up ? 1 : 0;
-  const MonotonicTime from = refused ? operation.invoked : operation.invoked + kSlow;
-  if (from < until) outages_.emplace_back(from, until);
-  if (!is_answered(operation)) return;
-  ++answered_;
+  const bool has_failed = operation.result == ResultKind::unavailable || is_given_up;
+  failed_ += has_failed ? 1 : 0;
+  add_outage(operation, until, has_failed);
+  if (!has_failed && !is_answered(operation)) return;
   last_ = std::max(last_, until);
-  const Duration took = until - operation.invoked;
-  if (operation.kind == OperationKind::read) reads_.push_back(took);
-  if (changes_key(operation.kind)) writes_.push_back(took);
-  if (operation.kind == OperationKind::transaction) {
-    (history::changes_state(operation) ? writes_ : reads_).push_back(took);
+  answered_ += has_failed ? 0 : 1;
+  const bool is_transaction = operation.kind == OperationKind::transaction;
+  const bool writes =
+      is_transaction ? history::changes_state(operation) : changes_key(operation.kind);
+  if (writes || is_transaction || operation.kind == OperationKind::read)
+    (writes ? writes_ : reads_).add(until - operation.invoked, has_failed);
+}
+
+// A rejection may take no time, but its client has no service until a later operation succeeds.
+void ClientFigures::add_outage(const Operation& operation, MonotonicTime until, bool has_failed) {
+  MonotonicTime from = operation.invoked + kSlow;
+  if (has_failed) {
+    from = failing_since_.try_emplace({operation.id.client, operation.label}, operation.invoked)
+               .first->second;
+  } else if (!failing_since_.empty()) {
+    failing_since_.erase({operation.id.client, operation.label});
   }
+  if (from < until) outages_.emplace_back(from, until);
 }
 
 std::map<std::string, Figure> ClientFigures::finish(
     const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
-    MonotonicTime end) && {
-  for (const Operation& operation : history) {
+    MonotonicTime end, CostDetails& details) && {
+  std::vector<std::reference_wrapper<const Operation>> ordered(history.begin(), history.end());
+  std::ranges::stable_sort(ordered, {},
+                           [](const Operation& each) { return std::pair(each.invoked, each.id); });
+  for (const Operation& operation : ordered) {
     const auto gave_up = given_up.find(operation.id);
     const bool is_given_up = gave_up != given_up.end();
     add(operation, operation.returned.value_or(is_given_up ? gave_up->second : end), is_given_up);
   }
   std::map<std::string, Figure> out;
-  out["read_latency_p50_ns"] = percentile_of(reads_, 50);
-  out["read_latency_p99_ns"] = percentile_of(std::move(reads_), 99);
-  out["write_latency_p50_ns"] = percentile_of(writes_, 50);
-  out["write_latency_p99_ns"] = percentile_of(std::move(writes_), 99);
+  for (const std::size_t percent : {50U, 99U}) {
+    const std::string ending = "_latency_p" + std::to_string(percent) + "_ns";
+    reads_.report("read" + ending, percent, out, details);
+    writes_.report("write" + ending, percent, out, details);
+  }
   out["operations"] = operations_;
   out["failed_operations"] = failed_;
   out["unavailable_ns"] = covered(std::move(outages_)).count();
@@ -83,7 +115,8 @@ std::map<std::string, Figure> ClientFigures::finish(
 std::map<std::string, Figure> client_figures(const std::vector<Operation>& history,
                                              const std::map<RequestId, MonotonicTime>& given_up,
                                              MonotonicTime end) {
-  return ClientFigures().finish(history, given_up, end);
+  CostDetails unused;
+  return ClientFigures().finish(history, given_up, end, unused);
 }
 
 }  // namespace rejoin::sim

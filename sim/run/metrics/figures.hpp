@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "model/history.hpp"
+#include "model/records/cost_details.hpp"
 
 namespace rejoin::sim {
 
@@ -25,13 +26,27 @@ inline constexpr Duration kSlow = 1s;
 // - read_latency_p50_ns, _p99_ns, write_latency_p50_ns, _p99_ns: from invocation to answer, by
 //   nearest rank over the answered (refusals left out). A write is whatever changes a key.
 // - operations; failed_operations: refused or given up.
-// - operations_per_s: answered ones, from the first invocation to the last answer; rounded to the
+// - operations_per_s: answered ones, from the first invocation until the last one ended; rounded to
+// the
 //   nearest; none when that is no time.
 // - unavailable_ns: time in which at least one operation had been open for more than kSlow or was
-//   under way to be refused. A client that gave up waits no more.
+//   going to fail, and the time between consecutive failures of one client in one step.
 [[nodiscard]] std::map<std::string, std::optional<std::int64_t>> client_figures(
     const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
     MonotonicTime end);
+
+class Latencies {
+ public:
+  void add(Duration took, bool has_failed);
+  [[nodiscard]] bool empty() const { return answered_.empty() && failed_ == 0; }
+  // Sets the metric to that percentile of the answered operations, and adds the one with failures.
+  void report(const std::string& name, std::size_t percent, CostDetails::Metrics& metrics,
+              CostDetails& details) const;
+
+ private:
+  std::vector<Duration> answered_;
+  std::size_t failed_ = 0;
+};
 
 // The same, of operations that are added one by one when they have ended.
 class ClientFigures {
@@ -40,11 +55,14 @@ class ClientFigures {
   void add(const Operation& operation, MonotonicTime until, bool is_given_up);
   [[nodiscard]] std::map<std::string, std::optional<std::int64_t>> finish(
       const std::vector<Operation>& history, const std::map<RequestId, MonotonicTime>& given_up,
-      MonotonicTime end) &&;
+      MonotonicTime end, CostDetails& details) &&;
 
  private:
-  std::vector<Duration> reads_;
-  std::vector<Duration> writes_;
+  void add_outage(const Operation& operation, MonotonicTime until, bool has_failed);
+
+  Latencies reads_;
+  Latencies writes_;
+  std::map<std::pair<ClientId, std::string>, MonotonicTime> failing_since_;  // by client and step
   std::vector<std::pair<MonotonicTime, MonotonicTime>> outages_;
   MonotonicTime first_ = kForever;
   MonotonicTime last_{};

@@ -5,7 +5,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+
 #include <utility>
 #include <vector>
 
@@ -17,12 +17,18 @@ namespace rejoin::sim {
 // What `bytes` in the time `measured` come to in the time `wanted`.
 [[nodiscard]] std::uint64_t prorated(std::uint64_t bytes, Duration measured, Duration wanted);
 
+// The mean time between its passes. Zero if it has none.
+[[nodiscard]] Duration pass_period(const SyncOptions::Mechanism& mechanism);
+
 // Times and repair bytes count from the start of the run.
 class Upkeep {
  public:
   struct Price {
     std::uint64_t day_bytes = 0;
     std::uint64_t outage_bytes = 0;
+    // The first pass had not ended in the steady state. Then `day_bytes` includes no pass, and
+    // `outage_bytes` all that ran.
+    bool lacks_passes = false;
   };
 
   explicit Upkeep(const NodeOptions& node);
@@ -31,8 +37,8 @@ class Upkeep {
   void sample(Duration now, std::uint64_t bytes);
   void on_pass_started() { ++open_passes_; }
   void on_pass_ended() { open_passes_ -= open_passes_ != 0 ? 1U : 0U; }
-  // At the end of the run. None if the first pass had not ended in the steady state.
-  [[nodiscard]] std::optional<Price> price(Duration end, std::uint64_t bytes) const;
+  // At the end of the run.
+  [[nodiscard]] Price price(Duration end, std::uint64_t bytes) const;
 
  private:
   using Sample = std::pair<Duration, std::uint64_t>;
@@ -44,6 +50,8 @@ class Upkeep {
 
   Duration period_ = 1ns;          // the longest, with its mean jitter
   Duration first_pass_{};          // by when it has started on every node
+  Duration shortest_ = Duration::max();  // period
+  Sample before_passes_{};
   std::vector<Sample> early_{{}};  // of the first two periods
   Sample last_{};
   std::uint64_t open_passes_ = 0;

@@ -42,11 +42,13 @@ class RunObserver : public TraceSink {
   // For each fact in interests(), after the checkers and the shadow state have processed it.
   virtual void after_fact(MonotonicTime /*at*/, const FactSource&, const Fact&) {}
   virtual void on_fired(const Step&) {}      // before its action
-  virtual void on_completed(const Step&) {}  // after its action and all its operations
+  virtual void on_completed(const Step&) {}  // after its action and its foreground operations
   virtual void on_expired(const Step&) {}    // after its `for:` ended and its fault was reverted
   // After a step has injected its fault. `says` names the targets: `the leader (node-2) pauses`.
   // The injection may have touched nothing.
   virtual void on_injected(const Step&, const std::string& /*says*/, const Injection&) {}
+  // When the last operation of a step has ended, also in the background, and when that began.
+  virtual void on_drained(const Step&, MonotonicTime /*last_invoked*/) {}
   // After the verdict.
   virtual void on_end(const RunRecord& /*record*/) {}
 

@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "model/check.hpp"
+#include "model/records/metrics.hpp"
 #include "model/system.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/long_run.hpp"
 #include "sim/run/metrics/figures.hpp"
-#include "sim/run/metrics/metrics.hpp"
+#include "sim/run/metrics/missed_rate.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/why.hpp"
 #include "sim/run/timeline/step_words.hpp"
@@ -72,6 +73,10 @@ void Recorder::on_fired(const Step& step) {
                                  .label = step.label,
                                  .what = verdict_only_ ? "" : words_of(step),
                                  .nodes = {}});
+}
+
+void Recorder::on_drained(const Step& step, MonotonicTime last_invoked) {
+  if (!verdict_only_) warn_of_missed_rate(step, last_invoked, record_);
 }
 
 void Recorder::on_completed(const Step& step) {
@@ -473,8 +478,8 @@ void Recorder::add_metrics(std::uint64_t keys_with_losses) {
     set_metric(purpose + "_messages", traffic.messages_by_purpose[p]);
     set_metric(purpose + "_bytes", traffic.bytes_by_purpose[p]);
   }
-  for (const auto& [name, value] :
-       std::move(figures_).finish(record_.history, given_up_, kernel_.now())) {
+  for (const auto& [name, value] : std::move(figures_).finish(
+           record_.history, given_up_, kernel_.now(), record_.cost_details)) {
     record_.metrics[name] = value;
   }
   set_metric("stale_ns", static_cast<std::uint64_t>(stale_time_.any(kernel_.now()).count()));

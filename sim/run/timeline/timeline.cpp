@@ -302,6 +302,8 @@ void Timeline::begin_load(std::size_t step, const action::Workload& workload) {
   for (std::uint32_t c = 1; c <= workload.clients; ++c) {
     plan_next(step, ClientId(c), kernel_.now());
   }
+  if (state.operations_left == 0)
+    observers_.notify(&RunObserver::on_drained, schedule_.timeline[step], state.last_invoked);
   if (workload.background || state.operations_left == 0) complete(step);
 }
 
@@ -343,7 +345,8 @@ void Timeline::complete(std::size_t step) {
 void Timeline::count_down(const Operation& operation) {
   const auto at = by_label_.find(operation.label);
   CHECK_THAT(at != by_label_.end());
-  const State& state = steps_[at->second];
+  State& state = steps_[at->second];
+  state.last_invoked = std::max(state.last_invoked, operation.invoked);
   workload_.observe(operation);
   if (state.load && !state.load->is_open()) {
     plan_next(at->second, operation.id.client, kernel_.now());
@@ -355,7 +358,9 @@ void Timeline::count_down(std::size_t step) {
   State& state = steps_[step];
   CHECK_THAT(state.operations_left != 0);
   --operations_open_;
-  if (--state.operations_left == 0) complete(step);
+  if (--state.operations_left != 0) return;
+  observers_.notify(&RunObserver::on_drained, schedule_.timeline[step], state.last_invoked);
+  complete(step);
 }
 
 void Timeline::watch(MonotonicTime at, const FactSource& source, const Fact& fact) {

@@ -104,6 +104,7 @@ class Timeline final : public Agenda {
     // have run are dropped from the front, because a workload has one for each operation.
     std::deque<Act> acts{};
     std::size_t acts_planned = 0;
+    MonotonicTime last_invoked{};  // of its operations that have ended
   };
 
   void reach(std::size_t step);

@@ -187,6 +187,8 @@ class ScheduleReader {
   [[nodiscard]] std::optional<std::string> goal_metric(const Mark& mark, const std::string& name);
   void check_unit(const Tree& value, const Entry& entry, const std::string& metric);
   void read_minimize(const Entry& entry, Goal& out);
+  void read_maximize(const Entry& entry, Goal& out);
+  void read_tolerated(const Entry& entry, Goal& out);
   void read_requirements(const Entry& entry, Goal& out);
   void read_candidates(const Tree& map, ComparisonQuestion& out);
   void read_conditions(const Tree& map, ComparisonQuestion& out);

@@ -1,4 +1,5 @@
 // `goal`, `candidates` and `conditions`: the question that a file puts to `rejoin compare`.
+#include "model/records/metrics.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/format/read.hpp"
 
@@ -32,10 +33,18 @@ const Tree* first_pick(const Tree& tree) {
 }  // namespace
 
 const Form<Goal> ScheduleReader::kGoal = {
-    {"minimize", "goal-metric", "Metric whose median decides (default: repair-bytes)",
+    {"minimize", "goal-metric",
+     "Metric whose lowest median wins (default: repair-bytes, or total-day-bytes if the candidates "
+     "replicate differently)",
      by<&Self::read_minimize>},
+    {"maximize", "goal-metric", "Metric whose highest median wins, instead of `minimize`",
+     by<&Self::read_maximize>},
+    {"tolerate", "invariants",
+     "Invariants of `check` whose violation does not disqualify a candidate",
+     by<&Self::read_tolerated>},
     {"require", "requirements",
-     "Bounds that must hold for every seed; a single value is an upper bound. They add to the "
+     "Bounds that must hold for every seed; a single value is an upper bound, or a lower one if "
+     "more is better. They add to the "
      "defaults, no lost writes and convergence; `any` removes a default",
      by<&Self::read_requirements>},
 };
@@ -51,6 +60,18 @@ std::optional<std::string> ScheduleReader::goal_metric(const Mark& mark, const s
 void ScheduleReader::read_minimize(const Entry& entry, Goal& out) {
   if (!entry.value.is_scalar()) return wrong(entry.value, entry.key, "the name of one metric");
   out.minimize = goal_metric(entry.value.mark, entry.value.text).value_or("");
+  if (std::exchange(out.has_metric, true))
+    problems_.add(entry.mark, "a goal cannot have both `minimize` and `maximize`",
+                  "put a limit on one of the metrics under `require`");
+}
+
+void ScheduleReader::read_maximize(const Entry& entry, Goal& out) {
+  read_minimize(entry, out);
+  out.maximizes = true;
+}
+
+void ScheduleReader::read_tolerated(const Entry& entry, Goal& out) {
+  out.tolerate = read_invariants(entry.value, entry.key);
 }
 
 void ScheduleReader::check_unit(const Tree& value, const Entry& entry, const std::string& metric) {
@@ -70,6 +91,7 @@ void ScheduleReader::read_requirements(const Entry& entry, Goal& out) {
     if (is_ignored(each.key)) continue;
     const auto metric = goal_metric(each.mark, each.key);
     if (!metric) continue;
+    if (*metric == "failed_operations") out.needs_same_service = false;
     std::erase_if(out.require, [&](const Requirement& other) {
       return other.metric == *metric && other.is_default;
     });
@@ -81,7 +103,8 @@ void ScheduleReader::read_requirements(const Entry& entry, Goal& out) {
     }
     if (problems_.size() != before) continue;
     MetricBound bound = read_bound(each);
-    if (!each.value.is_map()) std::swap(bound.equals, bound.at_most);
+    if (!each.value.is_map())
+      std::swap(bound.equals, better_of(*metric) == Better::more ? bound.at_least : bound.at_most);
     if (bound.equals && (bound.at_least || bound.at_most)) {
       problems_.add(each.mark, "`equals` cannot be combined with `at-least` or `at-most`");
     }

@@ -135,13 +135,13 @@ timeline: [{ at: 2m, crash: node-3 }, { after: 1m, wait: true }]
         full, scaled = (self.metrics(OUTAGE, *long, f"preload.scale={scale}")["cross_zone_bytes"] for scale in (1, 4))
         self.assert_within(10, scaled, full)
 
-    def test_costs_that_were_not_measured_are_absent(self):
-        self.assertNotIn("repair_latency_p99_ns", self.metrics(OUTAGE, "sync=rejoin-sync"))
+    def test_costs_that_were_not_measured_have_no_value(self):
+        self.assertIsNone(self.metrics(OUTAGE, "sync=rejoin-sync")["repair_latency_p99_ns"])
         self.assertNotIn("cross_zone_bytes", self.metrics(PRELOAD + "timeline: [{ write: key-1 }]\ncheck: [replicas-converge]"))
 
     def test_upkeep_has_no_price_before_its_first_pass(self):
         for at in ("20s", "60002ms"):
-            self.assertNotIn("outage_day_bytes", self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m", f"timeline.down.at={at}"))
+            self.assertIsNone(self.metrics(OUTAGE, "sync=merkle", "sync.merkle.period=1m", f"timeline.down.at={at}")["outage_day_bytes"])
 
     def test_a_repair_that_fills_a_link_delays_clients(self):
         busy = OUTAGE.replace("label: end, after: 10s, wait: true", "label: end, workload: { for: 30s, rate: 20/s }")

@@ -69,9 +69,9 @@ class Recommendations(Comparison):
 
     def test_the_first_screen_says_where_the_winner_changes(self):
         lines = self.compare(QUESTION + LENGTHS).stdout.splitlines()
-        self.assertEqual(lines[2], "Best by timeline.back.after: hints from 2s to 4s; copy at 40s.")
+        self.assertEqual(lines[2], "Best by time until back: hints from 2s to 4s; copy at 40s.")
         self.assertLess(len(lines), 30)
-        self.assertIn("hints does not converge", next(line for line in lines if line.startswith("With 40s:")))
+        self.assertIn("hints does not converge (hints are kept for 20s; the outage is 40s)", " ".join(" ".join(lines).split()))
 
     def test_conditions_are_not_pooled(self):
         found = self.document(QUESTION + LENGTHS)["recommendations"]
@@ -152,6 +152,8 @@ class BadInput(Comparison):
             ("goal: { require: { repair-bytes: { at-most: 3h } } }", 45, "a size"),
             ("goal: { require: { lost-writes: 1parsec } }", 33, "a whole number"),
             ("goal: { minimize: { pick: [bytes] } }", 19, "cannot have a `pick`"),
+            ("goal: { minimize: bytes, maximize: min-copies }", 26, "cannot have both"),
+            ("goal: { tolerate: no-stale-reed }", 19, "no-stale-read"),
             ("candidates: [merkle, none]", 13, "names to strategies"),
             ("candidates: { a: merkel }", 15, "did you mean `merkle`"),
             ("candidates: { a: { sync: merkle, sync.merkle.perod: 1s } }", 15, "perod"),

@@ -51,7 +51,7 @@ TEST_CASE("figures: percentiles are nearest rank, over what was answered") {
   CHECK(history.figure("write_latency_p99_ns") == ns(7ms));
 }
 
-TEST_CASE("figures: operations a second count from the first invocation to the last answer") {
+TEST_CASE("figures: operations a second count from the first invocation to the last end") {
   History history;
   CHECK_FALSE(history.figure("operations_per_s"));
   for (int i = 0; i < 10; ++i) {
@@ -60,6 +60,8 @@ TEST_CASE("figures: operations a second count from the first invocation to the l
   history.add(OperationKind::write, 11s, std::nullopt, ResultKind::none);
   CHECK(history.figure("operations") == 11);
   CHECK(history.figure("operations_per_s") == 2);  // 10 in 4.75 s
+  history.add(OperationKind::write, 19s, 20s, ResultKind::unavailable);
+  CHECK(history.figure("operations_per_s") == 1);
 }
 
 TEST_CASE("figures: unavailable is when an operation has been open for long, or is refused") {
@@ -71,13 +73,15 @@ TEST_CASE("figures: unavailable is when an operation has been open for long, or 
   history.add(OperationKind::read, 22s, 22s + 500ms, ResultKind::unavailable);  // within
   CHECK(history.figure("unavailable_ns") == ns(2s));
   history.add(OperationKind::read, 30s, 30s + 500ms, ResultKind::unavailable);
-  CHECK(history.figure("unavailable_ns") == ns(2500ms));
+  CHECK(history.figure("unavailable_ns") == ns(9500ms));  // Nothing was served in between.
   CHECK(history.figure("failed_operations") == 2);
   const RequestId given_up =
       history.add(OperationKind::write, 40s, std::nullopt, ResultKind::none).id;
-  CHECK(history.figure("unavailable_ns") == ns(2500ms + 59s));  // to the end
+  CHECK(history.figure("unavailable_ns") == ns(9500ms + 59s));  // to the end
   history.given_up[given_up] = at(50s);
-  CHECK(history.figure("unavailable_ns") == ns(2500ms + 9s));
+  CHECK(history.figure("unavailable_ns") == ns(29s));
+  history.add(OperationKind::read, 35s, 35s + 1ms, ResultKind::value);
+  CHECK(history.figure("unavailable_ns") == ns(9500ms + 10s));
   CHECK(history.figure("failed_operations") == 3);
 }
 

@@ -1,6 +1,6 @@
 // Every metric of a run agrees with an independent computation from the trace, and scenarios that
 // mean the same measure the same.
-#include "sim/run/metrics/metrics.hpp"
+#include "model/records/metrics.hpp"
 
 #include <doctest/doctest.h>
 

@@ -168,6 +168,8 @@ class TracedMetrics final : public sim::TraceSink {
     }
     std::map<std::string, std::multiset<Duration>> latencies = {{"read", {}}, {"write", {}}};
     std::map<MonotonicTime, int> outages;  // how many begin at each moment, less how many end
+    std::map<std::pair<ClientId, std::string>, std::optional<MonotonicTime>> last_failures;
+    MonotonicTime ended{};
     std::multiset<MonotonicTime> answers;
     MonotonicTime first = kForever;
     for (const char* const name :
@@ -182,9 +184,14 @@ class TracedMetrics final : public sim::TraceSink {
       add("failed_operations", refused || abandoned.contains(each.id) ? 1 : 0);
       add("unavailable_reads", refused && is_read ? 1 : 0);
       first = std::min(first, each.invoked);
-      const MonotonicTime from = each.invoked + (refused ? 0s : 1s);
+      const bool has_failed = refused || abandoned.contains(each.id);
+      auto& last_failure = last_failures[{each.id.client, each.label}];
+      const MonotonicTime from =
+          has_failed ? last_failure.value_or(each.invoked) : each.invoked + 1s;
       const MonotonicTime until = each.returned.value_or(
           abandoned.contains(each.id) ? abandoned.at(each.id) : record.virtual_end);
+      last_failure = has_failed ? std::optional(until) : std::nullopt;
+      if (has_failed || each.returned) ended = std::max(ended, until);
       if (from < until) {
         ++outages[from];
         --outages[until];
@@ -207,9 +214,9 @@ class TracedMetrics final : public sim::TraceSink {
       last = at;
     }
     std::optional<std::int64_t>& rate = values_["operations_per_s"];
-    if (answers.empty() || *answers.rbegin() == first) return;
+    if (ended <= first) return;
     rate = std::llround(1e9L * static_cast<long double>(answers.size()) /
-                        static_cast<long double>((*answers.rbegin() - first).count()));
+                        static_cast<long double>((ended - first).count()));
   }
 
   static std::optional<std::int64_t> percentile(const std::multiset<Duration>& all,

@@ -5,43 +5,72 @@
 //
 // Invariants:
 // 1. Conditions are never pooled.
-// 2. A candidate qualifies only if all its runs are valid, keep its guarantees and meet every
+// 2. A candidate qualifies only if all its runs are valid, keep its guarantees and the `check`, and
+// meet every
 //    requirement. One bad seed disqualifies it. If it has a run at full size, that run must be
 //    valid too, and it alone decides whether the limits are met.
 // 3. The qualifying candidate with the least median cost is the best. Another one is tied with it
 //    unless the sign test over their paired seeds says that it costs more.
 // 4. If the estimate of a candidate is refuted, its cost at full size ranks it instead.
+// 5. Failing is no way to win. A candidate that serves clearly fewer operations than another one
+// that
+//    qualifies is disqualified, and in a latency, a failed operation counts as infinitely slow.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "model/records/comparison_record.hpp"
-#include "reports/statistics.hpp"
-
-namespace rejoin::reports {
+namespace rejoin {
 
 inline constexpr std::int64_t kEstimateErrorPercent = 25;  // the most that scaling should cause
 
 // In order of merit.
-enum class Rank : std::uint8_t { best, tied, beaten, disqualified };
-[[nodiscard]] std::string_view to_name(Rank rank);
+enum class CandidateRank : std::uint8_t { best, tied, beaten, disqualified };
+[[nodiscard]] std::string_view to_name(CandidateRank rank);
+
+// Why a candidate does not win.
+struct Defeat {
+  enum class Kind : std::uint8_t {
+    invalid_run,
+    violation,   // of the invariant `subject`
+    unmeasured,  // `subject` is a metric, here and in the next three
+    never,
+    above_limit,  // `value` is the worst
+    below_limit,
+    less_service,  // it served `value` operations, and the candidate `subject` served `best`
+    cost,          // `value` is its cost in the metric `subject`, and `best` that of the winner
+  };
+  Kind kind{};
+  std::string subject{};
+  std::int64_t value = 0;
+  std::int64_t best = 0;
+  std::uint64_t seeds = 0;  // that it concerns; 0: all
+  bool is_at_full_size = false;
+};
+[[nodiscard]] std::string_view to_name(Defeat::Kind kind);
 
 struct RankedCandidate {
+  struct Interval {
+    std::int64_t low = 0;
+    std::int64_t high = 0;
+  };
+
   std::string name;  // `merkle`, or `merkle (period=1m)`
   std::size_t strategy = 0;
   std::size_t cell = 0;
-  Rank rank = Rank::disqualified;
+  CandidateRank rank = CandidateRank::disqualified;
   std::optional<std::int64_t> cost{};            // the median; none if no run measured it
   std::optional<Interval> interval{};            // of the median; none with too few seeds
-  std::string why{};                             // it loses: `costs 3.2 times as much`
+  std::optional<Defeat> defeat{};
   std::uint64_t seeds = 0;                       // that it ran
   std::optional<std::int64_t> full_size_cost{};  // of a winner of scaled runs
   // Only estimates disqualify it, and they are within kEstimateErrorPercent of the limits.
   bool is_near_limit = false;
+  std::size_t common_seeds = 0;  // that all candidates of its condition ran
 
   // Whether the run at full size differs from the estimate by more than kEstimateErrorPercent.
   [[nodiscard]] bool is_refuted() const;
@@ -72,4 +101,4 @@ struct Recommendations {
   bool is_ordered = false;  // there is one path, and its values are quantities
 };
 
-}  // namespace rejoin::reports
+}  // namespace rejoin

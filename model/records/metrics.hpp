@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace rejoin::sim {
+namespace rejoin {
 
 // What it takes to have a value at all.
 enum class MetricOf : std::uint8_t {
@@ -27,14 +27,31 @@ enum class Scaling : std::uint8_t {
   traffic,       // computed from the traffic of each purpose
 };
 
+enum class Better : std::uint8_t { less, more, neither };
+
 struct MetricSpec {
   std::string_view name;
   Scaling scaling{};
+  Better better{};
   std::string_view help;  // one line
   MetricOf of = MetricOf::any;
 };
 
 // By name: what `expect: metrics` may say.
 [[nodiscard]] const std::vector<MetricSpec>& metric_specs();
+[[nodiscard]] Better better_of(std::string_view metric);
+// Whether it is the time until something that may not happen. Any other metric without a value was
+// not measured.
+[[nodiscard]] bool may_be_never(std::string_view metric);
 
-}  // namespace rejoin::sim
+// The parts of total_day_bytes.
+struct TrafficPart {
+  const char* name;
+  const char* metric;
+};
+inline constexpr TrafficPart kTrafficParts[] = {{"client", "client_day_bytes"},
+                                                {"replication", "replication_day_bytes"},
+                                                {"upkeep", "upkeep_day_bytes"},
+                                                {"repair", "outage_bytes"}};
+
+}  // namespace rejoin

@@ -1,0 +1,304 @@
+#include "sim/explore/compare/ranking.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+
+#include "model/math.hpp"
+#include "model/params.hpp"
+#include "model/text/listing.hpp"
+#include "reports/comparison/parts.hpp"
+#include "reports/terminal/page.hpp"
+
+namespace rejoin::sim {
+
+namespace ranking {
+namespace {
+
+using reports::kNever;
+using reports::MetricValues;
+using Kind = Defeat::Kind;
+using Runs = std::vector<const ComparedRun*>;
+
+// Whether the operator chooses it together with the strategy.
+bool is_parameter(const VariedPath& varied) {
+  const std::string section = normal_name(varied.path.substr(0, varied.path.find('.')));
+  return section == "sync" || section == "replicate" || section == "fetch";
+}
+
+std::string candidate_name(const ComparisonRecord& record, std::size_t strategy, std::size_t cell) {
+  const std::vector<std::string> values = record.values_of(cell);
+  std::string parameters;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const VariedPath& varied = record.vary[i];
+    if (!is_parameter(varied) || !varied.is_had_by(strategy)) continue;
+    const std::string last = varied.path.substr(varied.path.rfind('.') + 1);
+    const bool is_ambiguous = std::ranges::count_if(record.vary, [&](const VariedPath& other) {
+                                return other.path.ends_with("." + last);
+                              }) > 1;
+    append_item(parameters, (is_ambiguous ? varied.path : last) + "=" + values[i]);
+  }
+  const std::string& name = record.strategies[strategy];
+  return parameters.empty() ? name : name + " (" + parameters + ")";
+}
+
+Runs runs_of(const ComparisonRecord& record, const RankedCandidate& candidate) {
+  Runs out;
+  for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell)) {
+    if (run.end != RunEnd::skipped) out.push_back(&run);
+  }
+  return out;
+}
+
+// Invariant 5.
+std::optional<std::int64_t> ranked_value(const ComparedRun& run, const std::string& metric) {
+  static_assert(kNever == Duration::max().count());
+  const auto& latencies = run.details.latencies_with_failures;
+  return latencies.contains(metric) ? latencies.at(metric) : reports::metric_of(run, metric);
+}
+
+// Of the runs that measured it.
+std::vector<std::int64_t> sorted_values(const Runs& runs, const std::string& metric) {
+  MetricValues values;
+  for (const ComparedRun* run : runs) values.push_back(ranked_value(*run, metric));
+  return reports::sorted_of(values);
+}
+
+std::optional<Defeat> unmet(const Requirement& wanted, const Runs& runs) {
+  const std::vector<std::int64_t> sorted = sorted_values(runs, wanted.metric);
+  const auto defeat = [&](Kind kind, std::int64_t worst, std::ptrdiff_t seeds) {
+    return Defeat{.kind = kind,
+                  .subject = wanted.metric,
+                  .value = worst,
+                  .seeds = static_cast<std::uint64_t>(seeds) % runs.size()};
+  };
+  if (sorted.size() < runs.size() && !wanted.is_default)
+    return defeat(Kind::unmeasured, 0, std::ssize(runs) - std::ssize(sorted));
+  if (sorted.empty()) return std::nullopt;
+  if (sorted.back() == kNever) return defeat(Kind::never, 0, std::ranges::count(sorted, kNever));
+  if (wanted.at_most && sorted.back() > *wanted.at_most)
+    return defeat(Kind::above_limit, sorted.back(),
+                  sorted.end() - std::ranges::upper_bound(sorted, *wanted.at_most));
+  if (wanted.at_least && sorted.front() < *wanted.at_least)
+    return defeat(Kind::below_limit, sorted.front(),
+                  std::ranges::lower_bound(sorted, *wanted.at_least) - sorted.begin());
+  return std::nullopt;
+}
+
+// Names the first violated invariant that `counts`.
+template <class Counts>
+std::optional<Defeat> violation(const Runs& runs, Counts counts) {
+  std::map<std::string, std::uint64_t> seeds;
+  for (const ComparedRun* run : runs) {
+    for (const BrokenInvariant& each : run->broken) {
+      if (counts(each)) ++seeds[each.invariant];
+    }
+  }
+  if (seeds.empty()) return std::nullopt;
+  return Defeat{.kind = Kind::violation,
+                .subject = seeds.begin()->first,
+                .seeds = seeds.begin()->second % runs.size()};
+}
+
+// The limits, moved outwards by `percent`.
+Requirement widened(Requirement wanted, std::int64_t percent) {
+  const auto margin = [percent](std::int64_t limit) {
+    return static_cast<std::int64_t>(std::abs(static_cast<double>(limit)) / 100 *
+                                     static_cast<double>(percent));
+  };
+  if (wanted.at_most)
+    *wanted.at_most += std::min(margin(*wanted.at_most), kNever - *wanted.at_most);
+  if (wanted.at_least) *wanted.at_least -= margin(*wanted.at_least);
+  return wanted;
+}
+
+// The runs may miss the limits by `percent`.
+std::optional<Defeat> disqualification(const Goal& goal, const Runs& runs, std::int64_t percent) {
+  if (std::ranges::any_of(runs, [](const ComparedRun* run) { return run->end != RunEnd::whole; }))
+    return Defeat{.kind = Kind::invalid_run};
+  if (auto broken = violation(runs, [](const auto& each) { return each.promised; })) return broken;
+  for (const Requirement& wanted : goal.require) {
+    if (auto missed = unmet(widened(wanted, percent), runs)) return missed;
+  }
+  if (auto missing = unmet({.metric = goal.minimize}, runs)) return missing;
+  return violation(runs, [&goal](const BrokenInvariant& each) {
+    return each.is_listed && std::ranges::count(goal.tolerate, each.invariant) == 0;
+  });
+}
+
+void assess(const ComparisonRecord& record, RankedCandidate& candidate) {
+  const Goal& goal = record.goal;
+  const Runs runs = ranking::runs_of(record, candidate);
+  const ComparedRun* const full = record.at_full_size(candidate.strategy, candidate.cell);
+  candidate.defeat = disqualification(goal, runs, full == nullptr ? 0 : kEstimateErrorPercent);
+  candidate.is_near_limit =
+      record.scale > 1 && candidate.defeat && !disqualification(goal, runs, kEstimateErrorPercent);
+  if (full != nullptr && !candidate.defeat) {
+    candidate.defeat = disqualification(goal, {full}, 0);
+    if (candidate.defeat) candidate.defeat->is_at_full_size = true;
+  }
+  candidate.rank = candidate.defeat ? CandidateRank::disqualified : CandidateRank::beaten;
+  candidate.seeds = runs.size();
+  if (full != nullptr) candidate.full_size_cost = ranked_value(*full, goal.minimize);
+  const std::vector<std::int64_t> sorted = sorted_values(runs, goal.minimize);
+  if (sorted.empty()) return;
+  candidate.cost = reports::nearest_rank(sorted, 50);
+  std::vector<reports::Paired> seeds;
+  seeds.reserve(sorted.size());
+  for (const std::int64_t cost : sorted) seeds.push_back({.value = cost, .seed = seeds.size()});
+  if (const auto interval = reports::median_interval(std::move(seeds)))
+    candidate.interval = RankedCandidate::Interval{interval->low, interval->high};
+}
+
+struct Service {
+  std::int64_t offered = 0;
+  std::int64_t served = 0;
+};
+
+// The sums of its first `seeds` runs.
+Service service_of(const ComparisonRecord& record, const RankedCandidate& candidate,
+                   std::uint64_t seeds) {
+  Service sum;
+  for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell)
+                                    .first(static_cast<std::size_t>(seeds))) {
+    const std::int64_t operations = reports::metric_of(run, "operations").value_or(0);
+    sum.offered += operations;
+    sum.served += operations - reports::metric_of(run, "failed_operations").value_or(0);
+  }
+  return sum;
+}
+
+bool is_clearly_less(const Service& own, const Service& rival) {
+  constexpr std::int64_t kShortfallPercentMax = 5;
+  // Candidates with other clients draw other arrivals. This is three standard deviations of that.
+  const auto noise = static_cast<std::int64_t>(
+      3 * integer_sqrt(static_cast<std::uint64_t>(own.offered + rival.offered)));
+  const std::int64_t by_chance = std::clamp<std::int64_t>(rival.offered - own.offered, 0, noise);
+  return rival.served - own.served - by_chance > rival.served * kShortfallPercentMax / 100;
+}
+
+// Invariant 5. Two candidates are compared on the seeds that both have run.
+void require_same_service(const ComparisonRecord& record,
+                          std::vector<RankedCandidate>& candidates) {
+  std::vector<RankedCandidate> rivals = candidates;
+  std::erase_if(rivals, [](const RankedCandidate& each) { return each.defeat.has_value(); });
+  for (RankedCandidate& each : candidates) {
+    for (const RankedCandidate& rival : rivals) {
+      if (each.defeat) break;
+      const std::uint64_t seeds = std::min(each.seeds, rival.seeds);
+      const Service own = service_of(record, each, seeds);
+      const Service most = service_of(record, rival, seeds);
+      if (!is_clearly_less(own, most)) continue;
+      const auto runs = static_cast<std::int64_t>(seeds);
+      each.rank = CandidateRank::disqualified;
+      each.defeat = Defeat{.kind = Kind::less_service,
+                           .subject = rival.name,
+                           .value = own.served / runs,
+                           .best = most.served / runs};
+    }
+  }
+}
+
+void rank(const ComparisonRecord& record, std::vector<RankedCandidate>& candidates) {
+  const auto merit = [&record](const RankedCandidate& each) {
+    return std::pair(each.rank, oriented(record.goal, each.ranked_cost()).value_or(kNever));
+  };
+  std::ranges::stable_sort(candidates, {}, merit);
+  RankedCandidate& best = candidates.front();
+  if (best.rank == CandidateRank::disqualified) return;
+  best.rank = CandidateRank::best;
+  for (RankedCandidate& other : candidates) {
+    if (other.rank != CandidateRank::beaten) continue;
+    const auto more = reports::differences_of(oriented_costs(record, other),
+                                              oriented_costs(record, best), record.seeds);
+    const bool is_tied = best.is_refuted() || other.is_refuted()
+                             ? other.ranked_cost() == best.ranked_cost()
+                             : reports::sign_of(more) != '>';
+    if (is_tied) {
+      other.rank = CandidateRank::tied;
+      continue;
+    }
+    other.defeat = Defeat{.kind = Kind::cost,
+                          .subject = record.goal.minimize,
+                          .value = other.ranked_cost().value_or(0),
+                          .best = best.ranked_cost().value_or(0),
+                          .is_at_full_size = other.is_refuted()};
+  }
+  std::ranges::stable_sort(candidates, {}, merit);
+}
+
+// The candidates of each condition, not yet assessed.
+std::vector<Recommendation> conditions_of(const ComparisonRecord& record) {
+  std::vector<Recommendation> out;
+  std::map<std::vector<std::string>, std::size_t> places;
+  for (std::size_t strategy = 0; strategy < record.strategies.size(); ++strategy) {
+    for (std::size_t cell = 0; cell < record.cells(); ++cell) {
+      const std::vector<std::string> all = record.values_of(cell);
+      std::vector<std::string> values;
+      bool is_repeat = false;  // the cell varies a parameter that the strategy does not have
+      for (std::size_t i = 0; i < all.size(); ++i) {
+        const VariedPath& varied = record.vary[i];
+        if (!is_parameter(varied)) values.push_back(all[i]);
+        is_repeat = is_repeat || (!varied.is_had_by(strategy) && all[i] != varied.values.front());
+      }
+      if (is_repeat) continue;
+      const auto [place, is_new] = places.emplace(values, out.size());
+      if (is_new) out.emplace_back().values = values;
+      out[place->second].candidates.push_back(
+          {.name = candidate_name(record, strategy, cell), .strategy = strategy, .cell = cell});
+    }
+  }
+  return out;
+}
+
+}  // namespace
+}  // namespace ranking
+
+std::optional<std::int64_t> oriented(const Goal& goal, std::optional<std::int64_t> cost) {
+  return cost && goal.maximizes ? -*cost : cost;
+}
+
+std::vector<std::optional<std::int64_t>> oriented_costs(const ComparisonRecord& record,
+                                                        const RankedCandidate& candidate) {
+  reports::MetricValues out;
+  for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell))
+    out.push_back(oriented(record.goal, ranking::ranked_value(run, record.goal.minimize)));
+  return out;
+}
+
+Recommendations recommend(const ComparisonRecord& record) {
+  if (record.seeds == 0) return {};
+  std::vector<Recommendation> conditions = ranking::conditions_of(record);
+  // The default goal is about sync strategies, and needs a choice.
+  const bool has_choice =
+      !reports::compares_systems(record) && conditions.front().candidates.size() > 1;
+  if (!record.goal.is_asked && !has_choice) return {};
+  for (Recommendation& condition : conditions) {
+    for (RankedCandidate& each : condition.candidates) ranking::assess(record, each);
+    const std::uint64_t fewest =
+        std::ranges::min(condition.candidates, {}, &RankedCandidate::seeds).seeds;
+    for (RankedCandidate& each : condition.candidates)
+      each.common_seeds = static_cast<std::size_t>(fewest);
+    if (record.goal.needs_same_service) ranking::require_same_service(record, condition.candidates);
+    ranking::rank(record, condition.candidates);
+  }
+  Recommendations out;
+  out.scale = record.scale;
+  std::map<std::string, double> sizes;  // of the values that are quantities
+  for (const VariedPath& varied : record.vary) {
+    if (ranking::is_parameter(varied)) continue;
+    out.paths.push_back(varied.path);
+    for (std::size_t i = 0; i < varied.sizes.size(); ++i) {
+      if (const std::optional<double>& size = varied.sizes[i]) sizes[varied.values[i]] = *size;
+    }
+  }
+  out.is_ordered = out.paths.size() == 1 && sizes.size() == conditions.size();
+  if (out.is_ordered) {
+    std::ranges::stable_sort(conditions, {},
+                             [&](const Recommendation& each) { return sizes.at(each.values[0]); });
+  }
+  out.conditions = std::move(conditions);
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,21 @@
+// Ranks the candidates of a comparison by the rules in model/records/recommendation.hpp.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "model/records/comparison_record.hpp"
+
+namespace rejoin::sim {
+
+[[nodiscard]] Recommendations recommend(const ComparisonRecord& record);
+
+// Negated if the goal maximizes, so that less is always better.
+[[nodiscard]] std::optional<std::int64_t> oriented(const Goal& goal,
+                                                   std::optional<std::int64_t> cost);
+// For each seed; none if the candidate did not run it, or did not measure the cost.
+[[nodiscard]] std::vector<std::optional<std::int64_t>> oriented_costs(
+    const ComparisonRecord& record, const RankedCandidate& candidate);
+
+}  // namespace rejoin::sim
