@@ -281,7 +281,25 @@ export interface Ghost {
 
 /** Several strategies, the same seeds. */
 /** What a scenario with a `goal` or `candidates` asks, and the answer. */
+/** A candidate's bytes for a day. Each is a median, so the parts may not add up exactly. */
+export interface DailyTraffic {
+  name: string;
+  client: number;
+  replication: number;
+  upkeep: number;
+  repair: number;
+  total: number;
+  /** Null without a topology. */
+  cross_zone: number | null;
+}
+
 export interface Question {
+  /** A row for each candidate in each condition. */
+  candidates: { heads: string[]; rows: string[][]; caption: string };
+  warnings: string[];
+  traffic: { condition: string; bars: DailyTraffic[] }[];
+  /** Each varied path in words. */
+  path_words: string[];
   goal: string;
   answer: string;
   /** A table with a row for each condition. */
@@ -385,6 +403,8 @@ export interface Metric {
 
 /** What a strategy came to in one cell. */
 export interface Outcome {
+  /** The seeds that it ran. */
+  seeds?: number;
   /** Runs that say nothing: their process died, a step never fired, or they reached their bound. */
   invalid: number;
   /** In how many runs it did not hold, and in how many of these it was promised. */

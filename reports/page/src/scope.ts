@@ -82,7 +82,21 @@ export class Scope {
 
   /** ` with PATH=VALUE`, for a caption; empty where nothing is varied. */
   where(): string {
-    return this.data.cells.length > 1 ? ` with ${this.data.cells[this.cell]}` : '';
+    return this.data.cells.length > 1 ? ` with ${this.cell_words(this.cell)}` : '';
+  }
+
+  /** A question speaks of `outage`. Without one, the path stays as it was typed. */
+  path_words(path: number): string {
+    return this.data.question?.path_words[path] ?? this.data.vary[path].path;
+  }
+
+  cell_words(cell: number): string {
+    const { cells, question, vary } = this.data;
+    if (!question) return cells[cell];
+    return vary.reduce(
+      (text, { path }, i) => text.replace(`${path}=`, () => `${this.path_words(i)} `),
+      cells[cell],
+    );
   }
 
   /** The run that is chosen. */

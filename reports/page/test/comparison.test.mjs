@@ -36,6 +36,25 @@ test('a question is answered first, as text, and fits a phone', async () => {
     answer: 'Best by after: <b>hints</b> at 5m; merkle at 6h.',
     heads: ['after', 'best', 'repair bytes', '95% interval', 'runner-up', 'its cost'],
     rows: [['5m', 'hints', '2.1 KiB', '1.9 KiB..2.5 KiB', 'merkle', '20.5 KiB']],
+    candidates: { heads: ['candidate', 'cost'], rows: [['hints', '2.1 KiB']], caption: 'Costs' },
+    warnings: [],
+    path_words: ['outage'],
+    traffic: [
+      {
+        condition: '5m',
+        bars: [
+          {
+            name: '<b>hints</b>',
+            client: 10,
+            replication: 20,
+            upkeep: 30,
+            repair: 40,
+            total: 100,
+            cross_zone: null,
+          },
+        ],
+      },
+    ],
     losers: ['With 5m: merkle costs 9.9 times as much.'],
     disqualified: names.map((_, i) => (i === 1 ? [0] : [])),
     settings: `format: 1\nname: ${'long'.repeat(40)}\n`,
@@ -44,7 +63,17 @@ test('a question is answered first, as text, and fits a phone', async () => {
   const { page, close } = await open(browser, write_page('question', asked).url, PHONE);
   assert.equal(await text(page, '.comparison h2'), 'Recommendation');
   assert.equal(await text(page, '.recommendation .finding'), asked.question.answer);
-  assert.deepEqual(await rows_of(page, 'recommendation'), asked.question.rows);
+  assert.deepEqual(await rows_of(page, 'recommendation'), [
+    ...asked.question.candidates.rows,
+    ...asked.question.rows,
+  ]);
+  assert.equal(await text(page, '.daily ol b'), '<b>hints</b>');
+  const widths = await page
+    .locator('.daily .stack i')
+    .evaluateAll((all) =>
+      all.map((each) => Math.round((10 * each.offsetWidth) / each.parentNode.offsetWidth)),
+    );
+  assert.deepEqual(widths, [1, 2, 3, 4]);
   assert.equal(await page.locator('.growing polyline').count(), names.length);
   assert.equal(await page.locator('.growing .cross').count(), 1);
   assert.equal(

@@ -8,6 +8,7 @@ import { segmented } from '../controls';
 import { h } from '../dom';
 import { Scope } from '../scope';
 import { curves } from './curves';
+import { daily_traffic } from './daily_traffic';
 import { figures } from './figures';
 import { growth } from './growth';
 import { decision_map } from './map';
@@ -43,6 +44,7 @@ export const comparison: Make<ComparisonData> = (data, store) => {
       { class: 'view comparison', 'aria-label': 'comparison' },
       verdict_head(data),
       question && recommendation(question),
+      question && daily_traffic(question),
       question && costs?.element,
       question && assumptions(data, question),
       where && h('div', { class: 'where' }, where.element),
@@ -132,10 +134,10 @@ function cell_control(scope: Scope): Control {
   const { data, store } = scope;
   const set = (cell: string): void => store.set({ cell: Number(cell), seed: null }, true);
   const get = (): string => String(scope.cell);
-  const [{ path, values }] = data.vary;
+  const [{ values }] = data.vary;
   if (data.vary.length === 1 && values.join('').length < 56)
     return segmented<string>(
-      path,
+      scope.path_words(0),
       values.map((value, i): [string, string, string] => [String(i), value, data.cells[i]]),
       get,
       set,
@@ -144,7 +146,7 @@ function cell_control(scope: Scope): Control {
   const select = h(
     'select',
     { 'aria-label': 'configuration' },
-    ...data.cells.map((name, i) => h('option', { value: i }, name)),
+    ...data.cells.map((_, i) => h('option', { value: i }, scope.cell_words(i))),
   );
   select.addEventListener('change', () => set(select.value));
   return {

@@ -27,11 +27,7 @@ export function curves(scope: Scope): Curves | null {
     .filter(({ cells }) => cells.some(({ curve }) => curve.copies.length > 0))
     .sort((a, b) => sum(a) - sum(b));
   if (list.length === 0) return null;
-  // One scale for all cells, so that they can be compared.
-  const all = list.flatMap((strategy) => strategy.cells);
-  const most = Math.max(...all.map(({ curve }) => Math.max(0, ...curve.copies))) || 1;
-  const slot = Math.min(...all.map(({ curve }) => curve.slot_ns));
-  const [start, end] = eventful(all);
+  let { most, slot, start, end } = extent(list.map((strategy) => scope.outcome(strategy)));
 
   const rows = list.map((strategy) => {
     const index = data.strategies.indexOf(strategy);
@@ -57,6 +53,7 @@ export function curves(scope: Scope): Curves | null {
   let x = scaleLinear([start, end], [0, 1]);
 
   function draw(): void {
+    ({ most, slot, start, end } = extent(list.map((strategy) => scope.outcome(strategy))));
     const width = foot.clientWidth || 640;
     x = scaleLinear([start, end], [1, width - 16]);
     const ticks = x.ticks(width < 500 ? 4 : 8);
@@ -154,6 +151,13 @@ export function curves(scope: Scope): Curves | null {
     },
     update: draw,
   };
+}
+
+/** Of one condition: on the axes of a six-hour outage, one of five minutes would be invisible. */
+function extent(all: Outcome[]): { most: number; slot: number; start: number; end: number } {
+  const most = Math.max(...all.map(({ curve }) => Math.max(0, ...curve.copies))) || 1;
+  const [start, end] = eventful(all);
+  return { most, slot: Math.min(...all.map(({ curve }) => curve.slot_ns)), start, end };
 }
 
 /** undefined: the runs have ended. */

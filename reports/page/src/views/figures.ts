@@ -73,11 +73,20 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
       show: ({ strategy, cell }) =>
         h(
           'span',
-          {},
+          { class: 'unbroken' },
           inline_glyph(data.strategies.indexOf(strategy), scope.standing(strategy, cell)),
           breakable(strategy.name),
-          data.cells.length > 1 ? h('div', { class: 'sub' }, breakable(data.cells[cell])) : null,
         ),
+    },
+    {
+      name: 'condition',
+      value: (row) => row.cell,
+      show: (row) => h('span', { class: 'unbroken' }, breakable(scope.cell_words(row.cell))),
+    },
+    {
+      name: 'seeds',
+      number: true,
+      value: (row) => scope.outcome(row.strategy, row.cell).seeds ?? data.seeds,
     },
     {
       name: data.subject === 'system' ? 'checks' : 'guarantees',
@@ -113,9 +122,11 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
     })),
   ];
   // Systems of others promise what the file checks, and no more.
-  const of_strategies = ['other checks', 'front'];
+  const hidden = data.subject === 'strategy' ? [] : ['other checks', 'front'];
+  if (data.cells.length === 1) hidden.push('condition');
+  if (!data.question?.raced) hidden.push('seeds');
   const rows = sheet(
-    columns.filter((each) => data.subject === 'strategy' || !of_strategies.includes(each.name)),
+    columns.filter((each) => !hidden.includes(each.name)),
     () => data.strategies.flatMap((strategy) => data.cells.map((_, cell) => ({ strategy, cell }))),
   );
   return {
@@ -128,7 +139,7 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
     update() {
       pick.update();
       rows.update(
-        `${TITLES[figure()]} over ${plural(data.seeds, 'seed')}${data.cells.length > 1 ? ', for each configuration' : ''}`,
+        `${TITLES[figure()]} over ${data.question?.raced ? 'the seeds of each row' : plural(data.seeds, 'seed')}${data.cells.length > 1 ? ', for each configuration' : ''}`,
       );
     },
   };

@@ -35,7 +35,7 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
   );
   const path_pick = picker(
     'by',
-    paths.map((i) => [data.vary[i].path, data.vary[i].path]),
+    paths.map((i) => [data.vary[i].path, scope.path_words(i)]),
     (v) => store.set({ by: v === data.vary[paths[0]].path ? null : v }, true),
   );
   const picture = s('svg', { role: 'img' });
@@ -50,7 +50,8 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
     const plot = { left: narrow ? 54 : 66, right: width - names_room, top: 22 };
     const bottom = HEIGHT - 44;
     const all = growth_of(scope, name(), by());
-    const { path, values, sizes } = data.vary[by()];
+    const { values, sizes } = data.vary[by()];
+    const path = scope.path_words(by());
     const known = sizes as number[];
     const X = make_ruler({
       name: '',
@@ -221,9 +222,9 @@ export function growth(scope: Scope): { element: HTMLElement; update(): void } |
       metric_pick.value = name();
       path_pick.value = data.vary[by()].path;
       const others = data.vary.length > 1;
-      note.textContent = `Marks are medians, vertical lines span the 10th to the 90th percentile, and sloped lines ${data.question ? 'join the medians. A crossed mark does not qualify' : 'are fits'}.${others ? ` Other settings as in ${data.cells[scope.cell]}.` : ''}`;
+      note.textContent = `Marks are medians, vertical lines span the 10th to the 90th percentile, and sloped lines ${data.question ? 'join the medians. A crossed mark does not qualify' : 'are fits'}.${others ? ` Other settings as in ${scope.cell_words(scope.cell)}.` : ''}`;
       draw();
-      rows.update(`${scope.words(name())} by ${data.vary[by()].path}, over all runs`);
+      rows.update(`${scope.words(name())} by ${scope.path_words(by())}, over all runs`);
     },
   };
 }

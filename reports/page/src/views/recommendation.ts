@@ -6,25 +6,31 @@ import { command, h } from '../dom';
 import { plural } from '../format';
 import { framed, plain_table, titled_row } from '../table';
 
-export function recommendation(question: Question): HTMLElement {
-  const rows = question.rows.map(([title, ...cells]) =>
+function text_table(heads: string[], texts: string[][], caption: string): HTMLElement {
+  const rows = texts.map(([title, ...cells]) =>
     titled_row(
       title,
       cells.map((cell) => h('td', {}, cell)),
     ),
   );
-  const table = framed(plain_table(null, question.heads, rows), question.costs);
+  return framed(plain_table(null, heads, rows), caption).element;
+}
+
+export function recommendation(question: Question): HTMLElement {
+  const { heads, rows, caption } = question.candidates;
   return h(
     'section',
     { class: 'recommendation', 'aria-labelledby': 'recommendation' },
     h('h2', { id: 'recommendation' }, 'Recommendation'),
     h('p', {}, question.goal),
     h('p', { class: 'finding calm' }, h('b', {}, question.answer)),
-    table.element,
+    ...question.warnings.map((sentence) => h('p', { class: 'finding' }, sentence)),
+    text_table(heads, rows, caption),
     question.scale > 1
       ? h('p', { class: 'note' }, 'All other values and charts on this page are estimates too.')
       : '',
     ...question.losers.map((sentence) => h('p', { class: 'note' }, sentence)),
+    text_table(question.heads, question.rows, 'The winner and the runner-up'),
   );
 }
 
