@@ -71,6 +71,10 @@ class Answer {
   json all_;
 };
 
+doctest::Approx about(double calculated) {
+  return doctest::Approx(calculated).epsilon(0.15);
+}
+
 template <class Claim>
 void with_every_seed(const Claim& claim) {
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
@@ -266,6 +270,41 @@ TEST_CASE("question production: hints beat a full copy after a short outage" *
   const json all = json::parse(done.out);
   CHECK(all.at("scale") == 2);
   CHECK(all.at("recommendations").at(0).at("best") == "hinted-handoff");
+}
+
+TEST_CASE("question regions: hints carry each missed write to both remote copies" *
+          doctest::test_suite("extended")) {
+  const Answer answer("regions.yaml");
+  CHECK(answer.best(0) != "raft");
+  with_every_seed([&](std::uint64_t seed) {
+    // 300 writes for two copies, and every 10 s a probe on each of the eight cut paths.
+    CHECK(answer.of("hints", 0, seed, "repair_cross_zone_bytes") ==
+          about((300 * 2 + 30 * 8) * 4'000));
+    CHECK(answer.of("raft", 0, seed, "unavailable_ns") == about(300e9));
+  });
+}
+
+TEST_CASE("question replace-node: the copy takes its size divided by the limit" *
+          doctest::test_suite("extended")) {
+  const Answer answer("replace-node.yaml");
+  CHECK(answer.best(0) == "limit-5MB");
+  with_every_seed([&](std::uint64_t seed) {
+    CHECK(answer.of("limit-2MB", 0, seed, "redundant_after_ns") == about(200e9 / 2));
+    CHECK(answer.of("limit-5MB", 0, seed, "redundant_after_ns") == about(200e9 / 5));
+    CHECK(answer.of("unlimited", 0, seed, "redundant_after_ns") == about(200e9 / 10));
+  });
+}
+
+TEST_CASE("question rolling-restart: a grace period below the outage undoes deletes" *
+          doctest::test_suite("extended")) {
+  const Answer answer("rolling-restart.yaml");
+  CHECK(answer.best(0) != "merkle-short-grace");
+  with_every_seed([&](std::uint64_t seed) {
+    // Two writes a second for three minutes, plus a tenth for the trees; or all data three times.
+    CHECK(answer.of("merkle", 0, seed, "repair_bytes") == about(2 * 180 * 4'000 * 1.1));
+    CHECK(answer.of("full-copy", 0, seed, "repair_bytes") == about(3 * 5'000 * 4'000));
+    CHECK(answer.of("merkle-short-grace", 0, seed, "lost_writes") > 0);
+  });
 }
 
 TEST_CASE("question files: each has a test here") {
