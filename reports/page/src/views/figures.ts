@@ -73,15 +73,19 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
       show: ({ strategy, cell }) =>
         h(
           'span',
-          { class: 'unbroken' },
+          { class: data.question ? 'unbroken' : null },
           inline_glyph(data.strategies.indexOf(strategy), scope.standing(strategy, cell)),
           breakable(strategy.name),
+          // Without a question, conditions are whole paths, which are too wide for a column.
+          data.cells.length > 1 && !data.question
+            ? h('div', { class: 'sub' }, breakable(data.cells[cell]))
+            : null,
         ),
     },
     {
       name: 'condition',
       value: (row) => row.cell,
-      show: (row) => h('span', { class: 'unbroken' }, breakable(scope.cell_words(row.cell))),
+      show: (row) => breakable(scope.cell_words(row.cell)),
     },
     {
       name: 'seeds',
@@ -123,7 +127,7 @@ export function figures(scope: Scope): { element: HTMLElement; update(): void } 
   ];
   // Systems of others promise what the file checks, and no more.
   const hidden = data.subject === 'strategy' ? [] : ['other checks', 'front'];
-  if (data.cells.length === 1) hidden.push('condition');
+  if (data.cells.length === 1 || !data.question) hidden.push('condition');
   if (!data.question?.raced) hidden.push('seeds');
   const rows = sheet(
     columns.filter((each) => !hidden.includes(each.name)),
