@@ -63,8 +63,8 @@ struct RankedCandidate {
   std::size_t strategy = 0;
   std::size_t cell = 0;
   CandidateRank rank = CandidateRank::disqualified;
-  std::optional<std::int64_t> cost{};            // the median; none if no run measured it
-  std::optional<Interval> interval{};            // of the median; none with too few seeds
+  std::optional<std::int64_t> cost{};  // the median; none if no run measured it
+  std::optional<Interval> interval{};  // of the median; none with too few seeds
   std::optional<Defeat> defeat{};
   std::uint64_t seeds = 0;                       // that it ran
   std::optional<std::int64_t> full_size_cost{};  // of a winner of scaled runs

@@ -46,7 +46,7 @@ class SearchSettings {
   // Together they hold each alternative of each pick, and both ends of each range.
   std::vector<Values> variants_;
   std::set<std::string> checked_;
-  const FeatureSpace* features_;  // of the scenario, which outlives this; may be null
+  const FeatureSpace* features_;          // of the scenario, which outlives this; may be null
   mutable std::vector<Values> examples_;  // of the features, read when they are first needed
 };
 

@@ -159,7 +159,7 @@ class AcknowledgementsDurable final : public Invariant {
   }
 
   std::map<NodeId, Machine> machines_;
-  std::map<Key, std::vector<RequestId>> open_;     // unacknowledged writes
+  std::map<Key, std::vector<RequestId>> open_;       // unacknowledged writes
   FlatMap<std::vector<NodeId>, RequestId> holders_;  // for which it has ever been durable
   bool merges_values_ = false;
   bool is_blind_ = false;

@@ -78,8 +78,8 @@ class Costs final : public RunObserver {
   std::uint64_t view_ = 0;                           // World::view, when all were looked at
   MonotonicTime outage_ended_{};
   MonotonicTime caught_up_{};
-  Duration longest_repair_{};        // of the earlier outages
-  Latencies latencies_;              // of operations that ended during a repair
+  Duration longest_repair_{};  // of the earlier outages
+  Latencies latencies_;        // of operations that ended during a repair
 };
 
 }  // namespace rejoin::sim

@@ -48,8 +48,8 @@ class Upkeep {
     return first_pass_ != 0ns && now % period_ == 0ns;
   }
 
-  Duration period_ = 1ns;          // the longest, with its mean jitter
-  Duration first_pass_{};          // by when it has started on every node
+  Duration period_ = 1ns;                // the longest, with its mean jitter
+  Duration first_pass_{};                // by when it has started on every node
   Duration shortest_ = Duration::max();  // period
   Sample before_passes_{};
   std::vector<Sample> early_{{}};  // of the first two periods
