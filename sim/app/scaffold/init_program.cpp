@@ -85,7 +85,7 @@ nemesis:
   mode: outages
   faults:
     crash: {{ every: 1s..3s, for: 500ms..2s }}
-    blink: {{ fault: crash, every: 2s..6s, for: 1ms..20ms, target: nodes }}
+    blink: {{ fault: restart, every: 2s..6s, target: nodes, wipe: false }}
     lost-replies: {{ fault: loss, every: 2s..6s, for: 200ms..1s, share: 100%, from: nodes, to: clients, one-way: true }}
     {isolate_off}isolate: {{ every: 1s..3s, for: 500ms..2s }}{isolate_hint}
 {off}check: [linearizable]
