@@ -326,7 +326,8 @@ TEST_CASE("aggregates: the JSON and the page have the results of each cell" *
       CAPTURE(cell);
       const Runs runs = grid.runs(s, cell);
       const json& outcome = shown.at("cells").at(cell);
-      check_keys(outcome, " invalid broken front promises peak summary curve ");
+      check_keys(outcome, " invalid seeds broken front promises peak summary curve ");
+      CHECK(outcome.at("seeds") == runs.size());
       CHECK(outcome.at("summary").size() == 4);
       for (const auto& item : said.at("cells").at(cell).items()) {
         check_summary(item.value(), runs, grid.runs(0, cell), item.key());

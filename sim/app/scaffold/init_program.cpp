@@ -86,7 +86,7 @@ nemesis:
   faults:
     crash: {{ every: 1s..3s, for: 500ms..2s }}
     blink: {{ fault: restart, every: 2s..6s, target: nodes, wipe: false }}
-    lost-replies: {{ fault: loss, every: 2s..6s, for: 200ms..1s, share: 100%, from: nodes, to: clients, one-way: true }}
+    {off}lost-replies: {{ fault: loss, every: 2s..6s, for: 200ms..1s, share: 100%, from: nodes, to: clients, one-way: true }}
     {isolate_off}isolate: {{ every: 1s..3s, for: 500ms..2s }}{isolate_hint}
 {off}check: [linearizable]
 )",

@@ -166,8 +166,8 @@ TEST_CASE("fuzz command: a failure is saved, shrunk, runs red, and green once a 
   }
   CHECK(stale);
   // The next campaign begins with what this one saved, and keeps it.
-  const Finished second =
-      rejoin({"fuzz", kFuzz, "--sync", "none", "--runs", "1", "--save-dir", scratch.path("found")});
+  const Finished second = rejoin(
+      {"fuzz", kFuzz, "--sync", "none", "--seeds", "4..4", "--save-dir", scratch.path("found")});
   CHECK(second.status == 1);
   CHECK(has(second.out, "still fails"));
   CHECK(has(second.out, "reproduce  rejoin run " + scratch.path("found")));

@@ -291,7 +291,8 @@ TEST_CASE("question replace-node: the copy takes its size divided by the limit" 
   with_every_seed([&](std::uint64_t seed) {
     CHECK(answer.of("limit-2MB", 0, seed, "redundant_after_ns") == about(200e9 / 2));
     CHECK(answer.of("limit-5MB", 0, seed, "redundant_after_ns") == about(200e9 / 5));
-    CHECK(answer.of("unlimited", 0, seed, "redundant_after_ns") == about(200e9 / 10));
+    // An election adds up to 6 s if the node was the leader.
+    CHECK(answer.of("unlimited", 0, seed, "redundant_after_ns") == about(200e9 / 10 + 3e9));
   });
 }
 

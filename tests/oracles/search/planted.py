@@ -22,7 +22,9 @@ def hunt(program: Path, bug: str, folder: str) -> int | None:
     """Prints a row, and returns the number of faults after shrinking."""
 
     def run(*words: str) -> str:
-        return subprocess.run([program, "--bug", bug, *words], cwd=folder, capture_output=True, text=True, check=False).stdout
+        # An interrupted shrink reports the smallest scenario so far.
+        limit = ["timeout", "--foreground", "--signal=INT", "29"] if words[0] == "shrink" else []
+        return subprocess.run([*limit, program, "--bug", bug, *words], cwd=folder, capture_output=True, text=True, check=False).stdout
 
     before = processor_seconds()
     report = json.loads(run(*"fuzz everything -j 2 --runs 1000000 --max-time 30s --max-failures 1 --no-shrink --out json=-".split()))

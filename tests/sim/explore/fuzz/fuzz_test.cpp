@@ -424,7 +424,7 @@ TEST_CASE("fuzz: what was found and not shrunk is shrunk by the next campaign, o
   const std::string slug = first.record.groups.front().slug;
   CHECK(first.record.groups.front().saved.ends_with("/schedule.yaml"));
   // Its seeds show nothing; what is there is still to be done.
-  FuzzOptions next{.seeds = {1, 1}};
+  FuzzOptions next{.seeds = {4, 4}};
   const Scenario quiet = partition_rejoin("none");
   const FuzzResult second = run_fuzz(quiet, folder.path(), next);
   const ReplayedFailure* replayed = replayed_of(second.record, slug);
