@@ -1,6 +1,7 @@
 // Runs SWIM on node-1 against scripted members. `suspect N VERSION ACCUSER`, `alive N VERSION` and
 // `down N VERSION` deliver a rumor.
 #include <doctest/doctest.h>
+#include <set>
 #include <sstream>
 
 #include "protocols/membership/swim/protocol.hpp"
