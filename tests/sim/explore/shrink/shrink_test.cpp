@@ -249,8 +249,8 @@ TEST_CASE("shrink: of partition-rejoin without sync is left what T0-T5 is made o
           doctest::test_suite("extended")) {
   Workers workers({.count = 2}, trial_work({.expectations = false}));
   std::uint64_t last = 0;
-  // Seed 1 fails in another way, by a lost message and a power cut.
-  for (const std::uint64_t from : {2u, 4u, 43u}) {
+  // Seeds 1 and 2 fail in another way, by a lost message and a power cut.
+  for (const std::uint64_t from : {4u, 43u}) {
     const auto failure = stale_read_from(from);
     REQUIRE(failure.has_value());
     const auto& [schedule, signature] = *failure;
