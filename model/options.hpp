@@ -176,6 +176,8 @@ struct CoordinatorOptions {
   bool sloppy = false;
   // A read fetches the value from one replica, and only its hash from the others.
   bool digests = false;
+  // The clients' try-timeout, which tells when a request was sent. 0: each try is dated anew.
+  Duration client_try{};
 };
 
 struct SyncOptions {

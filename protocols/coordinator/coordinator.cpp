@@ -57,6 +57,7 @@ void Coordinator::Impl::handle(Address from, const ClientRequest& message) {
     }
     request = Request();
     request.message = message;
+    date_if_sent_before_start(request.message);
     request.client = from;
     configuring.erase(message.id.client);
     env.disarm(TimerId(message.id.client.value));
@@ -70,6 +71,16 @@ void Coordinator::Impl::handle(Address from, const ClientRequest& message) {
     return answer(request, ResultKind::ok);  // the answer was lost, the effect was not
   }
   if (again) start(request);
+}
+
+// Such a request may be a duplicate of one that the previous process has acknowledged. Like a
+// retry, it takes the client's time, so that it cannot overwrite the writes that followed it.
+void Coordinator::Impl::date_if_sent_before_start(ClientRequest& message) const {
+  const Duration uptime = env.now() - started;
+  if (uptime >= options.client_try || message.issued != WallTime{} || message.expires == WallTime{})
+    return;
+  const WallTime sent = message.expires - options.client_try;
+  if (sent < env.wall_now() - uptime) message.issued = sent;
 }
 
 void Coordinator::Impl::start(Request& request) {
@@ -246,7 +257,9 @@ Coordinator::Coordinator(Env& machine, NodeBus& bus, NodeId self, CoordinatorOpt
                                    coordination, partitioning, layout)) {}
 Coordinator::~Coordinator() = default;
 
-void Coordinator::start() {}
+void Coordinator::start() {
+  impl_->started = impl_->env.now();
+}
 
 bool Coordinator::Impl::on_request(Address from, const ClientRequest& message) {
   const bool is_level = coordination.requests != nullptr || message.level <= kLastConsistency;

@@ -94,6 +94,8 @@ struct Coordinator::Impl {
         fallbacks(partitioning, cluster_state, layout),
         machines(layout) {}
 
+  void date_if_sent_before_start(ClientRequest& message) const;
+
   // Handlers of messages; false as of Component::on_message.
   [[nodiscard]] bool on_message(Address from, MessageKind kind, ByteView body);
   [[nodiscard]] bool on_hint(Address from, const HintedWrite& message);
@@ -193,6 +195,7 @@ struct Coordinator::Impl {
   // Whom this node has asked something and not heard since, and since when. Hosts of members only.
   std::map<Address, MonotonicTime> unanswered;
   std::set<Address> map_watchers;  // clients that have this node's map; at most kWatchersMax
+  MonotonicTime started{};
   WallTime last_reading{};
   Version last_version;
 };

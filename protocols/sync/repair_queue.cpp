@@ -44,9 +44,8 @@ void RepairQueue::add(RepairRequest request) {
                 .accept_unrepaired = false,
                 .failures = 0,
                 .not_before = context_.env.now(),
-                .asked_at = std::nullopt,
-                .had_data = false};
-  if (context_.store.ready()) remember_store(wanted);
+                .asked_at = std::nullopt};
+  if (context_.store.ready()) wanted.asked_at = context_.store.last_sequence();
   enqueue(std::move(wanted));
 }
 
@@ -120,18 +119,12 @@ void RepairQueue::enqueue(Wanted wanted) {
   wanted.failures = std::max(wanted.failures, known.failures);
   if (known.asked_at && (!wanted.asked_at || *known.asked_at < *wanted.asked_at)) {
     wanted.asked_at = known.asked_at;
-    wanted.had_data = known.had_data;
   }
   // A pass that waited here goes on with others, and no second one waits in its place.
   const std::optional<RepairRequest> taken_over =
       known.request.claims ? std::nullopt : std::optional(std::move(known.request));
   known = std::move(wanted);
   if (taken_over) tell_ended(*taken_over);
-}
-
-void RepairQueue::remember_store(Wanted& wanted) const {
-  wanted.asked_at = context_.store.last_sequence();
-  wanted.had_data = context_.store.record_count(wanted.request.partition) > 0;
 }
 
 void RepairQueue::schedule(MonotonicTime when) {
@@ -180,7 +173,7 @@ void RepairQueue::start(Wanted wanted) {
   const std::uint64_t number = ++started_[partition];
   const auto monotonic = static_cast<std::uint64_t>(context_.env.now().time_since_epoch().count());
   const auto wall = static_cast<std::uint64_t>(context_.env.wall_now().time_since_epoch().count());
-  if (!wanted.asked_at) remember_store(wanted);
+  if (!wanted.asked_at) wanted.asked_at = context_.store.last_sequence();
 
   Repair repair;
   repair.question = {.repair = mix(mix(monotonic, wall), mix(partition.value, number)),
@@ -198,7 +191,7 @@ void RepairQueue::start(Wanted wanted) {
     const std::size_t others = owners / 2 + 1 - (own_counts ? 1 : 0);
     return std::min(std::max<std::size_t>(others, 1), repair.next.size());
   };
-  const bool own_counts = wanted.had_data && vouches_(partition) && !context_.may_be_replaced();
+  const bool own_counts = vouches_(partition) && !context_.may_be_replaced();
   switch (wanted.request.rule) {
     case SourceRule::first:
     case SourceRule::freshest:

@@ -99,8 +99,6 @@ class RepairQueue final : public SourceListener {
     // When this was asked for, as a sequence of the store (none: it was not ready, until the first
     // try): a wipe spares what came later.
     std::optional<std::uint64_t> asked_at;
-    // Whether this node had data then: what a failed try copied does not count for a quorum.
-    bool had_data = false;
   };
   enum class Phase : std::uint8_t { probing, copying, settling };
   struct Repair {
@@ -136,7 +134,6 @@ class RepairQueue final : public SourceListener {
   void tell_ended(const RepairRequest& request, PassEnd end = PassEnd::failed) const;
   [[nodiscard]] bool is_mine(const RepairRequest& request) const;
   void enqueue(Wanted wanted);
-  void remember_store(Wanted& wanted) const;
   void schedule(MonotonicTime when);
   void start(Wanted wanted);
   void avoid_duplicates(Repair& repair);

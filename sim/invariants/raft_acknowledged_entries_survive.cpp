@@ -89,12 +89,13 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     MonotonicTime counted{};
     Cause shortened{};  // what made the log end where it does
     GroupId group;
+    LogIndex longest;    // before it was last cut
     LogIndex forgotten;  // an earlier server of this node may have acknowledged up to here
   };
 
   static void forget(Server& server) {
     Server fresh;
-    fresh.forgotten = std::max(server.forgotten, server.last);
+    fresh.forgotten = std::max({server.forgotten, server.longest, server.last});
     server = std::move(fresh);
   }
 
@@ -136,6 +137,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
 
   static void cut(Server& server, LogIndex last, Cause cause) {
     if (last >= server.last) return;
+    server.longest = std::max(server.longest, server.last);
     server.last = last;
     server.durable = std::min(server.durable, last);
     for (Unsynced& each : server.unsynced) each.last = std::min(each.last, last);

@@ -106,10 +106,12 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
   // An election must not wait for a replica that has handed over its data and left for good.
   Leadership before = known.state;
   const ClusterState& cluster = context_.cluster.state();
-  std::erase_if(before.eligible, [&cluster](const Holder& each) {
+  const auto has_left = [&cluster](const Holder& each) {
     const auto left = final_departure(cluster, each.node, cluster.highest_incarnation(each.node));
     return left && left->drains && cluster.find(each.node) == nullptr;
-  });
+  };
+  std::erase_if(before.eligible, has_left);
+  if (context_.settings.acks != Acks::majority) std::erase_if(before.in_sync, has_left);
   const Leadership next =
       decide(before, {.settings = context_.settings,
                       .owners = owners,
@@ -117,7 +119,8 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
                       .live = live,
                       .ballots = ballots_[partition],
                       .change = is_asked ? &change->second : nullptr,
-                      .is_patient = elected_ > context_.env.now() - kFoundersWait});
+                      .is_patient = elected_ > context_.env.now() - kFoundersWait,
+                      .leaving = departing_members(cluster)});
   if (context_.bus.is_audited()) audit_decision(context_, before, next);
   // A new version answers the primary, even if nothing else has changed.
   if (is_asked || next != known.state) out.writes[partition.value] = {known.version, encode(next)};

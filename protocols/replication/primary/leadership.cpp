@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/mutant.hpp"
+#include "protocols/node/node_list.hpp"
 
 namespace rejoin::replication::primary {
 
@@ -114,8 +115,10 @@ class Decision {
     const Holders& safe = next_.in_sync.empty() ? next_.eligible : next_.in_sync;
     Holders out = live_owners();
     std::erase_if(out, [&](const Holder& each) { return find_holder(safe, each.node) == nullptr; });
-    // A former owner may be the only one with all entries.
+    // A former owner may be the only one with all entries. One that is leaving must not take
+    // writes, because its removal may already be under way.
     for (const Holder& each : safe) {
+      if (!counts_votes() && each.node != next_.last && contains(in_.leaving, each.node)) continue;
       if (in_.live.contains(each.node) && find_holder(out, each.node) == nullptr) {
         out.push_back(each);
       }

@@ -71,6 +71,7 @@ struct Situation {
   const std::map<NodeId, Ballot>& ballots;
   const Change* change = nullptr;  // of the current version
   bool is_patient = false;         // it still waits for the founders to register
+  std::vector<NodeId> leaving{};   // members that are removed once their partitions have moved
 };
 
 [[nodiscard]] Leadership decide(const Leadership& before, const Situation& situation);

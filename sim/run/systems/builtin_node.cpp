@@ -62,7 +62,10 @@ class BuiltinNode final : public System {
       : schedule_(schedule),
         options_(schedule.node),
         may_found_cluster_(may_found_cluster(schedule)),
-        retires_members_(any_fault(schedule, &FaultTraits::removes_member)) {}
+        retires_members_(any_fault(schedule, &FaultTraits::removes_member)) {
+    if (schedule.client.timestamps == Timestamps::first_try)
+      options_.coordinator.client_try = schedule.client.try_timeout;
+  }
 
   void add_nodes(Kernel& kernel, bool* /*dispatching*/) const override {
     std::vector<Founder> founders;
@@ -359,7 +362,7 @@ class BuiltinNode final : public System {
   }
 
   const Schedule& schedule_;
-  const NodeOptions& options_;
+  NodeOptions options_;
   bool may_found_cluster_;
   bool retires_members_;
   mutable std::shared_ptr<Commons> commons_;  // of the nodes that add_nodes made

@@ -63,13 +63,21 @@ check: [raft-acknowledged-entries-survive]
     def test_a_repair_ignores_the_answers_of_its_earlier_rounds(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/late_round"))
 
+    def test_a_duplicate_does_not_overwrite_later_writes_after_a_restart(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/duplicate_after_restart"))
+
+    def test_a_new_disk_is_not_blamed_for_the_losses_of_the_old_one(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/wiped_after_lost_sync"))
+
+    def test_a_former_owner_that_is_leaving_is_not_elected(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/leaver_in_sync"))
+
     def test_restarted_nodes_wait_for_a_dead_owner_once_and_not_for_each_partition(self):
         report = self.report("""
 membership: { remove-after: never }
 versions: timestamp
 sync: merkle
 client: { write: quorum }
-preload: { keys: key-1..key-1000 }
 timeline: [{ at: 2s, crash: node-1 }, write: key-1..key-50, crash: node-3, restart: [node-1, node-2], { after: 20m, wait: true }]
 check: [replicas-converge]
 """)
