@@ -213,6 +213,12 @@ void Durability::on_stored(const World& world, FactTime now, const ShadowKey& ke
   review(world, now, key.history);
   const auto found = missing_.find(key.history->number);
   if (found == missing_.end()) return;
+  // A former owner that still takes writes has not been passed over: the key's history goes on
+  // there.
+  std::erase_if(found->second, [&](const Missing& each) {
+    return each.is_stranded && written.cause == fact::WriteCause::foreground &&
+           written.replaced == each.write && world.older(each.write, written.origin);
+  });
   for (Missing& each : found->second) {
     if (each.hidden_by.is_none() && world.older(each.write, written.origin))
       each.hidden_by = written.origin;

@@ -72,6 +72,9 @@ check: [raft-acknowledged-entries-survive]
     def test_a_former_owner_that_is_leaving_is_not_elected(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/leaver_in_sync"))
 
+    def test_a_write_that_is_overwritten_where_it_is_stored_is_not_lost(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/overwritten_on_former_owners"))
+
     def test_restarted_nodes_wait_for_a_dead_owner_once_and_not_for_each_partition(self):
         report = self.report("""
 membership: { remove-after: never }
