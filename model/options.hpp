@@ -196,6 +196,8 @@ struct SyncOptions {
   // Limits the repair traffic that a node sends, and that which it receives. 0: no limit.
   std::uint64_t throttle_bytes_per_s = 0;
   std::uint32_t page_items = 4096;  // lowers the size of every batch that is counted in items
+  // Each key stands for this many (`preload.scale`). Batches, trees and ranges shrink to match.
+  std::uint32_t scale = 1;
 };
 
 // The source of the timestamp of a write.

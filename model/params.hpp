@@ -46,8 +46,9 @@ struct ParamSpec {
   std::vector<std::string_view> choices;  // of ParamType::choice
   enum class Role : std::uint8_t {
     other,
-    node_limit,  // it limits a node as a whole, so a scaled run divides it
+    node_limit,  // a rate or an amount of data, so a scaled run divides it
     pause,       // pending work may wait this long without being stuck
+    capacity,    // a node_limit that overflows, so a scaled run must keep room for many records
   };
   Role role = Role::other;
 

@@ -33,7 +33,7 @@ struct Preload {
 
   NumberedKeys keys{};
   std::uint64_t value_bytes = 0;
-  // Only one in so many partitions is simulated (sim/run/scaling.hpp). 0: the file does not say.
+  // Only one in so many keys is simulated (sim/run/scaling). 0: the file does not say.
   std::uint32_t scale = 0;
 
   [[nodiscard]] bool empty() const { return keys.count == 0; }

@@ -176,6 +176,7 @@ struct Workload {
   // Those of Schedule::preload. If there are any, they stand in for empty `keys`, and values are
   // sized (model/sized_value.hpp).
   NumberedKeys preloaded{};
+  NumberedKeys sampled_from{};  // in a scaled run, the keys for which `preloaded` stands
 };
 struct Inject {
   std::string fault;                // a registered fault

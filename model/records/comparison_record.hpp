@@ -173,7 +173,7 @@ struct ComparisonRecord {
   std::vector<std::string> flags;  // of each strategy, that every run of it has: ` --set a=b`
   std::string all_flags;           // that the comparison was given: ` --set a=b`; may be empty
   bool is_raced = false;           // candidates got only as many seeds as their rank needed
-  std::uint32_t scale = 1;  // above 1, the metrics of `runs` are estimates (sim/run/scaling.hpp)
+  std::uint32_t scale = 1;         // above 1, the metrics of `runs` are estimates (sim/run/scaling)
   std::vector<Confirmation> confirmations;
   Recommendations recommendations{};  // see sim/explore/compare/ranking.hpp
 
@@ -188,6 +188,7 @@ struct ComparisonRecord {
   [[nodiscard]] std::vector<std::string> values_of(std::size_t cell) const;
   // `path=value, path=value`; empty where nothing was varied.
   [[nodiscard]] std::string name_of(std::size_t cell) const;
+  std::string distortion{};  // why the estimates at this scale may be far off, if they may
 };
 
 }  // namespace rejoin

@@ -19,12 +19,13 @@ enum class MetricOf : std::uint8_t {
   cost,      // the built-in node in a comparison, with `preload`, or if `expect` names it
 };
 
-// How a run of a part of the partitions estimates the metric for all of them (scaling.hpp).
+// How a run on a sample of the keys estimates the metric for all of them (sim/run/scaling).
 enum class Scaling : std::uint8_t {
   unknown,  // it has no value in such a run
   same,
-  proportional,  // a sum over the partitions
-  traffic,       // computed from the traffic of each purpose
+  proportional,  // a sum over the keys or the operations
+  traffic,       // the network counts it at full size
+  lower_bound,   // it may be higher at full size, so no limit can be checked against it
 };
 
 enum class Better : std::uint8_t { less, more, neither };

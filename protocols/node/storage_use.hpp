@@ -4,25 +4,15 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
-
-#include "model/ids.hpp"
 
 namespace rejoin {
-
-// Consensus traffic of partitions: followers' polls, and the heartbeats of their Raft groups.
-struct PollBytes {
-  std::uint64_t peer = 0;       // grows with the pairs of nodes that share a partition
-  std::uint64_t partition = 0;  // grows with the partitions
-};
 
 struct StorageUse {
   std::uint64_t read_bytes = 0;      // keys and values, as if no record were cached
   std::uint64_t retained_bytes = 0;  // hints, backlogs and replication logs of running nodes
   std::uint64_t retained_bytes_max = 0;
-  // By owner: of hints that were sent again, to find out if it is back.
-  std::map<NodeId, std::uint64_t> probe_bytes;
-  PollBytes poll_bytes;
+  // Consensus traffic of partitions: followers' polls, and the heartbeats of their Raft groups.
+  std::uint64_t poll_bytes = 0;
   std::uint64_t full_copies = 0;  // that replaced a primary's log or a backlog
 };
 

@@ -210,7 +210,7 @@ void Raft::send_node_heartbeats() {
   for (auto& [node, link] : links_.all()) {
     if (link.shares_group) {
       env_.send_message(links_.address_of(node), heartbeat, Purpose::consensus, now);
-      use_.poll_bytes.peer += bytes;
+      use_.poll_bytes += bytes;
     }
   }
   next_node_heartbeats_ = env_.now() + links_.interval();

@@ -470,7 +470,7 @@ template <class Frame>
   if (owner_ == nullptr) return;
   const std::size_t bytes_each = env_.frame_of(frame).size() / due.size();
   for (const auto& beat : frame.beats) {
-    if (beat.header.group != kClusterGroup) use_.poll_bytes.partition += bytes_each;
+    if (beat.header.group != kClusterGroup) use_.poll_bytes += bytes_each;
   }
 }
 

@@ -24,7 +24,7 @@ namespace rejoin::reconcile {
 
 class LeafIndex {
  public:
-  explicit LeafIndex(const MerkleShape& shape) : tree_(shape) {}
+  explicit LeafIndex(const MerkleShape& shape, std::uint32_t scale = 1) : tree_(shape, scale) {}
 
   void put(std::string_view key, const Fingerprint& fingerprint);
   void erase(std::string_view key);  // nothing when it is absent

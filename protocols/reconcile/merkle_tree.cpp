@@ -42,8 +42,10 @@ std::uint32_t MerkleShape::leaves() const {
   return 1U << (static_cast<std::uint32_t>(std::countr_zero(fanout)) * depth);
 }
 
-MerkleTree::MerkleTree(const MerkleShape& shape)
-    : shape_(shape), fanout_bits_(static_cast<std::uint32_t>(std::countr_zero(shape.fanout))) {
+MerkleTree::MerkleTree(const MerkleShape& shape, std::uint32_t scale)
+    : shape_(shape),
+      scale_(scale),
+      fanout_bits_(static_cast<std::uint32_t>(std::countr_zero(shape.fanout))) {
   CHECK_THAT(!shape.problem());
 }
 
@@ -110,7 +112,7 @@ std::uint32_t MerkleTree::leaf_of(std::string_view key) const {
 std::uint32_t MerkleTree::leaf_of(const Hash128& key_hash) const {
   // Mixed: all keys of a partition may agree in some bits of a hash that placed them there.
   const std::uint64_t place = mix(mix(key_hash.high, shape_.salt), key_hash.low);
-  return static_cast<std::uint32_t>(place >> (64 - bits_below(0)));
+  return static_cast<std::uint32_t>(place >> (64 - bits_below(0))) / scale_;
 }
 
 LeafRange MerkleTree::leaves_of(TreeNode node) const {

@@ -75,7 +75,9 @@ struct NodeSummary {
 
 class MerkleTree {
  public:
-  explicit MerkleTree(const MerkleShape& shape);  // one without a problem
+  // The shape has no problem. If the items are a sample of one in `scale`, they use only that share
+  // of the leaves, which are then as full as with all items.
+  explicit MerkleTree(const MerkleShape& shape, std::uint32_t scale = 1);
 
   // `before`: what the tree was last told of the key, none when nothing; `after`: none when it is
   // gone. Whoever gets `before` wrong spoils the sums for good. At most 2^32 - 1 items.
@@ -153,6 +155,7 @@ class MerkleTree {
   void resize(std::size_t slots);
 
   MerkleShape shape_;
+  std::uint32_t scale_;
   std::uint32_t fanout_bits_;
   NodeSummary root_;
   std::vector<Slot> slots_;  // the root is not in it

@@ -235,10 +235,14 @@ RangeExchange::RangeExchange(const RangeOptions& options) : options_(options) {
   CHECK_THAT(options_.valid());
 }
 
-std::vector<RangeRequest> RangeExchange::start(const OrderedReplica& mine) {
+std::vector<RangeRequest> RangeExchange::start(const OrderedReplica& mine, std::uint32_t scale) {
   CHECK_THAT(number_ == 0);
   range_detail::ListWriter out;
-  out.split({}, range_detail::items_of(mine, {}), options_);
+  std::uint64_t ranges = options_.buckets;
+  while (ranges < scale) ranges *= options_.buckets;
+  const auto buckets = static_cast<std::uint32_t>(ranges / scale);
+  out.split({}, range_detail::items_of(mine, {}),
+            {.buckets = buckets, .list_below = std::max(buckets, options_.list_below / scale)});
   enqueue(out.take(), 1);
   return fill_window();
 }

@@ -82,7 +82,9 @@ class RangeExchange {
   explicit RangeExchange(const RangeOptions& options);
 
   // Call it once, first. It and on_answer return the requests to send.
-  [[nodiscard]] std::vector<RangeRequest> start(const OrderedReplica& mine);
+  // A sample of one in `scale` items starts with ranges of a size that all items would reach.
+  [[nodiscard]] std::vector<RangeRequest> start(const OrderedReplica& mine,
+                                                std::uint32_t scale = 1);
   [[nodiscard]] tl::expected<std::vector<RangeRequest>, Refusal> on_answer(
       const OrderedReplica& mine, const RangeAnswer& answer);
   // All unanswered requests.

@@ -122,8 +122,7 @@ std::vector<ParamSpec> anti_entropy_params(std::string_view period) {
        .unit = "partitions",
        .fallback = "0",
        .help = "number of partitions compared in each period, in turn; 0 means all",
-       .choices = {},
-       .role = ParamSpec::Role::node_limit},
+       .choices = {}},
       param_spec(
           "jitter", ParamType::duration, "0s",
           "longest random delay added to each period, so that nodes do not all compare at once"),

@@ -79,7 +79,10 @@ struct SyncContext {
   }
   // The size of a batch that has at most `most` items, unless fetch.page is smaller.
   [[nodiscard]] std::uint32_t page(std::size_t most) const {
-    return static_cast<std::uint32_t>(std::min<std::size_t>(most, options.page_items));
+    return scaled(std::min<std::size_t>(most, options.page_items));
+  }
+  [[nodiscard]] std::uint32_t scaled(std::size_t items) const {
+    return std::max(static_cast<std::uint32_t>(items) / options.scale, 1U);
   }
 };
 

@@ -206,7 +206,7 @@ std::string costs_sentence(const Recommendations& all) {
     });
   };
   return fmt::format(
-      "Estimates are medians of runs with 1 in {} partitions, scaled up.{}", all.scale,
+      "Estimates are medians of runs with 1 in {} keys, scaled up.{}", all.scale,
       std::ranges::any_of(all.conditions, is_refuted)
           ? " One is off by over 25%, so the ranking may be wrong; lower preload.scale."
           : "");
@@ -313,6 +313,9 @@ std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
     std::string reversal = advice::reversal_by_total(record, condition);
     if (out.empty() && !reversal.empty()) out.push_back(std::move(reversal));
   }
+  if (!record.distortion.empty())
+    out.push_back(fmt::format("The estimates may be far off, because at 1/{} scale {}.",
+                              record.scale, record.distortion));
   std::vector<std::string> overloaded;
   std::string first;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {

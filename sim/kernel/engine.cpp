@@ -67,8 +67,13 @@ void Engine::publish(const FactSource& source, const Fact& fact) {
   --listening;
 }
 
+MessageWeight Engine::weight_of(ByteView frame, const Tag& tag) const {
+  if (!options.has_sized_values) return {.bytes = frame.size()};
+  return options.weigh ? options.weigh(frame, tag) : MessageWeight{.bytes = full_size(frame)};
+}
+
 void Engine::send(Address from, Address to, Transport transport, ByteView frame, const Tag& tag) {
-  const std::uint64_t bytes = options.has_sized_values ? full_size(frame) : frame.size();
+  const auto [bytes, extra_trips] = weight_of(frame, tag);
   if (from != to) {
     const auto purpose = static_cast<std::size_t>(tag.purpose);
     CHECK_THAT(purpose < kPurposeCount);
@@ -83,7 +88,7 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
   if (trace != nullptr) trace->on_send(now, events, from, to, frame, tag);
   traffic.kinds[tag.kind.value % traffic.kinds.size()] = true;
   const Sending sending = sending_of(from, to, transport, tag, bytes);
-  if (const auto direct = network.send_direct(now, sending)) {
+  if (const auto direct = extra_trips == 0 ? network.send_direct(now, sending) : std::nullopt) {
     const std::uint64_t what = mix(sending.what, from.value);
     EventRecord& record =
         schedule(direct->arrival, order_of(EventKind::deliver, to, what, tag.attempt),
@@ -104,6 +109,8 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
   Parcel parcel{.from = from, .to = to, .tag = tag, .frame = std::move(records[slot].frame)};
   records.release(slot);
   parcel.omitted_bytes = bytes - frame.size();
+  if (extra_trips != 0)
+    parcel.extra_delay = network.round_trip(sending) * static_cast<std::int64_t>(extra_trips) / 100;
   copy_frame(frame, parcel.frame);
   network.send(transport, std::move(parcel));
 }
@@ -138,7 +145,7 @@ bool Engine::arrives_judged(EventRecord& record, bool up) {
                 .number = static_cast<std::uint32_t>(record.life),
                 .round = record.round};
   if (options.has_sized_values)
-    parcel.omitted_bytes = full_size(parcel.frame) - parcel.frame.size();
+    parcel.omitted_bytes = weight_of(parcel.frame, parcel.tag).bytes - parcel.frame.size();
   if (!network.arrive(parcel, up)) return false;
   record.frame = std::move(parcel.frame);
   return true;

@@ -137,6 +137,7 @@ struct Engine final : Carrier {
   }
   void publish(const FactSource& source, const Fact& fact);
   void send(Address from, Address to, Transport transport, ByteView frame, const Tag& tag);
+  [[nodiscard]] MessageWeight weight_of(ByteView frame, const Tag& tag) const;
   void count_zones(Address from, Address to, Purpose purpose, std::uint64_t bytes);
   void drop(Address from, Address to, const Tag& tag, DropReason reason);
   // Its machine is on, and no process listens there: whoever wants to know is told.

@@ -29,6 +29,7 @@
 #include "model/options.hpp"
 #include "model/time.hpp"
 #include "sim/kernel/boundary.hpp"
+#include "sim/kernel/network/message_weight.hpp"
 #include "sim/kernel/operable.hpp"
 
 namespace rejoin::sim {
@@ -46,6 +47,7 @@ struct KernelOptions {
   // entropy, threads). Not owned; may be null.
   bool* dispatching = nullptr;
   bool has_sized_values = false;  // the network and the disks charge for what they omit
+  MessageWeigher weigh{};         // empty unless the run is scaled
 };
 
 // Other luck from some point of a run on: latency, loss, the order of simultaneous events, disks

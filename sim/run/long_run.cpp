@@ -21,6 +21,12 @@ std::uint64_t expected_operations(const action::Workload& workload) {
   return static_cast<std::uint64_t>(std::min<Wide>(count, UINT64_MAX));
 }
 
+Duration planned_length(const action::Workload& workload) {
+  if (workload.lasts) return *workload.lasts;
+  return Duration(1h) / static_cast<std::int64_t>(workload.rate_per_hour) *
+         static_cast<std::int64_t>(expected_operations(workload));
+}
+
 bool is_long_run(const Schedule& schedule) {
   constexpr std::uint64_t kHistoryMax = 1'000'000;
   if (!schedule.cluster.system.name.empty()) return false;

@@ -10,6 +10,8 @@ namespace rejoin::sim {
 
 // Of a closed loop that lasts for a time: as many as there can be.
 [[nodiscard]] std::uint64_t expected_operations(const action::Workload& workload);
+// The workload has a `rate`.
+[[nodiscard]] Duration planned_length(const action::Workload& workload);
 [[nodiscard]] bool is_long_run(const Schedule& schedule);
 // Whether it is long, and has so many operations in workloads that its history leaves them out.
 [[nodiscard]] bool omits_history(const Schedule& schedule);

@@ -20,7 +20,9 @@
 #include "sim/run/observers/phase_tracker.hpp"
 #include "sim/run/observers/recorder.hpp"
 #include "sim/run/observers/sampler.hpp"
-#include "sim/run/scaling.hpp"
+#include "sim/run/scaling/estimates.hpp"
+#include "sim/run/scaling/model.hpp"
+#include "sim/run/scaling/weights.hpp"
 #include "sim/run/scope.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
@@ -59,8 +61,9 @@ RunRecord describe_run(const Schedule& schedule) {
 // observers, and then to the timeline, which acts on the kernel.
 class Runner final : public KernelListener {
  public:
-  Runner(const Schedule& schedule, const RunOptions& options)
+  Runner(const Schedule& schedule, const RunOptions& options, const Schedule* full_size = nullptr)
       : schedule_(schedule),
+        full_size_(full_size),
         system_(system_of(schedule)),
         options_(options),
         record_(describe_run(schedule)),
@@ -85,7 +88,8 @@ class Runner final : public KernelListener {
                  .host = schedule.host,
                  .disk = schedule.disk,
                  .dispatching = options.dispatch ? &options.dispatch->under_way : nullptr,
-                 .has_sized_values = !schedule.preload.empty()},
+                 .has_sized_values = !schedule.preload.empty(),
+                 .weigh = full_size == nullptr ? nullptr : message_weigher(*full_size)},
                 *this, add_observers()),
         setup_(schedule, kernel_, judges_.world()),
         timeline_(schedule, kernel_, judges_.world(), observers_),
@@ -307,11 +311,8 @@ class Runner final : public KernelListener {
     recorder_.finish(timeline_, losses);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
     if (costs_) costs_->add_to(record_);
-    if (schedule_.preload.scale > 1) {
-      scale_up({schedule_, kernel_.traffic(), *system_->storage_use(),
-                costs_ ? costs_->daily_polls() : PollBytes{}},
-               record_);
-    }
+    record_.virtual_end = kernel_.now();
+    if (full_size_ != nullptr) scale_up(*full_size_, options_, record_);
     if (costs_) costs_->add_totals(record_);
 
     record_.violations = judges_.violations();
@@ -341,7 +342,6 @@ class Runner final : public KernelListener {
     scope_.apply_guarantees(record_);
     scope_.add_uncovered(record_, losses);
     record_.digest = kernel_.digest();
-    record_.virtual_end = kernel_.now();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
     observers_.notify(&RunObserver::on_end, record_);
@@ -393,6 +393,7 @@ class Runner final : public KernelListener {
   }
 
   const Schedule& schedule_;
+  const Schedule* full_size_;  // null unless schedule_ is a scaled model
   const std::unique_ptr<System> system_;
   const RunOptions& options_;
   RunRecord record_;
@@ -423,7 +424,7 @@ class Runner final : public KernelListener {
 RunRecord run(const Schedule& schedule, const RunOptions& options) {
   if (schedule.preload.scale <= 1) return Runner(schedule, options).run();
   const Schedule model = scaled_down(schedule);
-  return Runner(model, options).run();
+  return Runner(model, options, &schedule).run();
 }
 
 }  // namespace rejoin::sim

@@ -515,23 +515,10 @@ class Replicas final : public Component, public RequestHandler {
             std::uint64_t identity) {
     const Member* const member = context_.cluster.state().find(to.first);
     if (member == nullptr) return;
-    if (to.second == Purpose::consensus) count_poll(message);
+    if (to.second == Purpose::consensus)
+      context_.store.use().poll_bytes += context_.env.frame_of(message).size();
     if (!by_stream) return context_.env.send_message(member->address, message, to.second, identity);
     context_.env.send_message(member->address, Transport::stream, message, to.second, identity);
-  }
-
-  template <class M>
-  void count_poll(const M& message) {
-    const std::size_t bytes = context_.env.frame_of(message).size();
-    std::size_t header = bytes;
-    if constexpr (std::is_same_v<M, LogFetch>) {
-      header = context_.env
-                   .frame_of(LogFetch{
-                       .from = message.from, .serial = message.serial, .session = message.session})
-                   .size();
-    }
-    context_.store.use().poll_bytes.peer += header;
-    context_.store.use().poll_bytes.partition += bytes - header;
   }
 
   Context context_;

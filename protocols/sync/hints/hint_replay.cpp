@@ -249,7 +249,6 @@ void HintReplay::send(const Hint& hint, const std::vector<NodeId>& targets) {
   sent.targets.insert(targets.begin(), targets.end());
   sent.to_owner = targets.size() == 1 && targets.front() == hint.owner;
   const std::uint32_t attempt = attempts_[hint.seq]++;
-  if (attempt != 0) context_.store.use().probe_bytes[hint.owner] += size_of(hint);
   if (options_.throttle_bytes_per_s != 0) {
     constexpr std::uint64_t kNanoseconds = 1'000'000'000;
     const std::uint64_t bytes = size_of(hint) * targets.size();

@@ -31,7 +31,8 @@ std::vector<ParamSpec> params() {
   std::erase_if(out, [](const ParamSpec& param) { return param.name == "direction"; });
   out.push_back(param_spec("backlog", ParamType::size, "1MiB",
                            "size of the recent changes that a node keeps for each partition; a "
-                           "replica that is further behind takes a full copy"));
+                           "replica that is further behind takes a full copy")
+                    .as(ParamSpec::Role::capacity));
   return out;
 }
 

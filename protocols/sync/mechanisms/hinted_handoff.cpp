@@ -53,7 +53,7 @@ std::vector<ParamSpec> params() {
        .fallback = "100000",
        .help = "most hints that a node stores; further hints are dropped and counted",
        .choices = {},
-       .role = ParamSpec::Role::node_limit},
+       .role = ParamSpec::Role::capacity},
       param_spec("throttle", ParamType::size, "1MiB",
                  "bytes of hints that a node replays per second; 0B is unlimited")
           .as(ParamSpec::Role::node_limit),
@@ -74,7 +74,8 @@ std::vector<ParamSpec> params() {
       param_spec("lifetime", ParamType::duration, "0s",
                  "a stored hint is dropped at this age; 0s means the window"),
       param_spec("compact_after", ParamType::size, "1MiB",
-                 "rewrite the file of hints when it has grown by this much, and doubled")};
+                 "rewrite the file of hints when it has grown by this much, and doubled")
+          .as(ParamSpec::Role::node_limit)};
 }
 
 [[maybe_unused]] const bool registered = Mechanisms::add(

@@ -29,7 +29,8 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
 std::vector<ParamSpec> params() {
   std::vector<ParamSpec> out = anti_entropy_params("10m");
   out.push_back(param_spec("batch", ParamType::integer, "16",
-                           "minimum number of coded symbols in a round trip, 1 to 16384"));
+                           "minimum number of coded symbols in a round trip, 1 to 16384")
+                    .as(ParamSpec::Role::node_limit));
   out.push_back(param_spec("growth", ParamType::share, "50%",
                            "a request asks for this share of the symbols received so far, if that "
                            "is more than `batch`; more growth saves rounds and wastes symbols"));

@@ -18,13 +18,14 @@ namespace rejoin::sync_detail {
 
 class Received {
  public:
+  static constexpr std::size_t kDigestsMax = 512;  // in a request
+
   void add(const Record& record) { digests_[record.key] = reconcile::digest_of(record); }
 
-  // Sets `known` and `until` for the keys that follow `after`.
-  void describe(FetchRequest& request) const {
-    constexpr std::size_t kDigestsMax = 512;
+  // Sets `known` and `until` for at most `limit` keys that follow `after`.
+  void describe(FetchRequest& request, std::size_t limit) const {
     auto at = digests_.upper_bound(request.after);
-    for (; at != digests_.end() && request.known.size() < kDigestsMax; ++at)
+    for (; at != digests_.end() && request.known.size() < limit; ++at)
       request.known.push_back(at->second);
     if (at != digests_.end()) request.until = std::prev(at)->first;
     std::ranges::stable_sort(request.known);

@@ -167,7 +167,7 @@ void SourceClient::ask(Session& session) {
     request.after = session.after;
     request.chunk_bytes = context_.options.fetch_chunk_bytes;
     count_store_as_received(session);
-    turns_[head.repair].received.describe(request);
+    turns_[head.repair].received.describe(request, context_.scaled(Received::kDigestsMax));
     if (!request.known.empty()) session.known = request.known;
   }
   listener_.on_round(head.repair);

@@ -123,8 +123,8 @@ class SourceClient {
     bool has_had_turn = false;
     bool is_waiting = false;           // for its turn or for the throttle, without a timer
     std::vector<std::uint64_t> known;  // of the open request
-    std::size_t keys_max = 1024;       // in one pull
-                                       // Of a copy.
+    std::optional<std::size_t> keys_max{};  // in one pull, after the first
+                                            // Of a copy.
     Key after;
     std::uint64_t call = 0;  // which call of the application's function may still answer
 
@@ -189,7 +189,7 @@ class SourceClient {
   void compared(Session& session, const reconcile::Differences& found);
   void pull(Session& session);
   void push(Session& session);
-  [[nodiscard]] static std::span<const Key> keys_asked(const Session& session);
+  [[nodiscard]] std::span<const Key> keys_asked(const Session& session) const;
   [[nodiscard]] bool well_formed_pull(const Session& session, const PullReply& reply) const;
 
   // ---- Changes since a position (source_delta.cpp) ----

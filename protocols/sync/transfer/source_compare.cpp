@@ -79,7 +79,7 @@ void SourceClient::begin_comparison(Session& session) {
     send_round<MerkleAsk>(session, exchange.start(trees_.replica(partition)));
   } else if (session.how.means == Means::ranges) {
     auto& exchange = session.exchange.emplace<reconcile::RangeExchange>(session.how.ranges);
-    send_round<RangeQuery>(session, exchange.start(lists_of(session)));
+    send_round<RangeQuery>(session, exchange.start(lists_of(session), context_.options.scale));
   } else if (session.how.means == Means::symbols) {
     session.exchange.emplace<reconcile::SymbolExchange>(lists_of(session), session.how.symbols);
     send_open(session);
@@ -205,9 +205,9 @@ void SourceClient::compared(Session& session, const reconcile::Differences& foun
 
 // ---- Records -------------------------------------------------------------------------------
 
-std::span<const Key> SourceClient::keys_asked(const Session& session) {
+std::span<const Key> SourceClient::keys_asked(const Session& session) const {
   const std::span<const Key> left = std::span(session.wanted).subspan(session.pulled);
-  return left.first(std::min(left.size(), session.keys_max));
+  return left.first(std::min(left.size(), session.keys_max.value_or(context_.scaled(1024))));
 }
 
 void SourceClient::pull(Session& session) {

@@ -80,7 +80,10 @@ void TreeKeeper::on_change(PartitionId partition, const Key& key, const Record* 
 
 TreeKeeper::Kept& TreeKeeper::build(PartitionId partition) {
   Kept& kept =
-      trees_.try_emplace(partition, Kept{reconcile::LeafIndex(options_->shape), {}}).first->second;
+      trees_
+          .try_emplace(partition,
+                       Kept{reconcile::LeafIndex(options_->shape, context_.options.scale), {}})
+          .first->second;
   kept.built = context_.env.now();
   kept.is_folded = true;
   kept.is_outdated = false;

@@ -73,15 +73,15 @@ bool needs_daily_costs(const ComparisonRecord& record) {
 sim::CompareOptions options_of(const ComparisonPlan& plan, const CompareCommand& command) {
   const std::uint64_t first = command.seeds.first;
   return {.seeds = plan.record.is_raced ? sim::SeedRange{first, first} : command.seeds,
-          .jobs = plan.jobs,
+          .jobs = plan.size.jobs,
           .run = {.expectations = false,
                   .dispatch = guarded_dispatch(),
                   .costs = true,
                   .repair_deadline = repair_deadline(plan.record.goal)},
           .interrupted = is_interrupted,
           .scale = plan.record.scale,
-          .full_size_jobs = plan.full_size_jobs,
-          .longest_run = plan.longest_run,
+          .full_size_jobs = plan.size.full_size_jobs,
+          .longest_run = plan.size.longest_run,
           .prices_passes = needs_daily_costs(plan.record)};
 }
 
@@ -115,12 +115,12 @@ std::optional<ExitStatus> make_runs(ComparisonPlan& plan, const CompareCommand& 
     sources.save(finished);
     saved = progress_seconds();
   };
-  if (record.is_raced || plan.confirms) {
+  if (record.is_raced || plan.size.confirms) {
     options.next_round = [&](const sim::Compared& so_far) {
       enter_runs(so_far, record);
       std::vector<sim::CompareTask> tasks;
       if (record.is_raced) tasks = sim::next_seeds(record);
-      return tasks.empty() && plan.confirms ? sim::next_confirmations(record) : tasks;
+      return tasks.empty() && plan.size.confirms ? sim::next_confirmations(record) : tasks;
     };
   }
   std::optional<sim::MasterFailure> failure;
@@ -241,7 +241,8 @@ Flags declare_flags() {
                  .completed_by(complete_baselines)} +
          output_flags(infos_of(kFormats)) + Flags{verbose_flag()} +
          spread_flags("runs", "100, or one for each core if they are long") +
-         Flags{{"--restart", "", "Run everything again instead of resuming"},
+         Flags{{"--no-confirm", "", "Do not run the winners of a scaled comparison at full size"},
+               {"--restart", "", "Run everything again instead of resuming"},
                Flag{"--chunk", "FILE", "Only write some runs to FILE, as the tasks of --on do"}
                    .completed_by(complete_files)};
 }
@@ -371,12 +372,13 @@ Action read_flags(Args& args) {
   read_subjects(args, command);
   args.forbid_empty({"--on", "--chunk", "--chunk-size", "--attempts", "--tasks"});
   command.has_seeds = args.has("--seeds");
+  command.may_confirm = !args.has("--no-confirm");
   command.restart = args.has("--restart");
   command.spread = read_spread(args, command.jobs);
   command.chunk = args.text("--chunk");
   if (!command.chunk.empty()) {
     args.forbid({"--on", "--restart", "--out", "--open", "--baseline", "--save-baseline",
-                 "--reference", "--metrics", "--verbose"},
+                 "--reference", "--metrics", "--verbose", "--no-confirm"},
                 "cannot be combined with --chunk, which only writes runs");
   }
   return [command] { return execute(command); };

@@ -12,6 +12,7 @@
 #include "model/records/metrics.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/app/memory.hpp"
 #include "sim/os/file.hpp"
 #include "sim/run/long_run.hpp"
 #include "sim/run/systems/system.hpp"
@@ -138,11 +139,10 @@ Selection selection_of(const CompareCommand& command, const ComparedMechanisms& 
   return with_candidate(std::move(out), command, strategy);
 }
 
-// Zero unless the scenario is a long run that is valid apart from its size.
-std::uint64_t long_run_bytes(const sim::Scenario& scenario, std::uint64_t seed) {
+// Whether such a run fits into memory depends on the scale, which is chosen later.
+bool is_valid_long_run(const sim::Scenario& scenario, std::uint64_t seed) {
   const auto schedule = scenario.materialise(seed);
-  return schedule && sim::complaints_about(*schedule).empty() ? sim::estimate_run(*schedule).bytes()
-                                                              : 0;
+  return schedule && sim::complaints_about(*schedule).empty() && sim::is_long_run(*schedule);
 }
 
 // Every strategy in every cell is a scenario that can be run: what is wrong with one of them is
@@ -152,7 +152,6 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
                                               const ComparisonRecord& record) {
   Scenarios out;
   Complaints wrong;
-  std::pair<std::uint64_t, std::string> largest;  // of the long runs that do not fit in memory
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {
     auto& cells = out.emplace_back();
     for (std::size_t cell = 0; cell < record.cells(); ++cell) {
@@ -167,11 +166,7 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
         continue;
       }
       const std::string problems = problems_of(jobs->front().scenario, record.first_seed, true);
-      if (const std::uint64_t bytes =
-              problems.empty() ? 0 : long_run_bytes(jobs->front().scenario, record.first_seed);
-          bytes != 0) {
-        largest = std::max(largest, {bytes, problems});
-      } else if (!problems.empty()) {
+      if (!problems.empty() && !is_valid_long_run(jobs->front().scenario, record.first_seed)) {
         const std::string subject = command.candidates.empty() ? record.flag : "candidate";
         const std::string what =
             subject.empty() ? "This scenario cannot be run:"
@@ -183,7 +178,6 @@ tl::expected<Scenarios, std::string> load_all(const CompareCommand& command,
     }
   }
   if (!wrong.text().empty()) return tl::unexpected(wrong.text());
-  if (largest.first != 0) return tl::unexpected(largest.second);
   return out;
 }
 
@@ -404,6 +398,21 @@ std::string command_problem(const CompareCommand& command) {
                     hint_of(command.reference, command.strategies, "strategies"));
 }
 
+std::string rough_time(Duration time) {
+  if (time < 2min) return fmt::format("{} s", (time + 5s) / 10s * 10);
+  return time < 2h ? fmt::format("{} min", (time + 30s) / 1min)
+                   : fmt::format("{} h", (time + 30min) / 1h);
+}
+
+std::string forecast_of(const sim::ComparisonSize& size, bool is_spread) {
+  if (size.elapsed_time < 5s) return {};
+  return fmt::format("note: this should take about {}{} up to {} of memory{}\n",
+                     rough_time(is_spread ? size.processor_time : size.elapsed_time),
+                     is_spread ? " of processor time, and each run" : " and",
+                     sim::memory_text(is_spread ? size.run_bytes : size.total_bytes),
+                     size.scale > 1 ? fmt::format(", with sweeps at 1/{} scale", size.scale) : "");
+}
+
 }  // namespace
 
 tl::expected<CompareCommand, std::string> with_question(CompareCommand command) {
@@ -455,7 +464,23 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
       !goal.has_metric && replicate_differently(*scenarios, plan->record.first_seed))
     goal.minimize = "total_day_bytes";
   plan->scenarios = *std::move(scenarios);
-  if (auto problem = plan_size(command, *plan)) return tl::unexpected(*std::move(problem));
+  const auto size = sim::size_comparison(plan->scenarios, plan->record,
+                                         {.jobs = command.jobs,
+                                          .machine = memory_limit(),
+                                          .worker = memory_limit(true),
+                                          .may_confirm = command.may_confirm});
+  if (!size) {
+    const sim::Complaint& wrong = size.error();
+    return tl::unexpected(
+        sim::to_text(plan->scenarios.front().front().at(wrong.where, wrong.what, wrong.allowed)));
+  }
+  plan->size = *size;
+  plan->forecast = forecast_of(*size, command.spread.has_value());
+  plan->record.scale = size->scale;
+  plan->record.distortion = size->distortion;
+  for (std::string& flags : plan->record.flags) {
+    if (size->is_scale_chosen) flags += fmt::format(" --set preload.scale={}", size->scale);
+  }
   return plan;
 }
 

@@ -10,6 +10,7 @@
 #include "sim/app/outputs/baselines.hpp"
 #include "sim/app/outputs/outputs.hpp"
 #include "sim/app/search/spread_flags.hpp"
+#include "sim/explore/compare/sizing.hpp"
 
 namespace rejoin::app::compare_command {
 
@@ -35,6 +36,7 @@ struct CompareCommand {
   OutRequests outputs{};
   bool verbose = false;
   bool has_seeds = false;          // --seeds was given
+  bool may_confirm = true;         // scaled winners, at full size
   bool restart = false;            // instead of resuming
   std::optional<Spread> spread{};  // none: the runs are made on this machine
   std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison
@@ -50,18 +52,11 @@ struct ComparisonPlan {
   ComparisonRecord record;  // as far as it is known before the first run
   ScenarioIdentity identity;
   Scenarios scenarios{};
-  // As many as the command asks for, or as fit into memory.
-  std::uint32_t jobs = 1;
-  std::uint32_t full_size_jobs = 1;
-  bool confirms = false;   // its runs are scaled, and one at full size fits into memory
-  Duration longest_run{};  // estimated, at full size; zero if runs are short
+  sim::ComparisonSize size{};
   std::string forecast{};  // a line on time and memory for standard error; empty if it is quick
 };
 // The error is text for standard error.
 [[nodiscard]] tl::expected<ComparisonPlan, std::string> plan_comparison(
     const CompareCommand& command);
-// The last part of that: chooses the scale, and sets all after `scenarios`. Returns an error.
-[[nodiscard]] std::optional<std::string> plan_size(const CompareCommand& command,
-                                                   ComparisonPlan& plan);
 
 }  // namespace rejoin::app::compare_command

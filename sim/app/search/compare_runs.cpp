@@ -138,7 +138,7 @@ std::optional<sim::MasterFailure> RunSources::run_on_backend(
   Spread spread = command_.spread.value_or(Spread{});
   spread.restart = command_.restart;
   if (spread.chunk_size == 0) {
-    spread.chunk_size = plan_.longest_run > 0ns ? spread.engine.cores : kShortRunsPerChunk;
+    spread.chunk_size = plan_.size.longest_run > 0ns ? spread.engine.cores : kShortRunsPerChunk;
   }
   spread.chunk_size = std::max(spread.chunk_size, tasks.size() / sim::kChunksMax + 1);
   const std::string list = encoded_text(tasks);

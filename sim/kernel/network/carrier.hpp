@@ -46,6 +46,7 @@ struct Parcel {
   std::uint32_t number = 0;  // on its stream, counted from 1; of a datagram, see Network::Queued
   std::uint32_t round = 0;   // how often it was sent before
   std::uint64_t omitted_bytes = 0;  // by the sized values in the frame
+  Duration extra_delay{};           // for the round trips of its MessageWeight
 
   [[nodiscard]] std::uint64_t size() const { return frame.size() + omitted_bytes; }
 };

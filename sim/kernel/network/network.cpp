@@ -102,7 +102,8 @@ void Network::carry_datagram(Parcel&& parcel) {
     duplicate(parcel, sending, passage->left);
     corrupt(parcel, sending);
   }
-  carrier_.carry(passage->arrival, std::move(parcel));
+  const MonotonicTime arrival = passage->arrival + parcel.extra_delay;
+  carrier_.carry(arrival, std::move(parcel));
 }
 
 void Network::duplicate(const Parcel& parcel, const Sending& sending, MonotonicTime left) {

@@ -35,6 +35,9 @@ class Network {
   Network(const NetworkOptions& options, const TopologyOptions& topology, std::uint64_t seed,
           Carrier& carrier);
   void reseed(std::uint64_t seed) { transit_.reseed(seed); }
+  [[nodiscard]] Duration round_trip(const Sending& sending) {
+    return transit_.round_trip(carrier_.time(), sending);
+  }
 
   // A new host; `beside`: which one's site it shares, unless the topology names its own, and which
   // one's links: their latencies and the effects on them.

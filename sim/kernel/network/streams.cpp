@@ -73,7 +73,7 @@ bool Streams::transmit(Stream& stream, Held& held) {
   if (passage->left > carrier_.time() + kSendingTime) {
     last_left_[link_id(stream.from, stream.to)] = passage->left;
   }
-  MonotonicTime at = passage->arrival + *opening;
+  MonotonicTime at = passage->arrival + *opening + parcel.extra_delay;
   // What is sent into a stall may overtake: it is put in order where it arrives.
   if (!stream.stalled) at = std::max<MonotonicTime>(at, stream.last_arrival + 1ns);
   stream.last_arrival = std::max(stream.last_arrival, at);

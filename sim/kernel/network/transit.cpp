@@ -263,6 +263,17 @@ Sending Transit::copy_of(Sending sending, const Trouble& trouble) {
   return sending;
 }
 
+Duration Transit::round_trip(MonotonicTime now, Sending sending) {
+  constexpr int kTrips = 4;
+  Duration sum{};
+  for (int half = 0; half < 2 * kTrips; ++half) {
+    sending.what = mix(sending.what, kSynSalt);
+    sum += bare_delay(now, sending);
+    std::swap(sending.from, sending.to);
+  }
+  return sum / kTrips;
+}
+
 Duration Transit::copy_delay(MonotonicTime now, const Sending& sending, const Trouble& trouble) {
   return bare_delay(now, copy_of(sending, trouble));
 }

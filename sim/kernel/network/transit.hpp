@@ -68,6 +68,9 @@ class Transit {
   // when one of the two is lost on the way.
   [[nodiscard]] std::optional<Duration> handshake(MonotonicTime now, const Sending& first);
 
+  // The mean of a few round trips on the path of the message, without queues.
+  [[nodiscard]] Duration round_trip(MonotonicTime now, Sending sending);
+
   // The delay of a datagram's second copy, by the trouble that made it; it had left its port.
   [[nodiscard]] Duration copy_delay(MonotonicTime now, const Sending& sending,
                                     const Trouble& trouble);

@@ -57,9 +57,7 @@ void Costs::end_steady_state() {
   day_.on_first_fault(run_.kernel, *system_.storage_use());
   const Duration steady = run_.kernel.now().time_since_epoch();
   upkeep_.sample(steady, repair_bytes_of(run_.kernel));
-  const PollBytes& polls = system_.storage_use()->poll_bytes;
-  daily_polls_ = {.peer = prorated(polls.peer, steady, 24h),
-                  .partition = prorated(polls.partition, steady, 24h)};
+  daily_polls_ = prorated(system_.storage_use()->poll_bytes, steady, 24h);
 }
 
 // A repair that is under way goes on, unless the fault that has ended may have blocked it.
@@ -191,7 +189,7 @@ void Costs::add_to(RunRecord& record) {
   const Duration end = kernel.now().time_since_epoch();
   if (is_steady_) end_steady_state();
   const Upkeep::Price price = upkeep_.price(end, repair_bytes_of(kernel));
-  const std::uint64_t day = price.day_bytes + daily_polls_.peer + daily_polls_.partition;
+  const std::uint64_t day = price.day_bytes + daily_polls_;
   lacks_passes_ = price.lacks_passes;
   set("steady_day_bytes", day);
   set("outage_bytes", price.outage_bytes);
@@ -208,8 +206,7 @@ void Costs::add_to(RunRecord& record) {
 }
 
 void Costs::add_totals(RunRecord& record) {
-  day_.add_to(record, run_.kernel, *system_.storage_use(),
-              std::max(run_.schedule.preload.scale, 1U));
+  day_.add_to(record, run_.kernel, *system_.storage_use());
   if (!lacks_passes_) return;
   for (const char* name :
        {"steady_day_bytes", "outage_bytes", "outage_day_bytes", "upkeep_day_bytes",

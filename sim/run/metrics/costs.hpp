@@ -41,7 +41,6 @@ class Costs final : public RunObserver {
   // After the metrics of a scaled run have been scaled up.
   void add_totals(RunRecord& record);
   // The part of steady_day_bytes that is not repair traffic.
-  [[nodiscard]] const PollBytes& daily_polls() const { return daily_polls_; }
   // When the repair that is under way began. None if no copy is behind.
   [[nodiscard]] std::optional<MonotonicTime> repairing_since() const {
     return is_repairing() ? std::optional(outage_ended_) : std::nullopt;
@@ -70,7 +69,7 @@ class Costs final : public RunObserver {
   bool is_replacing_ = false;  // a staged move is under way for a partition with a removed owner
   std::set<std::pair<NodeId, PartitionId>> catching_up_;
   std::uint64_t snapshots_ = 0;  // that the Raft groups of partitions installed
-  PollBytes daily_polls_;
+  std::uint64_t daily_polls_ = 0;
   bool is_steady_ = true;
   bool has_only_crashes_ = true;
   bool has_traffic_ = false;  // an operation has returned since the last outage

@@ -23,7 +23,7 @@ void DayTraffic::sample(const Kernel& kernel, const StorageUse& use) {
   const Traffic& traffic = kernel.traffic();
   const std::uint64_t control =
       bytes_for(traffic.bytes_by_purpose, {Purpose::membership, Purpose::consensus});
-  const std::uint64_t polls = std::min(control, use.poll_bytes.peer + use.poll_bytes.partition);
+  const std::uint64_t polls = std::min(control, use.poll_bytes);
   const Period now{
       kernel.now().time_since_epoch(),
       {traffic.client_bytes,
@@ -58,22 +58,21 @@ std::int64_t DayTraffic::of_a_day(Part part) const {
           : run_.bytes[part] + prorated(rate.bytes[part], rate.length, kDay - measured.length));
 }
 
-void DayTraffic::add_to(RunRecord& record, const Kernel& kernel, const StorageUse& use,
-                        std::uint32_t scale) {
+void DayTraffic::add_to(RunRecord& record, const Kernel& kernel, const StorageUse& use) {
   sample(kernel, use);
   auto& metrics = record.metrics;
-  const std::int64_t requests = (of_a_day(client) + of_a_day(replication)) * scale;
+  const std::int64_t requests = of_a_day(client) + of_a_day(replication);
   const std::int64_t steady = metrics["steady_day_bytes"].value_or(0);
   const std::int64_t repair = metrics["outage_bytes"].value_or(0);
-  metrics["client_day_bytes"] = of_a_day(client) * scale;
-  metrics["replication_day_bytes"] = of_a_day(replication) * scale;
+  metrics["client_day_bytes"] = of_a_day(client);
+  metrics["replication_day_bytes"] = of_a_day(replication);
   metrics["upkeep_day_bytes"] = steady + of_a_day(background);
   metrics["total_day_bytes"] = requests + steady + of_a_day(background) + repair;
   if (!metrics.contains("cross_zone_bytes")) return;
 
   // Each kind of traffic crosses zones as often as it did in the run.
   const Traffic& traffic = kernel.traffic();
-  const std::int64_t polls = use.poll_bytes.peer + use.poll_bytes.partition != 0 ? steady : 0;
+  const std::int64_t polls = use.poll_bytes != 0 ? steady : 0;
   const auto in = [&](const ByPurpose& zone) {
     const auto share = [&](std::int64_t bytes, std::initializer_list<Purpose> purposes) {
       const std::uint64_t all =

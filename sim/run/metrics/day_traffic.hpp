@@ -19,8 +19,8 @@ class DayTraffic {
   // Call these when the set of running workloads changes, and at the first fault.
   void on_workloads(int change, const Kernel& kernel, const StorageUse& use);
   void on_first_fault(const Kernel& kernel, const StorageUse& use);
-  // The record has steady_day_bytes and outage_bytes, already multiplied by `scale`.
-  void add_to(RunRecord& record, const Kernel& kernel, const StorageUse& use, std::uint32_t scale);
+  // The record has steady_day_bytes and outage_bytes.
+  void add_to(RunRecord& record, const Kernel& kernel, const StorageUse& use);
 
  private:
   // `background` is membership and consensus, without the polls that steady_day_bytes includes.

@@ -15,7 +15,7 @@
 #include "protocols/versions/conflict.hpp"
 #include "sim/faults/fault.hpp"
 #include "sim/run/long_run.hpp"
-#include "sim/run/scaling.hpp"
+#include "sim/run/scaling/accuracy.hpp"
 #include "sim/run/systems/audits.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/layout.hpp"

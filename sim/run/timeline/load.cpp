@@ -6,7 +6,6 @@
 
 #include "model/check.hpp"
 #include "model/hash.hpp"
-#include "model/math.hpp"
 #include "model/params.hpp"
 #include "model/random.hpp"
 #include "sim/run/long_run.hpp"
@@ -36,26 +35,9 @@ Duration between_of_client(const action::Workload& workload) {
   return Duration(static_cast<std::int64_t>(hour / workload.rate_per_hour));
 }
 
-// By rank r, counted from 1, r^-exponent and all before it: e^(-exponent * ln r). Each is rounded
-// down to a 2^-40th, so that even the millionth key is drawn as often as it should be to 1e-3.
-std::vector<std::uint64_t> zipf_heads(std::size_t keys, std::uint32_t exponent_ppm) {
-  constexpr std::uint64_t kOne = 1ULL << 40U;
-  const std::uint64_t log_of_all = negative_log_q32(0);  // 64 ln 2: of 2^64 as a whole
-  std::vector<std::uint64_t> out;
-  out.reserve(keys);
-  std::uint64_t head = 0;
-  for (std::uint64_t rank = 1; rank <= keys; ++rank) {
-    const std::uint64_t log = log_of_all - negative_log_q32(rank - 1);
-    const auto exponent =
-        static_cast<std::int64_t>(static_cast<unsigned __int128>(log) * exponent_ppm / kPpm);
-    head += std::max<std::uint64_t>(1, times_exp(kOne, -exponent));
-    out.push_back(head);
-  }
-  return out;
-}
-
 std::size_t key_count(const action::Workload& workload) {
-  return workload.keys.empty() ? static_cast<std::size_t>(workload.preloaded.count)
+  return workload.keys.empty() ? static_cast<std::size_t>(std::max(workload.preloaded.count,
+                                                                   workload.sampled_from.count))
                                : workload.keys.size();
 }
 
@@ -74,10 +56,15 @@ std::uint64_t turns_of(ClientId client, std::uint64_t operations, std::uint32_t 
 }  // namespace
 
 Load::Load(std::uint64_t seed, const Step& step, const action::Workload& workload,
-           MonotonicTime fired)
-    : seed_(seed), step_(step), workload_(workload), fired_(fired), label_(hash64(step.label)) {
+           MonotonicTime fired, const KeySample* sample)
+    : seed_(seed),
+      step_(step),
+      workload_(workload),
+      fired_(fired),
+      label_(hash64(step.label)),
+      sample_(sample) {
   if (workload.popularity.kind == action::Workload::Popularity::Kind::zipf) {
-    heads_ = zipf_heads(key_count(workload), workload.popularity.exponent_ppm);
+    zipf_.emplace(key_count(workload), workload.popularity.exponent_ppm);
   }
 }
 
@@ -112,6 +99,12 @@ MonotonicTime Load::begins(ClientId client, const Progress& before, MonotonicTim
     return number == 1 ? fired_ : ended + uniform(random, workload_.think);
   }
   const Duration mean = between_of_client(workload_);
+  if (sample_ != nullptr) {
+    // It stands for many arrivals, whose number varies little, so each has a slot of its own.
+    const Duration slot = between(workload_);
+    return fired_ + static_cast<std::int64_t>(number - 1) * mean + (client.value - 1) * slot +
+           uniform(random, DurationRange{0ns, slot});
+  }
   if (workload_.arrivals == action::Workload::Arrivals::poisson) {
     return before.at + exponential(random, mean);
   }
@@ -134,8 +127,8 @@ history::Turn Load::turn(ClientId client, std::uint64_t number) const {
 
 OperationRequest Load::request(ClientId client, std::uint64_t number) const {
   OperationRequest out;
-  out.kind = kind_of(draw_of(client, number, kKind));
-  const std::size_t key = key_of(draw_of(client, number, kKey), draw_of(client, number, kWithin));
+  const auto [kind, key] = choose(client, number);
+  out.kind = kind;
   out.key = workload_.keys.empty() ? workload_.preloaded.at(key) : workload_.keys[key];
   switch (out.kind) {
     case OperationKind::increment:
@@ -166,11 +159,27 @@ OperationRequest Load::request(ClientId client, std::uint64_t number) const {
   return out;
 }
 
-OperationKind Load::kind_of(std::uint64_t random) const {
-  std::uint64_t at = below(random, kPpm);
+std::pair<OperationKind, std::size_t> Load::choose(ClientId client, std::uint64_t number) const {
+  const std::uint64_t within = draw_of(client, number, kWithin);
+  if (sample_ == nullptr)
+    return {kind_of(draw_of(client, number, kKind)).first,
+            key_of(draw_of(client, number, kKey), within)};
+  // Multiples of the golden ratio spread a few operations as evenly as chance spreads many.
+  constexpr std::uint64_t kGoldenRatio = 0x9e3779b97f4a7c15;
+  const std::uint64_t slot = number * workload_.clients + client.value;
+  const auto [kind, position] = kind_of(draw_of(ClientId(), 0, kKind) + slot * kGoldenRatio);
+  if (workload_.popularity.kind == action::Workload::Popularity::Kind::uniform)
+    return {kind, sample_->uniform(position, within)};
+  return {kind, sample_->standing_for(workload_.sampled_from, key_of(position, within))};
+}
+
+std::pair<OperationKind, std::uint64_t> Load::kind_of(std::uint64_t random) const {
+  using Wide = unsigned __int128;
+  Wide at = Wide{random} * kPpm;
   for (const auto& [kind, share] : workload_.mix) {
-    if (at < share.ppm) return kind;
-    at -= share.ppm;
+    const Wide width = Wide{share.ppm} << 64U;
+    if (at < width) return {kind, static_cast<std::uint64_t>(at / share.ppm)};
+    at -= width;
   }
   // The shares of a mix are all of it.
   const bool drawn = false;
@@ -192,11 +201,8 @@ std::size_t Load::key_of(std::uint64_t random, std::uint64_t within) const {
       const bool is_hot = hot == keys || chance(random, workload_.popularity.share);
       return is_hot ? among(hot) : hot + among(keys - hot);
     }
-    case Kind::zipf: {
-      const std::uint64_t at = below(random, heads_.back());
-      return static_cast<std::size_t>(std::upper_bound(heads_.begin(), heads_.end(), at) -
-                                      heads_.begin());
-    }
+    case Kind::zipf:
+      return zipf_ ? static_cast<std::size_t>(zipf_->rank(random, within)) : 0;
   }
   return 0;
 }

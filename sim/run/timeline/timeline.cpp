@@ -298,7 +298,9 @@ void Timeline::operate(std::size_t step, const action::Operate& operate) {
 
 void Timeline::begin_load(std::size_t step, const action::Workload& workload) {
   State& state = steps_[step];
-  state.load.emplace(schedule_.seed, schedule_.timeline[step], workload, kernel_.now());
+  if (schedule_.preload.scale > 1 && !sample_) sample_.emplace(schedule_);
+  state.load.emplace(schedule_.seed, schedule_.timeline[step], workload, kernel_.now(),
+                     sample_ ? &*sample_ : nullptr);
   for (std::uint32_t c = 1; c <= workload.clients; ++c) {
     plan_next(step, ClientId(c), kernel_.now());
   }

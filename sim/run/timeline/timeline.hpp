@@ -151,6 +151,7 @@ class Timeline final : public Agenda {
   std::uint64_t operations_open_ = 0;
   std::vector<Diagnosis> unmet_;
   Diagnosis first_excused_;
+  std::optional<KeySample> sample_;  // of a scaled run
 };
 
 }  // namespace rejoin::sim

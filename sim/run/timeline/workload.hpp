@@ -18,15 +18,18 @@
 
 #include "model/schedule.hpp"
 #include "protocols/client/client.hpp"
+#include "sim/run/scaling/key_sample.hpp"
 #include "sim/run/timeline/model_load.hpp"
+#include "sim/run/timeline/zipf.hpp"
 
 namespace rejoin::sim {
 
 // The operations of one workload: what they are and when they begin, in the order of each client.
 class Load {
  public:
-  // Both must outlive it. `fired`: when the step does.
-  Load(std::uint64_t seed, const Step& step, const action::Workload& workload, MonotonicTime fired);
+  // Its arguments outlive it. `fired`: when the step does. `sample` is for a scaled run.
+  Load(std::uint64_t seed, const Step& step, const action::Workload& workload, MonotonicTime fired,
+       const KeySample* sample = nullptr);
 
   // When the next operation of the client begins, and its number. None: it was the last.
   struct Next {
@@ -55,7 +58,10 @@ class Load {
   [[nodiscard]] MonotonicTime begins(ClientId client, const Progress& before,
                                      MonotonicTime ended) const;
   [[nodiscard]] bool keeps(ClientId client, std::uint64_t number) const;
-  [[nodiscard]] OperationKind kind_of(std::uint64_t random) const;
+  // Also returns where `random` lies within the share of that kind, as a new random number.
+  [[nodiscard]] std::pair<OperationKind, std::uint64_t> kind_of(std::uint64_t random) const;
+  [[nodiscard]] std::pair<OperationKind, std::size_t> choose(ClientId client,
+                                                             std::uint64_t number) const;
   [[nodiscard]] std::size_t key_of(std::uint64_t random, std::uint64_t within) const;
 
   std::uint64_t seed_;
@@ -63,7 +69,8 @@ class Load {
   const action::Workload& workload_;
   MonotonicTime fired_;
   std::uint64_t label_;               // hashed
-  std::vector<std::uint64_t> heads_;  // of zipf: by rank, the weight of it and all before
+  const KeySample* sample_;
+  std::optional<Zipf> zipf_;
   std::map<ClientId, Progress> clients_;
 };
 

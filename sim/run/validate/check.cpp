@@ -282,8 +282,7 @@ Complaint too_long(const Schedule& schedule, const RunEstimate& needs, std::uint
           .allowed = schedule.preload.empty()
                          ? share + " of the operations would fit"
                          : grouped(schedule.preload.keys.count / parts) + " keys with " + share +
-                               " of the operations would fit; or set preload.scale to a divisor of "
-                               "the partitions of at least " +
+                               " of the operations would fit; or set preload.scale to at least " +
                                grouped(parts * std::max<std::uint32_t>(schedule.preload.scale, 1))};
 }
 

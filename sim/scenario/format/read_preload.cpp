@@ -20,7 +20,7 @@ const Form<Preload> ScheduleReader::kPreload = {
      },
      [](const Preload& preload) { return tree_of(Size{preload.value_bytes}); }},
     {"scale", "count",
-     "Simulate one in N partitions and estimate the metrics (default: 1; `compare` chooses)",
+     "Simulate one in N keys and estimate the metrics (default: 1; `compare` chooses)",
      counted<&Preload::scale>, from<&Preload::scale>},
 };
 
