@@ -6,6 +6,7 @@
 
 #include "model/hash.hpp"
 #include "sim/run/descriptions.hpp"
+#include "sim/run/long_run.hpp"
 
 namespace rejoin::sim {
 
@@ -65,6 +66,7 @@ std::uint32_t Interner::of(std::string_view text) {
 EventRecorder::EventRecorder(const RunView& run, RunEvents& events, bool messages)
     : events_(events),
       messages_(messages),
+      rows_left_(omits_history(run.schedule) ? kRowsAfterMark : UINT64_MAX),
       kernel_(run.kernel),
       world_(run.world),
       times_(run.world),
@@ -167,6 +169,11 @@ std::string message_name(ByteView frame, const Tag& tag) {
 void EventRecorder::on_send(MonotonicTime at, std::uint64_t event, Address from, Address to,
                             ByteView frame, const Tag& tag) {
   if (from == to) return;  // no network carries it
+  if (!take_row()) {
+    ++events_.hidden.messages;
+    last_skipped_ = at;
+    return;
+  }
   const std::string text = message_description(frame);
   RunEvents::Message message{.sent = at,
                              .arrived = {},
@@ -209,6 +216,7 @@ void EventRecorder::on_event(const TraceEvent& event) {
     if (message->fate == kUnderWay) message->fate = found->corrupted ? kCorrupted : kDelivered;
   }
   waiting.erase(found);
+  if (waiting.empty() && rows_left_ == 0) under_way_.erase(link);
 }
 
 EventRecorder::UnderWay* EventRecorder::find_tagged(const Link& link, const Tag& tag) {
@@ -258,12 +266,14 @@ void EventRecorder::on_fact(MonotonicTime at, std::uint64_t event, const FactSou
   const auto* const won = std::get_if<fact::BecameLeader>(&fact);
   if ((won != nullptr && won->group != kClusterGroup) ||
       is_any<fact::SyncRequested, fact::SyncCompleted, fact::StoreDurable, fact::HintsDurable>(
-          fact)) {
+          fact) ||
+      ((is_routine(fact) || is_any<fact::HintStored, fact::HintEnded>(fact)) && !take_row())) {
     ++events_.hidden.facts;
     return;
   }
   const bool fault = is_any<fact::FaultInjected, fact::FaultEnded>(fact);
   if (fault && (marks_.empty() || marks_.back() != at)) marks_.push_back(at);
+  if (fault) rows_left_ = std::max(rows_left_, kRowsAfterMark);
   const std::string text = fact_description(fact);
   const std::string_view key = field(text, kKeyField, "\"");
   events_.facts.push_back({.at = at,
@@ -274,6 +284,12 @@ void EventRecorder::on_fact(MonotonicTime at, std::uint64_t event, const FactSou
                            .key = key.empty() ? RunEvents::kNone : keys_.of(key),
                            .routine = is_routine(fact)});
   if (events_.facts.size() >= 2 * kFactsMax) thin_above(2 * kMessagesMax, kFactsMax);
+}
+
+bool EventRecorder::take_row() {
+  if (rows_left_ == 0) return false;
+  --rows_left_;
+  return true;
 }
 
 void EventRecorder::thin_above(std::size_t messages, std::size_t facts) {
@@ -290,6 +306,7 @@ void EventRecorder::thin_above(std::size_t messages, std::size_t facts) {
 
 void EventRecorder::on_stale(const Operation& read, const Operation& missed,
                              const std::string& why) {
+  if (events_.stale_reads.empty()) rows_left_ = std::max(rows_left_, kRowsAfterMark);
   events_.stale_reads.try_emplace(read.id, RunEvents::StaleRead{missed.id, why});
   if (marks_.empty() || marks_.back() <= *read.returned) marks_.push_back(*read.returned);
   if (read.direct) add_ghost(read.served_by, missed);
@@ -297,6 +314,7 @@ void EventRecorder::on_stale(const Operation& read, const Operation& missed,
 
 void EventRecorder::add_ghost(NodeId lacks, const Operation& write) {
   if (sent_ == 0) return;  // messages are not recorded, so none can be missed
+  if (last_skipped_ >= write.invoked) return;
   // What the messages of another system carry, only that system knows.
   if (lacks.is_none() || lacks == write.served_by || world_.is_fixed()) return;
   const std::uint32_t to = lacks.value - 1;

@@ -17,6 +17,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -45,6 +46,9 @@ class EventRecorder final : public RunObserver {
   static constexpr std::size_t kMessagesMax = 200'000;
   static constexpr std::size_t kFactsMax = 200'000;
   static constexpr std::size_t kGhostsMax = 2'000;
+  // A run that omits its history records only this many messages and routine facts after its start,
+  // after each fault and after its first stale read.
+  static constexpr std::uint64_t kRowsAfterMark = 10'000;
 
   // `messages` false: records no messages, facts or ghosts.
   EventRecorder(const RunView& run, RunEvents& events, bool messages);
@@ -87,10 +91,12 @@ class EventRecorder final : public RunObserver {
   void note_carried(std::uint32_t to, const Tag& tag, std::string_view text, MonotonicTime at);
   void add_ghost(NodeId lacks, const Operation& write);
   [[nodiscard]] std::string why_never(NodeId lacks, const Operation& write) const;
+  [[nodiscard]] bool take_row();
   void thin_above(std::size_t messages, std::size_t facts);
 
   RunEvents& events_;
   const bool messages_;
+  std::uint64_t rows_left_;
   const Kernel& kernel_;
   const World& world_;
   ReplicaTimes times_;
@@ -108,6 +114,7 @@ class EventRecorder final : public RunObserver {
   std::set<std::pair<std::uint32_t, RequestId>> haunted_;  // host and write: has its ghost
   std::vector<MonotonicTime> marks_;
   std::uint64_t sent_ = 0;
+  std::optional<MonotonicTime> last_skipped_;  // message
 };
 
 }  // namespace rejoin::sim

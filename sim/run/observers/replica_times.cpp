@@ -32,16 +32,11 @@ bool holds_data(const std::vector<RunEvents::Held>& held) {
   return !held.empty() && !held.back().origin.is_none();
 }
 
-bool holds_value(const std::vector<RunEvents::Held>& held) {
-  return holds_data(held) && !held.back().deleted;
-}
-
 }  // namespace
 
 ReplicaTimes::ReplicaTimes(const World& world, std::size_t spans_max)
     : world_(world), spans_max_(spans_max), behind_(world) {
   for (const auto& [id, node] : world.nodes()) {
-    keys_[id] = 0;
     spans_.emplace_back();
     join_at_.push_back(2 * spans_max_);
     take_span(MonotonicTime{}, id);
@@ -60,10 +55,12 @@ void ReplicaTimes::on_fact(MonotonicTime at, const FactSource& source, const Fac
                            std::exchange(view_, world_.view()) != world_.view();
   const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact);
   const bool is_delete = invoked != nullptr && invoked->operation.kind == OperationKind::remove;
-  if (is_new_view || is_delete ||
-      is_any<fact::BecameLeader, fact::LostLeadership, fact::OperationReturned,
-             fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
-    for (const auto& [id, keys] : keys_) take_span(at, id);
+  const auto* const returned = std::get_if<fact::OperationReturned>(&fact);
+  const bool is_change = returned != nullptr && returned->operation.kind != OperationKind::read;
+  if (is_new_view || is_delete || is_change ||
+      is_any<fact::BecameLeader, fact::LostLeadership, fact::ProcessCrashed, fact::ProcessHalted>(
+          fact)) {
+    for (const auto& [id, node] : world_.nodes()) take_span(at, id);
   } else if (of_node && !source.node.is_none()) {
     take_span(at, source.node);
   }
@@ -95,7 +92,13 @@ void ReplicaTimes::absorb(MonotonicTime at, const FactSource& source, const Fact
 
 // A claim is made by one life of a process, and is of what it owns.
 void ReplicaTimes::claim(NodeId node, const Fact& fact) {
-  std::set<PartitionId>& claimed = claimed_[node];
+  if (!is_any<fact::GateOpened, fact::GateClosed, fact::RepairStarted, fact::RepairCompleted>(
+          fact) &&
+      !changes_process(fact))
+    return;
+  Claim& own = claims_[node];
+  std::set<PartitionId>& claimed = own.partitions;
+  const std::size_t before = claimed.size();
   if (const auto* opened = std::get_if<fact::GateOpened>(&fact)) {
     if (opened->claims_repaired) claimed.insert(opened->partition);
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
@@ -109,18 +112,22 @@ void ReplicaTimes::claim(NodeId node, const Fact& fact) {
              std::holds_alternative<fact::ProcessHalted>(fact)) {
     claimed.clear();
   }
+  if (claimed.size() != before) own.state = Claim::State::unproven;
 }
 
-bool ReplicaTimes::claims(NodeId id) const {
+// Once a claim has come true, later writes that are still on their way do not make it false.
+bool ReplicaTimes::claims(NodeId id, bool is_behind) {
   const ShadowNode& node = world_.node(id);
-  const auto claimed = claimed_.find(id);
-  if (!node.up || !node.member || claimed == claimed_.end()) return false;
+  Claim& own = claims_[id];
+  if (own.state == Claim::State::proven && is_behind) own.state = Claim::State::outdated;
+  if (!node.up || !node.member || own.state == Claim::State::outdated) return false;
   bool owns = false;
   for (std::uint32_t p = 0; p < world_.partition_count(); ++p) {
     if (!world_.map().owns(id, PartitionId(p))) continue;
-    if (!claimed->second.contains(PartitionId(p))) return false;
+    if (!own.partitions.contains(PartitionId(p))) return false;
     owns = true;
   }
+  if (owns && !is_behind) own.state = Claim::State::proven;
   return owns;
 }
 
@@ -137,7 +144,6 @@ void ReplicaTimes::look_at_held(MonotonicTime at, NodeId node, const Key& key, C
   const RequestId origin = stored == nullptr ? RequestId{} : stored->origin;
   const bool deleted = stored != nullptr && stored->deleted;
   if (had && held.back().origin == origin && held.back().deleted == deleted) return;
-  const std::uint64_t before = holds_value(held) ? 1 : 0;
   RunEvents::Held next{.from = at,
                        .to = at,
                        .origin = origin,
@@ -152,7 +158,6 @@ void ReplicaTimes::look_at_held(MonotonicTime at, NodeId node, const Key& key, C
   } else {
     held.push_back(next);
   }
-  keys_[node] += (holds_value(held) ? 1 : 0) - before;
 }
 
 void ReplicaTimes::look_at_all_held(MonotonicTime at, NodeId node, Cause cause) {
@@ -179,11 +184,12 @@ void ReplicaTimes::make_durable(MonotonicTime at, NodeId node, std::uint64_t up_
 void ReplicaTimes::take_span(MonotonicTime at, NodeId id) {
   const ShadowNode& node = world_.node(id);
   const StaleCopies::Counts counts = behind_.of(id);
-  RunEvents::NodeSpan next{.from = at, .to = at, .what = {}, .claims = claims(id)};
+  RunEvents::NodeSpan next{
+      .from = at, .to = at, .what = {}, .claims = claims(id, counts.stale + counts.missing != 0)};
   next.what.node = id;
   next.what.state = node.state();
   next.what.leader = node.leader && (world_.is_fixed() || world_.leader() == id);
-  next.what.keys = keys_[id];
+  next.what.keys = node.live_keys;
   next.what.stale_keys = counts.stale;
   next.what.missing_keys = counts.missing;
   std::vector<RunEvents::NodeSpan>& spans = spans_[id.value - 1];

@@ -41,6 +41,12 @@ class ReplicaTimes {
 
  private:
   using Cause = RunEvents::HeldCause;
+  // That a node has repaired these partitions.
+  struct Claim {
+    enum class State : std::uint8_t { unproven, proven, outdated };
+    std::set<PartitionId> partitions;
+    State state = State::unproven;
+  };
   struct Undurable {
     std::uint64_t seq = 0;
     Key key;
@@ -52,7 +58,7 @@ class ReplicaTimes {
   void look_at_all_held(MonotonicTime at, NodeId node, Cause cause);
   void make_durable(MonotonicTime at, NodeId node, std::uint64_t up_to);
   void take_span(MonotonicTime at, NodeId node);
-  [[nodiscard]] bool claims(NodeId node) const;
+  [[nodiscard]] bool claims(NodeId node, bool is_behind);
 
   const World& world_;
   std::size_t spans_max_;
@@ -60,11 +66,10 @@ class ReplicaTimes {
   std::vector<std::size_t> join_at_;  // by node: how many spans are too many
   std::uint64_t joined_ = 0;
   std::map<Key, RunEvents::Store> stores_;
-  std::map<NodeId, std::uint64_t> keys_;  // that hold a value
   StaleCopies behind_;
   std::uint64_t view_ = 0;  // World::view, when all spans were last taken
   std::map<NodeId, std::deque<Undurable>> undurable_;
-  std::map<NodeId, std::set<PartitionId>> claimed_;
+  std::map<NodeId, Claim> claims_;
 };
 
 }  // namespace rejoin::sim
