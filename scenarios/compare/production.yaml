@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 # Twelve nodes in three zones hold three copies of a million 1 KiB keys, and serve 100 operations a second.
-# A node is away for 5 minutes to 6 hours. Which strategy costs the least on a day with such an outage?
+# A node is away for 5 minutes to 6 hours. Which strategy sends the least on a day with such an outage?
 
 # rejoin compare scenarios/compare/production.yaml
 format: 1
@@ -25,4 +25,4 @@ candidates:
   { full-copy: rejoin-sync, hints: hinted-handoff, merkle-10m: merkle, delta-log: { sync: delta-log, sync.delta-log.period: 10m },
     merkle-1h: { sync: merkle, sync.merkle.period: 1h }, kafka: kafka, redis: redis }
 conditions: { timeline.outage.workload.for: [5m, 1h, 6h] }
-goal: { minimize: outage-day-bytes, require: { redundant-after: 5m } }
+goal: { minimize: total-day-bytes, require: { redundant-after: 5m } }

@@ -17,6 +17,7 @@
 #include "sim/run/long_run.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/run/validate/doubts.hpp"
+#include "sim/run/validate/unused.hpp"
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/presets.hpp"
@@ -193,6 +194,46 @@ void warn_of_placement(const Scenarios& scenarios, const ComparisonRecord& recor
       return;
     }
   }
+}
+
+// A strategy that does not use a varied setting is one candidate, and not one for each value.
+void mark_unused_settings(const Scenarios& scenarios, ComparisonRecord& record) {
+  for (std::size_t s = 0; s < scenarios.size() && !record.vary.empty(); ++s) {
+    std::vector<std::string> unused;
+    std::set<std::string> kinds;
+    for (const sim::Scenario& cell : scenarios[s]) {
+      const auto schedule = cell.materialise(record.first_seed);
+      if (!schedule) continue;
+      kinds.insert(schedule->node.replication.name);
+      for (std::string& path : sim::unused_settings(*schedule)) unused.push_back(std::move(path));
+    }
+    for (VariedPath& varied : record.vary) {
+      const auto is_it = [&varied](const std::string& path) {
+        return same_name(path, varied.path);
+      };
+      if (kinds.size() != 1 || std::ranges::none_of(unused, is_it)) continue;
+      // The values of other paths are conditions, and every candidate takes part in each.
+      if (normal_name(varied.path).starts_with("fetch.")) varied.had_by[s] = false;
+      print_error(
+          fmt::format("note: {} does not apply to {}\n", varied.path, record.strategies[s]));
+    }
+  }
+}
+
+// Text for standard error if the goal tolerates an invariant that no run lists under `check`.
+std::string tolerance_problem(const Scenarios& scenarios, const ComparisonRecord& record) {
+  std::vector<std::string> unlisted = record.goal.tolerate;
+  for (const auto& cells : scenarios) {
+    for (const sim::Scenario& cell : cells) {
+      if (unlisted.empty()) return {};
+      const auto schedule = cell.materialise(record.first_seed);
+      if (!schedule) continue;
+      for (const std::string& name : schedule->check) std::erase(unlisted, name);
+    }
+  }
+  if (unlisted.empty()) return {};
+  return error_text("goal.tolerate: `" + unlisted.front() + "` is not in `check`",
+                    "add it to `check`, or remove it from goal.tolerate");
 }
 
 // Then repair traffic says little, because ordinary reads and writes differ in cost too.
@@ -458,7 +499,10 @@ tl::expected<ComparisonPlan, std::string> plan_comparison(const CompareCommand& 
   if (!plan) return plan;
   auto scenarios = load_all(command, mechanisms, plan->record);
   if (!scenarios) return tl::unexpected(scenarios.error());
+  if (std::string problem = tolerance_problem(*scenarios, plan->record); !problem.empty())
+    return tl::unexpected(std::move(problem));
   warn_of_placement(*scenarios, plan->record);
+  mark_unused_settings(*scenarios, plan->record);
   note_small_values(scenarios->front().front(), plan->record.first_seed);
   if (Goal& goal = plan->record.goal;
       !goal.has_metric && replicate_differently(*scenarios, plan->record.first_seed))

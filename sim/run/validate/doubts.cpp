@@ -162,7 +162,9 @@ std::vector<std::string> doubts_about(const Schedule& schedule) {
   std::vector<std::string> out;
   if (replication_of(schedule.node).has_leader) {
     add_levels(schedule, out);
-    add_unused_settings(schedule, out);
+    for (const std::string& path : unused_settings(schedule))
+      out.push_back("`" + path +
+                    "` has no effect with `replicate: " + schedule.node.replication.name + "`");
   } else {
     add_blind(schedule, out);
     add_gate(schedule, out);

@@ -1,4 +1,4 @@
-// Warnings about settings that a replication strategy with a leader does not use.
+// The settings that a replication strategy with a leader does not use.
 #pragma once
 
 #include <string>
@@ -8,6 +8,7 @@
 
 namespace rejoin::sim {
 
-void add_unused_settings(const Schedule& schedule, std::vector<std::string>& warnings);
+// The paths of those that the schedule sets.
+[[nodiscard]] std::vector<std::string> unused_settings(const Schedule& schedule);
 
 }  // namespace rejoin::sim

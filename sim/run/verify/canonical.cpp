@@ -36,7 +36,7 @@ constexpr std::size_t member_count() {
 template <class T, class Visit>
 void visit_members([[maybe_unused]] T& value, [[maybe_unused]] Visit visit) {
   constexpr std::size_t count = member_count<std::remove_const_t<T>>();
-  static_assert(count <= 21, "add a line below");
+  static_assert(count <= 22, "add a line below");
 #define BIND(number, ...)            \
   if constexpr (count == (number)) { \
     auto& [__VA_ARGS__] = value;     \
@@ -63,6 +63,7 @@ void visit_members([[maybe_unused]] T& value, [[maybe_unused]] Visit visit) {
   BIND(19, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s)
   BIND(20, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t)
   BIND(21, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u)
+  BIND(22, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v)
 #undef BIND
 }
 
