@@ -75,7 +75,8 @@ class AcknowledgedWritesSurvive final : public Invariant {
     "the loss do not hide it. An operation with an unknown outcome may have taken effect. In an "
     "external system, a read must confirm such a loss. At the end of the run, a live owner (one "
     "that is up and a member) must durably store the newest acknowledged version of each key, "
-    "unless no owner is live. A deleted key needs no copy, but if an owner still or again stores "
+    "unless no owner is live. If the voters have lost their majority for good, an evicted node "
+    "counts too. A deleted key needs no copy, but if an owner still or again stores "
     "the "
     "deleted value, another owner must have a record of the delete.",
     true, {}, {.finds_lost_writes = true});

@@ -77,6 +77,16 @@ const Operation* unmerged_update(const World& world, const KeyHistory& history,
   return nullptr;
 }
 
+// Without a majority of voters, nobody can readmit an evicted node. What it holds is then
+// unavailable, but not lost.
+std::vector<NodeId> with_locked_out(const World& world, std::vector<NodeId> owners) {
+  if (world.voters().lost_majority().empty()) return owners;
+  for (const auto& [id, node] : world.nodes()) {
+    if (node.up && !node.member) owners.push_back(id);
+  }
+  return owners;
+}
+
 const KeyHistory* history_of_write(const World& world, RequestId id) {
   const Operation* const write = world.find_write(id);
   return write == nullptr ? nullptr : world.history_of(write->key);
@@ -181,6 +191,15 @@ void Durability::before_stored(const World& world, FactTime now, const ShadowNod
   if (key.history == nullptr || key.history->newest.empty()) return;
   if (written.cause != fact::WriteCause::foreground) return;
   const ShadowRecord* const held = key.remembered_by(node);
+  // If former owners still take writes, the history of the key goes on there, and skips nothing.
+  if (const auto found = missing_.find(key.history->number);
+      held != nullptr && found != missing_.end()) {
+    std::erase_if(found->second, [&](const Missing& each) {
+      return each.is_stranded && !world.older(written.origin, each.write) &&
+             written.origin != each.write &&
+             held->any_origin([&](RequestId origin) { return covers(world, origin, each); });
+    });
+  }
   const std::vector<std::size_t>& newest = key.history->newest;
   if (held != nullptr && newest.size() == 1 &&
       held->origin == key.history->writes[newest.front()].id)
@@ -213,12 +232,6 @@ void Durability::on_stored(const World& world, FactTime now, const ShadowKey& ke
   review(world, now, key.history);
   const auto found = missing_.find(key.history->number);
   if (found == missing_.end()) return;
-  // A former owner that still takes writes has not been passed over: the key's history goes on
-  // there.
-  std::erase_if(found->second, [&](const Missing& each) {
-    return each.is_stranded && written.cause == fact::WriteCause::foreground &&
-           written.replaced == each.write && world.older(each.write, written.origin);
-  });
   for (Missing& each : found->second) {
     if (each.hidden_by.is_none() && world.older(each.write, written.origin))
       each.hidden_by = written.origin;
@@ -356,7 +369,9 @@ std::optional<LostWrite> Durability::loss_of(const World& world, const KeyHistor
   if (owners.empty()) return std::nullopt;
   for (const std::size_t position : history.newest) {
     const Operation& write = history.writes[position];
-    if (!is_durable_on(world, history, write, owners)) return LostWrite{.write = &write};
+    if (!is_durable_on(world, history, write, owners) &&
+        !is_durable_on(world, history, write, with_locked_out(world, owners)))
+      return LostWrite{.write = &write};
   }
   if (const Operation* update = unmerged_update(world, history, owners))
     return LostWrite{.write = update};

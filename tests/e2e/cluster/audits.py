@@ -74,6 +74,10 @@ check: [raft-acknowledged-entries-survive]
 
     def test_a_write_that_is_overwritten_where_it_is_stored_is_not_lost(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/overwritten_on_former_owners"))
+        self.assertFalse(self.broken("../tests/e2e/cluster/siblings_on_former_owners"))
+
+    def test_a_write_on_a_node_that_nobody_can_readmit_is_not_lost(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/evicted_without_majority"))
 
     def test_restarted_nodes_wait_for_a_dead_owner_once_and_not_for_each_partition(self):
         report = self.report("""
