@@ -12,16 +12,15 @@ network: { bandwidth: 1250MB }
 membership: { remove-after: never }
 raft: { heartbeat: 1s, election: 3s..6s }
 versions: timestamp
-sync: hinted-handoff
+sync: merkle
 client: { write: quorum, read: quorum, cached-map: true, map-refresh: 10m }
 preload: { keys: key-1..key-500000000, value-size: 1KiB, scale: 512 }
-x-load: &load { rate: 20000/s, clients: 256, mix: { read: 90%, write: 10% }, popularity: { zipf: 0.99 } }
 timeline:
-  - { label: steady, at: 3m, workload: { <<: *load, for: 11m } }
+  - { label: steady, at: 3m, workload: { for: 11m, rate: 20000/s, clients: 256, mix: { read: 90%, write: 10% }, popularity: { zipf: 0.99 } } }
   - { label: down, crash: node-3 }
-  - { label: outage, workload: { <<: *load, for: 1h } }
+  - { label: outage, workload: { for: 1h, rate: 20000/s, clients: 256, mix: { read: 90%, write: 10% }, popularity: { zipf: 0.99 } } }
   - { label: back, restart: node-3 }
-  - { label: repair, workload: { <<: *load, for: 11m } }
+  - { label: repair, workload: { for: 11m, rate: 20000/s, clients: 256, mix: { read: 90%, write: 10% }, popularity: { zipf: 0.99 } } }
 check: [acknowledged-writes-survive, replicas-converge]
 candidates: { full-copy: rejoin-sync, hints: hinted-handoff, merkle: merkle, kafka: kafka }
 goal: { minimize: outage-day-bytes, require: { redundant-after: 30m } }

@@ -56,6 +56,7 @@ RunEstimate estimate_run(const Schedule& schedule) {
   constexpr std::uint64_t kHistoryBytes = 400;   // of an operation that `linearizable` keeps
   constexpr Duration kCopyTime = 1'200ns;
   constexpr Duration kOperationTime = 11us;
+  constexpr Duration kPollTime = 600ns;  // for each second of each replica with a leader
   if (!is_long_run(schedule)) return {};
   const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
   const NodeOptions& node = schedule.node;
@@ -83,6 +84,9 @@ RunEstimate estimate_run(const Schedule& schedule) {
         reads * kReadBytes +
         (keeps_history ? std::min(operations, 3 * (operations - reads)) * kHistoryBytes : 0);
     out.time += kOperationTime * static_cast<std::int64_t>(operations);
+    if (replication.has_leader)
+      out.time += kPollTime * (workload->lasts.value_or(0s) / 1s) * node.partitioning.partitions *
+                  node.partitioning.replication;
   }
   return out;
 }

@@ -14,8 +14,12 @@ bool PollSender::prepare(LogFetch& fetch, MonotonicTime now, Duration interval) 
   if (is_idle && now - sent_at_ < interval - kTick / 2) return false;
   if (has_changed) digest_ = hash64(encode(fetch.positions));
   SessionUpdate update{.digest = digest_, .is_full = prompt_ == Prompt::full_poll};
-  const std::vector<Position> before = std::exchange(sent_, fetch.positions);
-  if (!update.is_full) {
+  if (update.is_full) {
+    sent_ = fetch.positions;
+  } else if (!has_changed) {
+    fetch.positions.clear();
+  } else {
+    const std::vector<Position> before = std::exchange(sent_, fetch.positions);
     std::erase_if(fetch.positions, [&before](const Position& each) {
       const auto at = std::ranges::lower_bound(before, each.partition, {}, &Position::partition);
       return at != before.end() && *at == each;

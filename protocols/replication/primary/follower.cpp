@@ -29,6 +29,7 @@ void Follower::fall_behind(const Input& in) {
 }
 
 void Follower::on_leadership(const Input& in) {
+  if (std::exchange(known_version_, in.known.version) == in.known.version) return;
   const bool is_in_sync = find_holder(in.known.state.in_sync, seat_.self) != nullptr;
   const std::uint64_t before = std::exchange(joins_at_, is_in_sync ? 0 : in.known.version);
   has_news_ = has_news_ || (before != 0 && joins_at_ > before && state_ == State::following);

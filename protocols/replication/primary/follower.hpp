@@ -63,6 +63,7 @@ class Follower {
   EpochOffset copy_;
   std::vector<Record> copied_;
   std::uint64_t behind_since_;  // a serial, for invariant 4
+  std::optional<std::uint64_t> known_version_;  // of the leadership
 };
 
 }  // namespace rejoin::replication::primary

@@ -136,7 +136,21 @@ void Leader::advance(const Input& in) {
   });
 }
 
+// Then neither time nor a poll without news can give it anything to do.
+bool Leader::is_at_rest(const Input& in) const {
+  const auto is_settled = [&](const Holder& each) {
+    return is_current(each.node) && is_assigned(in, each.node) &&
+           !seat_.settings.layout.of(each.node).is_preferred;
+  };
+  const Holders& in_sync = in.known.state.in_sync;
+  return !proposed_ && named_.is_none() && unanswered_.empty() && watermark() == seat_.log.end() &&
+         seat_.log.is_durable() && followers_.size() + 1 == in_sync.size() &&
+         in.map.owns(seat_.self, seat_.partition) && std::ranges::all_of(in_sync, is_settled);
+}
+
 void Leader::review(const Input& in) {
+  const Rest now{in.known.version, in.map.epoch, seat_.log.end()};
+  if (rest_ == now && unanswered_.empty()) return;
   if (proposed_ && proposed_->version != in.known.version) {
     proposed_.reset();
     may_propose_ = std::min(may_propose_, in.now + kTick / 10);
@@ -144,6 +158,7 @@ void Leader::review(const Input& in) {
   for (auto& [node, follower] : followers_) follower.send(in);
   if (watermark() < seat_.log.end() || !unanswered_.empty()) advance(in);
   propose(in);
+  rest_ = is_at_rest(in) ? std::optional(now) : std::nullopt;
 }
 
 // ---- The in-sync set -------------------------------------------------------------------------
@@ -251,9 +266,11 @@ void Leader::on_position(const Input& in, const LogFetch& fetch, const Position&
     if (fetch.from.boot < known->second.holder().boot) return;
     followers_.erase(known);
   }
-  Progress& follower =
-      followers_.try_emplace(fetch.from.node, seat_, epoch_, fetch.from).first->second;
-  if (!follower.on_position(in, fetch, position, began_)) return;
+  const auto [at, is_new] = followers_.try_emplace(fetch.from.node, seat_, epoch_, fetch.from);
+  Progress& follower = at->second;
+  const bool is_streaming = follower.on_position(in, fetch, position, began_);
+  if (!is_streaming || is_new || follower.end() != seat_.log.end()) rest_.reset();
+  if (!is_streaming) return;
   const bool has_sent = follower.send(in);
   review(in);
   const Offset offset = position.end.offset;
@@ -263,6 +280,7 @@ void Leader::on_position(const Input& in, const LogFetch& fetch, const Position&
 }
 
 void Leader::forget_former_replicas(const Input& in) {
+  rest_.reset();
   std::erase_if(followers_, [&](const auto& each) { return !is_replica(in, each.first); });
 }
 

@@ -49,6 +49,15 @@ class Leader {
   [[nodiscard]] Offset epoch_start() const { return epoch_start_; }
 
  private:
+  // What has to change before a primary at rest needs another review.
+  struct Rest {
+    std::uint64_t version = 0;
+    Epoch map{};
+    Offset end = 0;
+    friend bool operator==(const Rest&, const Rest&) = default;
+  };
+  [[nodiscard]] bool is_at_rest(const Input& in) const;
+
   [[nodiscard]] bool is_replica(const Input& in, NodeId node) const;
   struct Unanswered {
     Address client;
@@ -80,6 +89,7 @@ class Leader {
   std::optional<Change> proposed_;
   MonotonicTime may_propose_{};
   NodeId named_;  // as successor
+  std::optional<Rest> rest_;
 };
 
 }  // namespace rejoin::replication::primary

@@ -50,6 +50,13 @@ struct Output {
   std::vector<NodeId> permits_wanted{};
   ProbeSet probes{};
 
+  // Whether it has at most a position, as after most ticks and polls.
+  [[nodiscard]] bool is_routine() const {
+    return !fell_behind && !truncate && !install && append.empty() && !commit && !repaired &&
+           !caught_up && !gave_up && replies.empty() && batches.empty() && !change &&
+           permits_wanted.empty() && probes.bits == 0;
+  }
+
   // Carries out `truncate`, `install`, `append` and `commit`. True if review() is due.
   bool apply_to(Log& log, fact::WriteCause cause) {
     if (truncate) log.truncate(*truncate);

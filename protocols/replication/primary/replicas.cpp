@@ -311,6 +311,13 @@ class Replicas final : public Component, public RequestHandler {
   // True if the log has changed.
   bool carry_out(PartitionId partition) {
     const Replica& replica = replicas_[partition.value];
+    if (output_.position) {
+      const auto& [to, purpose, position] = *output_.position;
+      (to.is_none() ? context_.for_controller.ballots : context_.positions[{to, purpose}])
+          .push_back(position);
+      output_.position.reset();
+    }
+    if (output_.is_routine() && replica.log->is_durable()) return false;
     Output out = std::exchange(output_, {});
     CatchUp& catch_up = context_.catch_up;
     if (out.fell_behind) {
@@ -331,11 +338,6 @@ class Replicas final : public Component, public RequestHandler {
     for (const auto& [client, reply] : out.replies) send_for_request(context_.env, client, reply);
     for (auto& [to, purpose, batch] : out.batches)
       context_.batches[{to, purpose}].push_back(std::move(batch));
-    if (out.position) {
-      const auto& [to, purpose, position] = *out.position;
-      (to.is_none() ? context_.for_controller.ballots : context_.positions[{to, purpose}])
-          .push_back(position);
-    }
     if (out.change) context_.for_controller.changes.push_back(*out.change);
     for (const NodeId node : out.permits_wanted) ask_for_permit(partition, node);
     return has_changed;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "model/records/metrics.hpp"
 #include "reports/comparison/parts.hpp"
 #include "sim/explore/compare/ranking.hpp"
 
@@ -16,9 +17,14 @@ constexpr std::uint64_t kSeedsToDrop = 3;
 bool has_clearly_lost(const ComparisonRecord& record, const RankedCandidate& other,
                       const RankedCandidate& best) {
   if (other.rank == CandidateRank::disqualified) return true;
-  if (other.seeds < kSeedsToDrop || best.seeds < kSeedsToDrop) return false;
   const std::int64_t cheapest = reports::sorted_of(oriented_costs(record, other)).front();
   const std::int64_t dearest = reports::sorted_of(oriented_costs(record, best)).back();
+  if (other.seeds < kSeedsToDrop || best.seeds < kSeedsToDrop) {
+    // Scaled runs are expensive, and their traffic varies little between seeds.
+    const auto spec = std::ranges::find(metric_specs(), record.goal.minimize, &MetricSpec::name);
+    return record.scale > 1 && spec != metric_specs().end() && spec->scaling == Scaling::traffic &&
+           dearest > 0 && cheapest / 3 > dearest;
+  }
   return cheapest - dearest > std::abs(dearest) / 4;
 }
 

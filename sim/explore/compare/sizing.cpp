@@ -94,7 +94,7 @@ Round round_at(const Schedules& schedules, std::uint32_t scale, const Resources&
 
 void forecast(const Schedules& schedules, const ComparisonRecord& record,
               const Resources& resources, ComparisonSize& size) {
-  constexpr std::int64_t kRacedSeeds = 4;  // Most losers run three, and winners six.
+  constexpr std::int64_t kRacedSeeds = 3;  // Most losers run one or three, and winners six.
   const Round round = round_at(schedules, size.scale, resources);
   size.jobs = round.jobs;
   size.longest_run = round.longest;

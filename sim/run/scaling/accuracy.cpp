@@ -75,7 +75,13 @@ std::uint64_t missed_writes(const Schedule& schedule) {
   return writes * std::min(schedule.node.partitioning.replication, nodes) / nodes;
 }
 
-std::string coarse_capacity(const Schedule& schedule, std::uint32_t scale) {
+bool is_skewed(const Step& step) {
+  const auto* const workload = std::get_if<action::Workload>(&step.action);
+  return workload != nullptr &&
+         workload->popularity.kind != action::Workload::Popularity::Kind::uniform;
+}
+
+std::string coarse_capacity(const Schedule& schedule, std::uint32_t scale, std::uint64_t missed) {
   for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms) {
     for (const ParamSpec& spec : Mechanisms::find(each.name)->params) {
       if (spec.role != ParamSpec::Role::capacity) continue;
@@ -83,6 +89,11 @@ std::string coarse_capacity(const Schedule& schedule, std::uint32_t scale) {
           spec.type == ParamType::size
               ? each.params.get<Size>(spec.name).bytes / record_bytes(schedule.preload)
               : static_cast<std::uint64_t>(each.params.get<std::int64_t>(spec.name));
+      // The sample keeps the load of each node, but not that of each partition.
+      if (spec.type == ParamType::size && records != 0 && records < missed / 2 &&
+          std::ranges::any_of(schedule.timeline, is_skewed))
+        return "the popular keys may overflow the " + std::string(spec.name) +
+               " of other partitions";
       if (records != 0 && records / scale < kRecordsMin)
         return "the " + std::string(spec.name) + " of " + each.name +
                " holds too few sampled records";
@@ -100,9 +111,8 @@ bool is_too_skewed(const Schedule& schedule, std::uint32_t scale, std::uint64_t 
   using Kind = action::Workload::Popularity::Kind;
   if (missed == 0 || replication_of(schedule.node).has_leader) return false;
   return std::ranges::any_of(schedule.timeline, [&](const Step& step) {
-    const auto* const workload = std::get_if<action::Workload>(&step.action);
-    if (workload == nullptr || workload->popularity.kind == Kind::uniform) return false;
-    const auto& popularity = workload->popularity;
+    if (!is_skewed(step)) return false;
+    const auto& popularity = std::get<action::Workload>(step.action).popularity;
     const std::uint64_t merged = (std::ranges::max(owner_groups(schedule)) + 1ULL) * scale;
     if (popularity.kind == Kind::hot)
       return schedule.preload.keys.count * popularity.of.ppm / 1'000'000 < 10 * merged;
@@ -199,7 +209,7 @@ std::string distortion(const Schedule& schedule, std::uint32_t scale) {
           1024)
     return "the chunks are too small for fetch.throttle";
   if (accuracy::is_too_skewed(schedule, scale, missed)) return "too few sampled keys are popular";
-  return accuracy::coarse_capacity(schedule, scale);
+  return accuracy::coarse_capacity(schedule, scale, missed);
 }
 
 }  // namespace rejoin::sim
