@@ -1,5 +1,5 @@
 // The question of scenarios/compare/production.yaml: one run at full size, runs with a tenth of its
-// keys or of its length, and the whole comparison.
+// keys or of its length, and the whole comparison. `large` is the question of large.yaml.
 #include <benchmark/benchmark.h>
 #include <fcntl.h>
 #include <sys/resource.h>
@@ -15,10 +15,11 @@ namespace {
 using Words = std::vector<std::string>;
 
 // The peak memory is that of its largest process.
-void production(benchmark::State& state, const Words& command) {
+void production(benchmark::State& state, const Words& command,
+                const char* file = "compare/production") {
   Words words = {REJOIN_BINARY_DIR "/rejoin"};
   words.insert(words.end(), command.begin(), command.end());
-  words.emplace_back("compare/production");
+  words.emplace_back(file);
   std::vector<char*> arguments;
   for (std::string& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
@@ -32,6 +33,8 @@ void production(benchmark::State& state, const Words& command) {
     int status = 0;
     ::rusage used{};
     if (::wait4(child, &status, 0, &used) != child || status != 0) state.SkipWithError("it failed");
+    state.counters["processor_s"] =
+        static_cast<double>(used.ru_utime.tv_sec + used.ru_stime.tv_sec);
     state.counters["peak_MiB"] = static_cast<double>(used.ru_maxrss) / 1'024;
   }
 }
@@ -53,6 +56,20 @@ BENCHMARK_CAPTURE(production, tenth_of_length,
     ->UseRealTime()
     ->Unit(benchmark::kSecond);
 BENCHMARK_CAPTURE(production, question, Words{"compare"})
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
+
+BENCHMARK_CAPTURE(production, repair_only,
+                  Words{"compare", "--set", "goal.minimize=outage-day-bytes"})
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
+BENCHMARK_CAPTURE(production, large, Words{"compare"}, "compare/large")
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kSecond);
+BENCHMARK_CAPTURE(production, page, Words{"run", "--out", "html=-"})
     ->Iterations(1)
     ->UseRealTime()
     ->Unit(benchmark::kSecond);

@@ -112,6 +112,8 @@ foreach(subject racing recommendations service whole_cost)
 endforeach()
 rejoin_test("e2e/compare: scaled runs estimate the full size" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/compare/scaling.py ${rejoin})
+rejoin_test("e2e/compare: generated questions" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/compare/generated.py ${rejoin})
 rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cluster/staleness_curve.py ${rejoin})
 rejoin_test("e2e/cluster: the published results are reproduced" TIER extended TARGETS rejoin

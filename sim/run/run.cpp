@@ -250,6 +250,7 @@ class Runner final : public KernelListener {
     aftermath_.is_recovering = true;
     judges_.inform(aftermath_);
     MonotonicTime until = kernel_.now() + schedule_.limits.settle;
+    const MonotonicTime latest = until + options_.extra_settle;
     bool has_waited = false;  // for an invariant
     bool is_extended = false;
     while (true) {
@@ -269,7 +270,8 @@ class Runner final : public KernelListener {
           const MonotonicTime limit = std::max(until, kernel_.now());
           const bool is_cut_short = next > until && last_phase_.would_go_on_after(limit);
           if (!is_cut_short || !progress_->is_healthy_at(limit)) return End::settled;
-          return progress_->has_begun() ? End::recovering : End::cut_short;
+          if (limit >= latest) return progress_->has_begun() ? End::recovering : End::cut_short;
+          until = std::min<MonotonicTime>(latest, limit + 30s);
         }
       }
       if (!within_bounds()) return bound();

@@ -59,6 +59,8 @@ struct RunOptions {
   // With `costs`: while copies are behind, the run goes on for up to this long after an outage.
   Duration repair_deadline{};
   bool incidents = false;  // fill in RunRecord::incidents
+  // A recovery phase that still makes progress at limits.settle goes on for up to this long.
+  Duration extra_settle{};
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

@@ -52,7 +52,7 @@ void RecoveryProgress::on_fact(MonotonicTime at, const FactSource& source, const
 void RecoveryProgress::watch_traffic() {
   const NodeOptions& node = run_.schedule.node;
   const std::uint64_t chunk = std::min(node.sync.fetch_chunk_bytes, node.raft.snapshot_chunk_bytes);
-  if (repair_bytes() - bytes_at_chunk_ < chunk) return;
+  if (repair_bytes() - bytes_at_chunk_ < chunk * node.sync.scale) return;
   bytes_at_chunk_ = repair_bytes();
   last_chunk_ = run_.kernel.now();
 }
@@ -64,7 +64,7 @@ std::uint64_t RecoveryProgress::bytes_of_all_copies() const {
   for (const KeyHistory* const history : run_.world.histories()) {
     bytes += history->stored->key.size() + value_size(history->writes.back().value) + kRecordBytes;
   }
-  return bytes * run_.world.copies_wanted();
+  return bytes * run_.world.copies_wanted() * run_.schedule.node.sync.scale;
 }
 
 // The time until a lost request is sent again, or until a deliberate delay ends.

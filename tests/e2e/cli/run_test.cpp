@@ -66,6 +66,8 @@ TEST_CASE("run prints at most 35 lines for every built-in scenario" *
     // At full size, it takes a minute.
     if (file.name == "compare/production.yaml")
       words.insert(words.end(), {"--set", "preload.scale=64"});
+    if (file.name == "compare/large.yaml")
+      words.insert(words.end(), {"--set", "preload.scale=8192"});
     // These have up to 40,000 trials. tests/e2e/cluster/published.sh checks their full reports.
     if (file.name.starts_with("published/")) words.insert(words.end(), {"--set", "trials=2"});
     const test::Finished done = test::rejoin(words);

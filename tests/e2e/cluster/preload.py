@@ -130,6 +130,20 @@ timeline: [{ at: 2m, crash: node-3 }, { after: 1m, wait: true }]
 """
         self.assertTrue(5e9 < self.metrics(removed)["redundant_after_ns"] < 30e9)
 
+    def test_the_page_of_a_long_run_counts_preloaded_keys_and_accuses_no_healthy_node(self):
+        busy = """
+versions: timestamp
+sync: merkle
+client: { write: quorum }
+preload: { keys: key-1..key-50000 }
+timeline: [{ at: 2s, workload: { for: 210s, rate: 100/s } }]
+"""
+        page = rejoin(*self.run_words(busy, ()), "--out", "html=-").stdout
+        data = json.loads(re.search(r'id="rejoin-data"[^>]*>(.*?)</script>', page, re.S)[1])
+        spans = [span for node in data["run"]["nodes"] for span in node["spans"]]
+        self.assertEqual({span["keys"] for span in spans}, {50000})
+        self.assertEqual({span["claims"] for span in spans if span["stale"]}, {False})
+
     def test_scaled_bytes_between_zones_count_probes_once(self):
         long = ("sync=hinted-handoff", "timeline.missed.workload.rate=20/s", "timeline.back.after=30m")
         full, scaled = (self.metrics(OUTAGE, *long, f"preload.scale={scale}")["cross_zone_bytes"] for scale in (1, 4))
@@ -231,7 +245,7 @@ timeline:
         self.rejected("one ascending range", OUTAGE, "preload.keys=key-9..key-1")
         self.rejected("at most 16MiB", OUTAGE, "preload.value-size=1GiB")
         self.rejected("a disk cannot be full", OUTAGE, "disk.capacity=1GiB")
-        self.rejected("a divisor of the 4 partitions", OUTAGE, "preload.scale=3")
+        self.rejected("at most the number of keys", OUTAGE, "preload.scale=100000")
         self.rejected("this step cannot be scaled down", OUTAGE, "preload.scale=2")
         self.rejected("of the operations would fit", OUTAGE, "preload.keys=key-1..key-1000000000",
                       "cluster.nodes=1000", "cluster.replication=1000")

@@ -269,7 +269,29 @@ TEST_CASE("question production: hints beat a full copy after a short outage" *
   REQUIRE_MESSAGE(done.status == 0, done.err);
   const json all = json::parse(done.out);
   CHECK(all.at("scale") == 2);
+  // A read moves its value three times (two replicas, and the answer), and so does a write.
+  CHECK(all.at("recommendations").at(0).at("candidates").at(0).at("cost").get<double>() ==
+        about(100.0 * 86'400 * 3 * 1'100));
   CHECK(all.at("recommendations").at(0).at("best") == "hinted-handoff");
+}
+
+TEST_CASE("question large: trees fetch each changed key once, and a full copy fetches all" *
+          doctest::test_suite("extended")) {
+  const Finished done = rejoin({"compare", kFolder + "large.yaml", "--sync", "merkle,rejoin-sync",
+                                "--seeds", "1", "--out", "json=-"});
+  REQUIRE_MESSAGE(done.status == 0, done.err);
+  const json all = json::parse(done.out);
+  const auto metric = [&all](std::size_t strategy, const char* name) -> double {
+    return all.at("strategies").at(strategy).at("runs").at(0).at("metrics").at(name);
+  };
+  CHECK(all.at("recommendations").at(0).at("best") == "merkle");
+  // The sum of 1 - e^(-writes * p) over all keys says that 7.2 million writes change 2.85 million.
+  // The node owns a tenth. Each costs its record, and about 450 bytes of tree from each of two
+  // sources.
+  CHECK(metric(0, "outage_bytes") == about(285'000 * (1'060 + 2 * 450)));
+  CHECK(metric(1, "outage_bytes") == about(50e6 * 1'060));
+  // A read moves its value three times (two replicas, and the answer), and so does a write.
+  CHECK(metric(0, "total_day_bytes") == about(20'000.0 * 86'400 * 3 * 1'100));
 }
 
 TEST_CASE("question regions: hints carry each missed write to both remote copies" *

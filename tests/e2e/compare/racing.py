@@ -71,7 +71,8 @@ candidates: { a: hinted-handoff, b: { sync: hinted-handoff, timeline.outage.work
     def test_a_noisy_estimate_gets_more_seeds(self):
         for outage, is_noisy in ("10s", True), ("20m", False):
             found = self.candidates("candidates: { hints: hinted-handoff }", "--set", "preload.scale=8",
-                                    "--set", f"timeline.outage.workload.for={outage}")
+                                    "--set", f"timeline.outage.workload.for={outage}",
+                                    "--set", "timeline.outage.workload.value-size=20B..8KiB")
             self.assertEqual(found["hints"]["seeds"] > 6, is_noisy, outage)
 
     def test_close_rivals_run_the_seeds_of_a_noisy_winner(self):
@@ -129,10 +130,10 @@ goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
     def test_a_model_that_would_distort_a_limit_or_the_load_is_not_used(self):
         text = "candidates: { a: { sync: hinted-handoff, sync.hinted-handoff.cap: %d } }"
         large = ("--set", "preload.keys=key-1..key-100000", "--seeds", "1")
-        self.assertTrue(self.candidates(text % 2, *large)["a"]["is_estimate"])
+        self.assertTrue(self.candidates(text % 64, *large)["a"]["is_estimate"])
         self.assertFalse(self.candidates(text % 1, *large)["a"]["is_estimate"])
         skewed = ("--set", "timeline.outage.workload.popularity={ zipf: 1.2 }")
-        self.assertFalse(self.candidates(text % 2, *large, *skewed)["a"]["is_estimate"])
+        self.assertFalse(self.candidates(text % 64, *large, *skewed)["a"]["is_estimate"])
 
     def test_a_loser_with_few_seeds_has_a_growth_fit(self):
         path = self.file(QUESTION + "candidates: { copy: rejoin-sync, hints: hinted-handoff }\ngoal: { require: { repair-bytes: 1MiB } }")
@@ -145,6 +146,44 @@ goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
         out, _ = self.output(self.file(QUESTION), "--sync", "rejoin-sync,hinted-handoff", "--seeds", "6", "--metrics", "redundant-after")
         for words in ("95% interval", "runner-up", "Others: rejoin-sync costs", "--metrics redundant_after_ns"):
             self.assertIn(words, out)
+
+    def rejection(self, text, *words):
+        with self.start(self.file(QUESTION + text), *words) as process:
+            errors = process.communicate()[1]
+        self.assertEqual(process.returncode, 2, errors)
+        return errors
+
+    def test_no_goal_rests_on_a_figure_that_cannot_be_estimated(self):
+        text = "candidates: { a: hinted-handoff }\ngoal: { require: { read-latency-p99: 5s } }"
+        self.assertFalse(self.candidates(text, "--set", "preload.keys=key-1..key-100000", "--seeds", "1")["a"]["is_estimate"])
+        self.assertIn("cannot estimate read_latency_p99", self.rejection(text, "--set", "preload.scale=2"))
+
+    def test_a_scale_that_hides_the_fault_is_rejected_and_a_coarse_one_is_flagged(self):
+        text = "candidates: { a: hinted-handoff }"
+        self.assertIn("of the 100 writes that a node misses", self.rejection(text, "--set", "preload.scale=50"))
+        self.assertIn("may be far off", self.output(self.file(QUESTION + text), "--set", "preload.scale=8", "--seeds", "1")[0])
+
+    def test_a_question_that_does_not_fit_is_scaled(self):
+        found = self.candidates("candidates: { a: hinted-handoff }", "--set", "preload.keys=key-1..key-50000000", "--seeds", "1",
+                                "--set", "timeline.outage.workload.for=1h", "--set", "timeline.down.at=3m")
+        self.assertEqual(found["a"]["rank"], "best")  # although its node needs 100 s to read its disk
+        self.assertAlmostEqual(found["a"]["cost"] / (10 * 3600 * 1100), 1, delta=0.1)
+
+    def test_the_confirmation_can_be_turned_off(self):
+        found = self.candidates("candidates: { a: hinted-handoff }", "--set", "preload.scale=2", "--no-confirm")
+        self.assertIsNone(found["a"]["full_size_cost"])
+
+    def test_a_rate_that_only_the_sample_reaches_is_reported(self):
+        out, _ = self.output(self.file(QUESTION + "candidates: { a: hinted-handoff }"), "--set", "preload.scale=50", "--no-confirm",
+                             "--set", "timeline.outage.workload.rate=2000/s", "--seeds", "1")
+        self.assertIn("The clients fell behind", out)
+
+    def test_a_setting_that_a_candidate_does_not_use_does_not_repeat_it(self):
+        found = self.candidates("candidates: { a: rejoin-sync, b: kafka }", "--vary", "fetch.in-flight=1,8", "--seeds", "1")
+        self.assertEqual(sorted(found), ["a (in-flight=1)", "a (in-flight=8)", "b"])
+
+    def test_only_a_checked_invariant_can_be_tolerated(self):
+        self.assertIn("is not in `check`", self.rejection("candidates: { a: merkle }\ngoal: { tolerate: [linearizable] }"))
 
     def test_a_comparison_that_is_too_large_gets_one_error(self):
         path = self.file(QUESTION + "candidates: { copy: rejoin-sync, trees: merkle }")

@@ -1,12 +1,10 @@
 """Scaled runs estimate full-size runs: to within 10% for bytes, and 25% for times."""
 
 import statistics
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
-from support import Case
+from recommendations import Case
+from scaling_errors import measure
 
 SHAPES = {
     "a full copy over a slow network": """
@@ -73,6 +71,21 @@ class Scaling(Case):
                 print(f"{name}: {metric}: {error:+.1%}")
                 with self.subTest(shape=name, metric=metric):
                     self.assertLessEqual(abs(error), tolerance)
+
+    def test_generated_questions_keep_their_winner(self):
+        for number in 1, 3, 4, 5, 17:  # one of each kind
+            best, winners, pairs = measure(number)
+            self.assertIn(best, winners, number)
+            for (name, metric), (estimate, truth) in pairs.items():
+                self.assertAlmostEqual(estimate / truth, 1, delta=TOLERANCES.get(metric, 0.1), msg=(number, name, metric))
+
+    def test_parallel_copies_keep_their_speed_when_a_record_outweighs_a_chunk(self):
+        shape = "cluster: { nodes: 3, clients: 4, partitions: 16 }\nnetwork: { latency: 5ms }\nsync: rejoin-sync\n" \
+                "preload: { keys: key-1..key-100000, value-size: 2KiB }"
+        for setting in "fetch.in-flight=1", "fetch.in-flight=4":
+            full, scaled = (self.passing(shape + OUTAGE, setting, f"preload.scale={scale}")["metrics"]["redundant_after_ns"]
+                            for scale in (1, 64))
+            self.assertAlmostEqual(scaled / full, 1, delta=0.25)
 
     def test_probes_for_hints_grow_with_the_peers_of_a_node(self):
         hints = ("sync=hinted-handoff", "preload.keys=key-1..key-20000", "timeline.steady.workload.for=1s",
