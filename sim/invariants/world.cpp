@@ -66,7 +66,7 @@ if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
 void World::absorb_record(FactTime now, ShadowNode& node, const fact::RecordWritten& written) {
 if (!written.stored) return durability_.on_rejected(*this, written);
 ShadowKey& key = add_key(written.key);
-if (has_primaries()) durability_.before_stored(*this, now, node, key, written);
+durability_.before_stored(*this, now, node, key, written);
 ShadowStores::absorb_record(node, key, written);
 durability_.on_stored(*this, now, key, written);
 }

@@ -188,6 +188,7 @@ void Durability::review_node(const World& world, FactTime now, const ShadowNode&
 
 void Durability::before_stored(const World& world, FactTime now, const ShadowNode& node,
                                const ShadowKey& key, const fact::RecordWritten& written) {
+  if (missing_.empty() && !world.has_primaries()) return;
   if (key.history == nullptr || key.history->newest.empty()) return;
   if (written.cause != fact::WriteCause::foreground) return;
   const ShadowRecord* const held = key.remembered_by(node);

@@ -1,5 +1,7 @@
 """Preloaded data, sized values, long runs and the metrics of cost."""
 
+import json
+import re
 import unittest
 
 from support import Case, rejoin
@@ -140,7 +142,7 @@ timeline: [{ at: 2s, workload: { for: 210s, rate: 100/s } }]
 """
         page = rejoin(*self.run_words(busy, ()), "--out", "html=-").stdout
         data = json.loads(re.search(r'id="rejoin-data"[^>]*>(.*?)</script>', page, re.S)[1])
-        spans = [span for node in data["run"]["nodes"] for span in node["spans"]]
+        spans = [span for node in data["nodes"] for span in node["spans"]]
         self.assertEqual({span["keys"] for span in spans}, {50000})
         self.assertEqual({span["claims"] for span in spans if span["stale"]}, {False})
 
