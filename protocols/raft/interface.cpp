@@ -55,7 +55,7 @@ void Raft::on_seen(const Server& server) {
   const Server* const listed = configuration(kClusterGroup).find(server.node);
   if (listed == nullptr || listed->incarnation != server.incarnation) return;
   moved_.erase(server.address);
-  if (listed->address != server.address) moved_[listed->address] = server.address;
+  if (listed->address != server.address) moved_[listed->address] = server;
 }
 
 }  // namespace rejoin::raft

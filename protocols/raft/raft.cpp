@@ -423,7 +423,9 @@ void Raft::apply(GroupId id, Group& group, const CommittedRange& range) {
 void Raft::transmit(const Outgoing& out) {
   const bool is_dynamic = owner_ != nullptr && group(header_of(out.message).group).is_dynamic();
   Address to = is_dynamic ? links_.address_of(NodeId(out.to.value)) : out.to;
-  if (!is_dynamic && !moved_.empty() && moved_.contains(to)) to = moved_.at(to);
+  if (!is_dynamic && !moved_.empty() && moved_.contains(to) &&
+      moved_.at(to).incarnation == header_of(out.message).to.incarnation)
+    to = moved_.at(to).address;
   if (const auto* beat = std::get_if<Heartbeat>(&out.message)) {
     beats_.due.emplace_back(to, *beat);
   } else if (const auto* answer = std::get_if<HeartbeatResponse>(&out.message)) {

@@ -216,7 +216,8 @@ class Raft final : public Component, public Consensus {
   DynamicOptions dynamic_;
   MonotonicTime next_node_heartbeats_{};
   // By the address in the configuration: where a server of a fixed group has been seen since.
-  std::map<Address, Address> moved_;
+  // A late message can leave a wrong entry, so it applies only to that incarnation.
+  std::map<Address, Server> moved_;
   wal::TailCheck tail_check_;
   NodeLinks links_;
   std::map<NodeId, std::vector<GroupId>> snapshot_queues_;  // by receiver, oldest first

@@ -4,6 +4,7 @@
 #include <set>
 #include <variant>
 
+#include "model/operator.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/invariants/world/synced.hpp"
 
@@ -79,10 +80,11 @@ const Operation* unmerged_update(const World& world, const KeyHistory& history,
 
 // Without a majority of voters, nobody can readmit an evicted node. What it holds is then
 // unavailable, but not lost.
-std::vector<NodeId> with_locked_out(const World& world, std::vector<NodeId> owners) {
+std::vector<NodeId> with_locked_out(const World& world, std::vector<NodeId> owners,
+                                    const std::set<std::string>& departed) {
   if (world.voters().lost_majority().empty()) return owners;
   for (const auto& [id, node] : world.nodes()) {
-    if (node.up && !node.member) owners.push_back(id);
+    if (node.up && !node.member && !departed.contains(to_name(id))) owners.push_back(id);
   }
   return owners;
 }
@@ -299,6 +301,13 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
                          const Fact& fact) {
   constexpr std::uint64_t kAllHints = UINT64_MAX;
   if (!world.shows_stores()) return;
+  if (const auto* logged = std::get_if<fact::Logged>(&fact)) {
+    if (logged->code == kMemberDeparted && !world.is_fixed())
+      departed_.insert(logged->details.at("node"));
+    return;
+  }
+  const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
+  if (halted != nullptr && is_departure(halted->reason)) departed_.insert(to_name(node.node));
   if (const auto* stored = std::get_if<fact::HintStored>(&fact)) {
     hints_.emplace(Hint{stored->origin, node.node, stored->owner}, stored->seq);
     if (!missing_.empty()) review(world, now, world.history_of(stored->key));
@@ -319,6 +328,7 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
       std::erase_if(all, [](const Missing& each) { return each.is_stranded && !each.gone; });
     }
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
+    if (wiped->part != "consensus") departed_.erase(to_name(node.node));
     review_node(world, now, node, wiped->part == "consensus" ? kAllHints : 0);
   } else if (is_any<fact::DiskRestored>(fact)) {
     review_node(world, now, node, 0);
@@ -371,7 +381,7 @@ std::optional<LostWrite> Durability::loss_of(const World& world, const KeyHistor
   for (const std::size_t position : history.newest) {
     const Operation& write = history.writes[position];
     if (!is_durable_on(world, history, write, owners) &&
-        !is_durable_on(world, history, write, with_locked_out(world, owners)))
+        !is_durable_on(world, history, write, with_locked_out(world, owners, departed_)))
       return LostWrite{.write = &write};
   }
   if (const Operation* update = unmerged_update(world, history, owners))

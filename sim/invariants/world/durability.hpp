@@ -21,6 +21,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "sim/invariants/world/shadow.hpp"
@@ -45,8 +47,8 @@ struct LostWrite {
 class Durability {
  public:
   static constexpr FactSet kInterests =
-      fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::DiskWiped,
-               fact::DiskRestored, fact::StoreRecovered, fact::PartitionDropped,
+      fact_set<fact::ProcessStarted, fact::ProcessCrashed, fact::ProcessHalted, fact::Logged,
+               fact::DiskWiped, fact::DiskRestored, fact::StoreRecovered, fact::PartitionDropped,
                fact::RecordRemoved, fact::BecamePrimary, fact::HintStored, fact::HintsDurable,
                fact::HintEnded, fact::RepairCompleted, fact::MapApplied>();
 
@@ -108,6 +110,7 @@ class Durability {
   std::map<NodeId, std::uint64_t> hints_durable_;
   std::map<RequestId, std::uint64_t>
       given_up_;  // stored writes, and the World::order of their timeout
+  std::set<std::string> departed_;  // the names of nodes that have left for good with their data
 };
 
 }  // namespace rejoin::sim

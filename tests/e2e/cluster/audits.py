@@ -79,6 +79,22 @@ check: [raft-acknowledged-entries-survive]
     def test_a_write_on_a_node_that_nobody_can_readmit_is_not_lost(self):
         self.assertFalse(self.broken("../tests/e2e/cluster/evicted_without_majority"))
 
+    def test_a_write_on_a_node_that_has_left_for_good_is_lost(self):
+        self.assertEqual(self.broken("""
+cluster: { nodes: 3, clients: 1, partitions: 8, replication: 1 }
+versions: timestamp
+sync: none
+timeline:
+  - { at: 5s, workload: { keys: key-1..key-20, operations: 40, mix: { write: 100% } } }
+  - { at: 20s, leave: node-3 }
+  - { at: 60s, restart: { target: [node-1, node-2], wipe: consensus } }
+  - { at: 70s, restart: node-3 }
+check: [acknowledged-writes-survive]
+"""), {"acknowledged-writes-survive"})
+
+    def test_a_late_message_does_not_hide_a_new_address_for_good(self):
+        self.assertEqual(self.report("../tests/e2e/cluster/late_old_address")["unmet"], [])
+
     def test_restarted_nodes_wait_for_a_dead_owner_once_and_not_for_each_partition(self):
         report = self.report("""
 membership: { remove-after: never }
