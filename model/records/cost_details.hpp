@@ -7,6 +7,7 @@
 #include <string>
 
 #include "model/fields.hpp"
+#include "model/time.hpp"
 
 namespace rejoin {
 
@@ -22,10 +23,15 @@ struct CostDetails {
   std::string dropped_hints{};    // `hints are kept for 3h; the outage is 6h`
   std::string needless_repair{};  // `only 2% of the records that it fetched were needed`
   std::string missed_rate{};      // of the first workload whose clients fell behind
+  // Those that became due while their client waited for an operation that failed.
+  std::int64_t held_up_operations = 0;
+  // Clients kept running into timeouts. A scaled run then overstates the load that they bring.
+  bool has_blocked_clients = false;
+  Duration time_error{};  // by which a scaled run may overstate the time of a repair
 
   friend bool operator==(const CostDetails&, const CostDetails&) = default;
   REJOIN_FIELDS(latencies_with_failures, without_passes, dropped_hints, needless_repair,
-                missed_rate)
+                missed_rate, held_up_operations, has_blocked_clients, time_error)
 };
 
 }  // namespace rejoin

@@ -6,7 +6,7 @@ namespace rejoin {
 
 const std::vector<MetricSpec>& metric_specs() {
   static const std::vector<MetricSpec> all = {
-      {"abandoned_operations", Scaling::lower_bound, Better::less,
+      {"abandoned_operations", Scaling::rough, Better::less,
        "operations that timed out; their outcome is unknown"},
       {"acknowledged_writes", Scaling::proportional, Better::more,
        "writes, deletes and updates that succeeded"},
@@ -48,7 +48,7 @@ const std::vector<MetricSpec>& metric_specs() {
       {"duplicated_messages", Scaling::unknown, Better::neither,
        "messages that the network delivered twice"},
       {"elections", Scaling::same, Better::neither, "elections won, in all groups"},
-      {"failed_operations", Scaling::lower_bound, Better::less,
+      {"failed_operations", Scaling::rough, Better::less,
        "operations that were rejected or timed out"},
       {"false_positives", Scaling::same, Better::less,
        "times that a running node was declared down, even if it was paused or cut off",
@@ -100,7 +100,7 @@ const std::vector<MetricSpec>& metric_specs() {
        "the fewest live copies of any newest acknowledged write, at any moment", MetricOf::stores},
       {"missing_keys", Scaling::proportional, Better::less,
        "copies missing from their owners at the end", MetricOf::stores},
-      {"missing_reads", Scaling::proportional, Better::less,
+      {"missing_reads", Scaling::rough, Better::less,
        "reads answered NOT FOUND although a value had been acknowledged"},
       {"operations", Scaling::proportional, Better::neither, "operations that clients started"},
       {"operations_per_s", Scaling::proportional, Better::more,
@@ -113,7 +113,7 @@ const std::vector<MetricSpec>& metric_specs() {
        MetricOf::cost},
       {"partitions_moved", Scaling::same, Better::less,
        "replicas that were assigned to a new owner", MetricOf::builtin},
-      {"phantom_reads", Scaling::proportional, Better::less,
+      {"phantom_reads", Scaling::rough, Better::less,
        "reads answered with a value that had been deleted"},
       {"read_latency_p50_ns", Scaling::unknown, Better::less, "median latency of answered reads"},
       {"read_latency_p99_ns", Scaling::unknown, Better::less,
@@ -180,9 +180,9 @@ const std::vector<MetricSpec>& metric_specs() {
        "copies older than an acknowledged write at the end", MetricOf::stores},
       {"stale_ns", Scaling::same, Better::less,
        "time during which any copy that clients may read was stale or missing", MetricOf::stores},
-      {"stale_reads", Scaling::proportional, Better::less,
+      {"stale_reads", Scaling::rough, Better::less,
        "reads answered with a value older than one that had been acknowledged"},
-      {"staleness_max_ns", Scaling::same, Better::less,
+      {"staleness_max_ns", Scaling::unknown, Better::less,
        "the longest time that an answer lagged behind an acknowledged write"},
       {"staleness_versions_max", Scaling::unknown, Better::less,
        "the most acknowledged versions that an answer lagged behind"},
@@ -202,7 +202,7 @@ const std::vector<MetricSpec>& metric_specs() {
       {"unavailable_ns", Scaling::unknown, Better::less,
        "time during which some operation had been open for over a second or was going to fail, and "
        "between consecutive failures of a client in one step"},
-      {"unavailable_reads", Scaling::proportional, Better::less, "reads that were rejected"},
+      {"unavailable_reads", Scaling::rough, Better::less, "reads that were rejected"},
       {"upkeep_day_bytes", Scaling::traffic, Better::less,
        "bytes per day that need neither clients nor faults: steady_day_bytes, failure detection "
        "and Raft",

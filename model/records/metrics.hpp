@@ -25,7 +25,7 @@ enum class Scaling : std::uint8_t {
   same,
   proportional,  // a sum over the keys or the operations
   traffic,       // the network counts it at full size
-  lower_bound,   // it may be higher at full size, so no limit can be checked against it
+  rough,         // a count of rare events, which a sample can miss, so no goal may rest on it
 };
 
 enum class Better : std::uint8_t { less, more, neither };

@@ -77,6 +77,8 @@ struct RankedCandidate {
   [[nodiscard]] std::optional<std::int64_t> ranked_cost() const {
     return is_refuted() ? full_size_cost : cost;
   }
+  // Why its scaled runs cannot decide its rank, as a clause. A run at full size then does.
+  std::string doubt{};
 };
 
 struct Recommendation {

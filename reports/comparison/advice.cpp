@@ -316,6 +316,14 @@ std::vector<std::string> advice_warnings(const ComparisonRecord& record) {
   if (!record.distortion.empty())
     out.push_back(fmt::format("The estimates may be far off, because at 1/{} scale {}.",
                               record.scale, record.distortion));
+  for (const Recommendation& condition : record.recommendations.conditions) {
+    for (const RankedCandidate& each : condition.candidates) {
+      if (each.doubt.empty() || record.at_full_size(each.strategy, each.cell) != nullptr) continue;
+      std::string doubt = fmt::format("The rank of {} is uncertain, because at full size {}.",
+                                      each.name, each.doubt);
+      if (std::ranges::count(out, doubt) == 0) out.push_back(std::move(doubt));
+    }
+  }
   std::vector<std::string> overloaded;
   std::string first;
   for (std::size_t s = 0; s < record.strategies.size(); ++s) {

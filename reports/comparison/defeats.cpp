@@ -47,8 +47,8 @@ std::string rule_words(const Goal& goal, const Defeat& defeat, const std::string
                          defeat.kind == above_limit ? "up" : "down",
                          cost_text(subject, defeat.value));
     case less_service:
-      return fmt::format("serves only {} operations, where {} serves {}", grouped(defeat.value),
-                         subject, grouped(defeat.best));
+      return fmt::format("serves only {} operations in time, where {} serves {}",
+                         grouped(defeat.value), subject, grouped(defeat.best));
     case cost:
       return goal.maximizes ? "reaches only " + cost_text(subject, defeat.value)
                             : why_beaten(subject, defeat.value, defeat.best);

@@ -246,6 +246,7 @@ Json recommendations_json(const ComparisonRecord& record, const Recommendations&
                 {"cause", defeat_cause(record, condition, each)},
                 {"seeds", each.seeds},
                 {"is_estimate", record.scale > 1},
+                {"doubt", each.doubt},
                 {"full_size_cost", number(each.full_size_cost)}};
   };
   return array_of(all.conditions, [&](const Recommendation& each) {

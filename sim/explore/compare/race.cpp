@@ -85,7 +85,7 @@ std::vector<CompareTask> next_confirmations(const ComparisonRecord& record) {
   for (const Recommendation& condition : record.recommendations.conditions) {
     const RankedCandidate* const best = condition.best();
     for (const RankedCandidate& each : condition.candidates) {
-      const bool may_win = each.rank <= CandidateRank::tied ||
+      const bool may_win = each.rank <= CandidateRank::tied || !each.doubt.empty() ||
                            (each.is_near_limit &&
                             (best == nullptr || oriented(record.goal, each.cost) <
                                                     oriented(record.goal, best->ranked_cost())));

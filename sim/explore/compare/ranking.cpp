@@ -126,6 +126,28 @@ std::optional<Defeat> disqualification(const Goal& goal, const Runs& runs, std::
   });
 }
 
+// Whether the outcome could change if the run's times were shorter by their possible error.
+bool depends_on_exact_time(const Goal& goal, const ComparedRun& run) {
+  const std::int64_t error = run.details.time_error.count();
+  const auto time_of = [&run](const std::string& metric) {
+    return metric.ends_with("_ns") ? ranked_value(run, metric).value_or(kNever) : kNever;
+  };
+  return time_of(goal.minimize) / 100 * kEstimateErrorPercent < error ||
+         std::ranges::any_of(goal.require, [&](const Requirement& each) {
+           return each.at_most && time_of(each.metric) > *each.at_most &&
+                  time_of(each.metric) - error <= *each.at_most;
+         });
+}
+
+std::string doubt_about(const Goal& goal, const Runs& scaled) {
+  for (const ComparedRun* run : scaled) {
+    if (run->details.has_blocked_clients) return "timeouts would hold back its clients";
+    if (!run->details.missed_rate.empty()) return "its clients would not reach their rate";
+    if (depends_on_exact_time(goal, *run)) return "it would notice sooner that a node is back";
+  }
+  return {};
+}
+
 void assess(const ComparisonRecord& record, RankedCandidate& candidate) {
   const Goal& goal = record.goal;
   const Runs runs = ranking::runs_of(record, candidate);
@@ -133,7 +155,8 @@ void assess(const ComparisonRecord& record, RankedCandidate& candidate) {
   candidate.defeat = disqualification(goal, runs, full == nullptr ? 0 : kEstimateErrorPercent);
   candidate.is_near_limit =
       record.scale > 1 && candidate.defeat && !disqualification(goal, runs, kEstimateErrorPercent);
-  if (full != nullptr && !candidate.defeat) {
+  if (record.scale > 1) candidate.doubt = doubt_about(goal, runs);
+  if (full != nullptr && (!candidate.defeat || !candidate.doubt.empty())) {
     candidate.defeat = disqualification(goal, {full}, 0);
     if (candidate.defeat) candidate.defeat->is_at_full_size = true;
   }
@@ -159,11 +182,15 @@ struct Service {
 Service service_of(const ComparisonRecord& record, const RankedCandidate& candidate,
                    std::uint64_t seeds) {
   Service sum;
-  for (const ComparedRun& run : reports::runs_of(record, candidate.strategy, candidate.cell)
-                                    .first(static_cast<std::size_t>(seeds))) {
+  const ComparedRun* const full =
+      candidate.doubt.empty() ? nullptr : record.at_full_size(candidate.strategy, candidate.cell);
+  for (const ComparedRun& each : reports::runs_of(record, candidate.strategy, candidate.cell)
+                                     .first(static_cast<std::size_t>(seeds))) {
+    const ComparedRun& run = full == nullptr ? each : *full;
     const std::int64_t operations = reports::metric_of(run, "operations").value_or(0);
     sum.offered += operations;
-    sum.served += operations - reports::metric_of(run, "failed_operations").value_or(0);
+    sum.served += operations - std::max(reports::metric_of(run, "failed_operations").value_or(0),
+                                        std::min(run.details.held_up_operations, operations));
   }
   return sum;
 }

@@ -23,7 +23,7 @@ std::string inestimable_metric(const ComparisonRecord& record) {
   for (const std::string& name : names) {
     const auto spec = std::ranges::find(metric_specs(), name, &MetricSpec::name);
     if (spec == metric_specs().end() || spec->scaling == Scaling::unknown ||
-        spec->scaling == Scaling::lower_bound)
+        spec->scaling == Scaling::rough)
       return name;
   }
   return {};

@@ -75,6 +75,7 @@ void Costs::on_workload(const Step& step, int change) {
 
 void Costs::on_operation(MonotonicTime at, const Operation& operation, bool has_failed) {
   has_traffic_ = true;
+  stalls_.on_ended(run_.schedule, at, operation, has_failed);
   if (!is_repairing()) return;
   latencies_.add(at - operation.invoked, has_failed);
   if (!has_failed && changes_key(operation.kind)) look_at_key(at, operation.key, true);
@@ -195,6 +196,7 @@ void Costs::add_to(RunRecord& record) {
   set("outage_bytes", price.outage_bytes);
   set("outage_day_bytes", day + price.outage_bytes);
   set("full_copies", storage.full_copies + snapshots_);
+  stalls_.add_to(record.cost_details);
   causes_.add_to(record.cost_details, run_.schedule.node.sync);
 
   const Duration longest = std::max(longest_repair_, caught_up_ - outage_ended_);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "protocols/node/storage_use.hpp"
+#include "sim/run/metrics/client_stalls.hpp"
 #include "sim/run/metrics/day_traffic.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/repair_causes.hpp"
@@ -79,6 +80,7 @@ class Costs final : public RunObserver {
   MonotonicTime caught_up_{};
   Duration longest_repair_{};  // of the earlier outages
   Latencies latencies_;        // of operations that ended during a repair
+  ClientStalls stalls_;
 };
 
 }  // namespace rejoin::sim

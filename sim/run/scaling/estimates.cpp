@@ -114,20 +114,21 @@ void add_effects_of_rate(const Schedule& full, const RunOptions& options, RunRec
   add_polls(run_bytes, prorated(steady_bytes, first_fault.time_since_epoch(), 24h), record);
 }
 
-// A client waits for one timeout at a time, so a higher rate need not give it more of them. A
-// sampled one stands for at least those that fit into the time until its next operation.
-std::int64_t least_timeout_weight(const Schedule& full) {
-  const std::int64_t scale = full.preload.scale;
-  std::int64_t weight = scale;
+// A holder of hints learns that their owner is back from its next message or, at the latest, from a
+// probe. In a sample, messages between two given nodes are rare.
+Duration delay_of_hints(const Schedule& full) {
+  Duration gap{};
   for (const Step& step : full.timeline) {
-    const auto* const workload = std::get_if<action::Workload>(&step.action);
-    if (workload == nullptr) continue;
-    const Duration gap = Duration(1h) /
-                         (static_cast<std::int64_t>(workload->rate_per_hour) / scale) *
-                         workload->clients;
-    weight = std::clamp<std::int64_t>(gap / full.client.timeout, 1, weight);
+    if (const auto* const workload = std::get_if<action::Workload>(&step.action))
+      gap = std::max(gap, Duration(1h) / static_cast<std::int64_t>(workload->rate_per_hour /
+                                                                   full.preload.scale));
   }
-  return weight;
+  for (const SyncOptions::Mechanism& each : full.node.sync.mechanisms) {
+    if (!Mechanisms::find(each.name)->keeps_hints || !each.params.has("retry")) continue;
+    const std::int64_t pairs = std::int64_t{full.cluster.nodes} * full.cluster.nodes;
+    return std::min(gap, each.params.get<Duration>("retry") / pairs) * pairs;
+  }
+  return {};
 }
 
 }  // namespace
@@ -135,21 +136,25 @@ std::int64_t least_timeout_weight(const Schedule& full) {
 
 void scale_up(const Schedule& full, const RunOptions& options, RunRecord& record) {
   const std::uint32_t scale = full.preload.scale;
-  const std::int64_t timeouts = record.metrics["abandoned_operations"].value_or(0);
+  const bool is_blocked = record.cost_details.has_blocked_clients;
+  const bool has_timeouts = record.metrics["abandoned_operations"].value_or(0) != 0;
   for (auto& [name, value] : record.metrics) {
     const auto spec = std::ranges::find(metric_specs(), name, &MetricSpec::name);
     if (spec == metric_specs().end() || spec->scaling == Scaling::unknown) {
       value.reset();
     } else if (value && spec->scaling == Scaling::proportional) {
       *value *= scale;
-    } else if (value && spec->scaling == Scaling::lower_bound) {
-      value = (*value - timeouts) * scale + timeouts * estimates::least_timeout_weight(full);
+    } else if (value && spec->scaling == Scaling::rough) {
+      // A client waits for one timeout at a time, so a higher rate does not give it more of them.
+      if (!has_timeouts || !name.ends_with("_operations")) *value *= scale;
     }
   }
   record.cost_details.latencies_with_failures.clear();
   for (std::uint64_t& copies : record.staleness.copies_ns) copies *= scale;
   estimates::add_effects_of_rate(full, options, record);
-  const std::string doubt = distortion(full, scale);
+  record.cost_details.time_error = estimates::delay_of_hints(full);
+  const std::string doubt =
+      is_blocked ? "timeouts would hold back its clients at full size" : distortion(full, scale);
   record.warn({"scaled-run",
                "only 1 in " + std::to_string(scale) +
                    " keys was simulated (preload.scale): metrics are estimates for the full "

@@ -169,6 +169,21 @@ goal: { minimize: hints-stored }""", "--set", "preload.scale=8")
         self.assertEqual(found["a"]["rank"], "best")  # although its node needs 100 s to read its disk
         self.assertAlmostEqual(found["a"]["cost"] / (10 * 3600 * 1100), 1, delta=0.1)
 
+    def test_blocked_clients_are_judged_at_full_size(self):
+        text = "candidates: { a: { sync: hinted-handoff, client.write: all } }"
+        words = ("--set", "preload.scale=4", "--set", "goal.require.repair-bytes=1B", "--seeds", "1")
+        self.assertIn("at full size", self.candidates(text, *words)["a"]["why"])
+        self.assertIn("rank of a is uncertain", self.output(self.file(QUESTION + text), *words, "--no-confirm")[0])
+
+    def test_hints_are_not_disqualified_for_the_delay_of_a_sparse_sample(self):
+        path = self.file(QUESTION.split("timeline:")[0] + """
+timeline:
+  - { at: 5s, background: true, workload: { for: 100s, rate: 40/s, clients: 2 } }
+  - { at: 30s, crash: node-3, for: 40s }
+candidates: { hints: hinted-handoff }
+goal: { require: { redundant-after: 2s } }""")
+        self.assertIn("Best: hints", self.output(path, "--set", "preload.scale=64", "--seeds", "3")[0])
+
     def test_the_confirmation_can_be_turned_off(self):
         found = self.candidates("candidates: { a: hinted-handoff }", "--set", "preload.scale=2", "--no-confirm")
         self.assertIsNone(found["a"]["full_size_cost"])

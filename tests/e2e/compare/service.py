@@ -1,5 +1,6 @@
 """A candidate cannot win by failing, and metrics count what an operator would count."""
 
+import json
 import unittest
 
 from recommendations import QUESTION, Comparison, ranks
@@ -31,6 +32,11 @@ class Ranking(Comparison):
         goal = LEVELS + "goal: { minimize: acknowledged-writes }"
         self.assertEqual(reasons(self.only(goal)), {"lenient": None, "strict": "less-service"})
         self.assertEqual(self.only(goal, "--set", "goal.require={failed-operations: any}")["best"], "strict")
+
+    def test_clients_that_stall_and_then_catch_up_were_not_served(self):
+        patient = LEVELS.replace("timeout: 200ms", "timeout: 10s") + "goal: { minimize: repair-bytes }"
+        found = json.loads(self.compare(patient, "--out", "json=-").stdout)["recommendations"][0]
+        self.assertEqual(reasons(found)["strict"], "less-service")
 
     def test_a_few_dropped_requests_do_not_improve_a_latency(self):
         found = self.only(LEVELS + "goal: { minimize: write-latency-p99 }", "--set", "timeline.down.for=3s")

@@ -1,0 +1,31 @@
+#include "sim/run/metrics/client_stalls.hpp"
+
+#include <algorithm>
+#include <variant>
+
+#include "sim/run/metrics/upkeep.hpp"
+
+namespace rejoin::sim {
+
+void ClientStalls::on_ended(const Schedule& schedule, MonotonicTime at, const Operation& operation,
+                            bool has_failed) {
+  const Duration took = at - operation.invoked;
+  if (!has_failed && took < schedule.client.try_timeout) return;
+  // One timeout teaches a client to avoid a dead node. A second one shows that this does not help.
+  const auto [last, is_first] = last_timeout_.try_emplace(operation.id.client);
+  if (has_failed || (!is_first && operation.invoked - last->second < schedule.client.avoid_silent))
+    ++stalls_;
+  last->second = operation.invoked;
+  const auto step = std::ranges::find(schedule.timeline, operation.label, &Step::label);
+  if (!has_failed || step == schedule.timeline.end()) return;
+  if (const auto* const workload = std::get_if<action::Workload>(&step->action))
+    held_up_ +=
+        prorated(workload->rate_per_hour * schedule.node.sync.scale, 1h, took) / workload->clients;
+}
+
+void ClientStalls::add_to(CostDetails& details) const {
+  details.held_up_operations = static_cast<std::int64_t>(held_up_);
+  details.has_blocked_clients = stalls_ != 0 && 2 * stalls_ >= last_timeout_.size();
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,25 @@
+// A client runs one operation at a time, so an operation that waits holds up those behind it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "model/history.hpp"
+#include "model/records/cost_details.hpp"
+#include "model/schedule.hpp"
+
+namespace rejoin::sim {
+
+class ClientStalls {
+ public:
+  void on_ended(const Schedule& schedule, MonotonicTime at, const Operation& operation,
+                bool has_failed);
+  void add_to(CostDetails& details) const;
+
+ private:
+  std::map<ClientId, MonotonicTime> last_timeout_;
+  std::uint64_t stalls_ = 0;
+  std::uint64_t held_up_ = 0;
+};
+
+}  // namespace rejoin::sim
