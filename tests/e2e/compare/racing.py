@@ -182,7 +182,7 @@ timeline:
   - { at: 30s, crash: node-3, for: 40s }
 candidates: { hints: hinted-handoff }
 goal: { require: { redundant-after: 2s } }""")
-        self.assertIn("Best: hints", self.output(path, "--set", "preload.scale=64", "--seeds", "3")[0])
+        self.assertIn("Best: hints", self.output(path, "--set", "preload.scale=60", "--seeds", "3")[0])
 
     def test_the_confirmation_can_be_turned_off(self):
         found = self.candidates("candidates: { a: hinted-handoff }", "--set", "preload.scale=2", "--no-confirm")

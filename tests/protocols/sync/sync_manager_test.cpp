@@ -51,6 +51,16 @@ SyncOptions impatient(std::uint64_t chunk_bytes = 64 * 1024) {
   return options;
 }
 
+namespace {
+
+void lose_disk(Cluster& cluster, std::uint32_t node) {
+  cluster.node(node).crash();
+  cluster.node(node).wipe_disk();
+  cluster.come_back(node);
+}
+
+}  // namespace
+
 TEST_CASE("freshest copies from the replica with the newest version") {
   Trio trio;
   for (int i = 0; i < 5; ++i) trio.node(1).write(record("key-" + std::to_string(i), 10));
@@ -106,6 +116,7 @@ TEST_CASE("all completes with those that answer when one is dead, if they make a
     Trio trio({.sync = impatient()});
     trio.node(1).write(record("a", 10));
     if (has_data) trio.node(3).write(record("mine", 1));
+    if (!has_data) lose_disk(trio, 3);
     trio.run_for(10ms);
     trio.node(2).crash();
     trio.repair(request(nodes({1, 2}), SourceRule::all));
@@ -115,11 +126,12 @@ TEST_CASE("all completes with those that answer when one is dead, if they make a
   }
 }
 
-TEST_CASE("a quorum of five needs two others when this node has data, and three when it has none") {
+TEST_CASE(
+    "a quorum of five needs two others when this node has kept its disk, and three otherwise") {
   for (const bool has_data : {false, true}) {
     Cluster five({.nodes = 5, .replication = 5});
     five.found_all();
-    if (has_data) five.node(5).write(record("mine", 1));
+    if (!has_data) lose_disk(five, 5);
     five.run_for(10ms);
     five.node(5).sync().repair(request(nodes({1, 2, 3, 4}), SourceRule::quorum));
     five.run_for(1s);
@@ -165,8 +177,9 @@ TEST_CASE("a quorum counts no node that lost its data until all of it is repaire
 TEST_CASE("a quorum that is not reached is a failure, and is tried anew") {
   Trio trio({.sync = impatient()});
   trio.node(1).write(record("a", 10));
+  lose_disk(trio, 3);
   trio.node(2).crash();
-  trio.repair(request(nodes({1, 2}), SourceRule::quorum));  // node 3 is empty: needs both
+  trio.repair(request(nodes({1, 2}), SourceRule::quorum));  // node 3 needs both
   trio.run_for(3s);
   CHECK(trio.node(3).facts<fact::RepairCompleted>().empty());
   CHECK(trio.node(3).facts<fact::RepairFailed>().size() >= 2);
