@@ -62,6 +62,7 @@ void AntiEntropy::schedule() {
 void AntiEntropy::on_timer(std::uint64_t /*number*/) {
   schedule();
   if (!left_.empty() || under_way_ != 0) return;  // invariant 1
+  silent_.clear();
   const std::vector<PartitionId> owned = manager_.owned();
   auto from = std::lower_bound(owned.begin(), owned.end(), next_);
   if (from == owned.end()) from = owned.begin();
@@ -77,7 +78,8 @@ void AntiEntropy::visit_next() {
   while (!left_.empty() && under_way_ < options_.concurrency) {
     const PartitionId partition = left_.front();
     left_.pop_front();
-    const std::vector<NodeId> replicas = manager_.replicas_of(partition);
+    std::vector<NodeId> replicas = manager_.replicas_of(partition);
+    std::erase_if(replicas, [this](NodeId node) { return silent_.contains(node); });
     if (replicas.empty()) continue;
     const std::uint64_t choice =
         options_.random_peers
@@ -95,7 +97,12 @@ void AntiEntropy::visit_next() {
                      .wipe = false,
                      .transfer = transfer,
                      .claims = false,
-                     .mechanism = options_.name});
+                     .mechanism = options_.name,
+                     .on_end = [this, partition, peer](PassEnd end) {
+                       if (end != PassEnd::unanswered) return;
+                       silent_.insert(peer);
+                       left_.push_back(partition);
+                     }});
   }
   visiting_ = false;
 }

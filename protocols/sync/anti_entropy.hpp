@@ -7,10 +7,12 @@
 //    a period. What is not done when its period is over goes on; nothing is started beside it.
 // 2. Passes claim nothing: who was met may have missed what others have. A repair on a return does,
 //    when it has met a majority (source: quorum), everyone who answers (all), or one (one).
+// 3. A peer that times out is not asked again in that period. Other replicas take its visits.
 #pragma once
 
 #include <cstdint>
 #include <deque>
+#include <set>
 #include <string>
 
 #include "protocols/sync/mechanism.hpp"
@@ -55,6 +57,7 @@ class AntiEntropy final : public Mechanism {
   std::uint64_t period_ = 0;      // of this process
   PartitionId next_;              // where the pass goes on; the first, when each is whole
   std::deque<PartitionId> left_;  // of this period
+  std::set<NodeId> silent_;       // invariant 3
   std::uint32_t under_way_ = 0;
   bool visiting_ = false;
 };

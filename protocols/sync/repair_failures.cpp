@@ -43,11 +43,12 @@ void RepairQueue::fail(PartitionId partition, std::string_view reason) {
   if (at->second.records != 0 || at->second.question.has_most) copied_before_.insert(partition);
   client_.cancel(at->second.question.repair);
   const std::uint64_t rounds = at->second.rounds;
+  const PassEnd end = at->second.silent.empty() ? PassEnd::failed : PassEnd::unanswered;
   active_.erase(at);
   context_.bus.publish(fact::RepairFailed{partition, std::string(reason), rounds});
   if (!wanted.request.claims) {
     schedule(context_.env.now());
-    return tell_ended(wanted.request);
+    return tell_ended(wanted.request, end);
   }
   const std::uint32_t doublings = std::min(wanted.failures, kDoublingsMax);
   ++wanted.failures;

@@ -58,6 +58,7 @@ enum class PassEnd : std::uint8_t {
   complete,
   incomplete,  // all sources answered, but too few of them still have all their data
   failed,      // or abandoned
+  unanswered,  // it failed after a source had timed out
 };
 
 // How a source's records come here.

@@ -116,7 +116,8 @@ void Handover::copy(const Move& move) {
 void Handover::on_copied(PartitionId partition, Epoch epoch, PassEnd end) {
   copying_.erase(partition);
   if (!context_.is_incoming(partition)) return;
-  if (end != PassEnd::failed && epoch == context_.map().changed_at(partition)) {
+  const bool has_answers = end == PassEnd::complete || end == PassEnd::incomplete;
+  if (has_answers && epoch == context_.map().changed_at(partition)) {
     // If a source has lost data, all owners together are the best that there is.
     if (end == PassEnd::complete || !from_others_.emplace(partition, epoch).second) {
       copied_[partition] = epoch;

@@ -18,7 +18,7 @@ constexpr std::string_view kLabel = "last phase";  // no step has it: labels hav
 
 }  // namespace
 
-void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const Fact& fact) {
+void LastPhase::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   if (source.node.is_none() || source.twin) return;
   Past& past = past_[source.node];
   if (std::holds_alternative<fact::ProcessStarted>(fact)) {
@@ -27,6 +27,7 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
     past.halted.clear();
     past.failed.clear();
     past.active.clear();
+    past.pass_peers.clear();
   } else if (const auto* halted = std::get_if<fact::ProcessHalted>(&fact)) {
     past.halted = halted->reason;
     if (is_departure(past.halted)) std::erase(core_, source.node);
@@ -38,14 +39,19 @@ void LastPhase::after_fact(MonotonicTime /*at*/, const FactSource& source, const
     if (wiped->part == "all") past.corrupt = false;
   } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
     past.active.insert(started->partition);
+    if (!started->claims && started->sources.size() == 1)
+      past.pass_peers[started->partition] = started->sources.front();
     past.optional.erase(started->partition);
     if (!started->claims || started->mechanism == fact::kCopyForMove)
       past.optional.insert(started->partition);
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     past.active.erase(failed->partition);
+    const auto pass = past.pass_peers.extract(failed->partition);
+    if (pass && !world_.node(pass.mapped()).up) past.held_up_until = at;
     if (past.optional.erase(failed->partition) == 0) past.failed.insert(failed->partition);
   } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
     past.active.erase(completed->partition);
+    past.pass_peers.erase(completed->partition);
     past.failed.erase(completed->partition);
   } else if (const auto* opened = std::get_if<fact::GateOpened>(&fact)) {
     // A removal cancels repairs as a crash does, and not every strategy repeats them on return.
@@ -80,7 +86,7 @@ void LastPhase::restart_quiet() {
 bool LastPhase::is_over() {
   // Without a fact nothing has changed, and a large cluster is not looked at for each event.
   if (looked_at_ == world_.order()) return had_recovered_;
-  if (revive() || is_stale_node_repairing() || is_hint_due()) {
+  if (revive() || is_stale_node_repairing() || is_pass_held_up() || is_hint_due()) {
     quiet_from_ = kernel_.now();
     return false;
   }
@@ -94,8 +100,8 @@ bool LastPhase::is_over() {
 }
 
 bool LastPhase::would_go_on_after(MonotonicTime limit) const {
-  return quiet_at() > limit || !has_recovered() || is_stale_node_repairing() || is_hint_due() ||
-         (schedule_.limits.heal && kernel_.disks_slow_until() > limit);
+  return quiet_at() > limit || !has_recovered() || is_stale_node_repairing() || is_pass_held_up() ||
+         is_hint_due() || (schedule_.limits.heal && kernel_.disks_slow_until() > limit);
 }
 
 bool LastPhase::is_hint_due() const {
@@ -166,6 +172,27 @@ bool LastPhase::is_stale_node_repairing() const {
   }
   return std::ranges::any_of(world_.snapshots(), [&](const NodeSnapshot& each) {
     return each.stale_keys + each.missing_keys != 0 && is_repairing(each.node);
+  });
+}
+
+bool LastPhase::is_pass_held_up() const {
+  if (!schedule_.limits.heal || !schedule_.limits.promises) return false;
+  const auto has_dead_peer = [this](const auto& pass) { return !world_.node(pass.second).up; };
+  const auto is_held_up = [&](const auto& each) {
+    const Past& past = each.second;
+    return world_.node(each.first).up && (past.held_up_until > quiet_from_ ||
+                                          std::ranges::any_of(past.pass_peers, has_dead_peer));
+  };
+  if (std::ranges::none_of(past_, is_held_up)) return false;
+  return std::ranges::any_of(world_.histories(), [this](const KeyHistory* history) {
+    const auto live_writes = [&](NodeId owner) {
+      const ShadowRecord* const record = world_.stored(owner, history->stored->key);
+      return record == nullptr || record->deleted ? std::vector<RequestId>() : record->origins();
+    };
+    const std::vector<NodeId> owners = world_.live_owners(history->partition);
+    return std::ranges::any_of(owners, [&](NodeId owner) {
+      return !std::ranges::is_permutation(live_writes(owner), live_writes(owners.front()));
+    });
   });
 }
 

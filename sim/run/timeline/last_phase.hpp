@@ -15,6 +15,7 @@
 //    repairing. A slow pass of anti-entropy changes nothing until it reaches the stale key.
 // 8. It also starts again after a slow disk operation, and while a hint waits for a reachable owner
 //    that lacks its write.
+// 9. And while live copies differ, if a pass of anti-entropy is held up by a peer that is down.
 #pragma once
 
 #include <cstdint>
@@ -65,6 +66,8 @@ class LastPhase final : public RunObserver {
     std::set<PartitionId> failed{};  // repairs that failed and were not completed since
     std::set<PartitionId> optional{};  // the last repair was a periodic pass, or a copy for a move
     std::set<PartitionId> active{};  // repairs under way, including periodic passes
+    std::map<PartitionId, NodeId> pass_peers{};    // of the periodic passes among `active`
+    std::optional<MonotonicTime> held_up_until{};  // when a pass last gave up on a dead peer
     std::uint32_t tries = 0;
   };
 
@@ -75,6 +78,7 @@ class LastPhase final : public RunObserver {
   void warn_of_outsiders(RunRecord& record, bool must_recover) const;
   [[nodiscard]] bool somebody_lags() const;
   [[nodiscard]] bool is_stale_node_repairing() const;
+  [[nodiscard]] bool is_pass_held_up() const;
   [[nodiscard]] bool is_whole(NodeId node) const;
   [[nodiscard]] bool repairs(NodeId node) const;
 

@@ -106,6 +106,24 @@ check: [replicas-converge]
 """)
         self.assertLess(report["metrics"]["converged_after_ns"], 60e9)
 
+    def test_periodic_passes_get_past_a_dead_owner(self):
+        dead_owner = """
+cluster: { partitions: 64 }
+membership: { detector: none, remove-after: never }
+versions: timestamp
+sync: { merkle: { period: 1s } }
+client: { write: quorum }
+timeline:
+  - { at: 2s, isolate: node-1, for: 60s }
+  - { at: 3s, write: key-1..key-10 }
+  - { at: 61s, crash: node-3 }
+  - { at: 63s, wait: true }
+limits: { settle: 2m }
+check: [replicas-converge]
+"""
+        for seed in range(1, 6):
+            self.passing(dead_owner, f"seed={seed}")
+
     def test_the_recovery_phase_waits_for_a_slow_election(self):
         wiped_leader = """
 raft: { heartbeat: 1s, election: 3s..6s }
