@@ -12,6 +12,8 @@ void audit_decision(Context& context, const Leadership& before, const Leadership
   const Settings& settings = context.settings;
   context.bus.audit(next.primary == before.primary || next.epoch > before.epoch,
                     "another process leads only in a new epoch");
+  context.bus.audit(next.eligible.empty() || next.in_sync.size() < settings.min_in_sync,
+                    "replicas are eligible only while the watermark stands still");
   if (!settings.eligible || settings.acks != Acks::in_sync || settings.unclean ||
       settings.failover == Failover::none || next.in_sync.size() >= settings.min_in_sync)
     return;

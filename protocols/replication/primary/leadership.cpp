@@ -80,6 +80,8 @@ class Decision {
     std::erase_if(next_.eligible, is_it);
     std::ranges::replace_if(next_.in_sync, is_it, holder);
     if (find_holder(next_.in_sync, holder.node) == nullptr) next_.in_sync = {holder};
+    // KIP-966: the watermark can advance from now on, so the others may fall behind it.
+    if (next_.in_sync.size() >= settings_.min_in_sync) next_.eligible.clear();
   }
 
   void follow_restarts_and_failures() {

@@ -106,6 +106,9 @@ check: [replicas-converge]
 """)
         self.assertLess(report["metrics"]["converged_after_ns"], 60e9)
 
+    def test_no_replica_stays_eligible_once_a_new_primary_can_commit(self):
+        self.assertFalse(self.broken("../tests/e2e/cluster/eligible_after_election"))
+
     def test_periodic_passes_get_past_a_dead_owner(self):
         dead_owner = """
 cluster: { partitions: 64 }
