@@ -11,7 +11,6 @@ namespace rejoin {
 
 namespace {
 
-constexpr std::uint64_t kPassTimer = 1;
 constexpr std::int64_t kVisitsMax = 1'000'000;
 
 SourceRule rule_of(const std::string& source) {
@@ -25,6 +24,12 @@ SourceRule rule_of(const std::string& source) {
 
 AntiEntropy::AntiEntropy(SyncManager& manager, Options options)
     : manager_(manager), options_(std::move(options)) {}
+
+AntiEntropy::AntiEntropy(SyncManager& manager, std::string_view name, const Params& params)
+    : AntiEntropy(manager, anti_entropy_options(name, params)) {
+  options_.transfer.method = this;
+  options_.in_turn = true;
+}
 
 void AntiEntropy::on_partition_change(const PartitionNeeded& change) {
   if (options_.on_return) repair(change.partition, change.sources);
@@ -43,6 +48,7 @@ void AntiEntropy::repair(PartitionId partition, std::vector<NodeId> sources) {
                    .wipe = false,
                    .transfer = options_.transfer,
                    .claims = true,
+                   .in_turn = options_.in_turn,
                    .mechanism = options_.name});
 }
 

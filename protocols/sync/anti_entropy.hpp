@@ -20,8 +20,11 @@
 
 namespace rejoin {
 
-class AntiEntropy final : public Mechanism {
+class AntiEntropy : public Mechanism {
  public:
+  // A derived class passes this timer on to AntiEntropy::on_timer, and uses other numbers itself.
+  static constexpr std::uint64_t kPassTimer = 1;
+
   struct Options {
     std::string name;
     Transfer transfer;
@@ -33,6 +36,7 @@ class AntiEntropy final : public Mechanism {
     std::uint32_t visits = 0;  // of a period; 0: a pass in each
     std::uint32_t concurrency = 1;
     bool random_peers = false;
+    bool in_turn = false;  // see RepairRequest
   };
   AntiEntropy(SyncManager& manager, Options options);
 
@@ -45,6 +49,13 @@ class AntiEntropy final : public Mechanism {
     return options_.on_return;
   }
   [[nodiscard]] bool repairs_on_change() const override { return options_.on_return; }
+
+ protected:
+  // For a derived class that implements make_exchange. `params` has those of anti_entropy_params.
+  // It asks one source at a time, so that each can leave out what the others have sent.
+  AntiEntropy(SyncManager& manager, std::string_view name, const Params& params);
+  [[nodiscard]] SyncManager& manager() const { return manager_; }
+  [[nodiscard]] const Transfer& transfer() const { return options_.transfer; }
 
  private:
   void repair(PartitionId partition, std::vector<NodeId> sources);

@@ -19,7 +19,6 @@ inline constexpr TimerId kTombstoneTimer{3};  // sweeps tombstones
 inline constexpr TimerId kTreeTimer{5};       // a tree that was asked for is there
 inline constexpr TimerId kHintTimer{4};       // hints that are due
 inline constexpr TimerId kTransferTimer{6};   // starts transfers of incoming partitions
-inline constexpr TimerId kSnapshotTimer{7};   // drops idle snapshots of coded symbols
 inline constexpr TimerId kCleanupTimer{8};    // asks the new owners again
 inline constexpr std::uint64_t kPauseTimers = 1ULL << 40U;     // + partition: between two rounds
 inline constexpr std::uint64_t kQuestionTimers = 1ULL << 48U;  // + number of the question
@@ -27,6 +26,12 @@ inline constexpr std::uint64_t kCompareTimers = 1ULL << 50U;   // + number of th
 // + place of the mechanism << kMechanismShift + its own number.
 inline constexpr std::uint64_t kMechanismTimers = 1ULL << 52U;
 inline constexpr unsigned kMechanismShift = 40;
+
+// The size of a batch that has at most `most` items, unless fetch.page is smaller.
+[[nodiscard]] inline std::uint32_t page_size(const SyncOptions& options, std::size_t most) {
+  const auto items = static_cast<std::uint32_t>(std::min<std::size_t>(most, options.page_items));
+  return std::max(items / options.scale, 1U);
+}
 
 struct SyncContext {
   SubEnv env;
@@ -77,10 +82,7 @@ struct SyncContext {
   [[nodiscard]] bool may_be_replaced() const {
     return cluster.state().incarnations.size() > replication;
   }
-  // The size of a batch that has at most `most` items, unless fetch.page is smaller.
-  [[nodiscard]] std::uint32_t page(std::size_t most) const {
-    return scaled(std::min<std::size_t>(most, options.page_items));
-  }
+  [[nodiscard]] std::uint32_t page(std::size_t most) const { return page_size(options, most); }
   [[nodiscard]] std::uint32_t scaled(std::size_t items) const {
     return std::max(static_cast<std::uint32_t>(items) / options.scale, 1U);
   }

@@ -2,10 +2,12 @@
 // with one registration; docs and parameters in its MechanismSpec.
 //
 // A mechanism decides when to repair which partition from whom and how to merge; the SyncManager
-// (sync_manager.hpp) does it. It never touches the wire or the store itself.
+// (sync_manager.hpp) does it. A mechanism may also bring its own algorithm (exchange.hpp),
+// messages, timers and files.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,11 +16,16 @@
 #include "model/params.hpp"
 #include "model/registry.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/sync/exchange.hpp"
 
 namespace rejoin {
 
 class SyncManager;
 struct PreloadedDisk;
+struct Transfer;
+
+// Mechanisms from outside protocols/ number their messages from here to 249, in Channel::sync.
+inline constexpr std::uint8_t kFirstOwnMessage = 128;
 
 // Why a node may need data.
 struct PartitionNeeded {
@@ -56,6 +63,20 @@ class Mechanism {
   // gate then waits for it. False: the gate opens at once, and by that claims to be repaired.
   [[nodiscard]] virtual bool repairs_on_return(const Owned& /*owned*/) const { return false; }
   [[nodiscard]] virtual bool repairs_on_change() const { return false; }
+
+  // Makes the exchange with one source, for a Transfer whose `method` is this mechanism.
+  [[nodiscard]] virtual std::unique_ptr<Exchange> make_exchange(const Transfer& /*transfer*/) {
+    return nullptr;
+  }
+  // One of MechanismSpec::messages has arrived. False if it is malformed.
+  [[nodiscard]] virtual bool on_message(Address /*from*/, MessageKind /*kind*/, ByteView /*body*/) {
+    return false;
+  }
+  // One of its file operations has ended. The token is the number that it gave.
+  virtual void on_io(const IoDone& /*done*/) {}
+  // After SyncManager::watch_records. Null stands for no record. It must not change the store.
+  virtual void on_record_change(PartitionId /*partition*/, const Record* /*before*/,
+                                const Record* /*after*/) {}
 };
 
 // The settings of a run and the effects of its faults, which decide the conditions of guarantees.
@@ -107,6 +128,12 @@ struct MechanismSpec {
   bool keeps_hints = false;  // it holds writes for owners that missed them, and delivers them later
   bool keeps_index = false;  // it has an entry in memory for every record
   bool overwrites = false;   // it replaces records without comparing their versions
+  std::vector<MessageKind> messages = {};  // that Mechanism::on_message receives
+  // It implements this transfer for other mechanisms. If a scenario does not choose it, it is made
+  // with its defaults when it is needed, and is never started.
+  std::optional<Means> provides = {};
+  // It runs a program, which its first parameter names. It also takes `settings`.
+  bool is_outside = false;
 };
 
 using Mechanisms = Registry<MechanismSpec>;

@@ -4,12 +4,7 @@
 
 #include "model/check.hpp"
 #include "protocols/node/dispatch.hpp"
-#include "protocols/sync/ownership/cleanup.hpp"
-#include "protocols/sync/ownership/gate_keeper.hpp"
-#include "protocols/sync/ownership/handover.hpp"
-#include "protocols/sync/repair_queue.hpp"
-#include "protocols/sync/tombstones.hpp"
-#include "protocols/sync/transfer/source_server.hpp"
+#include "protocols/sync/manager_parts.hpp"
 
 namespace rejoin {
 
@@ -21,12 +16,6 @@ REGISTER_MESSAGE(FetchRequest, Purpose::repair);
 REGISTER_MESSAGE(FetchReply, Purpose::repair);
 REGISTER_MESSAGE(MerkleAsk, Purpose::repair);
 REGISTER_MESSAGE(MerkleTold, Purpose::repair);
-REGISTER_MESSAGE(ListAsk, Purpose::repair);
-REGISTER_MESSAGE(ListTold, Purpose::repair);
-REGISTER_MESSAGE(RangeQuery, Purpose::repair);
-REGISTER_MESSAGE(RangeReply, Purpose::repair);
-REGISTER_MESSAGE(SymbolQuery, Purpose::repair);
-REGISTER_MESSAGE(SymbolReply, Purpose::repair);
 REGISTER_MESSAGE(DeltaRequest, Purpose::repair);
 REGISTER_MESSAGE(DeltaReply, Purpose::repair);
 REGISTER_MESSAGE(PullRequest, Purpose::repair);
@@ -43,61 +32,6 @@ REGISTER_MESSAGE(HintDelivered, Purpose::repair);
 
 using namespace sync_detail;
 
-struct SyncManager::Impl {
-  Impl(Env& machine, NodeBus& bus, NodeId self, SyncOptions options, std::uint32_t replication,
-       const ClusterStateMachine& cluster, Store& store, Gate& gate, Coordination& wanted)
-      : context{.env = {machine, Channel::sync, kFilePrefix},
-                .bus = bus,
-                .self = self,
-                .options = std::move(options),
-                .replication = replication,
-                .cluster = cluster,
-                .store = store,
-                .gate = gate},
-        coordination(wanted),
-        trees(context),
-        deltas(context),
-        queue(
-            context, trees, deltas,
-            [this](PartitionId partition, MonotonicTime started, bool claims) {
-              keeper.on_completed(partition, started, claims);
-            },
-            [this](PartitionId partition, const std::string& mechanism) {
-              on_pass_ended(partition, mechanism);
-            },
-            [this](PartitionId partition, NodeId source, MonotonicTime began) {
-              tombstones.on_met(partition, source, began);
-            },
-            [this](PartitionId partition) { return keeper.vouches_for(partition); }),
-        tombstones(context),
-        keeper(context, queue, mechanisms),
-        server(context, trees, deltas,
-               [this](PartitionId partition, bool accept_unrepaired) {
-                 return keeper.state_as_source(partition, accept_unrepaired);
-               }),
-        hint_taker(context) {}
-
-  void on_pass_ended(PartitionId partition, const std::string& mechanism) {
-    for (std::size_t i = 0; i < mechanisms.size(); ++i) {
-      if (context.options.mechanisms[i].name == mechanism) mechanisms[i]->on_pass_ended(partition);
-    }
-  }
-
-  SyncContext context;
-  Coordination& coordination;
-  std::vector<std::unique_ptr<Mechanism>> mechanisms;
-  TreeKeeper trees;
-  DeltaKeeper deltas;
-  RepairQueue queue;
-  TombstoneKeeper tombstones;
-  GateKeeper keeper;
-  SourceServer server;
-  std::optional<HintReplay> hints;  // unless nobody wants any kept
-  HintTaker hint_taker;
-  Cleanup cleanup{context, keeper, deltas};
-  std::optional<Handover> handover;  // with staged rebalancing
-};
-
 SyncManager::SyncManager(Env& machine, NodeBus& bus, NodeId self, SyncOptions options,
                          std::uint32_t replication, const ClusterStateMachine& cluster,
                          Store& store, Gate& gate, Coordination& coordination)
@@ -109,19 +43,30 @@ SyncManager::SyncManager(Env& machine, NodeBus& bus, NodeId self, SyncOptions op
     const MechanismSpec* const spec = Mechanisms::find(chosen.name);
     CHECK_THAT(spec != nullptr);
     impl_->mechanisms.push_back(spec->make(*this, chosen.params));
+    impl_->instances.push_back({spec, impl_->mechanisms.back().get()});
   }
+  impl_->queue.client().set_providers([this](Means means) -> Mechanism& {
+    const auto spec =
+        std::ranges::find(Mechanisms::all(), std::optional(means), &MechanismSpec::provides);
+    CHECK_THAT(spec != Mechanisms::all().end());
+    return impl_->instance(*spec, *this);
+  });
   coordination.is_copying = [this] {
     for (const PartitionId partition : owned()) {
       if (impl_->queue.pending(partition)) return true;
     }
     return !impl_->keeper.has_returned();
   };
-  if (!impl_->trees.keeps() && !impl_->deltas.keeps() && !impl_->tombstones.collects()) return;
+  if (!impl_->trees.keeps() && !impl_->deltas.keeps() && !impl_->tombstones.collects() &&
+      !impl_->watches_records)
+    return;
   store.set_change_listener(
       [this](PartitionId partition, const Key& key, const Record* before, const Record* after) {
         impl_->trees.on_change(partition, key, before, after);
         impl_->deltas.on_change(partition, after);
         impl_->tombstones.on_change(partition, key, after);
+        if (!impl_->watches_records) return;
+        for (const auto& each : impl_->mechanisms) each->on_record_change(partition, before, after);
       });
 }
 
@@ -172,12 +117,8 @@ void SyncManager::take_part_in_moves() {
 }
 
 void SyncManager::arm(const Mechanism& mechanism, std::uint64_t number, MonotonicTime deadline) {
-  CHECK_THAT(number < 1ULL << kMechanismShift);
-  for (std::uint64_t place = 0; place < impl_->mechanisms.size(); ++place) {
-    if (impl_->mechanisms[place].get() != &mechanism) continue;
-    const TimerId timer(kMechanismTimers + (place << kMechanismShift) + number);
-    impl_->context.env.arm(timer, deadline);
-  }
+  if (const std::uint64_t id = impl_->id_of(mechanism, number); id != 0)
+    impl_->context.env.arm(TimerId(id), deadline);
 }
 
 MonotonicTime SyncManager::now() const {
@@ -208,13 +149,22 @@ void SyncManager::start() {
 bool SyncManager::on_message(Address from, MessageKind kind, ByteView body) {
   Impl& own = *impl_;
   if (own.hints) own.hints->heard(from);
+  const auto takes = [kind](const MechanismSpec& spec) {
+    return std::ranges::count(spec.messages, kind) != 0;
+  };
+  for (const auto [spec, mechanism] : own.instances) {
+    if (takes(*spec)) return mechanism->on_message(from, kind, body);
+  }
+  for (const MechanismSpec& spec : Mechanisms::all()) {
+    if (spec.provides && takes(spec)) return own.instance(spec, *this).on_message(from, kind, body);
+  }
   return dispatch<&SourceServer::on_freshness, &SourceServer::on_fetch, &SourceServer::on_merkle,
-                  &SourceServer::on_list, &SourceServer::on_ranges, &SourceServer::on_symbols,
+
                   &SourceServer::on_delta, &SourceServer::on_pull, &SourceServer::on_push>(
              own.server, from, kind, body) ||
          dispatch<&Cleanup::on_reply>(own.cleanup, from, kind, body) ||
          dispatch<&SourceClient::on_freshness, &SourceClient::on_chunk, &SourceClient::on_merkle,
-                  &SourceClient::on_list, &SourceClient::on_ranges, &SourceClient::on_symbols,
+
                   &SourceClient::on_delta, &SourceClient::on_pulled, &SourceClient::on_pushed>(
              own.queue.client(), from, kind, body) ||
          dispatch<&TombstoneKeeper::on_offer, &TombstoneKeeper::on_held, &TombstoneKeeper::on_drop>(
@@ -232,12 +182,9 @@ void SyncManager::on_timer(TimerId timer) {
   if (timer == kSettleTimer) return impl_->keeper.on_settle_timer();
   if (timer == kTombstoneTimer) return impl_->tombstones.on_sweep_timer();
   if (timer == kTreeTimer) return impl_->server.on_tree_timer();
-  if (timer == kSnapshotTimer) return impl_->server.on_snapshot_timer();
   if (timer.value >= kMechanismTimers) {
-    const std::uint64_t own = timer.value - kMechanismTimers;
-    const std::uint64_t place = own >> kMechanismShift;
-    CHECK_THAT(place < impl_->mechanisms.size());
-    return impl_->mechanisms[place]->on_timer(own & ((1ULL << kMechanismShift) - 1));
+    const auto [mechanism, number] = impl_->owner_of(timer.value);
+    return mechanism.on_timer(number);
   }
   if (timer.value >= kQuestionTimers) return impl_->queue.client().on_timer(timer);
   CHECK_THAT(timer.value >= kPauseTimers);
@@ -246,6 +193,10 @@ void SyncManager::on_timer(TimerId timer) {
 }
 
 void SyncManager::on_io(const IoDone& done) {
+  if (done.token.value >= kMechanismTimers) {
+    const auto [mechanism, number] = impl_->owner_of(done.token.value);
+    return mechanism.on_io({IoToken(number), done.status, done.data});
+  }
   if (HintLog::owns(done.token)) return impl_->hints->on_io(done);
   if (Handover::owns(done.token)) return impl_->handover->on_io(done);
   impl_->keeper.on_io(done);
@@ -265,6 +216,7 @@ void SyncManager::on_local(const LocalEvent& event) {
       [this]<class Event>(const Event& what) {
         if constexpr (std::is_same_v<Event, local::StoreDurable>) {
           impl_->server.on_durable();
+          impl_->outbox.on_durable();
           impl_->tombstones.on_durable();
           impl_->queue.on_durable();
           impl_->hint_taker.on_store_durable();

@@ -24,13 +24,16 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <typeinfo>
 #include <vector>
 
 #include "model/options.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/node/dispatch.hpp"
 #include "protocols/reconcile/range_exchange.hpp"
 #include "protocols/reconcile/symbol_exchange.hpp"
 #include "protocols/store/store.hpp"
@@ -62,14 +65,6 @@ enum class PassEnd : std::uint8_t {
 };
 
 // How a source's records come here.
-enum class Means : std::uint8_t {
-  copy,     // all of them
-  lists,    // the keys and fingerprints of all are compared first, then those that differ come
-  trees,    // Merkle trees are compared first; somebody has asked for them (keep_trees)
-  ranges,   // fingerprints of key ranges are compared first
-  symbols,  // the differences are decoded from a rateless IBLT first
-  changes,  // those that changed since the last transfer; needs keep_backlogs, and never pushes
-};
 struct Transfer {
   Means means = Means::copy;
   bool pull = true;   // records come here
@@ -80,6 +75,7 @@ struct Transfer {
   bool is_upkeep = false;
   reconcile::RangeOptions ranges{};
   reconcile::SymbolOptions symbols{};
+  Mechanism* method = nullptr;  // if set, its make_exchange replaces `means`
 };
 
 struct RepairRequest {
@@ -110,6 +106,12 @@ struct Freshness {
   NodeId node;
   Version newest;
   std::uint64_t records = 0;
+};
+
+// When a source may send its reply.
+enum class ReplyWhen : std::uint8_t {
+  durable,  // once all that its store shows would survive a crash; needed for records
+  at_once,  // enough for digests, which only say what to look at
 };
 
 class SyncManager final : public Component {
@@ -146,6 +148,71 @@ class SyncManager final : public Component {
   // Members other than this node that own the partition in the current map, primary first.
   [[nodiscard]] std::vector<NodeId> replicas_of(PartitionId partition) const;
 
+  // ---- For mechanisms with an algorithm of their own ----
+  [[nodiscard]] NodeId self() const;
+  // None if no member has that address.
+  [[nodiscard]] NodeId member_at(Address address) const;
+  [[nodiscard]] const SyncOptions& options() const;
+  [[nodiscard]] std::uint32_t partition_count() const;
+  [[nodiscard]] WallTime wall_now() const;
+  [[nodiscard]] NodeBus& bus() const;
+  void disarm(const Mechanism& mechanism, std::uint64_t number);
+  // Stops this process, as it must after a failed sync.
+  void halt(std::string_view reason);
+
+  // Tombstones are records. The store looks empty until it is loaded, which is before on_return and
+  // before any exchange.
+  [[nodiscard]] std::optional<Record> get(const Key& key) const;
+  // Visits the records after that key ("" for all) in order, until `visit` returns false.
+  void scan(PartitionId partition, const Key& after,
+            const std::function<bool(const Record&)>& visit) const;
+  // Keys with their fingerprints. Only in an exchange.
+  [[nodiscard]] reconcile::OrderedReplica items(PartitionId partition) const;
+  // Merges by version, outside any repair. False if the store is not loaded, this node does not own
+  // the key, or the record is malformed.
+  bool merge(const Record& record);
+  // From now on Mechanism::on_record_change is called. Only while the mechanism is being made.
+  void watch_records();
+
+  // The mechanism's own files, as in model/env.hpp. A wipe of the data removes them. Numbers are
+  // below 2^40, and come back in Mechanism::on_io.
+  void append(const Mechanism& mechanism, std::string_view file, ByteView data);
+  void sync(const Mechanism& mechanism, std::string_view file, std::uint64_t number);
+  void read(const Mechanism& mechanism, std::string_view file, std::uint64_t number);
+  void replace(const Mechanism& mechanism, std::string_view file, ByteView data,
+               std::uint64_t number);
+
+  // A message outside any exchange. It waits for fetch.throttle, and until the store is durable. It
+  // may be lost. False if `to` is no member, or too many messages wait.
+  template <class Message>
+  bool send(NodeId to, const Message& message) {
+    return send_frame(to, Message::kind, encode_message(message));
+  }
+  // Answers a request of an exchange. `fill(Reply&)` is called only if this node is fit to be a
+  // source, and returns false for a malformed request. Return the result from on_message.
+  template <class Reply, class Fill>
+  [[nodiscard]] bool serve(Address from, const ExchangeHead& head, const Fill& fill,
+                           ReplyWhen when = ReplyWhen::durable) {
+    const std::optional<SourceState> state = state_as_source(from, head);
+    if (!state) return false;
+    Reply reply{};
+    reply.head = head;
+    reply.state = *state;
+    if (shows_data(*state) && !fill(reply)) return false;
+    send_reply(from, head, Reply::kind, encode_message(reply),
+               shows_data(*state) ? when : ReplyWhen::at_once);
+    return true;
+  }
+  // Gives a reply to the exchange that awaits it, if any. Return the result from on_message.
+  template <class OwnExchange, class Reply>
+  [[nodiscard]] bool deliver(Address from, Reply reply) {
+    return deliver_to(typeid(OwnExchange), from, reply.head, reply.state,
+                      [&reply](Exchange& exchange, const ExchangeSession& session) {
+                        return static_cast<OwnExchange&>(exchange).on_reply(session,
+                                                                            std::move(reply));
+                      });
+  }
+
   // The application's fetch function: gets all records of a partition from one replica and gives
   // them, in any number of batches, to `merge`, then calls `done`. Replaces the default one.
   //
@@ -177,6 +244,15 @@ class SyncManager final : public Component {
   void on_local(const LocalEvent& event) override;
 
  private:
+  bool send_frame(NodeId to, MessageKind kind, Bytes frame);
+  [[nodiscard]] std::optional<SourceState> state_as_source(Address from,
+                                                           const ExchangeHead& head) const;
+  void send_reply(Address to, const ExchangeHead& head, MessageKind kind, Bytes frame,
+                  ReplyWhen when);
+  [[nodiscard]] bool deliver_to(const std::type_info& type, Address from, const ExchangeHead& head,
+                                SourceState state,
+                                const std::function<bool(Exchange&, const ExchangeSession&)>& take);
+
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };

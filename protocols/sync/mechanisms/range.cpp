@@ -1,5 +1,6 @@
 // Anti-entropy by range-based set reconciliation (protocols/reconcile/range_exchange.hpp).
 #include "protocols/sync/anti_entropy.hpp"
+#include "protocols/sync/transfer/compare_messages.hpp"
 
 namespace rejoin::sync::range {
 
@@ -7,7 +8,64 @@ namespace {
 
 using reconcile::RangeOptions;
 
+using sync_detail::RangeQuery;
+using sync_detail::RangeReply;
+
 constexpr std::string_view kName = "range";
+
+REGISTER_MESSAGE(RangeQuery, Purpose::repair);
+REGISTER_MESSAGE(RangeReply, Purpose::repair);
+
+class Asker final : public Exchange {
+ public:
+  Asker(SyncManager& manager, const RangeOptions& options) : manager_(manager), core_(options) {}
+
+  void start(const ExchangeSession& session) override {
+    session.send_round<RangeQuery>(
+        core_.start(manager_.items(session.partition()), manager_.options().scale));
+  }
+  void resend(const ExchangeSession& session) override {
+    session.send_round<RangeQuery>(core_.resend());
+  }
+
+  bool on_reply(const ExchangeSession& session, const RangeReply& reply) {
+    const auto next = core_.on_answer(manager_.items(session.partition()), reply.answer);
+    if (!next) return next.error() == reconcile::Refusal::not_asked;
+    session.note_progress();
+    session.send_round<RangeQuery>(*next);
+    if (core_.done()) session.finish(core_.result());
+    return true;
+  }
+
+ private:
+  SyncManager& manager_;
+  reconcile::RangeExchange core_;
+};
+
+class Ranges final : public AntiEntropy {
+ public:
+  using AntiEntropy::AntiEntropy;
+
+  std::unique_ptr<Exchange> make_exchange(const Transfer& how) override {
+    return std::make_unique<Asker>(manager(), how.ranges);
+  }
+  bool on_message(Address from, MessageKind kind, ByteView body) override {
+    return dispatch<&Ranges::on_query, &Ranges::on_reply>(*this, from, kind, body);
+  }
+
+ private:
+  bool on_query(Address from, const RangeQuery& query) {
+    const auto fill = [&](RangeReply& reply) {
+      auto answer = reconcile::answer(manager().items(query.head.partition), query.request);
+      if (answer) reply.answer = *std::move(answer);
+      return answer.has_value();
+    };
+    return manager().serve<RangeReply>(from, query.head, fill, ReplyWhen::at_once);
+  }
+  bool on_reply(Address from, RangeReply reply) {
+    return manager().deliver<Asker>(from, std::move(reply));
+  }
+};
 
 std::string refuses(const NodeOptions& options, const Params& params) {
   const std::int64_t buckets = params.get<std::int64_t>("buckets");
@@ -28,7 +86,7 @@ std::unique_ptr<Mechanism> make(SyncManager& manager, const Params& params) {
   options.transfer.ranges = {
       .buckets = static_cast<std::uint32_t>(params.get<std::int64_t>("buckets")),
       .list_below = static_cast<std::uint32_t>(params.get<std::int64_t>("list_below"))};
-  return std::make_unique<AntiEntropy>(manager, std::move(options));
+  return std::make_unique<Ranges>(manager, std::move(options));
 }
 
 std::vector<ParamSpec> params() {
@@ -58,6 +116,8 @@ std::vector<ParamSpec> params() {
     .refuses = &refuses,
     .make = &make,
     .exclusive = false,
+    .messages = {RangeQuery::kind, RangeReply::kind},
+    .provides = Means::ranges,
 });
 
 }  // namespace

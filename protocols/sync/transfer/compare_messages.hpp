@@ -16,21 +16,10 @@
 #include "protocols/reconcile/merkle_exchange.hpp"
 #include "protocols/reconcile/range_exchange.hpp"
 #include "protocols/reconcile/symbol_exchange.hpp"
+#include "protocols/sync/exchange.hpp"
 #include "protocols/sync/messages.hpp"
 
 namespace rejoin::sync_detail {
-
-struct CompareHead {
-  std::uint64_t repair = 0;
-  NodeId source;  // who is asked
-  PartitionId partition{};
-  Epoch epoch{};                   // of the asker's map
-  bool accept_unrepaired = false;  // no repaired source was found before
-  std::uint64_t number = 0;        // which repair of the partition in this process, for tags
-  std::uint32_t step = 0;          // of the exchange, counted from 0
-  std::uint32_t attempt = 0;
-  REJOIN_FIELDS(repair, source, partition, epoch, accept_unrepaired, number, step, attempt)
-};
 
 struct MerkleAsk {
   static constexpr MessageKind kind{Channel::sync, 5};

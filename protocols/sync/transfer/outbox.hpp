@@ -32,6 +32,12 @@ class Outbox {
     waiting_.push(seq, {to, encode_message(message), tag});
   }
 
+  void send_frame(std::uint64_t seq, Address to, Bytes frame, const Tag& tag) {
+    if (seq > context_.store.durable_sequence())
+      return waiting_.push(seq, {to, std::move(frame), tag});
+    context_.env.send(to, Transport::stream, frame, tag);
+  }
+
   void on_durable() {
     waiting_.release(context_.store.durable_sequence(), [this](Answer& answer) {
       context_.env.send(answer.to, Transport::stream, answer.frame, answer.tag);

@@ -34,7 +34,7 @@ void SourceClient::probe(const Question& question, NodeId source) {
 }
 
 void SourceClient::transfer(const Question& question, NodeId source, const Transfer& how) {
-  const bool copies = how.means == Means::copy;
+  const bool copies = how.method == nullptr && how.means == Means::copy;
   Session& session = open(question, source, copies ? Phase::copying : Phase::comparing);
   session.how = how;
   if (copies && !fetch_) return request_records(session);
@@ -119,8 +119,11 @@ void SourceClient::fail_attempt(Session& session) {
   } else if (session.phase == Phase::copying) {
     pause(session, context_.env.now() + context_.options.retry_backoff);
   } else {
+    // An exchange may end the session.
+    const SessionKey key{session.question.repair, session.source};
+    const Phase phase = session.phase;
     send_open(session);
-    await(session);
+    if (Session* const still = find(key, phase)) await(*still);
   }
 }
 

@@ -23,7 +23,6 @@
 #include <optional>
 #include <set>
 #include <span>
-#include <variant>
 #include <vector>
 
 #include "protocols/sync/context.hpp"
@@ -77,6 +76,9 @@ class SourceClient {
 
   void set_fetch_function(SyncManager::FetchFunction fetch) { fetch_ = std::move(fetch); }
 
+  using Providers = std::function<Mechanism&(Means)>;
+  void set_providers(Providers providers) { providers_ = std::move(providers); }
+
   // How fresh is the source? Asked once.
   void probe(const Question& question, NodeId source);
   // A copy goes by the application's fetch function when there is one.
@@ -87,15 +89,18 @@ class SourceClient {
   [[nodiscard]] bool on_freshness(Address from, const FreshnessReply& reply);
   [[nodiscard]] bool on_chunk(Address from, FetchReply reply);
   [[nodiscard]] bool on_merkle(Address from, const MerkleTold& told);
-  [[nodiscard]] bool on_list(Address from, const ListTold& told);
-  [[nodiscard]] bool on_ranges(Address from, const RangeReply& reply);
-  [[nodiscard]] bool on_symbols(Address from, const SymbolReply& reply);
+  // See SyncManager::deliver.
+  [[nodiscard]] bool deliver(const std::type_info& type, Address from, const CompareHead& head,
+                             SourceState state,
+                             const std::function<bool(Exchange&, const ExchangeSession&)>& take);
   [[nodiscard]] bool on_delta(Address from, DeltaReply reply);
   [[nodiscard]] bool on_pulled(Address from, const PullReply& reply);
   [[nodiscard]] bool on_pushed(Address from, const PushReply& reply);
   void on_timer(TimerId timer);
 
  private:
+  friend class rejoin::ExchangeSession;
+
   struct SessionKey {
     std::uint64_t repair = 0;
     NodeId source;
@@ -120,24 +125,36 @@ class SourceClient {
     std::uint32_t step = 0;             // chunks that were copied, pulled and pushed
     Outcome whole = Outcome::answered;  // incomplete once an answer was
 
+    std::uint64_t permits = 0;  // asked of the throttle; only the last one counts
     bool has_had_turn = false;
     bool is_waiting = false;           // for its turn or for the throttle, without a timer
     std::vector<std::uint64_t> known;  // of the open request
     std::optional<std::size_t> keys_max{};  // in one pull, after the first
-                                            // Of a copy.
+
+    // Of a copy.
     Key after;
     std::uint64_t call = 0;  // which call of the application's function may still answer
 
     // Of a comparison.
     Transfer how;
-    std::variant<std::monostate, reconcile::MerkleExchange, reconcile::DigestListExchange,
-                 reconcile::RangeExchange, reconcile::SymbolExchange, Following>
-        exchange;
+    std::optional<Following> following;
+    std::shared_ptr<Exchange> exchange;  // shared, because it may end the session while it runs
+    std::uint64_t exchange_number = 0;
+    std::uint32_t asked = 0;                               // calls of ExchangeSession::ask
+    std::function<void(std::uint32_t step)> open_request;  // the last of them, until its reply
     std::optional<Position> reached;  // in the source's log, once the session has succeeded
     std::vector<Key> wanted;          // of the source, ascending
     std::size_t pulled = 0;           // of these
     std::set<Key> offered;            // to the source
     std::vector<Record> sent;         // of these, by the open request
+
+    void drop_exchange() {
+      exchange = nullptr;
+      open_request = nullptr;
+      exchange_number = asked = 0;
+      is_waiting = false;
+      ++permits;
+    }
   };
 
   // What the sessions of one repair share.
@@ -152,6 +169,7 @@ class SourceClient {
   // ---- Turns and the throttle (source_turns.cpp) ----
   // Sends the session's next request that moves records, as soon as it may.
   void request_records(Session& session);
+  void send_when_allowed(Session& session);
   void send_request(Session& session);
   void end_turn(Session& session);
   void take_records(const Session& session, std::vector<Record> records);
@@ -179,11 +197,8 @@ class SourceClient {
 
   // ---- Comparisons (source_compare.cpp) ----
   [[nodiscard]] Session* awaiting(Address from, const CompareHead& head, Phase phase);
-  [[nodiscard]] reconcile::OrderedReplica lists_of(const Session& session) const;
   template <class Ask>
   void send(Session& session, const Ask& message);
-  template <class Ask, class Request>
-  void send_round(Session& session, const std::vector<Request>& requests);
   void send_open(Session& session);
   void begin_comparison(Session& session);
   void compared(Session& session, const reconcile::Differences& found);
@@ -191,6 +206,12 @@ class SourceClient {
   void push(Session& session);
   [[nodiscard]] std::span<const Key> keys_asked(const Session& session) const;
   [[nodiscard]] bool well_formed_pull(const Session& session, const PullReply& reply) const;
+
+  // ---- Exchanges (source_exchange.cpp) ----
+  void start_exchange(Session& session, const std::shared_ptr<Exchange>& exchange);
+  [[nodiscard]] ExchangeSession handle_of(const Session& session);
+  // Null once that exchange is over.
+  [[nodiscard]] Session* exchanging(const CompareHead& head, std::uint64_t number);
 
   // ---- Changes since a position (source_delta.cpp) ----
   [[nodiscard]] DeltaRequest delta_request(const Session& session,
@@ -208,6 +229,8 @@ class SourceClient {
   std::uint64_t questions_ = 0;  // probes and copies so far
   std::uint64_t comparisons_ = 0;
   std::uint64_t calls_ = 0;
+  std::uint64_t exchanges_ = 0;
+  Providers providers_;
 };
 
 }  // namespace rejoin::sync_detail

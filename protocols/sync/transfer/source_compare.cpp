@@ -6,7 +6,7 @@
 #include "model/check.hpp"
 #include "model/sized_value.hpp"
 #include "protocols/sync/transfer/source_client.hpp"
-#include "protocols/sync/transfer/source_server.hpp"
+#include "protocols/sync/transfer/tree_exchange.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -28,29 +28,15 @@ void SourceClient::send(Session& session, const Ask& message) {
                             identity_of(message.head, Ask::kind), message.head.attempt);
 }
 
-template <class Ask, class Request>
-void SourceClient::send_round(Session& session, const std::vector<Request>& requests) {
-  if (!requests.empty()) listener_.on_round(session.question.repair);
-  for (const Request& request : requests) {
-    send(session, Ask{.head = head_of(session, request.number), .request = request});
-  }
-}
-
 // Sends the requests that are not answered yet.
 void SourceClient::send_open(Session& session) {
-  if (auto* trees = std::get_if<reconcile::MerkleExchange>(&session.exchange)) {
-    send_round<MerkleAsk>(session, trees->resend());
-  } else if (auto* lists = std::get_if<reconcile::DigestListExchange>(&session.exchange)) {
-    send_round<ListAsk>(session, lists->resend());
-  } else if (auto* ranges = std::get_if<reconcile::RangeExchange>(&session.exchange)) {
-    send_round<RangeQuery>(session, ranges->resend());
-  } else if (auto* symbols = std::get_if<reconcile::SymbolExchange>(&session.exchange)) {
-    const reconcile::SymbolRequest request = symbols->request();
+  if (session.open_request) {
+    session.open_request(session.asked);
+  } else if (const std::shared_ptr<Exchange> exchange = session.exchange) {
+    exchange->resend(handle_of(session));
+  } else if (session.following) {
     listener_.on_round(session.question.repair);
-    send(session, SymbolQuery{.head = head_of(session, request.number), .request = request});
-  } else if (auto* following = std::get_if<Following>(&session.exchange)) {
-    listener_.on_round(session.question.repair);
-    send(session, delta_request(session, *following));
+    send(session, delta_request(session, *session.following));
   } else if (session.phase == Phase::pulling) {
     const std::span<const Key> keys = keys_asked(session);
     send(session, PullRequest{.head = head_of(session, session.step),
@@ -68,125 +54,29 @@ void SourceClient::send_open(Session& session) {
 
 void SourceClient::begin_comparison(Session& session) {
   const PartitionId partition = session.question.partition;
+  if (session.how.method != nullptr)
+    return start_exchange(session, session.how.method->make_exchange(session.how));
   if (session.how.means == Means::trees) {
     CHECK_THAT(trees_.keeps());
     trees_.begin_comparison(partition, context_.env.self(), session.question.repair);
     const MonotonicTime ready = trees_.ready_at(partition);
     if (ready > context_.env.now()) return pause(session, ready);
-    const TreeOptions& options = trees_.options();
-    auto& exchange = session.exchange.emplace<reconcile::MerkleExchange>(
-        session.question.repair, options.shape, options.exchange);
-    send_round<MerkleAsk>(session, exchange.start(trees_.replica(partition)));
-  } else if (session.how.means == Means::ranges) {
-    auto& exchange = session.exchange.emplace<reconcile::RangeExchange>(session.how.ranges);
-    send_round<RangeQuery>(session, exchange.start(lists_of(session), context_.options.scale));
-  } else if (session.how.means == Means::symbols) {
-    session.exchange.emplace<reconcile::SymbolExchange>(lists_of(session), session.how.symbols);
-    send_open(session);
-  } else if (session.how.means == Means::changes) {
+    return start_exchange(session, std::make_shared<TreeExchange>(trees_, session.question.repair));
+  }
+  if (session.how.means == Means::changes) {
     CHECK_THAT(deltas_.keeps() && session.how.pull && !session.how.push);
     const bool lists = session.question.has_most || turns_[session.question.repair].has_begun;
-    session.exchange.emplace<Following>(
-        Following{.since = deltas_.position(partition, session.source), .lists = lists});
-    if (!lists) return request_records(session);
-    send_open(session);
-  } else {
-    auto& exchange = session.exchange.emplace<reconcile::DigestListExchange>(
-        session.question.repair,
-        reconcile::DigestListOptions{
-            .chunk_items = context_.page(reconcile::DigestListOptions().chunk_items)});
-    send_round<ListAsk>(session, exchange.start(lists_of(session)));
+    session.following = {.since = deltas_.position(partition, session.source), .lists = lists};
+    return lists ? send_request(session) : request_records(session);
   }
-  progress(session);
-}
-
-// Who does not take equal versions for equal has no fingerprint in common with anybody.
-reconcile::OrderedReplica SourceClient::lists_of(const Session& session) const {
-  reconcile::OrderedReplica own = ordered_replica(context_, session.question.partition);
-  if (!session.how.distrusts_equal) return own;
-  return {.first =
-              [own](const reconcile::KeyRange& range, std::size_t count) {
-                std::vector<reconcile::Item> items = own.first(range, count);
-                for (reconcile::Item& item : items) item.fingerprint.hash.high ^= 1;
-                return items;
-              },
-          .page_items = own.page_items};
+  start_exchange(session, providers_(session.how.means).make_exchange(session.how));
 }
 
 bool SourceClient::on_merkle(Address from, const MerkleTold& told) {
-  if (!context_.knows(told.head.partition) || !known(told.state)) return false;
-  Session* const session = awaiting(from, told.head, Phase::comparing);
-  if (session == nullptr) return true;  // late
-  auto* const exchange = std::get_if<reconcile::MerkleExchange>(&session->exchange);
-  if (exchange == nullptr) return true;
-  if (told.state == SourceState::building) {
-    progress(*session);  // it lives, and will answer
-    return true;
-  }
-  if (!goes_on(*session, told.state)) return true;
-  const auto next = exchange->on_answer(trees_.replica(told.head.partition), told.answer);
-  if (!next) return next.error() == reconcile::Refusal::not_asked;  // late; else no right answer
-  send_round<MerkleAsk>(*session, *next);
-  progress(*session);
-  using enum reconcile::MerkleExchange::Outcome;
-  if (exchange->outcome() == other_shape) {
-    close(*session, Outcome::unable);
-  } else if (exchange->outcome() == done) {
-    compared(*session, exchange->result());
-  }
-  return true;
-}
-
-bool SourceClient::on_list(Address from, const ListTold& told) {
-  if (!context_.knows(told.head.partition) || !known(told.state)) return false;
-  Session* const session = awaiting(from, told.head, Phase::comparing);
-  if (session == nullptr) return true;  // late
-  auto* const exchange = std::get_if<reconcile::DigestListExchange>(&session->exchange);
-  if (exchange == nullptr || !goes_on(*session, told.state)) return true;
-  const auto next = exchange->on_answer(lists_of(*session), told.answer);
-  if (!next) return next.error() == reconcile::Refusal::not_asked;
-  send_round<ListAsk>(*session, *next);
-  progress(*session);
-  if (exchange->done()) compared(*session, exchange->result());
-  return true;
-}
-
-bool SourceClient::on_ranges(Address from, const RangeReply& reply) {
-  if (!context_.knows(reply.head.partition) || !known(reply.state)) return false;
-  Session* const session = awaiting(from, reply.head, Phase::comparing);
-  if (session == nullptr) return true;  // late
-  auto* const exchange = std::get_if<reconcile::RangeExchange>(&session->exchange);
-  if (exchange == nullptr || !goes_on(*session, reply.state)) return true;
-  const auto next = exchange->on_answer(lists_of(*session), reply.answer);
-  if (!next) return next.error() == reconcile::Refusal::not_asked;
-  progress(*session);
-  send_round<RangeQuery>(*session, *next);
-  if (exchange->done()) compared(*session, exchange->result());
-  return true;
-}
-
-bool SourceClient::on_symbols(Address from, const SymbolReply& reply) {
-  if (!context_.knows(reply.head.partition) || !known(reply.state)) return false;
-  Session* const session = awaiting(from, reply.head, Phase::comparing);
-  if (session == nullptr) return true;  // late
-  auto* const exchange = std::get_if<reconcile::SymbolExchange>(&session->exchange);
-  if (exchange == nullptr || !goes_on(*session, reply.state)) return true;
-  const auto state = exchange->on_answer(lists_of(*session), reply.answer);
-  if (!state) return state.error() == reconcile::Refusal::not_asked;
-  progress(*session);
-  switch (*state) {
-    case reconcile::SymbolExchange::State::open:
-      send_open(*session);
-      break;
-    case reconcile::SymbolExchange::State::done:
-      compared(*session, exchange->result());
-      break;
-    case reconcile::SymbolExchange::State::failed:
-      session->how.means = Means::lists;
-      begin_comparison(*session);
-      break;
-  }
-  return true;
+  return deliver(typeid(TreeExchange), from, told.head, told.state,
+                 [&told](Exchange& exchange, const ExchangeSession& session) {
+                   return static_cast<TreeExchange&>(exchange).on_reply(session, told);
+                 });
 }
 
 void SourceClient::compared(Session& session, const reconcile::Differences& found) {
@@ -199,7 +89,8 @@ void SourceClient::compared(Session& session, const reconcile::Differences& foun
     // What differs is offered when the pull has shown that the source has not got all of it.
     if (!session.how.pull) session.offered.insert(found.different.begin(), found.different.end());
   }
-  session.exchange.emplace<std::monostate>();
+  session.following.reset();
+  session.drop_exchange();
   pull(session);
 }
 

@@ -35,7 +35,7 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
   const PartitionId partition = reply.head.partition;
   if (!context_.knows(partition) || !known(reply.state)) return false;
   Session* const session = awaiting(from, reply.head, Phase::comparing);
-  auto* const following = session == nullptr ? nullptr : std::get_if<Following>(&session->exchange);
+  auto* const following = session != nullptr && session->following ? &*session->following : nullptr;
   if (following == nullptr || reply.head.step != session->step) return true;  // late
   if (!well_formed_delta(delta_request(*session, *following), reply)) return false;
   if (!goes_on(*session, reply.state)) return true;
@@ -46,7 +46,7 @@ bool SourceClient::on_delta(Address from, DeltaReply reply) {
   if (reply.needs_copy) {
     ++context_.store.use().full_copies;
     // The copy is read after the position was taken, so it has every change up to there.
-    session->exchange.emplace<std::monostate>();
+    session->following.reset();
     session->phase = Phase::copying;
     session->step = session->attempt = 0;
     pause(*session, context_.env.now());

@@ -44,6 +44,12 @@ SourceState SourceServer::state(const Head& head, const Outbox& outbox) const {
   return state_of_(head.partition, head.accept_unrepaired);
 }
 
+std::optional<SourceState> SourceServer::state_for(Address from, const CompareHead& head,
+                                                   const Outbox& outbox) const {
+  if (!is_for_me(from, head)) return std::nullopt;
+  return state(head, outbox);
+}
+
 void SourceServer::on_durable() {
   copies_.on_durable();
   comparisons_.on_durable();
@@ -150,40 +156,6 @@ void SourceServer::on_tree_timer() {
       context_.bus.publish(fact::MessageRejected{.reason = "MerkleAsk: malformed"});
     }
   }
-}
-
-bool SourceServer::on_list(Address from, const ListAsk& ask) {
-  if (!is_for_me(from, ask.head)) return false;
-  ListTold told{.head = ask.head, .state = state(ask.head, comparisons_), .answer = {}};
-  if (shows_data(told.state)) {
-    auto said = reconcile::answer(ordered_replica(context_, ask.head.partition), ask.request);
-    if (!said) return false;
-    told.answer = *std::move(said);
-  }
-  answer(from, told, 0);
-  return true;
-}
-
-bool SourceServer::on_ranges(Address from, const RangeQuery& query) {
-  if (!is_for_me(from, query.head)) return false;
-  RangeReply reply{.head = query.head, .state = state(query.head, comparisons_), .answer = {}};
-  if (shows_data(reply.state)) {
-    auto ranges = reconcile::answer(ordered_replica(context_, query.head.partition), query.request);
-    if (!ranges) return false;
-    reply.answer = *std::move(ranges);
-  }
-  answer(from, reply, 0);
-  return true;
-}
-
-bool SourceServer::on_symbols(Address from, const SymbolQuery& query) {
-  if (!is_for_me(from, query.head) || !reconcile::well_formed(query.request)) return false;
-  SymbolReply reply{.head = query.head, .state = state(query.head, comparisons_), .answer = {}};
-  if (shows_data(reply.state)) {
-    reply.answer = snapshots_.answer(from, query, ordered_replica(context_, query.head.partition));
-  }
-  answer(from, reply, 0);
-  return true;
 }
 
 bool SourceServer::on_delta(Address from, const DeltaRequest& request) {

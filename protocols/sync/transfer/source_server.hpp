@@ -19,7 +19,6 @@
 #include "protocols/sync/transfer/compare_messages.hpp"
 #include "protocols/sync/transfer/delta_keeper.hpp"
 #include "protocols/sync/transfer/outbox.hpp"
-#include "protocols/sync/transfer/symbol_snapshots.hpp"
 #include "protocols/sync/transfer/tree_keeper.hpp"
 
 namespace rejoin::sync_detail {
@@ -32,16 +31,15 @@ class SourceServer {
   [[nodiscard]] bool on_freshness(Address from, const FreshnessRequest& request);
   [[nodiscard]] bool on_fetch(Address from, const FetchRequest& request);
   [[nodiscard]] bool on_merkle(Address from, const MerkleAsk& ask);
-  [[nodiscard]] bool on_list(Address from, const ListAsk& ask);
-  [[nodiscard]] bool on_ranges(Address from, const RangeQuery& query);
-  [[nodiscard]] bool on_symbols(Address from, const SymbolQuery& query);
   [[nodiscard]] bool on_delta(Address from, const DeltaRequest& request);
   [[nodiscard]] bool on_pull(Address from, const PullRequest& request);
   [[nodiscard]] bool on_push(Address from, const PushRequest& request);
   void on_durable();
   // Trees that were asked for may be there.
   void on_tree_timer();
-  void on_snapshot_timer() { snapshots_.on_timer(); }
+  // None if the request is not for this node.
+  [[nodiscard]] std::optional<SourceState> state_for(Address from, const CompareHead& head,
+                                                     const Outbox& outbox) const;
 
  private:
   struct Early {
@@ -61,7 +59,6 @@ class SourceServer {
   TreeKeeper& trees_;
   DeltaKeeper& deltas_;
   SourceStateOf state_of_;
-  SymbolSnapshots snapshots_{context_};
   Outbox copies_{context_};                // and probes: they wait for every write that was visible
   Outbox comparisons_{context_};           // they wait for their own records alone
   std::vector<Early> early_;               // they asked before the tree was there

@@ -6,27 +6,31 @@
 namespace rejoin::sync_detail {
 
 void SourceClient::request_records(Session& session) {
-  const auto wait = [&] {
-    session.is_waiting = true;
-    context_.env.disarm(session.timer);
-  };
   const bool pushes = session.phase == Phase::pushing;
   if (!pushes && !session.has_had_turn && !(session.question.is_race && session.step == 0)) {
     Turns& turns = turns_[session.question.repair];
     if (!turns.sender.is_none()) {
       turns.waiting.push_back(session.source);
-      return wait();
+      session.is_waiting = true;
+      return context_.env.disarm(session.timer);
     }
     turns.sender = session.source;
     turns.has_begun = session.has_had_turn = true;
   }
+  send_when_allowed(session);
+}
+
+void SourceClient::send_when_allowed(Session& session) {
+  const bool pushes = session.phase == Phase::pushing;
   Throttle* const throttle = context_.bus.throttle();
   if (throttle == nullptr || !locate(session)) return send_request(session);
-  wait();
+  session.is_waiting = true;
+  context_.env.disarm(session.timer);
   throttle->wait(session.address, pushes ? Throttle::Direction::send : Throttle::Direction::receive,
-                 [this, timer = session.timer] {
+                 [this, timer = session.timer, permit = ++session.permits] {
                    const auto at = by_timer_.find(timer);
-                   if (at != by_timer_.end()) send_request(sessions_.at(at->second));
+                   if (at != by_timer_.end() && sessions_.at(at->second).permits == permit)
+                     send_request(sessions_.at(at->second));
                  });
 }
 
