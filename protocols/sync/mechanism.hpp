@@ -138,4 +138,10 @@ struct MechanismSpec {
 
 using Mechanisms = Registry<MechanismSpec>;
 
+// For MechanismSpec::make.
+template <class T>
+std::unique_ptr<Mechanism> make_mechanism(SyncManager& manager, const Params& params) {
+  return std::make_unique<T>(manager, params);
+}
+
 }  // namespace rejoin

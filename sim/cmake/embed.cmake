@@ -37,7 +37,7 @@ endfunction()
 
 # The built-in scenarios: all but the regression tests and those that need code next to them.
 file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} scenarios/*.yaml)
-list(FILTER files EXCLUDE REGEX "^scenarios/(real|regressions|systems)/")
+list(FILTER files EXCLUDE REGEX "^scenarios/(real|regressions|strategies|systems)/")
 list(TRANSFORM files REPLACE "^scenarios/(.+)" "\\1" OUTPUT_VARIABLE names)
 rejoin_embed(rejoin::sim builtin_data FILES ${files} NAMES ${names})
 if(REJOIN_CORE_ONLY)

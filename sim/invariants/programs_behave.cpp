@@ -125,7 +125,8 @@ class ProgramsBehave final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<ProgramsBehave>(
     "programs-behave", "no process exits, hangs, breaks the protocol or reports a failure",
-    "Checked for each process, in every run of an external system. A program must not exit, stop "
+    "Checked for each process, in every run of an external system or sync handler. A program must "
+    "not exit, stop "
     "answering, send invalid output, keep virtual time from advancing, respond differently to the "
     "same events, or call `fail`. The evidence is the last lines that it wrote to standard error.");
 

@@ -150,7 +150,8 @@ class Runner final : public KernelListener {
     if (progress_) progress_->on_fact(at, source, fact);
     if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) {
       const ClusterState* const state = system_->cluster_state();
-      is_aborted_ = is_aborted_ || (state != nullptr && state->ends_run()) || source.node.is_none();
+      is_aborted_ = is_aborted_ || (state != nullptr && state->ends_run()) ||
+                    source.node.is_none() || schedule_.cluster.system.name.empty();
       if (setup_.is_under_way()) setup_.on_failure(source, *failed);
     }
   }

@@ -53,6 +53,7 @@ std::vector<Vocabulary::Plugin> plugins_of() {
       plugin.unused_fields.assign(spec.unused.begin(), spec.unused.end());
     }
     if constexpr (std::is_same_v<Spec, MechanismSpec>) {
+      plugin.takes_settings = spec.is_outside;
       if (spec.refuses != nullptr) {
         plugin.refuses = [&spec](const Params& params, const Schedule& schedule) {
           // A strategy that cannot use the mechanism at all gives the better reason.

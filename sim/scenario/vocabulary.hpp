@@ -40,7 +40,7 @@ struct Vocabulary {
     // Of mechanisms and conflict resolvers: why it makes no sense in such a cluster; empty: it
     // does.
     std::function<std::string(const Params&, const Schedule&)> refuses = {};
-    // Of systems, as SystemSpec has it.
+    // Of systems, as SystemSpec has it, and of mechanisms that run a program.
     bool takes_settings = false;
     // Of detectors: their own defaults for keys of `membership`, and the keys that they ignore.
     Params field_defaults = {};

@@ -9,12 +9,13 @@
 
 namespace rejoin::test {
 
-// Those that run programs and libraries of others need them: tests/e2e/{systems,servers} run
-// these.
+// Those that run programs and libraries of others need them: tests/e2e/{systems,servers,strategies}
+// run these.
 inline bool is_scenario(const std::filesystem::path& file) {
   const std::string path = "/" + file.generic_string();
   return file.extension() == ".yaml" && path.find("/systems/libraft/") == std::string::npos &&
          path.find("/scenarios/maelstrom/") == std::string::npos &&
+         path.find("/scenarios/strategies/") == std::string::npos &&
          path.find("/scenarios/real/") == std::string::npos;
 }
 

@@ -13,6 +13,7 @@
 #include "sim/app/cli/shared_flags.hpp"
 #include "sim/app/cli/strategies.hpp"
 #include "sim/app/cli/terminal.hpp"
+#include "sim/app/commands/compare_mixed.hpp"
 #include "sim/app/commands/compare_plan.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/baselines.hpp"
@@ -218,7 +219,8 @@ Flags declare_flags() {
                  .repeatable()
                  .completed_by(complete_strategies),
              Flag{"--system", "SYSTEM,...",
-                  "Compare these systems instead, written as for `cluster.system`"}
+                  "Compare these systems, written as for `cluster.system`; --sync adds built-in "
+                  "strategies"}
                  .completed_by(complete_listed("systems")),
              Flag{"--vary", "PATH=A,B,...",
                   "Try each of these values; with several paths, every combination"}
@@ -345,11 +347,10 @@ void read_subjects(Args& args, CompareCommand& command) {
   words.insert(words.end(), strays.begin(), strays.end());
   std::erase(words, "");
   if (!args.text("--system").empty()) {
-    if (!words.empty())
-      args.fail("--sync cannot be combined with --system",
-                "sync strategies belong to the built-in node");
     command.flag = "--system";
     command.strategies = read_systems(args);
+    if (!words.empty())
+      mix_candidates(read_strategies(args, fmt::format("{}", fmt::join(words, " "))), command);
   } else if (!words.empty()) {
     command.strategies = read_strategies(args, fmt::format("{}", fmt::join(words, " ")));
   } else {

@@ -12,6 +12,7 @@
 #include "model/records/metrics.hpp"
 #include "model/text/printable.hpp"
 #include "sim/app/cli/shell.hpp"
+#include "sim/app/commands/compare_mixed.hpp"
 #include "sim/app/memory.hpp"
 #include "sim/os/file.hpp"
 #include "sim/run/long_run.hpp"
@@ -356,7 +357,7 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
   if (command.flag == "--sync" && runs_own_system) {
     return tl::unexpected(error_text(
         "--sync compares strategies of the built-in node, but " + job.file + " runs another system",
-        "use --system A,B, or --vary cluster.system.settings.NAME=A,B"));
+        "name that system with --system too, or use --vary cluster.system.settings.NAME=A,B"));
   }
   ComparisonRecord out;
   out.rejoin = kVersion;
@@ -469,6 +470,8 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
     command.vary.push_back(
         {.path = condition.path, .values = condition.values, .is_from_file = true});
   }
+  if (command.strategies.empty()) command.candidates = question.candidates;
+  separate_settings(jobs->front().scenario.tree(), command);
   if (!command.strategies.empty()) {
     // A parameter of the file's own mechanisms goes with them.
     const ComparedMechanisms mechanisms(command);
@@ -476,7 +479,6 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
       return each.is_from_file && !mechanisms.wrong("condition", each.path).empty();
     });
   } else {
-    command.candidates = question.candidates;
     for (const auto& each : question.candidates) command.strategies.push_back(each.name);
   }
   if (command.strategies.empty()) {

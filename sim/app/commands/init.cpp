@@ -13,6 +13,7 @@
 #include "sim/app/cli/shell.hpp"
 #include "sim/app/cli/terminal.hpp"
 #include "sim/app/scaffold/init_program.hpp"
+#include "sim/app/scaffold/init_strategy.hpp"
 #include "sim/app/scaffold/init_system.hpp"
 #include "sim/app/scaffold/new_files.hpp"
 #include "sim/scenario/builtin.hpp"
@@ -76,17 +77,6 @@ bool is_vacant(const fs::path& folder) {
                               [](const auto& file) { return file.path().filename() == ".git"; });
 }
 
-// Where this program was built, if it still lies there.
-std::string own_sources() {
-  std::error_code error;
-  fs::path folder = fs::read_symlink("/proc/self/exe", error);
-  while (folder.has_relative_path()) {
-    folder = folder.parent_path();
-    if (fs::exists(folder / "model/system.hpp", error)) return folder.string();
-  }
-  return {};
-}
-
 void print_next(const Language& language, const std::string& folder, const Files& files) {
   reports::Page page(report_width(), wants_colour());
   std::error_code error;
@@ -115,6 +105,16 @@ void print_next(const Language& language, const std::string& folder, const Files
 }
 
 }  // namespace
+
+std::string own_sources() {
+  std::error_code error;
+  fs::path folder = fs::read_symlink("/proc/self/exe", error);
+  while (folder.has_relative_path()) {
+    folder = folder.parent_path();
+    if (fs::exists(folder / "model/system.hpp", error)) return folder.string();
+  }
+  return {};
+}
 
 const std::vector<Language>& languages() {
   static const std::vector<Language> all = {
@@ -232,10 +232,17 @@ ExitStatus write_example(const std::string& name, const std::string& directory) 
   return status;
 }
 
+ExitStatus write_strategy(const Language& language, const std::string& directory) {
+  const ExitStatus status = write_files(strategy_files(language), directory);
+  if (status == ExitStatus::as_expected) print_strategy_next(language, directory);
+  return status;
+}
+
 Action read_system_flag(Args& args) {
   const std::string name = args.text("--system");
   const std::vector<std::string> known = example_system_names();
-  args.forbid({"--lang", "--program"}, "cannot be combined with --system, which copies an example");
+  args.forbid({"--lang", "--program", "--strategy"},
+              "cannot be combined with --system, which copies an example");
   if (std::ranges::count(known, name) == 0) {
     args.fail("--system: there is no example `" + name + "`", hint_of(name, known, "systems"));
   }
@@ -248,6 +255,8 @@ Flags declare_flags() {
               .completed_by(complete_directories),
           Flag{"--lang", "LANGUAGE", join_words(language_names(), "or"), language_names().front()}
               .with_choices(language_names()),
+          Flag{"--strategy", "",
+               "Write a sync strategy for the built-in store instead, in python, go or cpp"},
           Flag{"--program", "PROGRAM",
                "Write only a scenario, for an existing server such as \"./server --port 8080\""}
               .completed_by(complete_files),
@@ -267,11 +276,18 @@ Action read_flags(Args& args) {
     return {};
   }
   if (args.has("--program")) {
+    args.forbid({"--strategy"}, "cannot be combined with --program");
     args.forbid({"--lang"}, "is for a new store, and --program for an existing server");
     return std::bind_front(init_program, args.text("--program"), args.text("DIR"));
   }
   if (args.text("DIR").empty())
     args.fail("`rejoin init` needs the name of a new directory", "rejoin init my-store");
+  if (args.has("--strategy")) {
+    if (strategy_files(*language).empty())
+      args.fail("--strategy has no starter in " + std::string(language->name),
+                "use --lang python, go or cpp; a sync handler works in any language");
+    return std::bind_front(write_strategy, *language, args.text("DIR"));
+  }
   return std::bind_front(write_store, *language, args.text("DIR"));
 }
 
@@ -290,6 +306,7 @@ const bool kRegistered = Commands::add(
                    "Create it in Rust; `fuzz scenario.yaml` finds its bug."},
                   {"init --program \"./server --port 8080\"",
                    "Write scenario.yaml for an unmodified server."},
+                  {"init --strategy my-sync", "Create a sync strategy, and a comparison for it."},
                   {"init --system redis-cluster", "Start from the example of Redis Cluster."}},
      .exits = {{ExitStatus::as_expected, "The files were written."},
                {ExitStatus::bad_input,

@@ -28,6 +28,9 @@ struct Language {
   std::string_view manual;    // where it says what a system can do: a sentence
 };
 
+// The source tree in which this program was built, if it is still there.
+[[nodiscard]] std::string own_sources();
+
 // The first is the default.
 [[nodiscard]] const std::vector<Language>& languages();
 [[nodiscard]] std::vector<std::string> language_names();

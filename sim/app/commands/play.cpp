@@ -70,6 +70,9 @@ std::optional<std::string> why_not_playable(const std::vector<Job>& jobs) {
     };
     const std::string& system = schedule.cluster.system.name;
     if (runs_outside(vocabulary().systems, system)) return refusal(system);
+    for (const auto& mechanism : schedule.node.sync.mechanisms) {
+      if (runs_outside(vocabulary().mechanisms, mechanism.name)) return refusal(mechanism.name);
+    }
     for (const std::string& judge : schedule.check) {
       if (runs_outside(vocabulary().invariants, judge)) return refusal(judge);
     }

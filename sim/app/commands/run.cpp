@@ -63,7 +63,7 @@ const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& sc
     const bool helps = std::ranges::any_of(record.violations, [&](const Violation& violation) {
       return std::ranges::count(spec.promises, violation.invariant) != 0;
     });
-    if (used || !helps) continue;
+    if (used || !helps || spec.is_outside) continue;
     const Params params = default_params(spec.params);
     const bool complete = params.all().size() == spec.params.size();
     const bool holds =

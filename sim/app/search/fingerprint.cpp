@@ -54,6 +54,8 @@ std::map<std::string, std::string> hashes_of_code(const Schedule& schedule) {
     params.set("deployment", words);
     add_named_files(params, out);
   }
+  for (const auto& mechanism : schedule.node.sync.mechanisms)
+    add_named_files(mechanism.params, out);
   for (const auto& [name, params] : schedule.check_params) add_named_files(params, out);
   return out;
 }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "model/system.hpp"
+#include "protocols/sync/mechanism.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim {
@@ -31,6 +32,8 @@ void name_folders_from(const std::string& folder, Schedule& schedule) {
   if (const SystemSpec* const system = spec_of(schedule.cluster.system)) {
     name_from(from, system->params, schedule.cluster.system.params);
   }
+  for (auto& [name, params] : schedule.node.sync.mechanisms)
+    name_from(from, Mechanisms::find(name)->params, params);
   for (Role& role : schedule.cluster.roles) {
     name_from(from, spec_of(role.system)->params, role.system.params);
   }

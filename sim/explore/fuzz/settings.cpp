@@ -9,6 +9,7 @@
 
 #include "model/hash.hpp"
 #include "model/system.hpp"
+#include "protocols/sync/mechanism.hpp"
 #include "sim/explore/shrink/reductions.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/run/verdict.hpp"
@@ -81,7 +82,8 @@ Values values_of(const Schedule& schedule) {
   std::set<std::string> mechanisms;
   for (const auto& mechanism : schedule.node.sync.mechanisms) {
     mechanisms.insert(mechanism.name);
-    add_params("sync." + mechanism.name, mechanism.params, {}, out);
+    add_params("sync." + mechanism.name, mechanism.params, Mechanisms::find(mechanism.name)->params,
+               out);
   }
   out["sync"] = mechanisms.empty() ? "none" : fmt::format("{}", fmt::join(mechanisms, "+"));
   for (const InvariantSpec& spec : Invariants::all()) {

@@ -16,9 +16,6 @@ namespace rejoin::sim::hosting::handler {
 
 namespace {
 
-// Numbers of a double are exact up to here: those who write in JavaScript have no others.
-constexpr unsigned kExactBits = 53;
-
 // The members of the start event that say who has which role. Empty without roles.
 std::string roles_json(const SystemOptions& options) {
   if (options.role.empty()) return {};
@@ -66,28 +63,13 @@ class Handler final : public Replica {
     tell("timer", ",\"name\":" + names_.name_of(timer));
   }
   void on_io(std::uint64_t token, IoStatus status, ByteView data) override {
-    const std::string_view text(reinterpret_cast<const char*>(data.data()), data.size());
-    const std::string_view how = status == IoStatus::ok          ? "ok"
-                                 : status == IoStatus::not_found ? "not-found"
-                                                                 : "failed";
-    tell("io", ",\"name\":" + names_.name_of(token) + ",\"status\":" + json_text(how) +
-                   ",\"data\":" + json_text(text));
+    tell("io", io_members(names_.name_of(token), status, data));
   }
 
  private:
   void tell(std::string_view type, const std::string& more) {
-    line_.clear();
-    line_ += "{\"type\":\"";
-    line_ += type;
-    line_ += "\",\"now\":";
-    line_ += json_time(machine_.now());
-    line_ += ",\"wall\":";
-    line_ += json_milliseconds(machine_.wall_now().time_since_epoch().count());
-    line_ += ",\"random\":";
-    line_ += std::to_string(machine_.random(type) >> (64 - kExactBits));
-    line_ += more;
-    line_ += "}\n";
-    const auto answer = program_->ask(line_);
+    const auto answer = program_->ask(
+        event_line(type, {machine_.now(), machine_.wall_now(), machine_.random(type)}, more));
     if (!answer) return fail(answer.error(), type);
     const auto done = act(*answer, machine_, names_);
     if (!done) return fail(done.error(), type);
@@ -106,7 +88,6 @@ class Handler final : public Replica {
   const std::string roles_;
   std::unique_ptr<Program> program_;
   JsonNames names_;
-  std::string line_;
   bool is_reusable_ = false;
 };
 

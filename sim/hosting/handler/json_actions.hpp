@@ -31,9 +31,22 @@ struct JsonAnswer {
 };
 
 // Does all of it, in order. The error says which is wrong and what is allowed; what stood before it
-// has been done.
-[[nodiscard]] tl::expected<JsonAnswer, Diagnosis> act(std::string_view answer, Machine& machine,
+// has been done. `Host` is Machine or StrategyHost.
+template <class Host>
+[[nodiscard]] tl::expected<JsonAnswer, Diagnosis> act(std::string_view answer, Host& machine,
                                                       JsonNames& names);
+[[nodiscard]] bool are_same_actions(std::string_view first, std::string_view second);
+
+struct EventStamp {
+  MonotonicTime now;
+  WallTime wall;
+  std::uint64_t random = 0;
+};
+// Each of the further `members` starts with a comma.
+[[nodiscard]] std::string event_line(std::string_view type, const EventStamp& stamp,
+                                     std::string_view members);
+// Those of an `io` event. `name` is JSON.
+[[nodiscard]] std::string io_members(const std::string& name, IoStatus status, ByteView data);
 
 // A request as a handler names it: by a text that any node may answer to. That of a transaction
 // includes the number of its micro-operations, so that any node can check the outputs.

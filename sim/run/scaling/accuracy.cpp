@@ -154,6 +154,19 @@ std::optional<Complaint> scaling_problem(const Schedule& schedule, std::uint32_t
                      .what = "preload.scale is " + std::to_string(scale),
                      .allowed = "at most the number of keys"};
   }
+  for (const SyncOptions::Mechanism& each : schedule.node.sync.mechanisms) {
+    const MechanismSpec* const spec = Mechanisms::find(each.name);
+    const auto is_own = [](MessageKind kind) {
+      return kind >= MessageKind(Channel::sync, kFirstOwnMessage);
+    };
+    if (spec == nullptr || std::ranges::none_of(spec->messages, is_own)) continue;
+    return Complaint{
+        .where = {},
+        .what =
+            "`" + each.name +
+            "` cannot be scaled down, because it is not known how its messages grow with the data",
+        .allowed = "preload.scale: 1, with fewer keys if necessary"};
+  }
   for (const Step& step : schedule.timeline) {
     bool scales = !std::holds_alternative<action::Operate>(step.action);
     if (const auto* const workload = std::get_if<action::Workload>(&step.action)) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "model/outside.hpp"
 #include "model/random.hpp"
 #include "protocols/client/client.hpp"
 #include "protocols/coordinator/messages.hpp"
@@ -67,7 +68,7 @@ class BuiltinNode final : public System {
       options_.coordinator.client_try = schedule.client.try_timeout;
   }
 
-  void add_nodes(Kernel& kernel, bool* /*dispatching*/) const override {
+  void add_nodes(Kernel& kernel, bool* dispatching) const override {
     std::vector<Founder> founders;
     for (std::uint32_t n = 1; n <= founder_count(schedule_); ++n) {
       founders.push_back({.node = NodeId(n), .address = node_address(NodeId(n))});
@@ -76,6 +77,8 @@ class BuiltinNode final : public System {
     const ClusterId cluster(mix(hash64(schedule_.name), schedule_.seed));
     const auto commons = commons_ = std::make_shared<Commons>();
     commons->of<Instruments>().is_audited = is_audited(schedule_);
+    if (has_program())
+      commons->of<OutsideRules>() = {dispatching, checks_determinism(schedule_.seed)};
     const Layout layout = layout_of(schedule_);
     const Founding founding(cluster, founders, options_, commons.get(), layout);
     PartitionMap map;
@@ -193,8 +196,10 @@ class BuiltinNode final : public System {
     return promises_of(schedule_, damage);
   }
   [[nodiscard]] std::vector<std::string> always_checked() const override {
-    if (!may_found_cluster_) return {};
-    return {"one-cluster"};
+    std::vector<std::string> out;
+    if (may_found_cluster_) out.emplace_back("one-cluster");
+    if (has_program()) out.emplace_back("programs-behave");
+    return out;
   }
   [[nodiscard]] std::vector<std::string> doubts() const override { return doubts_about(schedule_); }
 
@@ -293,6 +298,10 @@ class BuiltinNode final : public System {
   }
 
  private:
+  [[nodiscard]] bool has_program() const {
+    return has_mechanism(options_.sync, &MechanismSpec::is_outside);
+  }
+
   // Whom it asks to join: the founders. Where members retire, the other nodes follow, because no
   // founder may be left.
   [[nodiscard]] std::vector<Address> seeds_of(NodeId node) const {

@@ -8,6 +8,7 @@
 #include "model/check.hpp"
 #include "model/hash.hpp"
 #include "model/message.hpp"
+#include "model/outside.hpp"
 #include "model/random.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
@@ -115,7 +116,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     CHECK_THAT(spec != nullptr);
     is_outside_ = spec->is_outside;
     refusal_ = spec->is_program ? rejoin::Refusal::wanted : rejoin::Refusal::silent;
-    const Outside outside(*this);
+    const Outside outside(is_outside_ ? options_.dispatching : nullptr);
     const bool is_node = options_.self != kServices;
     has_services_ = spec->make_services != nullptr;
     const auto make = is_node ? spec->make : spec->make_services;
@@ -157,7 +158,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
          [node = at->node](Replica& replica) { replica.on_refused(node); });
   }
   void on_killed() override {
-    const Outside outside(*this);
+    const Outside outside(is_outside_ ? options_.dispatching : nullptr);
     has_ended_ = true;
     replica_->on_killed();
     has_ended_ = false;  // a resident goes on
@@ -278,23 +279,6 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
   }
 
  private:
-  // While it lives, nobody forbids the real world to what is asked outside.
-  class Outside {
-   public:
-    explicit Outside(const OwnReplica& self)
-        : flag_(self.is_outside_ ? self.options_.dispatching : nullptr),
-          was_(flag_ != nullptr && std::exchange(*flag_, false)) {}
-    Outside(const Outside&) = delete;
-    Outside& operator=(const Outside&) = delete;
-    ~Outside() {
-      if (flag_ != nullptr) *flag_ = was_;
-    }
-
-   private:
-    bool* flag_;
-    bool was_;
-  };
-
   // `what` says which event it is, for people.
   template <class What, class Event>
   void tell(const What& what, const Event& event) {
@@ -307,7 +291,7 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
                                          " events of it at one instant, the last of them " +
                                          what()});
     }
-    const Outside outside(*this);
+    const Outside outside(is_outside_ ? options_.dispatching : nullptr);
     event(*replica_);
     if (!shadow_) return;
     event(*shadow_->replica_);

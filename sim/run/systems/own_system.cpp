@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "model/check.hpp"
+#include "model/outside.hpp"
 #include "model/roles.hpp"
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
@@ -19,10 +20,6 @@
 namespace rejoin::sim {
 
 namespace {
-
-// One run in so many tells every event to a second replica, too: those of the first seed, and then
-// now and then.
-constexpr std::uint64_t kCheckedEvery = 16;
 
 // By the machine, clients and the world, whatever runs on the nodes.
 constexpr FactSet kOfMachines =
@@ -87,7 +84,7 @@ class OwnSystem final : public System {
 
   void add_nodes(Kernel& kernel, bool* dispatching) const override {
     CHECK_THAT(spec_ != nullptr);
-    const bool is_checked = schedule_.seed % kCheckedEvery == 1 && !spec_->is_program;
+    const bool is_checked = checks_determinism(schedule_.seed) && !spec_->is_program;
     const auto redirects = std::make_shared<Redirects>();
     for (const NodeAddress& each : nodes_of(schedule_)) {
       OwnReplicaOptions options{.system = system_on(schedule_.cluster, each.node),

@@ -123,6 +123,7 @@ class DimensionReader {
   // Mechanisms combine, so each is a dimension of its own.
   void add_mechanisms(const Dimension& blank) {
     for (const Vocabulary::Plugin& mechanism : vocabulary_.mechanisms) {
+      if (mechanism.takes_settings) continue;  // it needs a program
       Dimension& dimension = out_.emplace_back(blank);
       dimension.percent = kMechanismPercent;
       add_value(dimension, "sync", mechanism.name);
@@ -147,6 +148,7 @@ class DimensionReader {
     const auto add_all = [&](const std::string& path,
                              const std::vector<Vocabulary::Plugin>& plugins) {
       for (const Vocabulary::Plugin& plugin : plugins) {
+        if (plugin.takes_settings) continue;  // only its author knows what a program supports
         for (const ParamSpec& param : plugin.params) {
           known.push_back(written_name(param.name));
           add_parameter(path + "." + plugin.name, param, listed.find(param.name));

@@ -241,7 +241,9 @@ void ScheduleReader::read_sync(const Tree& sync) {
       problems_.add(entry.mark, "duplicate mechanism `" + plugin->name + "`");
     }
     schedule_.node.sync.mechanisms.push_back(
-        {plugin->name, read_params(entry.value, *plugin, entry.mark, false)});
+        {plugin->name, plugin->takes_settings
+                           ? read_program_params(entry, *plugin)
+                           : read_params(entry.value, *plugin, entry.mark, false)});
   }
 }
 

@@ -220,6 +220,7 @@ class ScheduleReader {
   void read_bounds(const Entry& entry, Measurement::Unit unit, Measurement::Target& target);
 
   // ---- read_system.cpp: what runs on the nodes ----
+  Params read_program_params(const Entry& mechanism, const Vocabulary::Plugin& plugin);
   void read_system(const Tree& value);
   [[nodiscard]] std::string folder_at(const Mark& mark, const std::string& given) const;
   void check_system(const Tree& file);

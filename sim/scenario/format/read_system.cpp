@@ -1,6 +1,7 @@
 // `cluster.system`: what runs on the nodes, and what else a file may say of it.
 #include <algorithm>
 
+#include "model/outside.hpp"
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
 #include "sim/scenario/builtin.hpp"
@@ -151,6 +152,25 @@ void ScheduleReader::read_system(const Tree& value) {
     problems_.add(about == deployment.entries.end() ? named.mark : about->mark,
                   "`" + plugin->name + "`: " + problem->says);
   }
+}
+
+Params ScheduleReader::read_program_params(const Entry& mechanism,
+                                           const Vocabulary::Plugin& plugin) {
+  Tree params = mechanism.value;
+  params.erase("settings");
+  if (Tree* const list = params.find("guarantees"); list != nullptr && list->is_list()) {
+    *list = as_lines({"guarantees", list->mark, *list}, problems_);
+    std::ranges::replace(list->text, '\n', ' ');
+  }
+  Params out = read_params(params, plugin, mechanism.mark, true);
+  const Tree* const settings = mechanism.value.find("settings");
+  if (settings == nullptr || !want_map(*settings, "settings")) return out;
+  for (const Entry& entry : settings->entries) {
+    if (is_ignored(entry.key)) continue;
+    if (const auto text = read_as<std::string>(entry.value, entry.key, ParamType::text))
+      add_setting(out, entry.key, *text);
+  }
+  return out;
 }
 
 // A folder that a file names is beside the file; an override is beside the scenario. A scenario

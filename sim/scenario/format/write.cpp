@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "model/outside.hpp"
 #include "model/params.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/format/keys.hpp"
@@ -198,8 +199,17 @@ Tree check_tree(const Schedule& schedule, const Vocabulary* vocabulary) {
 Tree sync_tree(const Schedule& schedule, const Vocabulary* vocabulary) {
   Tree sync = make_list({});
   for (const SyncOptions::Mechanism& mechanism : schedule.node.sync.mechanisms) {
-    sync.items.push_back(plugin_tree(mechanism.name, mechanism.params,
-                                     vocabulary == nullptr ? nullptr : &vocabulary->mechanisms));
+    Params params;
+    Tree settings = make_map({});
+    for (const auto& [name, value] : mechanism.params.all()) {
+      if (!name.starts_with(kSettingPrefix)) params.set(name, value);
+    }
+    for (const auto& [name, value] : settings_in(mechanism.params))
+      settings.set(name, member_tree(value));
+    Tree& written = sync.items.emplace_back(plugin_tree(
+        mechanism.name, params, vocabulary == nullptr ? nullptr : &vocabulary->mechanisms));
+    if (!settings.entries.empty())
+      written.entries.front().value.set("settings", std::move(settings));
   }
   if (sync.items.empty()) return make_scalar("none");
   const bool is_short = vocabulary != nullptr && sync.items.size() == 1;

@@ -194,9 +194,14 @@ Json sync(const Vocabulary& vocabulary) {
   for (const auto& plugin : vocabulary.mechanisms) {
     if (plugin.name == "none") continue;
     append_item(names, plugin.name, "|");
-    mechanisms.emplace_back(
-        plugin.name,
-        described(any_of({nothing(), schema::of_params(plugin.params, true)}), plugin.help));
+    Json params = schema::of_params(plugin.params, true);
+    Json short_form = nothing();
+    if (plugin.takes_settings) {
+      params["properties"]["settings"] = {{"type", "object"}};
+      params["properties"]["guarantees"] = {{"type", {"string", "array"}}};
+      short_form = schema::of(plugin.params.front());
+    }
+    mechanisms.emplace_back(plugin.name, described(any_of({short_form, params}), plugin.help));
   }
   for (const auto& preset : vocabulary.presets) {
     append_item(names, preset.name, "|");

@@ -218,9 +218,18 @@ Tree normal_check(const Tree& check) {
   return out;
 }
 
+void unset(Tree& file, const std::vector<std::string>& path, const Mark& mark, Problems& problems) {
+  Tree* section = &file;
+  for (std::size_t i = 0; i + 1 < path.size() && section != nullptr; ++i)
+    section = section->find(path[i]);
+  if (section != nullptr && section->find(path.back()) != nullptr)
+    return (void)section->erase(path.back());
+  problems.add(mark, "the scenario has no such setting to remove");
+}
+
 // sync.MECHANISM.rest, check.INVARIANT.rest
 void override_plugin(Tree& file, const std::vector<std::string>& path, Tree value,
-                     Problems& problems) {
+                     const Vocabulary& vocabulary, Problems& problems) {
   const bool is_sync = is_one_of(path[0], {"sync"});
   const std::string section = is_sync ? "sync" : "check";
   const Tree* const old = file.find(section);
@@ -231,6 +240,12 @@ void override_plugin(Tree& file, const std::vector<std::string>& path, Tree valu
     Entry& entry = plugin.entries[0];
     known.push_back(entry.key);
     if (!same_name(entry.key, path[1])) continue;
+    // `handler: COMMAND` stands for `handler: { command: COMMAND }`.
+    const auto* const spec =
+        find_plugin(is_sync ? vocabulary.mechanisms : vocabulary.invariants, entry.key);
+    if (entry.value.is_scalar() && spec != nullptr && !spec->params.empty() &&
+        spec->params.front().fallback.empty())
+      entry.value = make_map(std::string(spec->params.front().name), entry.mark, entry.value);
     entry.value = merge_maps(entry.value, nested(path, 2, std::move(value)));
     file.set(section, std::move(all));
     return;
@@ -381,10 +396,12 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
     return;
   }
   use_stored_names(path, *value, problems);
-  if (path.size() >= 2 && is_one_of(path[0], {"timeline"})) {
+  if (change.value == kUnset) {
+    unset(file, path, value->mark, problems);
+  } else if (path.size() >= 2 && is_one_of(path[0], {"timeline"})) {
     override_step(file, path, *std::move(value), vocabulary, problems);
   } else if (path.size() >= 3 && is_one_of(path[0], {"sync", "check"})) {
-    override_plugin(file, path, *std::move(value), problems);
+    override_plugin(file, path, *std::move(value), vocabulary, problems);
   } else if (is_one_of(path[0], {"extends", "format"})) {
     problems.add(value->mark, "`" + path[0] + "` cannot be set");
   } else {

@@ -10,6 +10,9 @@
 
 namespace rejoin::sim {
 
+// An override with this value removes the setting.
+inline constexpr std::string_view kUnset = "(unset)";
+
 // The keys of a step, but for its label: when, what, and more about the what.
 [[nodiscard]] bool is_trigger(std::string_view key);
 [[nodiscard]] bool is_action(const Entry& entry);

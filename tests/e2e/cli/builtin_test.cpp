@@ -82,7 +82,7 @@ TEST_CASE("the program has every scenario file but those of what once failed, or
     const std::string name = fs::relative(entry.path(), root).generic_string();
     if (!name.ends_with(".yaml")) continue;
     const bool stays = name.starts_with("real/") || name.starts_with("regressions/") ||
-                       name.starts_with("systems/");
+                       name.starts_with("systems/") || name.starts_with("strategies/");
     CHECK_MESSAGE(names.contains(name) != stays, name);
   }
 }

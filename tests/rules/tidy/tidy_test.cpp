@@ -71,6 +71,7 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"scenarios", {"model"}},
     {"sim/distributions", {"model"}},
     {"sim/os", {"model"}},
+    {"sim/serve", {"model", "protocols", "sim/os"}},
     {"sim/kernel", {"model"}},
     {"sim/history", {"model"}},
     {"sim/invariants", {"model", "sim/history"}},
@@ -87,7 +88,7 @@ const std::map<std::string, std::set<std::string>> kMayInclude = {
     {"sim/play", {"model", "sim/kernel", "sim/scenario", "reports", "sim/run", "sim/explore"}},
     {"sim/app",
      {"model", "protocols", "sim/kernel", "sim/invariants", "sim/scenario", "sim/faults",
-      "sim/hosting", "reports", "sim/os", "sim/run", "sim/explore", "sim/history"}},
+      "sim/hosting", "reports", "sim/os", "sim/run", "sim/explore", "sim/history", "sim/serve"}},
 };
 
 void check_includes(const Source& source, std::vector<std::string>& complaints) {
@@ -101,6 +102,10 @@ void check_includes(const Source& source, std::vector<std::string>& complaints) 
       complaints.push_back(source.path + ": an observer learns of protocols only through System");
     }
     if (to == from) continue;
+    // A sync handler is a plugin like any other, so it has the public headers.
+    const bool is_public = match[1] == "protocols/sync/anti_entropy.hpp" ||
+                           match[1] == "protocols/sync/sync_manager.hpp";
+    if (is_public && is_below(source.path, "sim/hosting/handler")) continue;
     const auto allowed = kMayInclude.find(from);
     if (allowed == kMayInclude.end() || !allowed->second.contains(to)) {
       complaints.push_back(source.path + ":" + std::to_string(n + 1) + ": " + from +

@@ -1,0 +1,84 @@
+#include "sim/app/commands/compare_mixed.hpp"
+
+#include <algorithm>
+
+#include "sim/scenario/format/fields.hpp"
+#include "sim/scenario/presets.hpp"
+#include "sim/scenario/yaml/merge.hpp"
+
+namespace rejoin::app::compare_command {
+
+namespace {
+
+using Candidate = sim::ComparisonQuestion::Candidate;
+using Overrides = std::vector<sim::Override>;
+
+bool sets(const Candidate& candidate, std::string_view path) {
+  return std::ranges::any_of(candidate.overrides, [path](const sim::Override& each) {
+    return same_name(each.path, path);
+  });
+}
+
+Overrides without_builtin_settings(const sim::Tree& file) {
+  Overrides out;
+  // The values of a preset go with `sync`.
+  const auto remove = [&out](const std::string& path, const sim::Tree& value) {
+    if (value.mark.source == nullptr || !value.mark.source->file.starts_with(sim::kPresetSource))
+      out.push_back({path, std::string(sim::kUnset)});
+  };
+  for (const sim::Entry& entry : file.entries) {
+    if (same_name(entry.key, "sync")) {
+      out.push_back({"sync", "none"});
+    } else if (sim::is_of_builtin_node("", entry.key)) {
+      remove(entry.key, entry.value);
+    } else {
+      for (const sim::Entry& part : entry.value.entries) {
+        if (sim::is_of_builtin_node(normal_name(entry.key), part.key))
+          remove(entry.key + "." + part.key, part.value);
+      }
+    }
+  }
+  return out;
+}
+
+Overrides without_system(const sim::Tree& file) {
+  Overrides out;
+  const sim::Tree* const cluster = file.find("cluster");
+  for (const std::string key : {"system", "setup"}) {
+    if (cluster != nullptr && cluster->find(key) != nullptr)
+      out.push_back({"cluster." + key, std::string(sim::kUnset)});
+  }
+  return out;
+}
+
+}  // namespace
+
+void mix_candidates(const Words& strategies, CompareCommand& command) {
+  const auto add = [&command](const std::string& path, const std::string& name) {
+    Candidate& candidate = command.candidates.emplace_back();
+    candidate.name = name;
+    candidate.overrides = {{path, name}};
+  };
+  for (const std::string& name : strategies) add("sync", name);
+  for (const std::string& name : command.strategies) add("cluster.system", name);
+  command.strategies.insert(command.strategies.begin(), strategies.begin(), strategies.end());
+  command.flag = "";
+}
+
+void separate_settings(const sim::Tree& file, CompareCommand& command) {
+  const Overrides for_builtin = without_system(file);
+  const Overrides for_systems = without_builtin_settings(file);
+  const auto is_external = [&](const Candidate& each) {
+    return sets(each, "cluster.system") ||
+           (!for_builtin.empty() && !sets(each, "sync") && !sets(each, "replicate"));
+  };
+  if (std::ranges::all_of(command.candidates, is_external) ||
+      std::ranges::none_of(command.candidates, is_external))
+    return;
+  for (Candidate& each : command.candidates) {
+    const Overrides& first = is_external(each) ? for_systems : for_builtin;
+    each.overrides.insert(each.overrides.begin(), first.begin(), first.end());
+  }
+}
+
+}  // namespace rejoin::app::compare_command

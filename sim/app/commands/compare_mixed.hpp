@@ -1,0 +1,15 @@
+// Comparisons in which some candidates run the built-in node, and others an external system.
+#pragma once
+
+#include "sim/app/commands/compare_plan.hpp"
+
+namespace rejoin::app::compare_command {
+
+// Turns these strategies, and the systems that the command has, into candidates.
+void mix_candidates(const Words& strategies, CompareCommand& command);
+
+// If there are candidates of both kinds, each drops the settings of the file that are for the other
+// kind. It does so by overrides, so that the commands in the report reproduce its runs.
+void separate_settings(const sim::Tree& file, CompareCommand& command);
+
+}  // namespace rejoin::app::compare_command
