@@ -69,6 +69,7 @@ if(NOT REJOIN_CORE_ONLY)
   set_target_properties(rejoin_play PROPERTIES EXCLUDE_FROM_ALL ON)
   rejoin_library(rejoin_hosting OBJECT sim/hosting ${fmt} ${json} ${CMAKE_DL_LIBS})
   rejoin_library(rejoin_os STATIC sim/os)
+  rejoin_library(rejoin_serve STATIC sim/serve ${fmt})
   foreach(library IN ITEMS app scenario reports hosting)
     target_link_libraries(rejoin_${library} INTERFACE rejoin_embedded)
   endforeach()
@@ -79,7 +80,7 @@ if(NOT REJOIN_CORE_ONLY)
   target_precompile_headers(rejoin_guard REUSE_FROM rejoin_precompiled)
   set(REJOIN_HOSTING rejoin_hosting rejoin_os)
   set(REJOIN_COMMANDS rejoin_guard rejoin_app rejoin_explore rejoin_scenario rejoin_reports
-    ${REJOIN_HOSTING})
+    rejoin_serve ${REJOIN_HOSTING})
 endif()
 
 # The core uses no YAML, terminal or threads.
@@ -100,7 +101,8 @@ set(REJOIN_CORE ${REJOIN_SIMULATOR} rejoin_protocols)
 rejoin_merge(rejoin_simulator rejoin_history rejoin_kernel rejoin_distributions rejoin_faults
   rejoin_invariants rejoin_systems rejoin_run NEEDS rejoin_protocols)
 if(NOT REJOIN_CORE_ONLY)
-  rejoin_merge(rejoin_commands rejoin_explore rejoin_reports rejoin_app NEEDS rejoin_guard rejoin_inputs)
+  rejoin_merge(rejoin_commands rejoin_explore rejoin_reports rejoin_app NEEDS rejoin_guard rejoin_inputs
+    rejoin_serve)
   rejoin_merge(rejoin_inputs rejoin_os rejoin_hosting rejoin_scenario)
 endif()
 

@@ -97,7 +97,7 @@ install(FILES sim/install/rejoin-config.cmake ${PROJECT_BINARY_DIR}/rejoin-confi
 # Without those that would ask projects for libraries which only the commands use.
 install(DIRECTORY model protocols sim DESTINATION include/rejoin COMPONENT library
   FILES_MATCHING PATTERN "*.hpp" PATTERN "rejoin_system.h" PATTERN schema_values.hpp EXCLUDE
-  REGEX "/sim/(app|cmake|distributions|explore|install|play)$" EXCLUDE)
+  REGEX "/sim/(app|cmake|distributions|explore|install|play|serve)$" EXCLUDE)
 
 # ---- ./dev package -------------------------------------------------------------------------------
 set(CPACK_GENERATOR DEB)

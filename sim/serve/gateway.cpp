@@ -1,0 +1,170 @@
+#include "sim/serve/gateway.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include "protocols/client/client.hpp"
+#include "protocols/replication/replication.hpp"
+#include "sim/serve/real_env.hpp"
+#include "sim/serve/resp.hpp"
+
+namespace rejoin::serve {
+
+namespace {
+
+constexpr std::size_t kConnectionsMax = 1000;
+
+std::vector<NodeAddress> addresses_of(const Plan& plan) {
+  std::vector<NodeAddress> out;
+  for (std::uint32_t n = 1; n <= plan.nodes.size(); ++n) out.push_back({NodeId(n), Address(n)});
+  return out;
+}
+
+std::string reply_to(const Operation& operation) {
+  switch (operation.result) {
+    case ResultKind::ok:
+      return "+OK\r\n";
+    case ResultKind::value:
+      return bulk_reply(operation.value);
+    case ResultKind::not_found:
+      return std::string(kNilReply);
+    case ResultKind::unavailable:
+      return error_reply("TRYAGAIN too few replicas answered, or they are not repaired yet");
+    case ResultKind::none:
+      break;
+  }
+  return error_reply("TIMEOUT there was no answer in time; a write may still take effect");
+}
+
+}  // namespace
+
+class Gateway::Session final : private Observer {
+ public:
+  Session(Gateway& gateway, std::uint32_t slot, ConnectionPtr connection)
+      : gateway_(gateway),
+        slot_(slot),
+        id_(client_of(gateway.node_, slot, gateway.plan_.nodes.size())),
+        connection_(std::move(connection)),
+        env_(gateway.loop_, gateway.peers_, client_address(id_)),
+        client_(env_, *this, id_, gateway.plan_.client, addresses_of(gateway.plan_)) {
+    if (replication_of(gateway.plan_.options).has_leader) client_.expect_leaders();
+    env_.run(client_);
+  }
+
+  // It may destroy the session.
+  void next_request() {
+    constexpr std::size_t kRepliesBytesMax = 64U << 20U;
+    if (connection_->unsent_bytes() > kRepliesBytesMax) {
+      connection_->close();
+      return end({});
+    }
+    auto words = take_request(connection_->input());
+    if (!words) return end(error_reply("ERR Protocol error: " + words.error()));
+    if (words->empty())
+      return connection_->read([this](bool has_more) { has_more ? next_request() : end({}); });
+    words_ = *std::move(words);
+    execute();
+  }
+
+ private:
+  void execute() {
+    std::string name = words_[0].substr(0, 40);
+    for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    const std::size_t arguments = words_.size() - 1;
+    const auto answer = [this](const Operation& done) { reply(reply_to(done)); };
+    if (name == "QUIT") return end("+OK\r\n");
+    if (name == "PING" && arguments <= 1)
+      return reply(arguments == 0 ? "+PONG\r\n" : bulk_reply(words_[1]));
+    if (name == "INFO" && arguments == 0) return reply(bulk_reply(gateway_.info_()));
+    if (name == "SET" && arguments == 2) return submit(OperationKind::write, words_[1], answer);
+    if (name == "GET" && arguments == 1) return submit(OperationKind::read, words_[1], answer);
+    if (name == "LOCALGET" && arguments == 1)
+      return submit(OperationKind::read, words_[1], answer, true);
+    if (name == "DEL" && arguments >= 1) return remove_keys(0);
+    reply(error_reply("ERR unknown command '" + name +
+                      "', or wrong arguments. There are GET key, SET key value, DEL key..., "
+                      "LOCALGET key, PING, INFO and QUIT"));
+  }
+
+  // The store's deletes are blind, so a read tells whether the key existed.
+  void remove_keys(std::size_t existed) {
+    if (words_.size() == 1) return reply(":" + std::to_string(existed) + "\r\n");
+    submit(OperationKind::read, words_.back(), [this, existed](const Operation& read) {
+      const std::size_t count = existed + (read.result == ResultKind::value ? 1 : 0);
+      submit(OperationKind::remove, read.key, [this, count](const Operation& removal) {
+        words_.pop_back();
+        removal.result == ResultKind::ok ? remove_keys(count) : reply(reply_to(removal));
+      });
+    });
+  }
+
+  void submit(OperationKind kind, const Key& key, std::function<void(const Operation&)> then,
+              bool is_direct = false) {
+    if (key.empty()) return reply(error_reply("ERR a key cannot be empty"));
+    const ClientOptions& options = gateway_.plan_.client;
+    then_ = std::move(then);
+    env_.dispatch([&] {
+      client_.submit({.id = {id_, gateway_.last_request_ += 2},
+                      .kind = kind,
+                      .key = key,
+                      .value = kind == OperationKind::write ? words_[2] : "",
+                      .level = changes_key(kind) ? options.write : options.read,
+                      .direct = is_direct,
+                      .via = gateway_.node_,
+                      .label = {}});
+    });
+  }
+
+  void on_fact(const FactSource& /*source*/, const Fact& fact) override {
+    const auto finish = [this](const Operation& operation) {
+      gateway_.loop_.post([then = std::move(then_), operation] { then(operation); });
+    };
+    if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact))
+      finish(returned->operation);
+    if (const auto* const abandoned = std::get_if<fact::OperationAbandoned>(&fact))
+      finish(abandoned->operation);
+  }
+
+  void reply(const std::string& bytes) {
+    connection_->write(bytes);
+    gateway_.loop_.post([this] { next_request(); });
+  }
+
+  void end(const std::string& last_reply) {
+    connection_->write(last_reply);
+    gateway_.sessions_[slot_].reset();
+  }
+
+  Gateway& gateway_;
+  std::uint32_t slot_;
+  ClientId id_;
+  ConnectionPtr connection_;
+  RealEnv env_;
+  Client client_;
+  std::vector<std::string> words_;  // of the open request
+  std::function<void(const Operation&)> then_;
+};
+
+Gateway::Gateway(Loop& loop, Peers& peers, const Plan& plan, NodeId node, std::uint64_t generation,
+                 std::function<std::string()> info)
+    : loop_(loop),
+      peers_(peers),
+      plan_(plan),
+      node_(node),
+      last_request_(generation << 30U),
+      info_(std::move(info)),
+      sessions_(kConnectionsMax) {}
+
+Gateway::~Gateway() = default;
+
+void Gateway::adopt(const ConnectionPtr& connection) {
+  const auto free = std::find(sessions_.begin(), sessions_.end(), nullptr);
+  if (free == sessions_.end())
+    return connection->write(error_reply("ERR max number of clients reached"));
+  *free = std::make_unique<Session>(*this, static_cast<std::uint32_t>(free - sessions_.begin()),
+                                    connection);
+  (*free)->next_request();
+}
+
+}  // namespace rejoin::serve
