@@ -42,12 +42,12 @@ constexpr Accept kName = [](const JsonValue& value) { return !value.is_null(); }
 constexpr Accept kNode = [](const JsonValue& value) {
   return value.is_number_unsigned() && value.get<std::uint64_t>() <= 0xffffffffU;
 };
-constexpr Accept kCount = [](const JsonValue& value) { return value.is_number_unsigned(); };
-constexpr Accept kKeys = [](const JsonValue& value) {
+constexpr Accept kUnsigned = [](const JsonValue& value) { return value.is_number_unsigned(); };
+constexpr Accept kKeyList = [](const JsonValue& value) {
   return value.is_array() && std::all_of(value.begin(), value.end(), kText);
 };
 template <const Accept& kType>
-bool optional(const JsonValue& value) {
+bool or_null(const JsonValue& value) {
   return value.is_null() || kType(value);
 }
 constexpr Accept kMilliseconds = [](const JsonValue& value) {
@@ -226,34 +226,34 @@ StrategyHost::Letter letter_at(const StrategyCall& call, std::size_t i) {
 const std::vector<ActionSpec<StrategyHost>>& action_specs(const StrategyHost& /*host*/) {
   // clang-format off
   static const auto all = with_common_actions<StrategyHost>({
-      {"ask", R"(["ask", TICKET, KIND, BODY])", {kCount, kText, kAny},
+      {"ask", R"(["ask", TICKET, KIND, BODY])", {kUnsigned, kText, kAny},
        [](StrategyCall& call) { call.check(call.machine.ask(call.number(1), letter_at(call, 2))); }},
       {"reply", R"(["reply", KIND, BODY, KEYS], where KEYS is a list of texts)",
-       {kText, kAny, optional<kKeys>},
+       {kText, kAny, or_null<kKeyList>},
        [](StrategyCall& call) { call.check(call.machine.reply(letter_at(call, 1))); }},
-      {"merge", R"(["merge"], or ["merge", KEYS] with a list of texts)", {optional<kKeys>},
+      {"merge", R"(["merge"], or ["merge", KEYS] with a list of texts)", {or_null<kKeyList>},
        [](StrategyCall& call) {
          const std::vector<Key> keys = call.keys(1);
          call.check(call.machine.merge(call.at(1).is_null() ? nullptr : &keys));
        }},
       {"done", R"(["done", TICKET, PULL, PUSH], where PULL and PUSH are lists of keys)",
-       {kCount, optional<kKeys>, optional<kKeys>},
+       {kUnsigned, or_null<kKeyList>, or_null<kKeyList>},
        [](StrategyCall& call) {
          call.check(call.machine.done(call.number(1), {call.keys(2), call.keys(3)}));
        }},
-      {"give-up", R"(["give-up", TICKET])", {kCount},
+      {"give-up", R"(["give-up", TICKET])", {kUnsigned},
        [](StrategyCall& call) { call.check(call.machine.give_up(call.number(1))); }},
       {"scan", R"(["scan", PARTITION, AFTER, LIMIT], where AFTER is a key)",
-       {kNode, optional<kText>, optional<kCount>},
+       {kNode, or_null<kText>, or_null<kUnsigned>},
        [](StrategyCall& call) {
          call.check(call.machine.scan(PartitionId(call.node(1).value),
                                       call.at(2).is_null() ? "" : call.text(2),
                                       call.at(3).is_null() ? UINT64_MAX : call.number(3)));
        }},
-      {"get", R"(["get", KEYS], with a list of texts)", {kKeys},
+      {"get", R"(["get", KEYS], with a list of texts)", {kKeyList},
        [](StrategyCall& call) { call.check(call.machine.get(call.keys(1))); }},
       {"send", R"(["send", NODE, KIND, BODY, KEYS], where KEYS is a list of texts)",
-       {kNode, kText, kAny, optional<kKeys>},
+       {kNode, kText, kAny, or_null<kKeyList>},
        [](StrategyCall& call) { call.machine.send(call.node(1), letter_at(call, 2)); }},
       {"compare", R"(["compare", PARTITION, NODE])", {kNode, kNode},
        [](StrategyCall& call) {
