@@ -75,9 +75,7 @@ Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Byt
   // asks again.
   const bool loses_voter = next.voter_count() < voters().size();
   const bool looks = options_.check_quorum && !MUTANT("raft-no-check-quorum");
-  const auto answers = [this](NodeId node) {
-    return is_heard(node, kHeardBeats * options_.heartbeat);
-  };
+  const auto answers = [this](NodeId node) { return answers_lately(node); };
   if (looks && loses_voter && !is_majority(*next.servers, answers)) {
     return {.index = {}, .refusal = Refusal::too_few_heard};
   }

@@ -119,6 +119,7 @@ struct Progress {
   LogIndex next;
   LogIndex commit_told;
   MonotonicTime heard{};
+  bool has_answered = false;  // until then, `heard` is only the start of a grace period
   std::vector<InFlight> in_flight;
   std::uint32_t resends = 0;  // since the last progress
   // RaftOptions::append_backoff: while it is not 0, nothing but heartbeats is sent before retry_at.
@@ -347,6 +348,7 @@ class Core {
   [[nodiscard]] Heartbeat heartbeat_for(const Progress& peer) const;
   [[nodiscard]] Purpose purpose_of(const AppendEntries& m) const;
   [[nodiscard]] bool is_heard(NodeId node, Duration within) const;
+  [[nodiscard]] bool answers_lately(NodeId node) const;
   [[nodiscard]] bool quorum_is_heard(Duration within) const;
   [[nodiscard]] bool has_room(const Progress& peer) const;
   [[nodiscard]] bool take_permit(Progress& peer);

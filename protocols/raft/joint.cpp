@@ -20,9 +20,7 @@ Proposed Core::enter_joint(const std::vector<NodeId>& wanted, Bytes command) {
   }
   if (next.incoming.size() != wanted.size()) return refuse(Refusal::unknown_server);
   if (next.incoming == next.outgoing) return refuse(Refusal::no_change);
-  const auto answers = [this](NodeId node) {
-    return is_heard(node, kHeardBeats * options_.heartbeat);
-  };
+  const auto answers = [this](NodeId node) { return answers_lately(node); };
   if (!is_quorum(next, *next.servers, answers)) return refuse(Refusal::too_few_heard);
   append_configuration(std::move(next), std::move(command));
   return {.index = log_.last_index(), .refusal = {}};

@@ -356,6 +356,7 @@ Progress* Core::answering_peer(const Header& header) {
   Progress* const peer = peers_.find(header.from.node);
   if (peer == nullptr || peer->server.incarnation != header.from.incarnation) return nullptr;
   peer->heard = now_;
+  peer->has_answered = true;
   return peer;
 }
 
@@ -502,6 +503,12 @@ Heartbeat Core::heartbeat_for(const Progress& peer) const {
           .settled = settled(),
           .round = round_,
           .stamp = stamp_};
+}
+
+bool Core::answers_lately(NodeId node) const {
+  const Progress* const peer = peers_.find(node);
+  return peer == nullptr ||
+         (peer->has_answered && is_heard(node, kHeardBeats * options_.heartbeat));
 }
 
 bool Core::is_heard(NodeId node, Duration within) const {

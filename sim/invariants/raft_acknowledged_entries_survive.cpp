@@ -181,10 +181,9 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     const auto found = servers_.find({holder.node, committed.group});
     if (found == servers_.end() || doubled_.contains(holder.node)) return;
     Server& server = found->second;
-    if (committed.group == kClusterGroup ? server.incarnation != holder.incarnation
-                                         : committed.index <= server.forgotten) {
-      return;
-    }
+    if (committed.group == kClusterGroup && server.incarnation != holder.incarnation) return;
+    // The acknowledgement may have been under way when the disk was wiped.
+    if (committed.index <= server.forgotten) return;
     count_judgement();
     if (committed.index <= server.acknowledged) return;
     server.acknowledged = committed.index;

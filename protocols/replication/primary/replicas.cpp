@@ -192,7 +192,9 @@ class Replicas final : public Component, public RequestHandler {
     Replica& replica = replicas_[partition.value];
     const Leadership& state = context_.leaderships[partition.value].state;
     const NodeId self = context_.self;
-    const bool is_replica = context_.is_assigned(self, partition) ||
+    // If no replica is known to be complete, the election waits for the last primary.
+    const bool is_awaited = state.last == self && state.primary.node.is_none();
+    const bool is_replica = context_.is_assigned(self, partition) || is_awaited ||
                             find_holder(state.in_sync, self) != nullptr ||
                             find_holder(state.eligible, self) != nullptr;
     const bool takes_part = is_replica && !context_.me.node.is_none() && !state.epoch.is_none();

@@ -106,8 +106,21 @@ check: [replicas-converge]
 """)
         self.assertLess(report["metrics"]["converged_after_ns"], 60e9)
 
+    def holds(self, name):
+        report = self.report("../tests/e2e/cluster/" + name)
+        self.assertEqual((report["violations"], report["unmet"]), ([], []))
+
     def test_no_replica_stays_eligible_once_a_new_primary_can_commit(self):
-        self.assertFalse(self.broken("../tests/e2e/cluster/eligible_after_election"))
+        self.holds("eligible_after_election")
+
+    def test_raft_is_not_blamed_for_a_log_that_was_wiped_after_it_answered(self):
+        self.holds("acknowledged_before_wipe")
+
+    def test_the_last_primary_votes_although_the_partition_has_moved(self):
+        self.holds("last_primary_moved_away")
+
+    def test_a_new_leader_does_not_count_on_voters_that_have_not_answered(self):
+        self.holds("eviction_after_election")
 
     def test_periodic_passes_get_past_a_dead_owner(self):
         dead_owner = """
