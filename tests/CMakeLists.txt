@@ -64,7 +64,7 @@ rejoin_suite(explore FOLDERS reports e2e/exponents sim/play sim/explore sim/expl
   TARGETS rejoin EXTENDED_TARGETS rejoin-hunt)
 rejoin_suite(metamorphic MERGE_INTO explore FOLDERS oracles/metamorphic
   LINK rejoin_explore ${REJOIN_HOSTING} rejoin_reports rejoin_scenario ${REJOIN_CORE})
-rejoin_suite(app MERGE_INTO explore FOLDERS sim/app e2e/cli e2e/compare oracles/digests rules/manual
+rejoin_suite(app MERGE_INTO explore FOLDERS sim/app sim/serve e2e/cli e2e/compare oracles/digests rules/manual
   LINK ${REJOIN_COMMANDS} ${REJOIN_CORE}
   TARGETS rejoin rejoin_digest_table PACKAGES git
   EXTENDED_TARGETS rejoin-hunt EXTENDED_PACKAGES fish zsh groff-base mandoc)
@@ -118,6 +118,15 @@ rejoin_test("e2e/cluster: staleness over time follows the WARS model" TIER exten
   COMMAND python3 -B ${here}/e2e/cluster/staleness_curve.py ${rejoin})
 rejoin_test("e2e/cluster: the published results are reproduced" TIER extended TARGETS rejoin
   COMMAND ${here}/e2e/cluster/published.sh ${rejoin})
+
+rejoin_test("e2e/strategies: sync handlers in Python" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/strategies/handlers.py ${rejoin} Python)
+rejoin_test("e2e/strategies: the starter in Go" TIER extended TARGETS rejoin PACKAGES ${go}
+  COMMAND python3 -B ${here}/e2e/strategies/handlers.py ${rejoin} Go)
+rejoin_test("e2e/serve: commands, shutdown and bad input" TIER default TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/serve/commands.py ${rejoin})
+rejoin_test("e2e/serve: real nodes behave as simulated ones do" TIER extended TARGETS rejoin
+  COMMAND python3 -B ${here}/e2e/serve/agreement.py ${rejoin} Agreement)
 
 # ---- Searches and campaigns ----------------------------------------------------------------------
 rejoin_test("sim/explore/fuzz: a lost log of one of two voters is not blamed on Raft" TIER default TARGETS rejoin
@@ -198,6 +207,8 @@ if(REJOIN_REAL)
     rejoin_test("e2e/servers: ${system} does what its scenarios expect" TIER extended TARGETS rejoin
       COMMAND ${here}/e2e/servers/servers.sh ${rejoin} ${system})
   endforeach()
+  rejoin_test("e2e/serve: real nodes survive simulated power losses" TIER extended TARGETS rejoin
+    COMMAND python3 -B ${here}/e2e/serve/agreement.py ${rejoin} PowerLoss)
   rejoin_test("e2e/servers: etcd and Raft groups give the same kind of answer" TIER extended TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/servers/etcd_agrees.py ${rejoin})
 endif()

@@ -62,7 +62,7 @@ class Follower {
   std::optional<EpochOffset> missed_at_;  // where an empty answer last showed a longer log
   EpochOffset copy_;
   std::vector<Record> copied_;
-  std::uint64_t behind_since_;  // a serial, for invariant 4
+  std::uint64_t behind_since_;                  // a serial, for invariant 4
   std::optional<std::uint64_t> known_version_;  // of the leadership
 };
 

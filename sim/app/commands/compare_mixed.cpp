@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/text/listing.hpp"
+#include "sim/app/cli/shell.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/yaml/merge.hpp"
@@ -61,6 +63,8 @@ void mix_candidates(const Words& strategies, CompareCommand& command) {
   };
   for (const std::string& name : strategies) add("sync", name);
   for (const std::string& name : command.strategies) add("cluster.system", name);
+  command.mixed_flags = " --sync " + shell_word(join(strategies, ",")) + " --system " +
+                        shell_word(join(command.strategies, ","));
   command.strategies.insert(command.strategies.begin(), strategies.begin(), strategies.end());
   command.flag = "";
 }

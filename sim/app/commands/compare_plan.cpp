@@ -378,7 +378,7 @@ tl::expected<ComparisonPlan, std::string> begin_plan(const CompareCommand& comma
     of_strategy.system.reset();
     out.flags.push_back(appended_flags(of_strategy));
   }
-  out.all_flags = appended_flags(command.selection);
+  out.all_flags = command.mixed_flags + appended_flags(command.selection);
   out.vary = vary_of(command, mechanisms);
   out.first_seed = command.seeds.first;
   out.seeds_asked = command.seeds.count();

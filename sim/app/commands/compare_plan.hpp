@@ -40,6 +40,7 @@ struct CompareCommand {
   bool restart = false;            // instead of resuming
   std::optional<Spread> spread{};  // none: the runs are made on this machine
   std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison
+  std::string mixed_flags{};       // --sync and --system, if both were given
 };
 
 using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and cell

@@ -58,7 +58,8 @@ std::vector<ListEntry> plain_entries() {
 // With which versions it is refused, all else being at its defaults, and with which company.
 void put_refusals(const MechanismSpec& spec, ListEntry& entry) {
   if (spec.exclusive) entry.notes.emplace_back("rejected", "together with any other mechanism");
-  if (spec.refuses == nullptr) return;
+  const bool has_defaults = default_params(spec.params).all().size() == spec.params.size();
+  if (spec.refuses == nullptr || !has_defaults) return;
   std::vector<std::pair<std::string, std::string>> refused;  // versions by reason
   for (const VersionScheme scheme : kSchemes) {
     NodeOptions options;

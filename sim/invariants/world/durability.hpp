@@ -109,7 +109,7 @@ class Durability {
   std::map<Hint, std::uint64_t> hints_;
   std::map<NodeId, std::uint64_t> hints_durable_;
   std::map<RequestId, std::uint64_t>
-      given_up_;  // stored writes, and the World::order of their timeout
+      given_up_;                    // stored writes, and the World::order of their timeout
   std::set<std::string> departed_;  // the names of nodes that have left for good with their data
 };
 

@@ -437,7 +437,11 @@ class Replica {
         reason = ": " + to_name(id) + " had it, but the repair did not copy from there";
         continue;
       }
-      if (source.has_record()) return ended + " did not bring it (" + kUnknown + ")";
+      if (source.has_record()) {
+        return ended + " did not bring it: " + to_name(id) + " had it, but `" +
+               std::get<fact::RepairStarted>(start->fact).mechanism +
+               "` ended its exchange without storing it here";
+      }
       reason = ": " + to_name(id) + " " + source.no_tombstone();
     }
     return ended + " did not bring it" + (sources.empty() ? "" : reason);

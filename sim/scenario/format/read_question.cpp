@@ -1,7 +1,13 @@
 // `goal`, `candidates` and `conditions`: the question that a file puts to `rejoin compare`.
 #include "model/records/metrics.hpp"
+#include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/format/read.hpp"
+#include "sim/scenario/format/system_value.hpp"
+#include "sim/scenario/on_disk.hpp"
+#include "sim/scenario/path.hpp"
+#include "sim/scenario/yaml/merge.hpp"
+#include "sim/scenario/yaml/text.hpp"
 
 namespace rejoin::sim {
 
@@ -19,6 +25,47 @@ bool is_question_key(std::string_view path) {
   return std::ranges::any_of(
       std::array{"goal", "candidates", "conditions", "thresholds", "seed", "trials"},
       [first](const char* key) { return same_name(first, key); });
+}
+
+// The override that makes a plugin's folder relative to the file. Otherwise it would be relative to
+// the working directory, as for any override.
+void add_folder(const std::string& path, const Tree& params, const Mark& mark,
+                std::vector<Override>& out) {
+  if (mark.source == nullptr || is_builtin(mark.source->file) ||
+      mark.source->file.starts_with("--"))
+    return;
+  const Tree* const given = params.find("folder");
+  const std::string folder = given == nullptr ? "." : given->text;
+  Tree beside = make_scalar(file_beside(mark.source->file, folder));
+  beside.quoted = true;
+  if (normal_path(absolute_path(beside.text)) != normal_path(absolute_path(folder)))
+    out.push_back({path + ".folder", override_text(beside)});
+}
+
+void add_folders(const Entry& setting, const Vocabulary& vocabulary, std::vector<Override>& out) {
+  const auto has_folder = [](const auto& plugins, const Tree& named) {
+    const auto* const plugin =
+        named.entries.empty() ? nullptr : find_plugin(plugins, named.entries.front().key);
+    return plugin != nullptr && find_named(plugin->params, "folder") != nullptr;
+  };
+  if (same_name(setting.key, "sync")) {
+    for (const Tree& each : normal_sync(setting.value).items) {
+      if (has_folder(vocabulary.mechanisms, each))
+        add_folder("sync." + each.entries.front().key, each.entries.front().value, setting.mark,
+                   out);
+    }
+  }
+  if (!same_name(setting.key, "cluster.system")) return;
+  const Tree system = flat_system(setting.value, vocabulary);
+  // Files whose candidates name paths in the working directory keep their meaning.
+  const auto names_local_file = [](const Entry& entry) {
+    return std::ranges::any_of(split_at(entry.value.text, " "), [](const std::string& word) {
+      return !word.empty() && !word.starts_with('/') && is_on_disk(word);
+    });
+  };
+  if (has_folder(vocabulary.systems, system) &&
+      std::ranges::none_of(system.entries, names_local_file))
+    add_folder("cluster.system", system, setting.mark, out);
 }
 
 // Null if there is none.
@@ -140,6 +187,7 @@ void ScheduleReader::read_candidates(const Tree& map, ComparisonQuestion& out) {
       candidate.overrides.insert(
           is_sync ? candidate.overrides.begin() : candidate.overrides.end(),
           {.path = is_sync ? "sync" : setting.key, .value = override_text(setting.value)});
+      add_folders(setting, vocabulary_, candidate.overrides);
     }
   }
 }

@@ -151,6 +151,7 @@ TEST_CASE("each file of scenarios/cases breaks under each mechanism exactly what
     if (schedule.node.replication.name != "quorum") continue;
     table += name + "\n";
     for (const MechanismSpec& spec : Mechanisms::all()) {
+      if (spec.is_outside) continue;
       const auto params = chosen(spec).params;
       const bool refused = spec.refuses != nullptr && !spec.refuses(schedule.node, params).empty();
       if (refused) {

@@ -236,6 +236,7 @@ TEST_CASE("each promise is shown to be kept under faults, and to break without e
           doctest::test_suite("extended")) {
   std::string table;
   for (const MechanismSpec& spec : Mechanisms::all()) {
+    if (spec.is_outside) continue;
     if (spec.promises.empty()) continue;
     table += std::string(spec.name) + "\n";
     for (const std::string_view promise : spec.promises) {
@@ -262,6 +263,7 @@ TEST_CASE("each promise is shown to be kept under faults, and to break without e
 
 TEST_CASE("promises are kept under every scheme of versions" * doctest::test_suite("extended")) {
   for (const MechanismSpec& spec : Mechanisms::all()) {
+    if (spec.is_outside) continue;
     for (const std::string_view promise : spec.promises) {
       for (const VersionScheme scheme :
            {VersionScheme::hlc, VersionScheme::version_vector, VersionScheme::dvv}) {
@@ -301,6 +303,7 @@ TEST_CASE("versions that are no clocks need none that agree, unless a rule compa
 TEST_CASE("every file of scenarios/promises shows something of a promise") {
   std::set<std::string> known = {"base.yaml"};
   for (const MechanismSpec& spec : Mechanisms::all()) {
+    if (spec.is_outside) continue;
     for (const std::string_view promise : spec.promises) {
       known.insert(kept_file(promise));
       for (const Condition* condition : conditions_of(spec, promise)) {

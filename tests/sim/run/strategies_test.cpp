@@ -40,6 +40,7 @@ Schedule under(const std::string& sync) {
 std::vector<Variant> variants() {
   std::vector<Variant> out;
   for (const MechanismSpec& spec : Mechanisms::all()) {
+    if (spec.is_outside) continue;
     const std::string name(spec.name);
     const Schedule plain = under(name);
     const std::size_t before = out.size();

@@ -9,7 +9,7 @@ timeline:
   - { label: fill, at: 1s, write: key-1..key-30 }
   - label: load
     workload: { keys: key-1..key-30, for: 8s, clients: 2, think: 20ms..200ms, mix: { read: 20%, write: 60%, delete: 20% } }
-  - { label: verify, after: 5s, read: key-1..key-30, from: random }
+  - { label: verify, after: 5s, read: { keys: key-1..key-30, via: { pick: [node-1, node-2, node-3] }, direct: true } }
 # Each seed generates different faults.
 nemesis:
   from: 2s

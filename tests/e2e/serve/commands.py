@@ -1,0 +1,86 @@
+"""`rejoin serve` as a user meets it: its commands, its shutdown, and bad input."""
+
+import shutil
+import signal
+import socket
+import unittest
+
+from cluster import Served, free_ports, rejoin, request, until
+
+SMALL = "cluster: { partitions: 4 }\nversions: timestamp\nclient: { write: all }\ntimeline: [write: a]\n"
+
+
+class Commands(Served):
+    def refused(self, message, *flags):
+        done = rejoin(*self.words, *flags, *([] if "--port" in flags else ["--port", free_ports()]))
+        self.assertEqual(done.returncode, 2, done.stderr)
+        self.assertIn(message, " ".join(done.stderr.split()))
+
+    def test_each_kind_of_replication_serves_and_keeps_its_data_over_ctrl_c(self):
+        binary = "".join(map(chr, range(256))) * 2000
+        for flags in (["--sync", "merkle"], ["--set", "replicate=raft"], ["--set", "replicate=primary"]):
+            self.prepare(SMALL, *flags)
+            for is_first in (True, False):
+                cluster = self.launch()
+                until(lambda: all(self.info(node)["leader"] != "none" for node in (1, 2, 3)))
+                if is_first:
+                    self.assertEqual(self.ask(1, "set", "k\r\n\0", binary), "+OK")
+                self.assertTrue(self.ask(2, "GET", "k\r\n\0") == binary, flags)
+                self.assertEqual(self.ask(1, "SET", "b", ""), "+OK")
+                self.assertEqual(self.ask(3, "GET", "b"), "")
+                self.assertEqual(self.ask(1, "DEL", "b", "never"), ":1")
+                self.assertIsNone(self.ask(2, "GET", "b"))
+                until(lambda: self.info(3)["keys"] == "1")
+                cluster.send_signal(signal.SIGINT)
+                self.assertEqual(cluster.wait(), 0)
+                for port in range(self.port, self.port + 3):
+                    socket.create_server(("127.0.0.1", port)).close()
+
+    def test_a_bad_request_closes_only_its_connection(self):
+        self.prepare(SMALL)
+        self.start(1, 2, 3)
+        good = self.enterContext(self.connect(1))
+        for bad in (b"GET / HTTP/1.1\r\n", b"*-1\r\n", b"*1\r\n$9999999\r\n", b"*99999\r\n", b"*1\r\n$1\r\nabc\r\n",
+                    b"*" + b"9" * 30, b"*1\r\n:1\r\n"):
+            with self.connect(1) as client:
+                client.socket.sendall(bad)
+                self.assertIn("-ERR Protocol error", client.reply())
+                self.assertRaises(ConnectionError, client.reply)
+        with self.connect(1) as other_cluster:
+            other_cluster.socket.sendall(b"\1" * 40)
+            self.assertRaises(ConnectionError, other_cluster.reply)
+        for wrong in (["SET", "a", "b", "NX"], ["GET"], ["GET", ""], ["FLUSH\r\nALL"]):
+            self.assertIn("-ERR", good(*wrong))
+        for byte in request("SET", "a", "1") + request("GET", "a") + request("PING"):
+            good.socket.sendall(bytes([byte]))
+        self.assertEqual([good.reply() for _ in range(3)], ["+OK", "1", "+PONG"])
+
+    def test_it_refuses_ports_and_directories_that_are_not_its_own(self):
+        self.prepare(SMALL)
+        self.start(1)
+        self.refused(f"127.0.0.1:{self.port}: Address already in use", "--port", self.port, "--node", "node-1")
+        self.refused("is locked")
+        self.kill(1)
+        self.refused("4 partitions", "--node", "node-1", "--set", "cluster.partitions=8")
+        shutil.copytree(self.data / "node-1", self.data / "node-2", dirs_exist_ok=True)
+        self.refused("has the data of node-1, but this is node-2", "--node", "node-2")
+        (self.data / "node-2/IDENTITY").write_text("format 9\n")
+        self.refused("format 9", "--node", "node-2")
+        (self.data / "node-2/IDENTITY").unlink()
+        self.refused("is not a data directory", "--node", "node-2")
+        self.refused("not used: timeline", "--node", "node-2")
+        self.refused("node-1 to node-3", "--node", "node-4")
+        self.refused("the port of node-2", "--port", 65535)
+        self.refused("one address for each", "--insecure-addresses", "127.0.0.1")
+
+    def test_a_node_whose_directory_was_deleted_joins_again_and_is_refilled(self):
+        self.prepare(SMALL, "--sync", "range")
+        self.start(1, 2, 3)
+        self.write(range(20))
+        self.kill(3)
+        shutil.rmtree(self.data / "node-3")
+        self.start(3)
+        until(lambda: self.info(3)["keys"] == "20")
+
+
+unittest.main()

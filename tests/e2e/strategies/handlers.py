@@ -1,0 +1,148 @@
+"""Users' sync strategies: the starters, the Bloom example, the protocol, and mixed comparisons."""
+
+import json
+import os
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cluster"))
+from support import ROOT, Case, rejoin
+
+BLOOM = ROOT / "scenarios/strategies/bloom"
+LOOP = """
+import json, os, sys, time
+for line in sys.stdin:
+    e, out = json.loads(line), []
+    t = e["type"]
+%s
+    print(json.dumps(out), flush=True)
+"""
+OUTAGE = """
+cluster: { partitions: 1 }
+membership: { remove-after: never }
+versions: timestamp
+sync: { handler: python3 sync.py }
+client: { write: quorum }
+timeline: [{ at: 1s, crash: node-3 }, write: key-1..key-5, restart: node-3]
+check: [replicas-converge]
+"""
+
+
+class Strategies(Case):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def status(self, wanted, *words):
+        done = rejoin(*words)
+        self.assertEqual(done.returncode, wanted, done.stdout + done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def search(self, wanted, scenario, *flags):
+        return self.status(wanted, "fuzz", scenario, "--runs", 20, "-x", "--no-shrink", "--save-dir", self.folder / "found", *flags)
+
+    def compared(self, *words):
+        done = rejoin("compare", *words, "--seeds", 1, "--out", "json=-")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return {each["name"]: each["runs"][0] for each in json.loads(done.stdout)["strategies"]}
+
+    def starter(self, language, file, bug, fix, build=("true",)):
+        self.status(0, "init", "--strategy", "--lang", language, self.folder)
+        subprocess.run(build, cwd=self.folder, check=True, env=os.environ | {"GOFLAGS": "-buildvcs=false"})
+        self.assertIn("no-stale-read-after-repair", self.search(1, self.folder / "scenario.yaml"))
+        self.status(1, "run", next(self.folder.glob("found/*/schedule.yaml")))
+        (self.folder / file).write_text((self.folder / file).read_text().replace(bug, fix))
+        subprocess.run(build, cwd=self.folder, check=True, env=os.environ | {"GOFLAGS": "-buildvcs=false"})
+        self.search(0, self.folder / "scenario.yaml")
+        self.assertGreater(self.compared(self.folder / "compare.yaml")["mine"]["metrics"]["repair_bytes"], 5000 * 200)
+
+
+class Go(Strategies):
+    def test_a_search_finds_the_bug_of_the_starter(self):
+        self.starter("go", "main.go", "!r.Deleted", "true", ("go", "build"))
+
+
+class Python(Strategies):
+    def handler(self, wanted, lines, *settings):
+        (self.folder / "sync.py").write_text(LOOP % "\n".join("    " + line for line in lines))
+        (self.folder / "outage.yaml").write_text("format: 1" + OUTAGE)
+        flags = [word for each in settings for word in ("--set", "sync.handler." + each)]
+        return self.status(wanted, "run", self.folder / "outage.yaml", "-v", *flags)
+
+    def test_a_search_finds_the_bug_of_the_starter(self):
+        self.starter("python", "sync.py", ' if not record["deleted"]', "")
+
+    def test_bloom_filters_pass_despite_false_positives_unless_the_checksum_is_skipped(self):
+        tiny = ("--set", "sync.handler.settings.bits=1")
+        self.search(0, BLOOM / "scenario.yaml", *tiny)
+        code = (BLOOM / "bloom.py").read_text()
+        (self.folder / "bloom.py").write_text(code.replace('checksum(shared) != body["checksum"]', "False"))
+        self.search(1, BLOOM / "scenario.yaml", *tiny, "--set", f"sync.handler.folder={self.folder}")
+        self.status(1, "run", next(self.folder.glob("found/*/schedule.yaml")))
+        runs = self.compared(BLOOM / "compare.yaml")
+        self.assertEqual(list(runs), ["bloom", "merkle", "rateless-iblt"])
+        self.assertLess(runs["bloom"]["metrics"]["repair_bytes"], 5000 * 200 / 5)
+
+    def test_its_traffic_is_throttled_and_traced(self):
+        self.status(0, "init", "--strategy", self.folder)
+        metrics = self.compared(self.folder / "compare.yaml", "--set", "fetch.throttle=100kB")["mine"]["metrics"]
+        self.assertAlmostEqual(metrics["repair_bytes"] / metrics["converged_after_ns"] * 1e9, 100_000, delta=25_000)
+        self.assertIn(": page{", rejoin("run", self.folder / "scenario.yaml", "--trace").stdout)
+
+    def test_messages_timers_files_and_settings_make_a_strategy_without_exchanges(self):
+        self.handler(0, [
+            'if t == "start": wait, out = e["settings"]["waitMs"], [["read", "seen", "load"]]',
+            'if t == "io" and e["name"] == "load": seen, out = e["data"], [["append", "seen", "x"], ["sync", "seen", 1]]',
+            'if t == "rejoin": peer, out = e["owned"][0]["replicas"][0], [["arm", "soon", wait]]',
+            'if t == "timer" and seen == "x": out = [["send", peer, "help"]]',
+            'if t == "message" and e["kind"] == "help": peer, out = e["from"], [["get", [f"key-{n}" for n in range(9)]]]',
+            'if t == "records": out = [["send", peer, "data", None, [r["key"] for r in e["records"]]]]',
+            'if t == "message" and e["kind"] == "data": out = [["merge"]]',
+            'if t == "repair": out = [["done", e["ticket"]]]',
+        ], "settings.waitMs=100", "guarantees=[merge-never-regresses]")
+
+    def test_a_handler_can_start_a_comparison_itself(self):
+        self.handler(0, ['if t == "rejoin": out = [["compare", 0, 1]]',
+                         'if t == "repair": out = [["done", e["ticket"], [f"key-{n}" for n in range(9) if e["periodic"]]]]'])
+
+    def test_a_misbehaving_handler_is_blamed_with_its_output(self):
+        for code, words in (
+                ("1 / 0", "ZeroDivisionError"), ('print("hello", flush=True); continue', "hello"),
+                ('out = [["marge"]]', "did you mean `merge`"), ('out = [["merge"]]', "has records to merge"),
+                ('out = [["done", 99]]', "no `repair` had that ticket"), ('out = [["scan", 1]]', "0 to 0"),
+                ('out = [["ask", e["ticket"], "x"]]', "without a `reply`"), ('out = [["reply", "x"]]', "only a `query`"),
+                ('out = [["log", os.getpid()]]', "two processes"), ('out = [["fail", "my own reason"]]', "my own reason")):
+            report = self.handler(1, [f'if t == "repair": {code}'])
+            self.assertIn("the sync handler failed", report)
+            self.assertIn(words, report)
+            self.assertNotIn("replicas-converge: 1", report)
+        self.assertIn("the sync handler failed", self.handler(1, ["time.sleep(600)"], "patience=1s"))
+        self.assertIn("none of `ask`", self.handler(1, []))
+
+    def test_bad_settings_are_rejected(self):
+        self.assertIn("cannot be in guarantees", self.handler(2, [], "guarantees=linearizable"))
+        self.assertIn("missing.py", self.handler(2, [], "command=python3 missing.py"))
+        self.assertIn("cannot be scaled", self.status(2, "compare", BLOOM / "compare.yaml", "--set", "preload.scale=2"))
+        self.assertIn("no starter", self.status(2, "init", "--strategy", "--lang", "rust", self.folder / "new"))
+
+    def test_systems_and_strategies_share_a_comparison(self):
+        system = f'{{ handler: "python3 {self.folder}/node.py" }}'
+        self.status(0, "init", self.folder)
+        timeline = "timeline: [{ at: 1s, crash: node-3 }, write: { keys: key-1..key-5, via: node-1 }, { after: 2s, restart: node-3 }]\n"
+        for head in ("sync: range\nversions: timestamp\ncluster: { partitions: 2 }\n", f"cluster: {{ system: {system} }}\n"):
+            (self.folder / "mixed.yaml").write_text("format: 1\n" + head + timeline)
+            runs = self.compared(self.folder / "mixed.yaml", "--sync", "merkle", "--system", system)
+            self.assertGreater(runs["merkle"]["metrics"]["repair_bytes"], 0)
+            self.assertIsNone(runs[system]["metrics"].get("repair_bytes"))
+            for run in runs.values():
+                self.assertEqual(run["metrics"]["acknowledged_writes"], 5)
+                self.assertIn(run["digest"], rejoin(*shlex.split(run["command"])[1:]).stdout)
+        (self.folder / "mixed.yaml").write_text(
+            "format: 1\n" + timeline + "candidates: { a: kafka, b: { cluster.system: { handler: python3 node.py } } }")
+        self.assertEqual(list(self.compared(self.folder / "mixed.yaml")), ["a", "b"])
+
+
+unittest.main()
