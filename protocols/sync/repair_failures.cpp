@@ -38,6 +38,11 @@ void RepairQueue::fail(PartitionId partition, std::string_view reason) {
     learn_from(failed, failed.wanted);
     for (auto& [order, each] : waiting_) learn_from(failed, each);
   }
+  if (const Repair& failed = at->second; failed.question.round != 0 && failed.unrepaired != 0) {
+    for (auto& [order, each] : waiting_)
+      each.has_waited |=
+          std::ranges::is_permutation(each.request.sources, failed.wanted.request.sources);
+  }
   Wanted wanted = std::move(at->second.wanted);
   wanted.accept_unrepaired |= at->second.any_unrepaired;
   if (at->second.records != 0 || at->second.question.has_most) copied_before_.insert(partition);

@@ -345,7 +345,8 @@ void RepairQueue::end_round(Repair& repair) {
 bool RepairQueue::all_wait_for_each_other(const Repair& repair) const {
   const RepairRequest& request = repair.wanted.request;
   const std::size_t owners = context_.map().owners_of(repair.question.partition).size();
-  return is_by_majority(request) && !request.wipe && repair.unrepaired + 1 >= owners;
+  const bool is_hopeless = repair.wanted.has_waited || (is_by_majority(request) && !request.wipe);
+  return is_hopeless && repair.unrepaired + 1 >= owners;
 }
 
 void RepairQueue::on_pause_timer(PartitionId partition) {
@@ -362,6 +363,7 @@ void RepairQueue::on_probed(std::uint64_t id, const Freshness& freshness, Outcom
     repair->fresh.push_back(freshness);
   } else {
     repair->any_unrepaired |= outcome == Outcome::unrepaired;
+    if (outcome == Outcome::unrepaired) ++repair->unrepaired;
     repair->refused.push_back(freshness.node);
   }
   if (repair->in_flight == 0) end_round(*repair);

@@ -99,6 +99,7 @@ class RepairQueue final : public SourceListener {
     // When this was asked for, as a sequence of the store (none: it was not ready, until the first
     // try): a wipe spares what came later.
     std::optional<std::uint64_t> asked_at;
+    bool has_waited = false;  // another repair has waited in vain for the same unrepaired sources
   };
   enum class Phase : std::uint8_t { probing, copying, settling };
   struct Repair {

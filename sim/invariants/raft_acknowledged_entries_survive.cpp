@@ -91,11 +91,13 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     GroupId group;
     LogIndex longest;    // before it was last cut
     LogIndex forgotten;  // an earlier server of this node may have acknowledged up to here
+    Incarnation wiped;   // of that server
   };
 
   static void forget(Server& server) {
     Server fresh;
     fresh.forgotten = std::max({server.forgotten, server.longest, server.last});
+    fresh.wiped = std::max(server.wiped, server.incarnation);
     server = std::move(fresh);
   }
 
@@ -183,7 +185,9 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     Server& server = found->second;
     if (committed.group == kClusterGroup && server.incarnation != holder.incarnation) return;
     // The acknowledgement may have been under way when the disk was wiped.
-    if (committed.index <= server.forgotten) return;
+    const bool is_same_server =
+        committed.group != kClusterGroup || holder.incarnation == server.wiped;
+    if (is_same_server && committed.index <= server.forgotten) return;
     count_judgement();
     if (committed.index <= server.acknowledged) return;
     server.acknowledged = committed.index;

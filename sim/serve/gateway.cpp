@@ -6,6 +6,7 @@
 
 #include "protocols/client/client.hpp"
 #include "protocols/replication/replication.hpp"
+#include "protocols/sync/promises.hpp"
 #include "sim/serve/real_env.hpp"
 #include "sim/serve/resp.hpp"
 
@@ -76,7 +77,7 @@ class Gateway::Session final : private Observer {
     if (name == "QUIT") return end("+OK\r\n");
     if (name == "PING" && arguments <= 1)
       return reply(arguments == 0 ? "+PONG\r\n" : bulk_reply(words_[1]));
-    if (name == "INFO" && arguments == 0) return reply(bulk_reply(gateway_.info_()));
+    if (name == "INFO") return reply(bulk_reply(gateway_.info_()));
     if (name == "SET" && arguments == 2) return submit(OperationKind::write, words_[1], answer);
     if (name == "GET" && arguments == 1) return submit(OperationKind::read, words_[1], answer);
     if (name == "LOCALGET" && arguments == 1)
@@ -102,6 +103,11 @@ class Gateway::Session final : private Observer {
   void submit(OperationKind kind, const Key& key, std::function<void(const Operation&)> then,
               bool is_direct = false) {
     if (key.empty()) return reply(error_reply("ERR a key cannot be empty"));
+    // JSON could not carry other keys to the handler and back.
+    const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+    if (has_mechanism(gateway_.plan_.options.sync, &MechanismSpec::is_outside) &&
+        !std::ranges::all_of(key, is_ascii))
+      return reply(error_reply("ERR with a sync handler, a key must be ASCII"));
     const ClientOptions& options = gateway_.plan_.client;
     then_ = std::move(then);
     env_.dispatch([&] {

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <sstream>
 
 #include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
@@ -53,6 +54,7 @@ void Status::on_fact(const FactSource& /*source*/, const Fact& fact) {
     repairing_.insert(started->partition);
   } else if (const auto* const failed = std::get_if<fact::RepairFailed>(&fact)) {
     repairing_.erase(failed->partition);
+    ++failures_;
   } else if (const auto* const completed = std::get_if<fact::RepairCompleted>(&fact)) {
     repairing_.erase(completed->partition);
     ++repairs_;
@@ -64,7 +66,8 @@ void Status::on_fact(const FactSource& /*source*/, const Fact& fact) {
   } else if (const auto* const logged = std::get_if<fact::Logged>(&fact)) {
     log(logged->text);
   } else if (const auto* const failure = std::get_if<fact::ProgramFailed>(&fact)) {
-    log("the sync handler wrote: " + failure->last_words);
+    std::istringstream lines(failure->last_words);
+    for (std::string line; std::getline(lines, line);) log("the sync handler wrote: " + line);
   }
 }
 
@@ -91,6 +94,7 @@ std::string Status::info() const {
   add("keys", keys);
   add("repairs_under_way", repairing_.size());
   add("repairs_completed", repairs_);
+  add("repairs_failed", failures_);
   add("repaired_records", repaired_records_);
   add("repair_bytes_sent", peers_.sent_bytes(Purpose::repair));
   return out;

@@ -33,6 +33,7 @@ class Status final : public Observer {
   std::optional<NodeId> leader_;
   std::set<PartitionId> repairing_;
   std::uint64_t repairs_ = 0;
+  std::uint64_t failures_ = 0;
   std::uint64_t repaired_records_ = 0;
 };
 

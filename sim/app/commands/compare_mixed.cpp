@@ -69,6 +69,13 @@ void mix_candidates(const Words& strategies, CompareCommand& command) {
   command.flag = "";
 }
 
+bool applies_to(const CompareCommand& command, std::size_t candidate, const std::string& path) {
+  if (command.is_external.empty()) return true;
+  const Words keys = split_at('.', normal_name(path) + ".-");
+  if (!command.is_external[candidate]) return keys[0] != "cluster" || keys[1] != "system";
+  return !sim::is_of_builtin_node("", keys[0]) && !sim::is_of_builtin_node(keys[0], keys[1]);
+}
+
 void separate_settings(const sim::Tree& file, CompareCommand& command) {
   const Overrides for_builtin = without_system(file);
   const Overrides for_systems = without_builtin_settings(file);
@@ -80,6 +87,7 @@ void separate_settings(const sim::Tree& file, CompareCommand& command) {
       std::ranges::none_of(command.candidates, is_external))
     return;
   for (Candidate& each : command.candidates) {
+    command.is_external.push_back(is_external(each));
     const Overrides& first = is_external(each) ? for_systems : for_builtin;
     each.overrides.insert(each.overrides.begin(), first.begin(), first.end());
   }

@@ -12,4 +12,8 @@ void mix_candidates(const Words& strategies, CompareCommand& command);
 // kind. It does so by overrides, so that the commands in the report reproduce its runs.
 void separate_settings(const sim::Tree& file, CompareCommand& command);
 
+// False for a path of --set or --vary that is for the other kind of candidate.
+[[nodiscard]] bool applies_to(const CompareCommand& command, std::size_t candidate,
+                              const std::string& path);
+
 }  // namespace rejoin::app::compare_command

@@ -22,6 +22,7 @@
 #include "sim/scenario/builtin.hpp"
 #include "sim/scenario/format/print.hpp"
 #include "sim/scenario/presets.hpp"
+#include "sim/scenario/yaml/merge.hpp"
 
 namespace rejoin::app::compare_command {
 
@@ -87,12 +88,13 @@ Selection with_candidate(Selection selection, const CompareCommand& command, std
 // those with merkle, and nothing of the others, which go without it.
 class ComparedMechanisms {
  public:
-  explicit ComparedMechanisms(const CompareCommand& command) {
+  explicit ComparedMechanisms(const CompareCommand& command) : command_(command) {
     for (const std::string& strategy : command.strategies) {
       std::set<std::string>& names = of_.emplace_back();
       Selection selection = with_strategy(command, strategy);
-      std::erase_if(selection.overrides,
-                    [](const sim::Override& each) { return !about(each.path).empty(); });
+      std::erase_if(selection.overrides, [&](const sim::Override& each) {
+        return !about(each.path).empty() || !applies_to(command, of_.size() - 1, each.path);
+      });
       // What is wrong with it is told when it is loaded with all that was asked for.
       const auto jobs = load_open(with_candidate(selection, command, of_.size() - 1));
       if (!jobs && wrong_.empty()) wrong_ = jobs.error();
@@ -105,7 +107,7 @@ class ComparedMechanisms {
 
   [[nodiscard]] bool takes(std::size_t strategy, const std::string& path) const {
     const std::string name = about(path);
-    return name.empty() || of_[strategy].contains(name);
+    return name.empty() ? applies_to(command_, strategy, path) : of_[strategy].contains(name);
   }
   // Text for standard error where no strategy takes it; empty where one does.
   [[nodiscard]] std::string wrong(std::string_view flag, const std::string& path) const {
@@ -129,6 +131,7 @@ class ComparedMechanisms {
     return normal_name(path.substr(dot + 1, path.find('.', dot + 1) - dot - 1));
   }
 
+  const CompareCommand& command_;
   std::vector<std::set<std::string>> of_;  // by strategy
   std::string wrong_;                      // with the first that cannot be loaded
 };
@@ -400,7 +403,9 @@ std::string overlap_problem(const CompareCommand& command) {
   const auto setters = [&command](const std::string& path) {
     Words names;
     for (const auto& candidate : command.candidates) {
-      const auto is_it = [&](const sim::Override& each) { return same_name(each.path, path); };
+      const auto is_it = [&](const sim::Override& each) {
+        return same_name(each.path, path) && each.value != sim::kUnset;
+      };
       if (std::ranges::any_of(candidate.overrides, is_it)) names.push_back(candidate.name);
     }
     return names;

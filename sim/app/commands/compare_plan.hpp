@@ -41,6 +41,7 @@ struct CompareCommand {
   std::optional<Spread> spread{};  // none: the runs are made on this machine
   std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison
   std::string mixed_flags{};       // --sync and --system, if both were given
+  std::vector<bool> is_external{};  // by candidate; empty unless there are some of both kinds
 };
 
 using Scenarios = std::vector<std::vector<sim::Scenario>>;  // by strategy and cell

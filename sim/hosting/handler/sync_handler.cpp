@@ -248,6 +248,8 @@ class Strategy final : public AntiEntropy, private StrategyHost {
   std::string compare(PartitionId partition, NodeId peer) override {
     if (std::string wrong = partition_problem(partition); !wrong.empty()) return wrong;
     if (peer == manager().self()) return "a node cannot compare with itself";
+    if (std::ranges::count(manager().replicas_of(partition), peer) == 0)
+      log(std::string(kWarningLine) + "the sync handler compares with a node that is no replica");
     Transfer how = transfer();
     how.is_upkeep = true;
     // Requests under one name are combined, and those under kName count as periodic passes.
@@ -261,8 +263,8 @@ class Strategy final : public AntiEntropy, private StrategyHost {
   }
   void send(NodeId to, const Letter& letter) override {
     if (!manager().send(to, HandlerMessage{content_of(letter)}))
-      log("`" + letter.kind + "` is dropped: " + to_name(to) +
-          " is no member, or too many messages wait");
+      log(std::string(kWarningLine) + "`" + letter.kind + "` of the sync handler is dropped: " +
+          to_name(to) + " is no member, or too many messages wait");
   }
   void arm(std::uint64_t timer, Duration after) override {
     manager().arm(*this, number_of(timer), manager().now() + after);

@@ -122,6 +122,15 @@ check: [replicas-converge]
     def test_a_new_leader_does_not_count_on_voters_that_have_not_answered(self):
         self.holds("eviction_after_election")
 
+    def test_owners_that_restart_together_wait_for_each_other_once(self):
+        report = self.passing("""
+versions: timestamp
+sync: rejoin-sync
+timeline: [{ at: 2s, crash: node-1 }, write: key-1..key-50, restart: [node-1, node-2, node-3]]
+check: [replicas-converge]
+""")
+        self.assertLess(report["metrics"]["converged_after_ns"], 10e9)
+
     def test_periodic_passes_get_past_a_dead_owner(self):
         dead_owner = """
 cluster: { partitions: 64 }

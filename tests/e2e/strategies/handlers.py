@@ -142,7 +142,7 @@ class Python(Strategies):
                 self.assertIn(run["digest"], rejoin(*shlex.split(run["command"])[1:]).stdout)
         (self.folder / "mixed.yaml").write_text(
             "format: 1\n" + timeline + "candidates: { a: kafka, b: { cluster.system: { handler: python3 node.py } } }")
-        self.assertEqual(list(self.compared(self.folder / "mixed.yaml")), ["a", "b"])
+        self.assertEqual(list(self.compared(self.folder / "mixed.yaml", "--set", "cluster.partitions=2")), ["a", "b"])
 
 
 unittest.main()
