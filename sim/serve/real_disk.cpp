@@ -150,8 +150,9 @@ IoStatus RealDisk::perform(File& file, Job& job) const {
     case Kind::remove:
       file.writer.close();
       file.is_entry_durable = false;
-      is_done = (::unlink(file.path.c_str()) == 0 || errno == ENOENT) &&
-                (!syncs_ || sync_directory_of(file.path));
+      if (::unlink(file.path.c_str()) != 0)
+        return errno == ENOENT ? IoStatus::not_found : IoStatus::failed;
+      is_done = !syncs_ || sync_directory_of(file.path);
       break;
   }
   return is_done ? IoStatus::ok : IoStatus::failed;

@@ -19,5 +19,6 @@ nemesis:
   faults:
     crash: { every: 1s..3s, for: 500ms..2s, target: random }
     loss: { every: 1s..3s, for: 500ms..2s, share: 5%..30% }
+    corrupt: { every: 2s..6s, for: 500ms..2s, share: 1%..5% }
 limits: { audit: true }
 check: [no-stale-read-after-repair, acknowledged-writes-survive]

@@ -167,7 +167,8 @@ std::vector<ActionSpec<Host>> with_common_actions(std::vector<ActionSpec<Host>> 
       {"arm", R"(["arm", "beat", 50]: a timer by name or number, in milliseconds)",
        {kName, kMilliseconds},
        [](auto& call) {
-         call.machine.arm(call.token(1), Duration(std::llround(call.at(2).template get<double>() * 1e6)));
+         const double milliseconds = call.at(2).template get<double>();
+         call.machine.arm(call.token(1), Duration(std::llround(milliseconds * 1e6)));
        }},
       {"disarm", R"(["disarm", "beat"])", {kName},
        [](auto& call) { call.machine.disarm(call.token(1)); }},
@@ -227,7 +228,9 @@ const std::vector<ActionSpec<StrategyHost>>& action_specs(const StrategyHost& /*
   // clang-format off
   static const auto all = with_common_actions<StrategyHost>({
       {"ask", R"(["ask", TICKET, KIND, BODY])", {kUnsigned, kText, kAny},
-       [](StrategyCall& call) { call.check(call.machine.ask(call.number(1), letter_at(call, 2))); }},
+       [](StrategyCall& call) {
+         call.check(call.machine.ask(call.number(1), letter_at(call, 2)));
+       }},
       {"reply", R"(["reply", KIND, BODY, KEYS], where KEYS is a list of texts)",
        {kText, kAny, or_null<kKeyList>},
        [](StrategyCall& call) { call.check(call.machine.reply(letter_at(call, 1))); }},

@@ -179,7 +179,8 @@ TEST_CASE("a mechanism that is not known stops everything before the first run")
   CHECK(by_flag.err ==
         "error: --sync: there is no mechanism `rejoin-snc`\n"
         "  hint: did you mean `rejoin-sync`? mechanisms and presets: cassandra, cockroach, "
-        "delta-log, digest-list, garage, hinted-handoff, hook-copy, kafka, merkle, mongodb, none, "
+        "delta-log, digest-list, garage, handler, hinted-handoff, hook-copy, kafka, merkle, "
+        "mongodb, none, "
         "postgres, range, rateless-iblt, read-repair, redis, rejoin-sync, riak, versioned-merge\n");
   CHECK(by_flag.status == 2);
   CHECK(by_flag.out.empty());
@@ -188,6 +189,7 @@ TEST_CASE("a mechanism that is not known stops everything before the first run")
   CHECK(in_a_sum.err ==
         "error: --sync: there is no mechanism `gossip`\n"
         "  hint: mechanisms and presets: cassandra, cockroach, delta-log, digest-list, garage, "
+        "handler, "
         "hinted-handoff, hook-copy, kafka, merkle, mongodb, none, postgres, range, rateless-iblt, "
         "read-repair, redis, rejoin-sync, riak, versioned-merge\n");
   CHECK(in_a_sum.status == 2);
@@ -196,7 +198,8 @@ TEST_CASE("a mechanism that is not known stops everything before the first run")
   CHECK(by_set.err ==
         "--set sync=rejoin-snc: error: unknown mechanism `rejoin-snc`\n"
         "  hint: did you mean `rejoin-sync`? expected one of: cassandra, cockroach, delta-log, "
-        "digest-list, garage, hinted-handoff, hook-copy, kafka, merkle, mongodb, none, postgres, "
+        "digest-list, garage, handler, hinted-handoff, hook-copy, kafka, merkle, mongodb, none, "
+        "postgres, "
         "range, rateless-iblt, read-repair, redis, rejoin-sync, riak, versioned-merge\n");
   CHECK(by_set.status == 2);
   CHECK(by_set.out.empty());

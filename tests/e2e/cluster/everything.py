@@ -36,7 +36,7 @@ class Everything(Case):
         for kind in "mechanisms", "presets", "placements", "detectors", "conflicts":
             names = set(re.findall(r"^([\w-]+): ", rejoin("list", kind).stdout, re.MULTILINE))
             self.assertGreater(len(names), 3)
-            self.assertLessEqual(names, drawn)
+            self.assertLessEqual(names - {"handler"}, drawn)  # which needs a program
 
     def test_a_retry_may_replace_a_newer_version_for_lack_of_a_tombstone(self):
         path = "../tests/e2e/cluster/late_retry"

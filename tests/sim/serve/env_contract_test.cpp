@@ -112,6 +112,7 @@ TEST_CASE("Env: random operations on a file take effect and complete in order") 
       for (std::uint64_t n = 1; n <= 200; ++n) {
         const std::string text = std::to_string(n) + " ";
         const std::uint64_t choice = mix(n, 7) % 6;
+        const bool is_absent = choice >= 3 && content.empty();
         if (choice <= 1) {
           env.append(name, as_bytes(text));
           content += text;
@@ -123,8 +124,8 @@ TEST_CASE("Env: random operations on a file take effect and complete in order") 
           content.clear();
         }
         if (choice >= 4) env.read(name, IoToken(n));
-        const std::string found = content.empty() ? "absent" : content;
-        if (choice != 0) expected.push_back(text + (choice >= 4 ? found : ""));
+        if (choice != 0)
+          expected.push_back(text + (is_absent ? "absent" : choice >= 4 ? content : ""));
       }
       CHECK(seen.empty());
     };
