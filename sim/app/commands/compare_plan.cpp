@@ -476,7 +476,11 @@ tl::expected<CompareCommand, std::string> with_question(CompareCommand command) 
         {.path = condition.path, .values = condition.values, .is_from_file = true});
   }
   if (command.strategies.empty()) command.candidates = question.candidates;
-  separate_settings(jobs->front().scenario.tree(), command);
+  if (!command.candidates.empty()) {
+    // A candidate's settings come before --set, so they can remove only what the file has.
+    const auto plain = load_open({.files = command.selection.files});
+    separate_settings((plain ? plain : jobs)->front().scenario.tree(), command);
+  }
   if (!command.strategies.empty()) {
     // A parameter of the file's own mechanisms goes with them.
     const ComparedMechanisms mechanisms(command);

@@ -129,7 +129,8 @@ sync: rejoin-sync
 timeline: [{ at: 2s, crash: node-1 }, write: key-1..key-50, restart: [node-1, node-2, node-3]]
 check: [replicas-converge]
 """)
-        self.assertLess(report["metrics"]["converged_after_ns"], 10e9)
+        # 2.5 s for the first four partitions, and then one backoff of 0.5 s, not five, for each further four.
+        self.assertLess(report["metrics"]["converged_after_ns"], 11e9)
 
     def test_periodic_passes_get_past_a_dead_owner(self):
         dead_owner = """
