@@ -56,7 +56,7 @@ RunEstimate estimate_run(const Schedule& schedule) {
   constexpr std::uint64_t kHistoryBytes = 400;   // of an operation that `linearizable` keeps
   constexpr Duration kCopyTime = 1'200ns;
   constexpr Duration kOperationTime = 11us;
-  constexpr Duration kPollTime = 600ns;  // for each second of each replica with a leader
+  constexpr Duration kPollTime = 1'500ns;  // for each second of each replica with a leader
   if (!is_long_run(schedule)) return {};
   const std::uint64_t scale = std::max<std::uint32_t>(schedule.preload.scale, 1);
   const NodeOptions& node = schedule.node;
