@@ -115,7 +115,7 @@ void act_on_an_answer(benchmark::State& state) {
       R"([["send", 2, "copy", ["key-1", "client-1/17"]], ["send", 3, "copy", ["key-1", "client-1/17"]], ["append", "log", "key-1 client-1/17\n"], ["sync", "log", 17]])";
   NoMachine machine;
   JsonNames names;
-  for (auto _ : state) CHECK_THAT(act(answer, machine, names).has_value());
+  for (auto _ : state) CHECK_THAT(act<Machine>(answer, machine, names).has_value());
 }
 BENCHMARK(act_on_an_answer)->Unit(benchmark::kMicrosecond);
 
