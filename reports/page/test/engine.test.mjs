@@ -110,7 +110,8 @@ test('what is wrong with a text is said as `validate` says it', { skip }, () => 
     const [{ problems }] = ask('run', { file: 'bad.yaml', text });
     assert.equal(
       problems.map((each) => each.text).join(''),
-      shell('rejoin validate bad.yaml').stderr,
+      // A page cannot run programs, so it lacks this mechanism.
+      shell('rejoin validate bad.yaml').stderr.replace('garage, handler,', 'garage,'),
     );
   }
   assert.equal(ask('trial')[0].digest, digest_of('rejoin run t0-t5'));

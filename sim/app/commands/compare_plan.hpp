@@ -35,12 +35,12 @@ struct CompareCommand {
   std::string baseline{};       // a name; empty: none is compared with
   OutRequests outputs{};
   bool verbose = false;
-  bool has_seeds = false;          // --seeds was given
-  bool may_confirm = true;         // scaled winners, at full size
-  bool restart = false;            // instead of resuming
-  std::optional<Spread> spread{};  // none: the runs are made on this machine
-  std::string chunk{};             // the file for the runs of one chunk; empty: a whole comparison
-  std::string mixed_flags{};       // --sync and --system, if both were given
+  bool has_seeds = false;           // --seeds was given
+  bool may_confirm = true;          // scaled winners, at full size
+  bool restart = false;             // instead of resuming
+  std::optional<Spread> spread{};   // none: the runs are made on this machine
+  std::string chunk{};              // the file for the runs of one chunk; empty: a whole comparison
+  std::string mixed_flags{};        // --sync and --system, if both were given
   std::vector<bool> is_external{};  // by candidate; empty unless there are some of both kinds
 };
 

@@ -34,11 +34,12 @@ TEST_CASE("wrong usage is refused with exit status 2, the nearest name and what 
   const std::vector<Mistake> mistakes = {
       {{},
        "error: `rejoin` needs a command\n  hint: commands: run, validate, list, schema, fuzz, "
-       "campaign, enumerate, shrink, explain, hunt, compare, init, check, play, completion, man\n"},
+       "campaign, enumerate, shrink, explain, hunt, compare, init, serve, check, play, completion, "
+       "man\n"},
       {{"rnu", kSeed},
        "error: `rejoin` has no command `rnu`\n"
        "  hint: did you mean `run`? commands: run, validate, list, schema, fuzz, campaign, "
-       "enumerate, shrink, explain, hunt, compare, init, check, play, completion, man\n"},
+       "enumerate, shrink, explain, hunt, compare, init, serve, check, play, completion, man\n"},
       {{"--versoin"},
        "error: `rejoin` has no flag `--versoin`\n"
        "  hint: did you mean `--version`? flags: --help, --version\n"},

@@ -46,7 +46,7 @@ apt_get() { # ARGUMENT...
 
 # Downloads the packages and their missing dependencies. FOLDER appears only when it is complete.
 unpack() { # FOLDER PACKAGE...
-  local folder=$1 archive download own
+  local folder=$1 archive download own link target
   shift
   [ ! -d "$folder" ] || return 0
   rm -rf "$folder.partial" "$cache"/apt/archives/*.deb
@@ -57,6 +57,12 @@ unpack() { # FOLDER PACKAGE...
     { apt_get update "${own[@]}" && apt_get "${download[@]}" "${own[@]}"; } || return
   for archive in "$cache"/apt/archives/*.deb; do
     { dpkg-deb -x "$archive" "$folder.partial" && rm "$archive"; } || return
+  done
+  # A program may be a link into a package that is installed, as redis-server is into redis-tools.
+  for link in "$folder.partial"/usr/bin/*; do
+    [ -L "$link" ] && [ ! -e "$link" ] || continue
+    target=/usr/bin/$(readlink "$link")
+    [ ! -f "$target" ] || cp "$target" "$folder.partial$target" || return
   done
   mv "$folder.partial" "$folder"
 }

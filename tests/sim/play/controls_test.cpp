@@ -61,7 +61,7 @@ TEST_CASE("in every built-in scenario, controls that are set to what they show c
     CAPTURE(std::string(file.name));
     Setup setup{.file = sim::full_name(file)};
     const auto loaded = load(setup);
-    if (file.name == "compare/production.yaml" || file.name == "compare/large.yaml") {
+    if (file.name == "compare/production.yaml") {
       CHECK_FALSE(loaded.has_value());  // It needs more memory than the page has.
       continue;
     }
