@@ -58,8 +58,8 @@ bool create_durably(const fs::path& directory) {
   fs::path at;
   for (const fs::path& part : directory) {
     std::error_code error;
-    if (fs::create_directory(at /= part, error) ? !sync_directory_of(at)
-                                                : !fs::is_directory(at, error))
+    at /= part;
+    if (fs::create_directory(at, error) ? !sync_directory_of(at) : !fs::is_directory(at, error))
       return false;
   }
   return true;

@@ -124,7 +124,7 @@ class Gateway::Session final : private Observer {
 
   void on_fact(const FactSource& /*source*/, const Fact& fact) override {
     const auto finish = [this](const Operation& operation) {
-      gateway_.loop_.post([then = std::move(then_), operation] { then(operation); });
+      gateway_.loop_.post([then = std::exchange(then_, nullptr), operation] { then(operation); });
     };
     if (const auto* const returned = std::get_if<fact::OperationReturned>(&fact))
       finish(returned->operation);

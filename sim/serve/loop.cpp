@@ -39,7 +39,7 @@ class TcpConnection final : public Connection, public std::enable_shared_from_th
 
   void on_open() {
     error_code ignored;
-    socket.set_option(tcp::no_delay(true), ignored);
+    (void)socket.set_option(tcp::no_delay(true), ignored);
     flush();
   }
   void write(std::string_view bytes) override {
@@ -60,7 +60,7 @@ class TcpConnection final : public Connection, public std::enable_shared_from_th
   }
   void close() override {
     error_code ignored;
-    socket.close(ignored);
+    (void)socket.close(ignored);
   }
   std::string& input() override { return input_; }
   [[nodiscard]] std::size_t unsent_bytes() const override {

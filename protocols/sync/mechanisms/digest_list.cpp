@@ -72,8 +72,9 @@ class Lists final : public AntiEntropy {
   bool on_query(Address from, const ListAsk& query) {
     const auto fill = [&](ListTold& reply) {
       auto answer = reconcile::answer(manager().items(query.head.partition), query.request);
-      if (answer) reply.answer = *std::move(answer);
-      return answer.has_value();
+      if (!answer) return false;
+      reply.answer = *std::move(answer);
+      return true;
     };
     return manager().serve<ListTold>(from, query.head, fill, ReplyWhen::at_once);
   }

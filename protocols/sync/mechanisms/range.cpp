@@ -57,8 +57,9 @@ class Ranges final : public AntiEntropy {
   bool on_query(Address from, const RangeQuery& query) {
     const auto fill = [&](RangeReply& reply) {
       auto answer = reconcile::answer(manager().items(query.head.partition), query.request);
-      if (answer) reply.answer = *std::move(answer);
-      return answer.has_value();
+      if (!answer) return false;
+      reply.answer = *std::move(answer);
+      return true;
     };
     return manager().serve<RangeReply>(from, query.head, fill, ReplyWhen::at_once);
   }

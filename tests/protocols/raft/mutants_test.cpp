@@ -126,6 +126,8 @@ bool changes_wait_for_a_commit_in_term() {
   }
   for (const std::uint32_t voter : {3U, 4U}) CHECK(world.deliver(voter, 2));
   CHECK(world.core(2).role() == Role::leader);
+  world.settle(
+      {2, 3});  // two of four commit nothing, but are a majority of those that would be left
   (void)world.remove(2, 1);
   world.settle({2, 3});
   // Server 1 still counts five: 4 and 5 are enough.
