@@ -1,4 +1,4 @@
-// What `rejoin serve` takes from a scenario and its flags.
+// The settings that `rejoin serve` takes from a scenario and its flags.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What a real node shows of itself: a log line for each notable event, and the text of INFO.
+// The status of a real node: a log line for each notable event, and the text of INFO.
 #pragma once
 
 #include <optional>

@@ -9,8 +9,8 @@
 
 namespace rejoin::test {
 
-// Those that run programs and libraries of others need them: tests/e2e/{systems,servers,strategies}
-// run these.
+// Leaves out scenarios that need external programs or libraries. The tests in
+// tests/e2e/{systems,servers,strategies} run those.
 inline bool is_scenario(const std::filesystem::path& file) {
   const std::string path = "/" + file.generic_string();
   return file.extension() == ".yaml" && path.find("/systems/libraft/") == std::string::npos &&

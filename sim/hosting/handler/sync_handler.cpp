@@ -154,7 +154,7 @@ class Strategy final : public AntiEntropy, private StrategyHost {
     bool is_pass_;
   };
 
-  // What the actions of the current event may refer to.
+  // The parts of the current event that actions may refer to.
   struct Event {
     const std::vector<Record>* records = nullptr;
     std::uint64_t ticket = 0;
