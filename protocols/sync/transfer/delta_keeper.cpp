@@ -17,6 +17,9 @@ namespace {
 // A position is the note of its partition that has the source's number. No node has the number 0.
 constexpr PartitionId kIdPartition{0};
 constexpr std::uint64_t kIdNote = 0;
+constexpr std::uint64_t kPreloadedId = 1;
+// The offset in the id note of the first process on a preloaded disk. For any other it is 0.
+constexpr std::uint64_t kContinuesPreload = 1;
 
 Position read(const Store& store, PartitionId partition, std::uint64_t number) {
   const auto& notes = store.notes(partition);
@@ -35,14 +38,13 @@ std::uint64_t write(Store& store, PartitionId partition, std::uint64_t number,
 }  // namespace delta_notes
 
 void DeltaKeeper::preload(PreloadedDisk& disk) {
-  constexpr std::uint64_t kFirstId = 1;
   disk.notes[{delta_notes::kIdPartition, delta_notes::kIdNote}] =
-      encode(Position{.id = kFirstId, .offset = 0});
+      encode(Position{.id = delta_notes::kPreloadedId, .offset = 0});
   for (const PartitionId partition : disk.owned) {
     for (const NodeId source : disk.data.map().owners_of(partition)) {
       if (source == disk.self) continue;
       disk.notes[{partition, source.value}] =
-          encode(Position{.id = kFirstId, .offset = disk.data.sequence()});
+          encode(Position{.id = delta_notes::kPreloadedId, .offset = disk.data.sequence()});
     }
   }
 }
@@ -59,8 +61,9 @@ void DeltaKeeper::on_store_ready() {
     });
     retained_.set(retained_.get() + backlog.size_bytes());
   }
-  inherited_ = {.id = delta_notes::read(store, delta_notes::kIdPartition, delta_notes::kIdNote).id,
-                .offset = store.last_sequence()};
+  const Position note = delta_notes::read(store, delta_notes::kIdPartition, delta_notes::kIdNote);
+  inherited_ = {.id = note.id, .offset = store.last_sequence()};
+  inherits_preload_ = note.offset == delta_notes::kContinuesPreload;
   // A new disk stays empty until a replica asks, because an empty store marks a first start.
   if (inherited_.id != 0) draw_id();
 }
@@ -68,11 +71,13 @@ void DeltaKeeper::on_store_ready() {
 void DeltaKeeper::draw_id() {
   id_ = wal::draw_life(context_.env, "replication-id");
   // The draw depends on the clocks, which can repeat after a reboot.
-  if (id_ == inherited_.id) ++id_;
+  while (id_ == inherited_.id || id_ == delta_notes::kPreloadedId) ++id_;
   if (MUTANT("delta-id-survives-restart") && inherited_.id != 0) id_ = inherited_.id;
   context_.bus.audit(id_ != inherited_.id, "each process has a replication id of its own");
+  const std::uint64_t mark =
+      inherited_.id == delta_notes::kPreloadedId ? delta_notes::kContinuesPreload : 0;
   id_logged_at_ = delta_notes::write(context_.store, delta_notes::kIdPartition,
-                                     delta_notes::kIdNote, {.id = id_, .offset = 0});
+                                     delta_notes::kIdNote, {.id = id_, .offset = mark});
 }
 
 void DeltaKeeper::on_change(PartitionId partition, const Record* after) {
@@ -86,7 +91,9 @@ void DeltaKeeper::on_change(PartitionId partition, const Record* after) {
 bool DeltaKeeper::is_in_history(const Position& position) const {
   if (position.id == id_) return position.offset <= context_.store.last_sequence();
   if (position.id == 0) return position.offset == 0;
-  return position.id == inherited_.id && position.offset <= inherited_.offset;
+  const bool is_inherited = position.id == inherited_.id ||
+                            (inherits_preload_ && position.id == delta_notes::kPreloadedId);
+  return is_inherited && position.offset <= inherited_.offset;
 }
 
 std::uint64_t DeltaKeeper::answer(const DeltaRequest& request, DeltaReply& reply) {

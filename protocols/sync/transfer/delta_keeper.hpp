@@ -7,7 +7,8 @@
 // Invariants:
 // 1. A replication id and an offset identify one history. Each process draws a new id, and logs it
 //    before its first change. As with Redis's secondary id, it still accepts the id that it found
-//    on its disk, up to the offset that it recovered. An empty disk has no id.
+//    on its disk, up to the offset that it recovered. An empty disk has no id. Preloaded data
+//    counts as written by the first process, so its id is accepted for as long as that process's.
 // 2. If this node has a position for a source, it has merged each record that the source last
 //    changed at or before that position. The position is logged after those records, and is cleared
 //    before any of them is dropped or overwritten.
@@ -36,9 +37,9 @@ class DeltaKeeper {
   void keep(std::uint64_t backlog_bytes) { backlog_bytes_ = backlog_bytes; }
   [[nodiscard]] bool keeps() const { return backlog_bytes_ != 0; }
 
-  // Call it before anything is written to the recovered store.
   // Every owner has read the logs of the others to their end.
   static void preload(PreloadedDisk& disk);
+  // Call it before anything is written to the recovered store.
   void on_store_ready();
   void on_change(PartitionId partition, const Record* after);
 
@@ -60,6 +61,7 @@ class DeltaKeeper {
   std::uint64_t id_ = 0;                      // 0 until one is needed
   std::uint64_t id_logged_at_ = 0;
   Position inherited_;  // the id on the disk, and the end of the recovered log
+  bool inherits_preload_ = false;
 };
 
 }  // namespace rejoin::sync_detail
