@@ -181,7 +181,7 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   add_zeros("Assertions left for other seeds to satisfy", goals);
   // A warning that is shown has said so already.
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
-    if (warning.code != "fault-without-effect") continue;
+    if (warning.code != "fault-without-effect" && warning.code != "fault-without-target") continue;
     for (const FaultRecord& fault : trials.front().faults) {
       if (trials.size() == 1 && warning.says.starts_with(fault.label + ": "))
         effective.erase(fault.fault);

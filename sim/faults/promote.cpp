@@ -39,11 +39,13 @@ std::string says(const Params& params) {
     {.name = "promote",
      .help = "make a running node the primary of its partitions, even if it lacks writes",
      .kind = FaultClass::member,
-     .params = {param_spec("target", ParamType::hosts, "",
-                           "the node; it asks the controller for up to 30s, so it must reach a "
-                           "majority of the cluster's voters. The next step does not wait for "
-                           "that. It has no effect on a node that is primary already. If several "
-                           "owners of a partition ask, the last one leads it")},
+     .params = {param_spec(
+         "target", ParamType::hosts, "",
+         "the node; it asks the controller for up to 30s, so it must reach a "
+         "majority of the cluster's voters. The next step does not wait for "
+         "that. It has no effect on a node that is primary already. If several "
+         "owners of a partition ask, the last one leads it. A second order "
+         "to a node replaces one that is pending, which then counts as having no effect")},
      .of_nodes = true,
      .of_builtin_node = true,
      .does = "promotion",

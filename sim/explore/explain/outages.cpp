@@ -90,9 +90,9 @@ std::string of_losses(const RunEvents& all, const std::string& what, Predicate i
                      told(all, *lost.back()));
 }
 
-// A fault of that class that is in force on the host, and that delays it, such as a pause.
-std::string delaying_fault(const Recording& run, FaultClass kind, const std::string& host,
-                           MonotonicTime at) {
+// The faults of that class that are in force on the host, and that delay it, such as a pause.
+std::vector<std::string> delaying_faults(const Recording& run, FaultClass kind,
+                                         const std::string& host, MonotonicTime at) {
   std::map<std::string, std::string> in_force;
   for (const Recording::Noted& noted : run.log->facts()) {
     if (noted.at > at) break;
@@ -108,17 +108,20 @@ std::string delaying_fault(const Recording& run, FaultClass kind, const std::str
         mentions(list_text(fault->nodes), host))
       in_force[fault->label] = fault->readable;
   }
-  return in_force.empty() ? ""
-                          : in_force.begin()->second + " (step " + in_force.begin()->first + ")";
+  std::vector<std::string> out;
+  out.reserve(in_force.size());
+  for (const auto& [label, what] : in_force)
+    out.push_back(fmt::format("{} (step {})", what, label));
+  return out;
 }
 
 std::string why_slow(const Recording& run, const Message& slow, const std::string& effect,
                      MonotonicTime until) {
   const std::string out =
       effect + ". At " + to_seconds_text(slow.sent) + ", " + told(run.pictured, slow);
-  const std::string fault =
-      delaying_fault(run, FaultClass::host, run.pictured.hosts[slow.to], slow.sent);
-  if (!fault.empty()) return out + " while " + fault;
+  const std::vector<std::string> faults =
+      delaying_faults(run, FaultClass::host, run.pictured.hosts[slow.to], slow.sent);
+  if (!faults.empty()) return out + " while " + list_text(faults);
   if (std::string load = why_overloaded(run, until); !load.empty()) return load;
   const std::uint64_t bandwidth = run.schedule.network.bandwidth_bytes_per_s;
   if (bandwidth == 0) return out;
@@ -209,9 +212,9 @@ std::string of_missing_controller(const Recording& run, const Operation& failed,
   if (!since || *since + 2 * options.raft.election.max > failed.invoked) return {};
   std::vector<std::string> slow_disks;
   for (NodeId node(1); node.value <= run.schedule.cluster.nodes; node = node.next()) {
-    std::string fault = delaying_fault(run, FaultClass::disk, to_name(node), *since);
-    if (!fault.empty() && std::ranges::count(slow_disks, fault) == 0)
-      slow_disks.push_back(std::move(fault));
+    for (std::string& fault : delaying_faults(run, FaultClass::disk, to_name(node), *since)) {
+      if (std::ranges::count(slow_disks, fault) == 0) slow_disks.push_back(std::move(fault));
+    }
   }
   return "the cluster had had no leader since " + to_seconds_text(*since) +
          (slow_disks.empty() ? "" : ", when " + list_text(slow_disks)) +
@@ -394,9 +397,9 @@ std::string why_unanswered(const Recording& run, const Operation& failed) {
       run.log->owners_at(run.log->world().partition_of_key(failed.key), end);
   std::vector<std::string> slow_disks;
   for (const NodeId holder : holders) {
-    std::string fault = delaying_fault(run, FaultClass::disk, to_name(holder), end);
-    if (!fault.empty() && std::ranges::count(slow_disks, fault) == 0)
-      slow_disks.push_back(std::move(fault));
+    for (std::string& fault : delaying_faults(run, FaultClass::disk, to_name(holder), end)) {
+      if (std::ranges::count(slow_disks, fault) == 0) slow_disks.push_back(std::move(fault));
+    }
   }
   const std::string slow_disk =
       slow_disks.empty() || !changes_key(failed.kind) || failed.returned
@@ -425,10 +428,12 @@ std::string why_unanswered(const Recording& run, const Operation& failed) {
 
 std::string why_failed_over(const Recording& run) {
   std::map<PartitionId, NodeId> leaders;
+  std::map<PartitionId, MonotonicTime> elected;
   for (const Recording::Noted& noted : run.log->facts()) {
     const auto* const won = std::get_if<fact::BecamePrimary>(&noted.fact);
     if (won == nullptr) continue;
     const NodeId before = std::exchange(leaders[won->partition], noted.node);
+    const MonotonicTime since = std::exchange(elected[won->partition], noted.at);
     if (before.is_none() || before == noted.node) continue;
     std::string out =
         fmt::format("{} took over {} at {} from {}", noted.who, to_name(won->partition),
@@ -441,19 +446,25 @@ std::string why_failed_over(const Recording& run) {
       return out + ", because an operator had promoted it";
     if (const auto down = why::span_at(run.log->node(before).down, noted.at))
       return out + ", which had been down since " + to_seconds_text(down->from);
+    for (const Span& down : run.log->node(before).down) {
+      if (down.from > since && down.until && *down.until <= noted.at)
+        return out + ", which had restarted at " + to_seconds_text(*down.until);
+    }
     // A leader also hands over to a preferred node, or to a new owner.
     if (std::ranges::count(preferred_nodes(run.schedule), noted.node) != 0 ||
         (!why::span_at(run.log->node(before).outside, noted.at) &&
          std::ranges::count(run.log->owners_at(won->partition, noted.at), before) == 0))
       return out;
+    // One run cannot show which of several faults deposed it, so the sentence lists them all.
+    std::vector<std::string> faults;
     for (const FaultClass kind : {FaultClass::host, FaultClass::network, FaultClass::disk}) {
       if (kind == FaultClass::disk &&
           run.schedule.node.raft.sync_blocks == NodeOptions().raft.sync_blocks)
         continue;
-      const std::string fault = delaying_fault(run, kind, to_name(before), noted.at);
-      if (!fault.empty()) return out.append(", while ").append(fault);
+      for (std::string& fault : delaying_faults(run, kind, to_name(before), noted.at))
+        faults.push_back(std::move(fault));
     }
-    return out;
+    return faults.empty() ? out : out + ", while " + list_text(faults);
   }
   return {};
 }

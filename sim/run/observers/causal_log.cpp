@@ -25,6 +25,16 @@ void set_span(std::vector<Span>& spans, bool holds, MonotonicTime at) {
   if (!holds && is_open) spans.back().until = at;
 }
 
+bool has_preloaded_records(const World& world, NodeId node, PartitionId partition) {
+  const auto* const places = world.node(node).records.find(partition.value);
+  return places != nullptr && std::ranges::any_of(*places, [&](const ShadowNode::Place place) {
+           const ShadowRecord* const record = world.remembered(node, place.of->key);
+           return record != nullptr && !record->erased &&
+                  std::ranges::any_of(record->origins(),
+                                      [](RequestId id) { return id.client.is_none(); });
+         });
+}
+
 }  // namespace
 
 CausalLog::CausalLog(const Schedule& schedule, Scope scope)
@@ -252,7 +262,10 @@ void CausalLog::note_node(const Noted& noted) {
       set_span(nodes_[id].outside, !each.member, noted.at);
   } else if (const auto* const primary = std::get_if<BecamePrimary>(&what)) {
     promotions_[primary->partition].push_back(
-        {noted.node, primary->epoch, {noted.at, noted.event}});
+        {noted.node,
+         primary->epoch,
+         {noted.at, noted.event},
+         has_preloaded_records(world_, noted.node, primary->partition)});
   } else if (const auto* const set = std::get_if<InSyncChanged>(&what)) {
     std::vector<Noted>& known = in_sync_sets_[set->partition];
     if (known.empty() || std::get<InSyncChanged>(known.back().fact).version < set->version)

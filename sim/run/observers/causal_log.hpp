@@ -91,6 +91,7 @@ class CausalLog : public TraceSink {
     NodeId node;
     std::uint64_t epoch = 0;
     Instant when;
+    bool has_preloaded_records = false;  // known only once an owner of the partition has lost some
   };
   // A node reads its copy.
   struct Look {

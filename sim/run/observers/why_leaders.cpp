@@ -99,22 +99,25 @@ std::string empty_leader(const CausalLog& log, const Key& key, CausalLog::Instan
   const PartitionId partition = log.world().partition_of_key(key);
   // Raft groups have no in-sync set. Their leaders restore a wiped store from their own logs.
   if (log.in_sync_sets(partition, now).empty()) return {};
+  std::string out;
   for (const Promotion& each : log.promotions(partition, now)) {
+    // A leader that has kept the data undoes what an empty one did before it.
+    if (each.has_preloaded_records) out.clear();
     const CausalLog::Node& node = log.node(each.node);
     for (const CausalLog::Instant wipe : node.wipes) {
-      if (wipe.event > each.when.event) break;
+      if (!out.empty() || wipe.event > each.when.event) break;
       const auto refills = [&](const CausalLog::Noted& noted) {
         return is_any<fact::RepairCompleted>(noted.fact) && noted.event > wipe.event &&
                noted.event < each.when.event;
       };
       const auto repairs = node.repairs.find(partition);
       if (repairs != node.repairs.end() && std::ranges::any_of(repairs->second, refills)) continue;
-      return "the data of " + to_name(each.node) + " was wiped at " + to_seconds_text(wipe.at) +
-             ", and it became " + title_in(log) + " at " + to_seconds_text(each.when.at) +
-             " before it had copied the partition again";
+      out = "the data of " + to_name(each.node) + " was wiped at " + to_seconds_text(wipe.at) +
+            ", and it became " + title_in(log) + " at " + to_seconds_text(each.when.at) +
+            " before it had copied the partition again";
     }
   }
-  return {};
+  return out;
 }
 
 std::string deposed_leader(const CausalLog& log, const Operation& read, const Operation& missed) {

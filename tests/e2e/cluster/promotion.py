@@ -105,6 +105,26 @@ check: [acknowledged-writes-survive]
         text = " ".join(rejoin("run", self.file(scenario)).stdout.split())
         self.assertIn("the data of node-3 was wiped at 5.000s, and it became primary at 5.0", text)
 
+    def test_a_wipe_that_a_promotion_made_good_is_not_the_cause(self):
+        scenario = """
+cluster: { nodes: 3, partitions: 1 }
+membership: { remove-after: never }
+replicate: { primary: { resume: true } }
+preload: { keys: key-1..key-10 }
+timeline:
+  - { at: 4900ms, cut: { from: node-3, to: node-2 }, for: 9s }
+  - { at: 5s, restart: { target: node-3, wipe: data } }
+  - { at: 6s, crash: node-3 }
+  - { at: 7s, promote: NODE }
+  - { at: 30s, restart: { target: NODE, wipe: data } }
+  - { at: 50s, read: key-1 }
+check: [acknowledged-writes-survive]
+"""
+        # Only node-2 has kept the keys, because node-1 has followed the empty primary.
+        for node, cause in (("node-2", "node-2 was wiped at 30.000s"), ("node-1", "node-3 was wiped at 5.000s")):
+            text = rejoin("run", self.file(scenario.replace("NODE", node))).stdout
+            self.assertIn(cause, " ".join(text.split()))
+
 
 if __name__ == "__main__":
     unittest.main()

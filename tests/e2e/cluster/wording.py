@@ -65,6 +65,24 @@ expect: {{ metrics: {{ failovers: {{ at-most: 0 }} }} }}
 """)
             self.assertIn(cause, said("run", file))
 
+    def test_a_harmless_fault_does_not_hide_the_cause_of_a_failover(self):
+        for fault, cause in (
+            ("isolate: node-3, for: 20s", "(step hit)"),
+            ("restart: node-3", "which had restarted at 5.000s"),
+        ):
+            for label in ("a-delay", "z-delay"):
+                file = self.file(f"""
+cluster: {{ nodes: 3, partitions: 1 }}
+membership: {{ remove-after: never }}
+replicate: primary
+timeline:
+  - {{ label: {label}, at: 2s, slow-link: {{ extra: 1ms }}, for: 30s }}
+  - {{ label: hit, at: 5s, {fault} }}
+  - {{ at: 30s, write: key-1 }}
+expect: {{ metrics: {{ failovers: {{ at-most: 0 }} }} }}
+""")
+                self.assertIn(cause, said("run", file))
+
     def test_a_warning_names_the_setting_that_gives_up_a_guarantee(self):
         self.assertIn("because `acks: primary` does not wait", said("run", "primary-unsent-writes", "--no-expect"))
 
@@ -105,6 +123,17 @@ class Words(Case):
         file = self.file("timeline: [write: key-1, { at: 9s, slow-disk: node-1, for: 1ms }]\ncheck: replicas-converge")
         text = said("run", file, "--set", "expect.vacuous=[slow-disk]")
         self.assertEqual(text.count("had no effect"), 1, text)
+
+    def test_a_fault_without_a_target_is_not_listed_again(self):
+        file = self.file("""
+cluster: { nodes: 3, partitions: 1 }
+membership: { remove-after: never }
+replicate: primary
+timeline: [{ at: 1s, write: key-1..key-5 }, { at: 5s, restart: nodes }, { promote: node-1 }]
+""")
+        text = said("run", file)
+        self.assertIn("found nothing to act on", text)
+        self.assertNotIn("had no effect", text)
 
 
 if __name__ == "__main__":
