@@ -35,7 +35,8 @@ Schedule schedule_of(std::int64_t nodes, const std::string& arguments, const std
 
 void system_calls(benchmark::State& state) {
   constexpr int kCalls = 100'000;
-  const Schedule schedule = schedule_of(1, "calls " + std::to_string(kCalls), "30s");
+  // A thread that never blocks is delayed by up to 1 ms of virtual time for each call.
+  const Schedule schedule = schedule_of(1, "calls " + std::to_string(kCalls), "5m");
   for (auto _ : state) benchmark::DoNotOptimize(run(schedule).events);
   state.counters["a_call"] =
       benchmark::Counter(static_cast<double>(state.iterations()) * kCalls,
