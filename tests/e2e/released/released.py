@@ -1,4 +1,4 @@
-"""The files in 71a3cc35/ were written by that release, or are their inputs. Never regenerate them."""
+"""The files in 71a3cc35/ and 99783700/ were written by those releases, or are their inputs. Never regenerate them."""
 
 import json
 import os
@@ -6,15 +6,16 @@ import re
 import shutil
 import sqlite3
 import subprocess
-import sys
 import tempfile
 import unittest
 from contextlib import closing
 from pathlib import Path
 from xml.etree import ElementTree
 
-REJOIN = sys.argv.pop(1)
+from served import REJOIN, DataDirectories  # noqa: F401 (unittest.main() runs the imported tests)
+
 OLD = Path(__file__).resolve().parent / "71a3cc35"
+VERSION_8 = OLD.with_name("99783700")
 ACTION = OLD.parents[3] / ".github/actions/rejoin/fuzz.sh"
 STORE_FAILURE = "results/fuzz/store/linearizable-f7de094b/shrunk.yaml"
 
@@ -37,6 +38,9 @@ class Released(unittest.TestCase):
         report = json.loads(self.rejoin("run", file, "--format", "json", status=1, cwd=cwd))
         self.assertIn(found, [(each["invariant"], each["code"]) for each in report["violations"]])
         return [each["code"] for each in report["warning_details"]]
+
+    def simulation_version(self):
+        return json.loads(self.rejoin("run", "t0-t5", "--format", "json"))["simulation_version"]
 
     def test_a_failure_without_sync_still_fails(self):
         self.assertIn("other-simulation-version", self.still_fails(OLD / "none.yaml"))
@@ -88,6 +92,23 @@ class Released(unittest.TestCase):
         self.assertEqual({each.get("file") for each in junit.findall(".//testcase[failure]")}, {"regressions/old bug.yaml"})
         sarif = json.loads((self.project / "results/fuzz/rejoin.sarif").read_text())
         self.assertIn("no-stale-read-after-repair", [each["ruleId"] for each in sarif["runs"][0]["results"]])
+
+    def test_failures_of_version_8_still_fail_and_warn_only_under_another_version(self):
+        files = sorted(VERSION_8.glob("failures/*.yaml"))
+        self.assertEqual(len(files), 7)
+        differs = self.simulation_version() != 8
+        for file in files:
+            with self.subTest(file.name):
+                self.assertEqual("other-simulation-version" in self.still_fails(file), differs)
+
+    def test_a_baseline_of_version_8_is_compared_and_warns_only_under_another_version(self):
+        self.place(VERSION_8 / "baseline.json", "results/baselines/outage/released.json")
+        flags = "--sync merkle --seeds 2 --baseline released --out json=-".split()
+        report = json.loads(self.rejoin("compare", VERSION_8 / "outage.yaml", *flags))
+        before = {each["metric"]: each["before"] for each in report["baseline"]["figures"]}
+        self.assertEqual((before["acknowledged_writes"], before["bytes"]), (10, 12768))
+        notes = " ".join(report["baseline"]["notes"])
+        self.assertEqual("simulation version 8" in notes, report["simulation_version"] != 8, notes)
 
 
 unittest.main()
