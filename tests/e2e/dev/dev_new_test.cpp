@@ -40,7 +40,7 @@ const std::map<std::string, Kind>& kinds() {
        {{"sim/distributions/my_thing.cpp", "tests/sim/distributions/my_thing_test.cpp"},
         "uniform"}},
       {"invariant",
-       {{"sim/invariants/my_thing.cpp", "tests/sim/invariants/my_thing_test.cpp"},
+       {{"sim/invariants/checkers/my_thing.cpp", "tests/sim/invariants/checkers/my_thing_test.cpp"},
         "no-duplicate-nodes"}},
       {"placement",
        {{"protocols/partitioning/my_thing.cpp", "tests/protocols/partitioning/my_thing_test.cpp"},

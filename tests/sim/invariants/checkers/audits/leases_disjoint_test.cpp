@@ -1,5 +1,5 @@
 // Right and wrong histories for leases-disjoint.
-#include "tests/sim/invariants/audits/support.hpp"
+#include "tests/sim/invariants/checkers/audits/support.hpp"
 
 namespace rejoin::sim::audits_test::leases_disjoint_test {
 

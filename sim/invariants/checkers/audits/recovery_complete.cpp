@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/invariants/audits/contents.hpp"
+#include "sim/invariants/world/contents.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"

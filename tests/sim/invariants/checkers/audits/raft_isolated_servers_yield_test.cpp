@@ -1,5 +1,5 @@
 // Right and wrong histories for raft-isolated-servers-yield.
-#include "tests/sim/invariants/audits/support.hpp"
+#include "tests/sim/invariants/checkers/audits/support.hpp"
 
 namespace rejoin::sim::audits_test::raft_isolated_servers_yield_test {
 

@@ -1,5 +1,5 @@
 // Right and wrong histories for healthy-cluster-serves.
-#include "tests/sim/invariants/audits/support.hpp"
+#include "tests/sim/invariants/checkers/audits/support.hpp"
 
 namespace rejoin::sim::audits_test::healthy_cluster_serves_test {
 

@@ -1,5 +1,5 @@
 // Right and wrong histories for replica-states-match.
-#include "tests/sim/invariants/audits/support.hpp"
+#include "tests/sim/invariants/checkers/audits/support.hpp"
 
 namespace rejoin::sim::audits_test::replica_states_match_test {
 

@@ -1,5 +1,5 @@
 // Right and wrong histories for in-sync-replicas-complete.
-#include "tests/sim/invariants/audits/support.hpp"
+#include "tests/sim/invariants/checkers/audits/support.hpp"
 
 namespace rejoin::sim::audits_test::in_sync_replicas_complete_test {
 
