@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "model/bytes.hpp"
+#include "model/halt_code.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
 #include "model/random.hpp"
@@ -106,6 +107,7 @@ class Env {
   // Stops this process as if it had been killed; its machine and files stay. Takes effect when
   // the current event has been handled. `reason` is shown to people.
   virtual void halt(std::string_view reason) = 0;
+  virtual void halt_with(HaltCode /*code*/, std::string_view reason) { halt(reason); }
 
   // The size of a message or of a part of a file, with what its sized values omit.
   [[nodiscard]] std::uint64_t size_of(ByteView bytes) const {

@@ -34,7 +34,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "ClusterFounded",    "DiskBackedUp",       "DiskRestored",
     "BecamePrimary",     "RecordRemoved",      "Asserted",
     "InSyncChanged",     "StateReached",       "LeaseHeld",
-    "HintsRecovered",    "FullCopyBegun"};
+    "HintsRecovered",    "FullCopyBegun",      "PassScheduled",
+    "DiskHarmed",        "ClockChanged"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list

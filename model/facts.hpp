@@ -20,8 +20,10 @@
 
 #include "model/bit_set.hpp"
 #include "model/diagnosis.hpp"
+#include "model/fault_facts.hpp"
 #include "model/fault_traits.hpp"
 #include "model/fields.hpp"
+#include "model/halt_code.hpp"
 #include "model/history.hpp"
 #include "model/ids.hpp"
 #include "model/partition_map.hpp"
@@ -47,6 +49,7 @@ struct ProcessCrashed {
 // By its own decision (a failed sync).
 struct ProcessHalted {
   std::string reason;
+  HaltCode code{};
   REJOIN_FIELDS(reason)
 };
 // Part of it, or all.
@@ -316,9 +319,15 @@ struct RepairCompleted {
   REJOIN_FIELDS(partition, records, changed, started, claims, rounds)
 };
 struct RepairFailed {
+  enum class Code : std::uint8_t {
+    no_source,  // no source answered, or none that answered was fit to
+    cancelled,  // the node no longer owns the partition, or is no longer a member
+    diverged,   // its log differs from the primary's, and it may not discard that part
+  };
   PartitionId partition;
   std::string reason;
   std::uint64_t rounds = 0;  // as of RepairCompleted; 0 when it was never started
+  Code code{};
   REJOIN_FIELDS(partition, reason, rounds)
 };
 // The node answers reads of the partition from now on. `claims_repaired`: it says by this that
@@ -402,7 +411,7 @@ struct StoreDurable {
 struct StoreRecovered {
   std::uint64_t records = 0;
   std::uint64_t up_to = 0;
-  std::uint64_t life = 0;  // of the store: another one once its files were lost
+  std::uint64_t life = 0;                   // of the store: another one once its files were lost
   std::optional<std::uint64_t> contents{};  // in an audit: the sum of its records' content_hash
   REJOIN_FIELDS(records, up_to, life)
 };
@@ -499,6 +508,12 @@ struct HintsRecovered {
   REJOIN_FIELDS(seqs)
 };
 
+// A mechanism has set the timer of its next periodic pass.
+struct PassScheduled {
+  Duration after{};
+  REJOIN_FIELDS(after)
+};
+
 [[nodiscard]] std::uint64_t content_hash(const Key& key, RequestId origin);
 
 }  // namespace fact
@@ -519,7 +534,8 @@ using Fact = std::variant<
     fact::Logged, fact::ProgramFailed, fact::ReplayMayDiffer, fact::HealthChanged,
     fact::ClusterFounded, fact::DiskBackedUp, fact::DiskRestored, fact::BecamePrimary,
     fact::RecordRemoved, fact::Asserted, fact::InSyncChanged, fact::StateReached, fact::LeaseHeld,
-    fact::HintsRecovered, fact::FullCopyBegun>;
+    fact::HintsRecovered, fact::FullCopyBegun, fact::PassScheduled, fact::DiskHarmed,
+    fact::ClockChanged>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>
@@ -546,10 +562,11 @@ template <class... T>
   return kKinds.contains(fact.index());
 }
 
-// Nodes publish these only if a checker needs them, so only checkers see them: no digest, trace or
-// observer does.
+// Only checkers see these: no digest, trace or observer does. Nodes publish the first three only if
+// a checker needs them.
 inline constexpr FactSet kAuditFacts =
-    fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered>();
+    fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered, fact::PassScheduled,
+             fact::DiskHarmed, fact::ClockChanged>();
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

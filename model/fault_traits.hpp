@@ -33,6 +33,8 @@ struct FaultTraits {
   bool delays_io = false;
   bool orders_repair = false;  // it needs a mechanism that compares replicas
   bool promotes = false;       // it appoints a primary, which may lack acknowledged writes
+  bool drains = false;         // the member that it removes first hands over its data
+  bool reconfigures = false;   // it may start its targets with settings that do not fit
 
   [[nodiscard]] FaultTraits with(const Params& params) const {
     FaultTraits out = *this;

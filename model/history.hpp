@@ -100,6 +100,9 @@ struct Operation {
   // Of a read: what it found besides `value`, of writers who did not know of each other.
   // Of a transaction: the value of its answer, if it had one.
   std::vector<Value> others;
+  // The client sent it more than once, so several replicas may have made a version of it. In no
+  // digest, because it follows from the messages.
+  bool is_retried = false;
 
   REJOIN_FIELDS(id, kind, key, value, level, direct, via, label, session, invoked, returned, result,
                 observed, served_by, context, others)

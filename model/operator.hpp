@@ -63,7 +63,7 @@ inline constexpr const char* kPromoted = "promoted";
   return to_name(node) + " cannot be taken out of the cluster: ";
 }
 
-// Reasons of fact::ProcessHalted. After either, the disk can never be a member's again.
+// The reasons of a halt with HaltCode::departed.
 inline constexpr std::string_view kHasLeft = "it has left the cluster";
 inline constexpr std::string_view kWasRemoved = "an operator has removed it from the cluster";
 [[nodiscard]] inline bool is_departure(std::string_view reason) {

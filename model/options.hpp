@@ -135,7 +135,7 @@ struct PartitioningOptions {
   bool hooks_on_role_change = false;
   Params placement_params{};  // absent ones have their defaults
   Rebalance rebalance = Rebalance::automatic;
-  std::uint32_t transfers = 16;  // replicas that staged rebalancing copies at once
+  std::uint32_t transfers = 16;         // replicas that staged rebalancing copies at once
   std::string prefer_primary = "none";  // the name of a site or a node
 };
 
@@ -237,6 +237,9 @@ struct ClientOptions {
   // The wait before a retry is random, and its upper bound doubles with each failure in a row.
   DurationRange backoff{};
   Timestamps timestamps = Timestamps::first_try;
+  // Set by the system: the versions of a store without a leader. See writes_of in
+  // version_vector.hpp.
+  VersionScheme versions = VersionScheme::none;
 };
 
 // What runs on the nodes: a registered system (model/system.hpp). Empty: the built-in node, which

@@ -56,6 +56,8 @@ struct Violation {
   // Another guarantee. If that one is withdrawn, the system admits this violation too.
   std::string premise{};
   bool is_guaranteed = false;  // the system guaranteed that this would not happen
+  std::string excuse{};        // its code, if the violation does not count
+  bool is_final = false;       // it concerns the state in which the run ended
 };
 
 enum class NodeState : std::uint8_t { alive, dead, offline, syncing, evicted, unstarted };
@@ -82,13 +84,16 @@ struct Transition {
   std::string label;
   std::string what;  // `node-3 crashes`, `100 writes, key-1..key-100`
   std::vector<NodeSnapshot> nodes;
+  std::uint64_t lost_writes = 0;  // keys, as the metrics of these names count them
+  std::uint64_t unavailable_writes = 0;
 };
 
 struct ReadRecord {
   Operation operation;
   bool stale = false;
-  std::string expected_value;  // what should have been seen; empty when the read was right
-  std::string why;             // why it was not, in a sentence; empty when the read was right
+  std::string expected_value;    // what should have been seen; empty when the read was right
+  std::string why;               // why it was not, in a sentence; empty when the read was right
+  bool is_at_non_owner = false;  // a direct read at a node that does not own the key
 };
 
 // What became of a fault: of each step that injected one.
@@ -186,6 +191,9 @@ struct RunRecord {
   // The causes of violations by invariant, and of missed expectations by their entry in `unmet`.
   std::map<std::string, std::string> causes{};
   CostDetails cost_details{};
+  std::vector<Violation> excused{};  // at most 100 of each invariant; `scope` counts all
+  // How the recovery phase ended, as a clause. Empty if there was none.
+  std::string recovery{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

@@ -22,12 +22,14 @@ struct VerdictScope {
 
   Gaps withdrawn{};  // by invariant: guarantees whose conditions failed
   Gaps undecided{};  // by invariant: checks that reached a limit
-  // Anomalies that no violation reports: lost_writes, stale_reads and resurrections.
+  // Anomalies that no violation reports: lost_writes, unavailable_writes, stale_reads,
+  // non_owner_reads, unanswered_reads and resurrections.
   Gaps uncovered{};
+  Gaps excused{};  // by the code of the excuse
 
   void add(const VerdictScope& later) {
-    for (const auto gaps :
-         {&VerdictScope::withdrawn, &VerdictScope::undecided, &VerdictScope::uncovered}) {
+    for (const auto gaps : {&VerdictScope::withdrawn, &VerdictScope::undecided,
+                            &VerdictScope::uncovered, &VerdictScope::excused}) {
       for (const auto& [name, gap] : later.*gaps) {
         const auto [known, is_new] = (this->*gaps).try_emplace(name, gap);
         if (is_new) continue;
@@ -37,7 +39,7 @@ struct VerdictScope {
     }
   }
   friend bool operator==(const VerdictScope&, const VerdictScope&) = default;
-  REJOIN_FIELDS(withdrawn, undecided, uncovered)
+  REJOIN_FIELDS(withdrawn, undecided, uncovered, excused)
 };
 
 }  // namespace rejoin

@@ -42,6 +42,14 @@ struct Actor {
   return {.host = client_address(client).value, .life = 0};
 }
 
+// The entry of this actor says that a delete has replaced the client's writes up to that request
+// number. A retried write can get a dot at each replica that it reaches, and the client learns only
+// one of them, so the dots in its context do not suffice.
+inline constexpr std::uint64_t kLifeOfWrites = UINT64_MAX;
+[[nodiscard]] constexpr Actor writes_of(ClientId client) {
+  return {.host = client_address(client).value, .life = kLifeOfWrites};
+}
+
 // A write of the key by an actor; a later one has a greater counter. The default is no write.
 struct Dot {
   Actor actor;
@@ -85,6 +93,10 @@ class VersionVector {
  private:
   std::vector<Entry> entries_;  // by actor
 };
+
+[[nodiscard]] inline bool is_deleted_by_writer(RequestId write, const VersionVector& clock) {
+  return !write.client.is_none() && clock.of(writes_of(write.client)) >= write.n;
+}
 
 // `node-2.1a#7`: the write of sequence 7 by the life 1a (in hexadecimal) of node-2.
 [[nodiscard]] std::string to_text(const Dot& dot);

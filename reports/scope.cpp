@@ -20,6 +20,10 @@ std::vector<std::string> names_checked(const ScopeReport& report) {
 
 std::string anomaly_text(const std::string& kind, std::uint64_t count) {
   if (kind == "lost_writes") return "lost writes of " + count_text(count, "key");
+  if (kind == "unavailable_writes") return "unavailable writes of " + count_text(count, "key");
+  if (kind == "unanswered_reads") return "unanswered last reads of " + count_text(count, "key");
+  if (kind == "non_owner_reads")
+    return count_text(count, "outdated direct read") + " at non-owners";
   return count_text(count, kind == "stale_reads" ? "stale read" : "resurrected key");
 }
 
@@ -47,6 +51,10 @@ std::vector<std::string> ScopeReport::gaps() const {
         by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."],
         name);
   for (const auto& [reason, names] : by_reason) out.push_back("Withdrawn: " + names + reason);
+  std::string excuses;
+  for (const auto& [code, gap] : scope.excused)
+    append_item(excuses, code + " (" + count_text(gap.count, "time") + in_seeds(gap) + ")");
+  if (!excuses.empty()) out.push_back("Excused: " + excuses + ".");
   return out;
 }
 
@@ -63,10 +71,14 @@ Json ScopeReport::json() const {
   const auto anomaly = [](const VerdictScope::Gap& gap) {
     return Json{{"count", gap.count}, {"runs", gap.runs}};
   };
+  const auto excuse = [](const VerdictScope::Gap& gap) {
+    return Json{{"why", gap.why}, {"count", gap.count}, {"runs", gap.runs}};
+  };
   return {{"checked", names_checked(*this)},
           {"withdrawn", object_of(scope.withdrawn, reason)},
           {"undecided", object_of(scope.undecided, reason)},
-          {"uncovered", object_of(scope.uncovered, anomaly)}};
+          {"uncovered", object_of(scope.uncovered, anomaly)},
+          {"excused", object_of(scope.excused, excuse)}};
 }
 
 }  // namespace rejoin::reports

@@ -96,10 +96,15 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
-    rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording)
+    rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
+    write_fates)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
+rejoin_test("e2e/cluster: excuses" TIER extended TARGETS rejoin-hunt
+  COMMAND python3 -B ${here}/e2e/cluster/excuses.py $<TARGET_FILE:rejoin-hunt>)
+rejoin_test("e2e/cluster: later faults, limits and expectations hide no failure" TIER extended
+  TARGETS rejoin-hunt COMMAND python3 -B ${here}/e2e/cluster/monotonic_verdicts.py $<TARGET_FILE:rejoin-hunt>)
 rejoin_test("e2e/cluster: everything" TIER extended TARGETS rejoin
   COMMAND python3 -B ${here}/e2e/cluster/everything.py ${rejoin})
 rejoin_test("oracles/search: mutants, and searches for planted bugs" TIER extended TARGETS rejoin-hunt

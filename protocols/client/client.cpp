@@ -10,6 +10,7 @@
 #include "model/value_name.hpp"
 #include "protocols/client/map_cache.hpp"
 #include "protocols/client/messages.hpp"
+#include "protocols/client/own_writes.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/versions/conflict.hpp"
 
@@ -46,6 +47,7 @@ struct Open {
   std::optional<Address> asked;  // by the latest try
   WallTime issued{};             // of the first try
   bool is_backing_off = false;   // the timer of the try starts the next one
+  VersionVector context;         // of a change
 };
 
 // What the last read of a key has shown.
@@ -135,7 +137,8 @@ struct Client::Impl {
   const ConflictSpec* conflict;  // null: values are plain
   std::map<Key, Seen> seen;
   std::map<Key, Value> changes;  // the last state that each key's changes made
-  Version newest;                // that it has met
+  OwnWrites own_writes;
+  Version newest;  // that it has met
   std::vector<NodeAddress> nodes;
   std::vector<NodeAddress> only_named;
   std::deque<OperationRequest> queue;
@@ -204,6 +207,10 @@ void Client::Impl::make_change() {
   if (replaces && !known->second.context.empty()) {
     open->operation.context = known->second.observed;
   }
+  if (replaces) open->context = known->second.context;
+  if (tracks_causality(options.versions) && changes_key(request.kind))
+    own_writes.on_change(open->operation, options.versions, open->context);
+  open->operation.is_retried = false;
   publish(fact::OperationInvoked{.operation = open->operation});
   open->issued = env.wall_now();
   open->tries = 0;
@@ -218,7 +225,7 @@ void Client::Impl::try_first() {
 }
 
 void Client::Impl::try_next() {
-  ++open->tries;
+  if (++open->tries > 1) open->operation.is_retried = true;
   send_try(next_target());
 }
 
@@ -305,8 +312,6 @@ void Client::Impl::send_try(std::optional<Address> target) {
   env.arm(kTry, env.now() + options.try_timeout);
   if (!target) return;
   const Operation& operation = open->operation;
-  const auto known = seen.find(operation.key);
-  const bool replaces = changes_key(sends()) && known != seen.end();
   const bool is_dated =
       changes_key(sends()) && (options.timestamps == Timestamps::client ||
                                (options.timestamps == Timestamps::first_try && open->tries > 1));
@@ -319,7 +324,7 @@ void Client::Impl::send_try(std::optional<Address> target) {
                                  .level = open->reads_first ? options.read : operation.level,
                                  .direct = operation.direct,
                                  .expires = env.wall_now() + options.try_timeout,
-                                 .context = replaces ? known->second.context : VersionVector{},
+                                 .context = open->context,
                                  .seen = newest,
                                  .issued = is_dated ? open->issued : WallTime{}});
 }
@@ -362,6 +367,7 @@ bool Client::Impl::on_reply(Address /*from*/, const ClientReply& reply) {
       if (!reply.context.empty()) {
         seen[open->operation.key] = {
             .context = reply.context, .observed = {open->operation.id}, .state = {}};
+        own_writes.on_acknowledged(open->operation, reply.context);
       }
       break;
     case ResultKind::value:
@@ -478,7 +484,9 @@ bool Client::Impl::on_located(Address /*from*/, const LocateReply& reply) {
   });
   if (at == nodes.end() || reply.address.is_none() || at->address == reply.address) return true;
   at->address = reply.address;
-  if (open && open->request.via == reply.node) send_try(at->address);
+  if (!open || open->request.via != reply.node) return true;
+  open->operation.is_retried = true;
+  send_try(at->address);
   return true;
 }
 

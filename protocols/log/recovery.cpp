@@ -32,7 +32,8 @@ bool TailCheck::needs_reread(ByteView file, std::optional<Damage>& damage) {
 
 void halt_as_corrupt(Env& env, NodeBus& bus, const std::string& file, const Damage& damage) {
   bus.publish(fact::StorageCorrupt{.file = file, .offset = damage.offset, .what = damage.what});
-  env.halt(file + " is corrupt: " + damage.what + "; restart this node on an empty disk");
+  env.halt_with(HaltCode::corrupt,
+                file + " is corrupt: " + damage.what + "; restart this node on an empty disk");
 }
 
 void report_cut(NodeBus& bus, const std::string& file, const Damage& damage, std::uint64_t last) {

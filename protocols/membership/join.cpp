@@ -207,9 +207,9 @@ void Membership::take_answer(Address from, const JoinReply& reply) {
     case JoinAnswer::superseded:
       return halt_superseded();
     case JoinAnswer::left:
-      return env_.halt(kHasLeft);
+      return env_.halt_with(HaltCode::departed, kHasLeft);
     case JoinAnswer::expelled:
-      return env_.halt(kWasRemoved);
+      return env_.halt_with(HaltCode::departed, kWasRemoved);
     case JoinAnswer::redirect:
       if (!was_unanswered) return;
       if (reply.leader == env_.self() || reply.leader.is_none()) break;

@@ -116,7 +116,8 @@ void Membership::on_local(const LocalEvent& event) {
 
 void Membership::on_identity_read(const IoDone& done) {
   CHECK_THAT(standing_ == Standing::reading);
-  if (done.status == IoStatus::failed) return env_.halt("the identity file cannot be read");
+  if (done.status == IoStatus::failed)
+    return env_.halt_with(HaltCode::disk_failed, "the identity file cannot be read");
   if (done.status == IoStatus::not_found) {
     want_life(Incarnation{});
     return begin_asking();
@@ -127,10 +128,12 @@ void Membership::on_identity_read(const IoDone& done) {
     // incarnation, of which both vote; a person, or an empty disk, decides.
     bus_.publish(fact::StorageCorrupt{
         .file = "membership.identity", .offset = 0, .what = "it is no identity"});
-    return env_.halt("the identity file is damaged; restart this node on an empty disk");
+    return env_.halt_with(HaltCode::corrupt,
+                          "the identity file is damaged; restart this node on an empty disk");
   }
   if (identity->node != self_) {
-    return env_.halt("the disk belongs to " + to_name(identity->node));
+    return env_.halt_with(HaltCode::misconfigured,
+                          "the disk belongs to " + to_name(identity->node));
   }
   identity_ = identity;
   bus_.post(local::IdentityKnown{
@@ -147,7 +150,8 @@ void Membership::write_identity() {
 
 void Membership::on_identity_written(const IoDone& done) {
   CHECK_THAT(standing_ == Standing::persisting);
-  if (done.status != IoStatus::ok) return env_.halt("the identity file cannot be written");
+  if (done.status != IoStatus::ok)
+    return env_.halt_with(HaltCode::disk_failed, "the identity file cannot be written");
   stop_protocol();
   identity_ = persisting_;
   wants_life_ = false;
@@ -221,7 +225,7 @@ void Membership::on_removed() {
   CHECK_THAT(identity_ && !wants_life_);
   if (const auto departure = final_departure(cluster_.state(), self_, identity_->incarnation)) {
     standing_ = Standing::evicted;
-    return env_.halt(departure->drains ? kHasLeft : kWasRemoved);
+    return env_.halt_with(HaltCode::departed, departure->drains ? kHasLeft : kWasRemoved);
   }
   bus_.post(local::Evicted{});
   stop_protocol();
@@ -255,7 +259,8 @@ void Membership::on_orphan_timer() {
 }
 
 void Membership::halt_superseded() {
-  env_.halt("superseded: a later life of " + to_name(self_) + " is a member");
+  env_.halt_with(HaltCode::superseded,
+                 "superseded: a later life of " + to_name(self_) + " is a member");
 }
 
 }  // namespace rejoin

@@ -45,7 +45,8 @@ void Bootstrap::start() {
 }
 
 void Bootstrap::on_io(const IoDone& done) {
-  if (done.status == IoStatus::failed) return halt("a file cannot be read or written");
+  if (done.status == IoStatus::failed)
+    return halt(HaltCode::disk_failed, "a file cannot be read or written");
   if (phase_ == Phase::writing) return write_next();
   read_[done_++] = done.data;
   if (!config_.forces_new_cluster && done.status == IoStatus::ok) {
@@ -95,16 +96,18 @@ void Bootstrap::found_alone() {
 
 void Bootstrap::force() {
   const std::optional<Identity> identity = decode_identity(read_[0]);
-  if (!identity || read_[2].empty()) return halt("its disk holds no cluster");
+  if (!identity || read_[2].empty())
+    return halt(HaltCode::misconfigured, "its disk holds no cluster");
   raft::RecoveredLog log = raft::recover_log(read_[1]);
-  if (log.damage && !log.damage->torn) return halt("raft.log is corrupt: " + log.damage->what);
+  if (log.damage && !log.damage->torn)
+    return halt(HaltCode::corrupt, "raft.log is corrupt: " + log.damage->what);
   const auto held = raft::restore_group(std::move(log.groups[kClusterGroup]), std::move(read_[2]));
-  if (!held) return halt("raft.snapshot-1 is corrupt: " + held.error());
+  if (!held) return halt(HaltCode::corrupt, "raft.snapshot-1 is corrupt: " + held.error());
 
   bootstrap_detail::SilentBus silent;
   ClusterStateMachine machine(silent, config_.options.partitioning.partitions);
   if (const auto taken = machine.restore(held->snapshot.state); !taken) {
-    return halt(taken.error().why);
+    return halt(taken.error().halt_code(), taken.error().why);
   }
   for (const raft::Entry& entry : held->log.entries()) {
     if (entry.index <= held->snapshot.index || entry.command.empty()) continue;
@@ -147,9 +150,10 @@ void Bootstrap::write_next() {
   bus_.publish(fact::ClusterFounded{.cluster = cluster_, .is_forced = config_.forces_new_cluster});
 }
 
-void Bootstrap::halt(const std::string& reason) {
+void Bootstrap::halt(HaltCode code, const std::string& reason) {
   phase_ = Phase::halted;
-  env_.halt(config_.forces_new_cluster ? "it cannot force a new cluster: " + reason : reason);
+  env_.halt_with(code,
+                 config_.forces_new_cluster ? "it cannot force a new cluster: " + reason : reason);
 }
 
 }  // namespace rejoin

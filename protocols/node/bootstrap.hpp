@@ -38,7 +38,7 @@ class Bootstrap {
   void found_alone();
   [[nodiscard]] ClusterId new_cluster_id();
   void write_next();
-  void halt(const std::string& reason);
+  void halt(HaltCode code, const std::string& reason);
 
   Env& env_;
   NodeBus& bus_;

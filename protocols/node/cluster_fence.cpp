@@ -57,7 +57,7 @@ std::optional<Frame> ClusterFence::admit(Address from, const Frame& frame) {
     return is_foreign(from, first_) ? std::nullopt : std::optional(frame);
   }
   if (const auto replaced = read_as<ClusterReplaced>(frame)) {
-    if (replaced->cluster == cluster()) env_.halt(kWasRemoved);
+    if (replaced->cluster == cluster()) env_.halt_with(HaltCode::departed, kWasRemoved);
     return std::nullopt;
   }
   if (const auto probe = read_as<ClusterProbe>(frame)) {

@@ -182,6 +182,9 @@ class SubEnv final : public Env {
   [[nodiscard]] std::uint64_t random(std::string_view label, std::uint64_t what,
                                      std::uint64_t attempt) override;
   void halt(std::string_view reason) override { machine_.halt(reason); }
+  void halt_with(HaltCode code, std::string_view reason) override {
+    machine_.halt_with(code, reason);
+  }
 
   // Encodes and sends in one step, by the transport that fits the message; it must be of this
   // component's channel.

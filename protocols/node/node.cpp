@@ -215,7 +215,7 @@ Node::Node(Env& env, Observer& observer, const NodeConfig& config)
 Node::~Node() = default;
 
 void Node::start() {
-  if (!impl_->error.empty()) return impl_->env.halt(impl_->error);
+  if (!impl_->error.empty()) return impl_->env.halt_with(HaltCode::misconfigured, impl_->error);
   if (impl_->bootstrap != nullptr) impl_->bootstrap->start();
   impl_->start_unless_bootstrapping();
 }

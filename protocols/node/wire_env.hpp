@@ -66,6 +66,9 @@ class WireEnv final : public Env {
     return machine_.random(label, what, attempt);
   }
   void halt(std::string_view reason) override { machine_.halt(reason); }
+  void halt_with(HaltCode code, std::string_view reason) override {
+    machine_.halt_with(code, reason);
+  }
 
  private:
   void learn(Address peer, WireFormat reads);

@@ -11,6 +11,7 @@
 
 #include "model/bytes.hpp"
 #include "model/fields.hpp"
+#include "model/halt_code.hpp"
 #include "model/ids.hpp"
 #include "model/node_map.hpp"
 #include "model/shared.hpp"
@@ -87,6 +88,10 @@ struct SnapshotRefused {
   // Else it is a sound one of a cluster that this server, as it is configured, cannot be part of.
   bool damaged = true;
   std::string why;
+
+  [[nodiscard]] HaltCode halt_code() const {
+    return damaged ? HaltCode::corrupt : HaltCode::misconfigured;
+  }
 };
 
 // Applied by every server in log order. Never calls back into Raft.

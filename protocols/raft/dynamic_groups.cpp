@@ -67,7 +67,7 @@ void Raft::open_group(GroupId id, StateMachine& machine, Incarnation after) {
   group.machine = &machine;
   if (group.image) {
     const auto taken = machine.restore(std::exchange(group.snapshot_file, {}));
-    if (!taken) return halt("raft: " + taken.error().why);
+    if (!taken) return halt(taken.error().halt_code(), "raft: " + taken.error().why);
   }
   group.core->set_identity(env_.now(), {self_, group.incarnation});
   links_are_stale_ = true;

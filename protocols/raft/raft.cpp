@@ -62,9 +62,9 @@ Raft::Group& Raft::insert(GroupId id) {
   return groups_.emplace(place, id, Group{})->second;
 }
 
-void Raft::halt(std::string_view reason) {
+void Raft::halt(HaltCode code, std::string_view reason) {
   halted_ = true;
-  env_.halt(reason);
+  env_.halt_with(code, reason);
 }
 
 // ---- Start -----------------------------------------------------------------------------------
@@ -79,7 +79,8 @@ void Raft::start() {
 
 void Raft::on_read(IoToken token, const IoDone& done) {
   CHECK_THAT(reads_left_ > 0);
-  if (done.status == IoStatus::failed) return halt("raft: a file cannot be read");
+  if (done.status == IoStatus::failed)
+    return halt(HaltCode::disk_failed, "raft: a file cannot be read");
   const GroupId id = group_of(token.value);
   if (id == kNoGroup) {
     log_found_ = done.status == IoStatus::ok;
@@ -93,7 +94,7 @@ void Raft::on_read(IoToken token, const IoDone& done) {
 void Raft::corrupt(std::string_view file, std::uint64_t offset, const std::string& what) {
   const std::string name = std::string(kComponentName) + "." + std::string(file);
   bus_.publish(fact::StorageCorrupt{.file = name, .offset = offset, .what = what});
-  halt(name + " is corrupt: " + what + "; restart this server on an empty disk");
+  halt(HaltCode::corrupt, name + " is corrupt: " + what + "; restart this server on an empty disk");
 }
 
 void Raft::recover() {
@@ -105,7 +106,7 @@ void Raft::recover() {
   // A log is born with a head.
   if (log_found_ && log_file_.empty()) return corrupt(kLogFile, 0, "it is empty");
   log_file_ = {};
-  if (recovered.damage && !recovered.damage->torn) {
+  if (recovered.damage && (!recovered.damage->torn || MUTANT("raft-torn-tail-corrupt"))) {
     return corrupt(kLogFile, recovered.damage->offset, recovered.damage->what);
   }
   if (recovered.damage) {
@@ -129,7 +130,7 @@ bool Raft::recover_group(GroupId id, Group& group, GroupLog log) {
   if (restored && founded) {
     const auto taken = group.machine->restore(restored->snapshot.state);
     if (!taken && !taken.error().damaged) {
-      halt(taken.error().why);
+      halt(HaltCode::misconfigured, taken.error().why);
       return false;
     }
     if (!taken) restored = tl::unexpected(taken.error().why);
@@ -276,12 +277,14 @@ void Raft::on_io(const IoDone& done) {
       return on_read(done.token, done);
     case Id::write_log: {
       // Env invariant 3: what is on the disk now is unknown; only a restart may look.
-      if (done.status != IoStatus::ok) return halt("raft: the log cannot be synced");
+      if (done.status != IoStatus::ok)
+        return halt(HaltCode::disk_failed, "raft: the log cannot be synced");
       log_.complete(done.token);
       return ready_ ? on_log_durable() : enter();
     }
     case Id::save_snapshot: {
-      if (done.status != IoStatus::ok) return halt("raft: a snapshot cannot be written");
+      if (done.status != IoStatus::ok)
+        return halt(HaltCode::disk_failed, "raft: a snapshot cannot be written");
       const GroupId id = group_of(done.token.value);
       Group& saved = group(id);
       saved.core->on_snapshot_saved(env_.now());
@@ -352,7 +355,8 @@ bool Raft::take_state(GroupId id, Group& group) {
     links_are_stale_ = true;
     if (const auto taken = group.machine->restore(*out.restore); !taken) {
       const std::string what = "raft: the snapshot of group " + std::to_string(id.value) + ": ";
-      halt(taken.error().damaged ? what + taken.error().why : taken.error().why);
+      halt(taken.error().halt_code(),
+           taken.error().damaged ? what + taken.error().why : taken.error().why);
       return false;
     }
     group.applied = core.snapshot_index();

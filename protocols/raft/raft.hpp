@@ -187,7 +187,7 @@ class Raft final : public Component, public Consensus {
   [[nodiscard]] Group* find(GroupId id);
   [[nodiscard]] const Group& group(GroupId id) const;
   [[nodiscard]] Group& group(GroupId id);
-  void halt(std::string_view reason);
+  void halt(HaltCode code, std::string_view reason);
 
   SubEnv env_;
   NodeBus& bus_;
@@ -221,8 +221,8 @@ class Raft final : public Component, public Consensus {
   wal::TailCheck tail_check_;
   NodeLinks links_;
   std::map<NodeId, std::vector<GroupId>> snapshot_queues_;  // by receiver, oldest first
-  bool links_are_stale_ = false;  // a configuration may have changed
-  std::uint32_t process_ = 0;     // see NodeHeartbeat; 0 until the first group is opened
+  bool links_are_stale_ = false;                            // a configuration may have changed
+  std::uint32_t process_ = 0;  // see NodeHeartbeat; 0 until the first group is opened
   Beats<Heartbeats> beats_;
   Beats<HeartbeatResponses> beat_answers_;
 };

@@ -47,10 +47,13 @@ void CatchUp::finish(PartitionId partition) {
   state = {.has_finished = true};
 }
 
-void CatchUp::abandon(PartitionId partition, const char* reason) {
+void CatchUp::abandon(PartitionId partition, fact::RepairFailed::Code code) {
   const State state = std::exchange(states_[partition.value], {});
   if (state.started) {
-    bus_.publish(fact::RepairFailed{partition, reason, state.rounds});
+    const char* const reason = code == fact::RepairFailed::Code::diverged
+                                   ? "its log has diverged from the primary's"
+                                   : "no longer an owner of the partition";
+    bus_.publish(fact::RepairFailed{partition, reason, state.rounds, code});
   }
   if (!is_fenced_ || !gate_.is_open(partition)) return;
   gate_.close(partition);

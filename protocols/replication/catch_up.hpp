@@ -32,7 +32,8 @@ class CatchUp {
   // The store has all that was committed when the catch-up began, or else when the process started.
   void finish(PartitionId partition);
   // The replica will not catch up, or the node no longer has one.
-  void abandon(PartitionId partition, const char* reason = "no longer an owner of the partition");
+  void abandon(PartitionId partition,
+               fact::RepairFailed::Code code = fact::RepairFailed::Code::cancelled);
 
  private:
   struct State {

@@ -56,6 +56,15 @@ bool allows_promotion(const Params& params) {
   return params.get<std::string>("acks") != "majority";
 }
 
+bool can_lead(const NodeOptions& options, const Params& params, const Candidates& nodes) {
+  const Settings settings = settings_of(options, params);
+  if (nodes.is_led) return true;
+  if (settings.failover == Failover::none) return nodes.is_last_running;
+  if (settings.acks == Acks::majority) return 2 * nodes.safe_running > nodes.safe;
+  if (settings.elects_any_replica() || settings.unclean) return nodes.running != 0;
+  return nodes.safe == 0 ? nodes.is_last_running : nodes.safe_running != 0;
+}
+
 std::string refuses(const NodeOptions& options, const Params& params) {
   const std::int64_t least = params.get<std::int64_t>("min_in_sync");
   const std::uint32_t copies = options.partitioning.replication;
@@ -123,16 +132,18 @@ std::vector<Condition> conditions() {
        .promises = {"acknowledged-writes-survive"},
        .missed = "`promote` can appoint a replica that lacks writes"},
       {.name = "kept-data",
-       .says = "no node loses data: none loses its disk, and none crashes with a periodic "
-               "store.fsync or without durable-log. With `min-in-sync: N`, acknowledged writes "
-               "survive if fewer than N nodes lose their data. This needs `acks: in-sync`, "
-               "`eligible: true`, `resume: false` and a `failover` other than `none`. With `acks: "
-               "majority`, a process crash is harmless",
+       .says =
+           "no node loses data: none loses its disk, and none crashes with a periodic "
+           "store.fsync or without durable-log. With `min-in-sync: N`, acknowledged writes "
+           "survive if fewer than N nodes lose their data. This needs `acks: in-sync`, "
+           "`eligible: true`, `resume: false`, a `failover` other than `none`, and that no node "
+           "overlooks damage to its disk. With `acks: majority`, a process crash is harmless",
        .met =
            [](const Terms& terms, const Params& params) {
              const Settings settings = settings_of(terms.node, params);
              const bool tolerates = settings.acks == Acks::in_sync && settings.eligible &&
-                                    !settings.resume && settings.failover != Failover::none;
+                                    !settings.resume && settings.failover != Failover::none &&
+                                    !terms.disks_lie;
              return lossy_nodes(terms, settings) < (tolerates ? settings.min_in_sync : 1);
            },
        .promises = {"acknowledged-writes-survive"},
@@ -147,8 +158,10 @@ std::vector<Condition> conditions() {
       {.name = "primary-available",
        .says = "at the end, a replica that may be elected is running, and so is a majority of the "
                "cluster",
-       .met = nullptr,
-       .promises = {"replicas-converge"}}};
+       .met = [](const Terms& terms, const Params&) { return terms.can_lead; },
+       .promises = {"replicas-converge"},
+       .missed =
+           "the partition has no primary and cannot elect one, or the cluster has no majority"}};
 }
 
 [[maybe_unused]] const bool registered = Replications::add(
@@ -227,7 +240,8 @@ std::vector<Condition> conditions() {
      .preload = &Log::preload,
      .replica_bytes = 2'000,
      .lease = &lease_of,
-     .allows_promotion = &allows_promotion});
+     .allows_promotion = &allows_promotion,
+     .can_lead = &can_lead});
 
 }  // namespace
 

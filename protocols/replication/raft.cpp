@@ -86,23 +86,26 @@ void force(ForcedCluster& cluster) {
 }
 
 std::vector<Condition> conditions() {
-  return {
-      {.name = "lease-clocks",
-       .says = "with `reads: lease`, no clock faults",
-       .met =
-           [](const Terms& terms, const Params& params) {
-             return terms.clocks_agree || reads_of(params) != Reads::lease;
-           },
-       .promises = {"linearizable"}},
-      {.name = "honest-disks",
-       .says = "no fault that corrupts a disk or loses its syncs",
-       .met = [](const Terms& terms, const Params& /*params*/) { return !terms.disks_lie; },
-       .promises = {"linearizable"}},
-      // A group whose logs are lost stops answering, which linearizability allows.
-      {.name = "intact-logs",
-       .says = "no node loses synced data",
-       .met = [](const Terms& terms, const Params& /*params*/) { return terms.disk_losses == 0; },
-       .promises = {"acknowledged-writes-survive", "replicas-converge"}}};
+  return {{.name = "lease-clocks",
+           .says = "with `reads: lease`, the rates of clocks differ by less than 10%",
+           .met =
+               [](const Terms& terms, const Params& params) {
+                 return terms.timers_agree || reads_of(params) != Reads::lease;
+               },
+           .promises = {"linearizable"}},
+          {.name = "honest-disks",
+           .says = "no fault that corrupts a disk or loses its syncs",
+           .met = [](const Terms& terms, const Params& /*params*/) { return !terms.disks_lie; },
+           .promises = {}},
+          // A group whose logs are lost stops answering, which linearizability allows.
+          {.name = "intact-logs",
+           .says = "a majority of each group's voters keeps its logs",
+           .met = [](const Terms& terms, const Params& /*params*/) { return terms.keeps_logs; },
+           .promises = {"acknowledged-writes-survive", "replicas-converge"}},
+          {.name = "leader-available",
+           .says = "at the end, a majority of the cluster and of each group's voters is running",
+           .met = [](const Terms& terms, const Params& /*params*/) { return terms.can_lead; },
+           .promises = {"replicas-converge"}}};
 }
 
 [[maybe_unused]] const bool registered = Replications::add(
@@ -147,7 +150,10 @@ std::vector<Condition> conditions() {
      .models = {"register", "cas-register"},
      .preload = &preload,
      .has_groups = true,
-     .replica_bytes = 6'000});
+     .replica_bytes = 6'000,
+     .can_lead = [](const NodeOptions&, const Params&, const Candidates& nodes) {
+       return nodes.has_voters;
+     }});
 
 }  // namespace
 

@@ -44,6 +44,17 @@ struct ForcedCluster {
   std::vector<DiskFile> files{};  // to replace, besides the identity and the cluster's snapshot
 };
 
+// The replicas of a partition that might lead it, at the end of a run.
+struct Candidates {
+  bool is_led = false;  // its newest leader still leads
+
+  bool has_voters = false;       // a majority of the voters of its own Raft group is running
+  bool is_last_running = false;  // the node that led it last
+  std::uint32_t running = 0;     // of its owners
+  std::uint32_t safe = 0;        // in sync, or eligible
+  std::uint32_t safe_running = 0;
+};
+
 struct ReplicationSpec {
   std::string_view name;
   std::string_view help;     // one line
@@ -71,6 +82,10 @@ struct ReplicationSpec {
   Duration (*lease)(const NodeOptions& options, const Params& params) = nullptr;
   // Whether an operator can appoint a leader. Null means no.
   bool (*allows_promotion)(const Params& params) = nullptr;
+  // Whether these settings let the partition have a leader. Null means that it needs none. A
+  // majority of the cluster is running.
+  bool (*can_lead)(const NodeOptions& options, const Params& params,
+                   const Candidates& candidates) = nullptr;
 };
 
 using Replications = Registry<ReplicationSpec>;

@@ -38,7 +38,7 @@ void Journal::start() {
 Journal::Progress Journal::on_io(const IoDone& done) {
   if (done.status == IoStatus::failed) {
     // Rebello et al. 2020: after a failed sync nobody knows what the disk holds. Never retried.
-    env_.halt("the store's disk failed");
+    env_.halt_with(HaltCode::disk_failed, "the store's disk failed");
     return Progress::none;
   }
   if (done.token == kReadSnapshot) {
@@ -120,8 +120,9 @@ void Journal::corrupt(std::string_view file, std::size_t offset, const std::stri
 }
 
 void Journal::misfit(std::string_view file, PartitionId partition) {
-  env_.halt("configured for fewer partitions than the disk is of: store." + std::string(file) +
-            " has " + to_name(partition));
+  env_.halt_with(HaltCode::misconfigured,
+                 "configured for fewer partitions than the disk is of: store." + std::string(file) +
+                     " has " + to_name(partition));
 }
 
 // It is replaced whole, so no crash explains what is wrong with it.

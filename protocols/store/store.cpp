@@ -29,7 +29,9 @@ struct Partition {
 
 std::uint32_t actors_of(const Record& record) {
   if (record.causality == nullptr) return 0;
-  return static_cast<std::uint32_t>(record.causality->clock.size());
+  const auto makes_dots = [](const auto& each) { return each.actor.life != kLifeOfWrites; };
+  return static_cast<std::uint32_t>(
+      std::ranges::count_if(record.causality->clock.entries(), makes_dots));
 }
 
 LogEntry note_entry(std::uint64_t seq, PartitionId partition, std::uint64_t number,
@@ -258,7 +260,9 @@ struct Store::Impl {
     if (options.versions != VersionScheme::dvv) return;
     const std::vector<RequestId> kept = origins_of(after);
     for (const Sibling& each : siblings_of(before)) {
-      bus.audit(write.context.covers(each.dot) == (std::ranges::count(kept, each.origin) == 0),
+      const bool is_covered =
+          write.context.covers(each.dot) || is_deleted_by_writer(each.origin, write.context);
+      bus.audit(is_covered == (std::ranges::count(kept, each.origin) == 0),
                 "a write replaces exactly the siblings that its context covers");
     }
   }
@@ -313,6 +317,7 @@ bool Store::ready() const {
 StoreWrite Store::put(PartitionId id, const Record& record, MergeRule rule,
                       fact::WriteCause cause) {
   const bool blind = MUTANT("sync-blind-merge") && cause == fact::WriteCause::repair;
+  if (MUTANT("store-drops-write") && record.key == "key-5") return {.seq = last_sequence()};
   const std::optional<Record> known = get(id, record.key);
   if (rule == MergeRule::overwrite || blind) return impl_->write(id, Record(record), known, cause);
   Merged merged = merge(impl_->rules, known ? &*known : nullptr, record);

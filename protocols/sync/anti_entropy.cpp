@@ -5,6 +5,7 @@
 
 #include "model/check.hpp"
 #include "model/random.hpp"
+#include "protocols/node/component.hpp"
 #include "protocols/sync/promises.hpp"
 
 namespace rejoin {
@@ -63,6 +64,7 @@ void AntiEntropy::schedule() {
         uniform(manager_.random(options_.name, period_++, 0), {Duration::zero(), options_.jitter});
   }
   manager_.arm(*this, kPassTimer, manager_.now() + wait);
+  manager_.bus().publish(fact::PassScheduled{wait});
 }
 
 void AntiEntropy::on_timer(std::uint64_t /*number*/) {
@@ -249,11 +251,12 @@ Condition passes() {
       .says =
           "periodic passes over all partitions are frequent enough to compare all replicas "
           "before the run ends: (copies - 1) * (period + jitter) is within limits.settle-quiet, "
-          "and peer is in-turn if there are more than two copies",
+          "peer is in-turn if there are more than two copies, and a majority of the cluster runs",
       .met =
           [](const Terms& terms, const Params& params) {
             const Duration period = params.get<Duration>("period");
             const std::int64_t others = terms.node.partitioning.replication - 1;
+            if (!terms.can_lead) return false;
             if (others > 1 && params.get<std::string>("peer") == "random") return false;
             return period > Duration::zero() && params.get<std::int64_t>("visits") == 0 &&
                    (period + params.get<Duration>("jitter")) * others <= terms.settle_quiet;

@@ -82,22 +82,28 @@ class Mechanism {
 };
 
 // The settings of a run and the effects of its faults, which decide the conditions of guarantees.
+// The effects are those on one partition, between two of its complete repairs.
 struct Terms {
   const NodeOptions& node;
   // With the weakest level of any write, and of any read that a coordinator serves.
   const ClientOptions& client;
-  bool clocks_agree = true;   // no fault of the run is about clocks
+  bool clocks_agree = true;   // they cannot have stamped a write as older than an earlier one
   bool direct_reads = false;  // some read asks one node, and no coordinator
   bool owners_change = true;  // there are more nodes than copies
   Duration under_way = 15s;   // what was sent arrives so much later, or never
   // For how long nothing may have been repaired when the end of a run is judged.
   Duration settle_quiet = 2s;
-  // How many different nodes crash or restart, lose power, or lose synced data.
+  // How many different replicas crash or restart, lose unsynced data, or lose synced data.
   std::uint32_t crashes = 0;
   std::uint32_t power_losses = 0;
   std::uint32_t disk_losses = 0;
-  bool disks_lie = false;  // some of those losses are not wipes, so a node may not notice them
+  bool disks_lie = false;      // some of those losses are not wipes, so a node may not notice them
   bool has_promotion = false;  // an operator appoints a primary
+  bool keeps_majority = true;  // more than half of the replicas keep their data and stay members
+  bool keeps_logs = true;      // so many voters of the partition's Raft group keep their logs
+  bool timers_agree = true;    // the rates of the nodes' monotonic clocks differ by less than 10%
+  bool clocks_are_close = true;  // and no two wall clocks differ by half a client's try-timeout
+  bool can_lead = true;          // at the end, the cluster and the partition can have their leaders
 };
 
 // Something that a promise takes. For each there is a scenario that shows what breaks without it.

@@ -112,7 +112,9 @@ Condition versions() {
 // the older one: no majority, repair or consensus about data sees that.
 Condition agreeing_clocks() {
   return {.name = "agreeing-clocks",
-          .says = "clocks agree, if the versions or the conflict rule use them",
+          .says =
+              "writes of a key are further apart than the clocks differ, if the versions or the "
+              "conflict rule use them",
           .met =
               [](const Terms& terms, const Params& /*params*/) {
                 const StoreOptions& store = terms.node.store;
@@ -154,20 +156,22 @@ Condition covering_sources() {
           .promises = about_places()};
 }
 
-// Who has lost its disk counts as away until it is repaired.
+// A replica that is only down or cut off returns with its data.
 Condition majority() {
-  return {
-      .name = "majority",
-      .says =
-          "a majority of the replicas is always reachable, and has kept its data or been repaired",
-      .met = nullptr,
-      .promises = about_places()};
+  return {.name = "majority",
+          .says =
+              "between two complete repairs, a majority of the replicas keeps its data and stays "
+              "in the cluster",
+          .met = [](const Terms& terms, const Params&) { return terms.keeps_majority; },
+          .promises = about_places()};
 }
 
 // A replica that has lost unsynced writes still counts itself among those that hold them.
 Condition synced_writes() {
   return {.name = "synced-writes",
-          .says = "store.fsync is always, or no node loses power; a process crash is harmless",
+          .says =
+              "store.fsync is always, or no power loss drops unsynced writes; a process crash is "
+              "harmless",
           .met =
               [](const Terms& terms, const Params&) {
                 return terms.node.store.fsync == Duration::zero() || terms.power_losses == 0;

@@ -37,7 +37,8 @@ bool RepairQueue::is_mine(const RepairRequest& request) const {
 
 void RepairQueue::add(RepairRequest request) {
   if (!is_mine(request)) {
-    context_.bus.publish(fact::RepairFailed{request.partition, "not an owner of the partition"});
+    context_.bus.publish(fact::RepairFailed{request.partition, "not an owner of the partition", 0,
+                                            fact::RepairFailed::Code::cancelled});
     return tell_ended(request);
   }
   Wanted wanted{.request = std::move(request),
@@ -67,7 +68,8 @@ void RepairQueue::abandon(PartitionId partition, std::string_view reason) {
     ended.push_back(std::move(at->second.wanted.request));
     const std::uint64_t rounds = at->second.rounds;
     active_.erase(at);
-    context_.bus.publish(fact::RepairFailed{partition, std::string(reason), rounds});
+    context_.bus.publish(fact::RepairFailed{partition, std::string(reason), rounds,
+                                            fact::RepairFailed::Code::cancelled});
     schedule(context_.env.now());
   }
   for (const RepairRequest& request : ended) tell_ended(request);

@@ -42,6 +42,14 @@ const VersionVector& clock_of(const Record& record) {
   return record.causality == nullptr ? kNone : record.causality->clock;
 }
 
+// The delete itself may have been forgotten, and a record needs one sibling.
+void drop_deleted_tries(Siblings& siblings, const VersionVector& clock) {
+  const auto is_deleted = [&](const Sibling& each) {
+    return is_deleted_by_writer(each.origin, clock);
+  };
+  if (!std::ranges::all_of(siblings, is_deleted)) std::erase_if(siblings, is_deleted);
+}
+
 const Sibling* find_dot(const Siblings& siblings, const Dot& dot) {
   const auto at = std::find_if(siblings.begin(), siblings.end(),
                                [&dot](const Sibling& each) { return each.dot == dot; });
@@ -124,6 +132,7 @@ Merged merge_causal(const VersionRules& rules, const Record& mine, const Record&
                                                          : newer_side_or_both(mine, theirs);
   VersionVector clock = clock_of(mine);
   clock.merge(clock_of(theirs));
+  drop_deleted_tries(siblings, clock);
   put_in_order(siblings);
   Merged merged;
   merged.lost = newly_hidden(rules, &mine, siblings);
@@ -177,8 +186,9 @@ Merged update(const VersionRules& rules, const Key& key, const Record* mine,
   VersionVector clock;
   if (mine != nullptr) {
     siblings = siblings_of(*mine);
-    if (holds(siblings, write.origin)) return {.record = *mine, .changed = false, .lost = {}};
     clock = clock_of(*mine);
+    if (holds(siblings, write.origin) || is_deleted_by_writer(write.origin, clock))
+      return {.record = *mine, .changed = false, .lost = {}};
   }
   if (rules.scheme == VersionScheme::dvv) {
     std::erase_if(siblings, [&](const Sibling& each) {
@@ -194,6 +204,7 @@ Merged update(const VersionRules& rules, const Key& key, const Record* mine,
                       .version = write.version,
                       .origin = write.origin,
                       .dot = rules.scheme == VersionScheme::dvv ? dot : Dot{}});
+  drop_deleted_tries(siblings, clock);
   put_in_order(siblings);
   Merged merged{.record = {}, .changed = true, .lost = {}};
   merged.lost = newly_hidden(rules, mine, siblings);

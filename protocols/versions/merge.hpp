@@ -14,6 +14,7 @@
 //    was shown the chosen one replaces all; whom it leaves there is in `lost`, once.
 // 3. Under dotted version vectors a write replaces exactly what its context covers. Under plain
 //    version vectors a context that does not cover all of the record replaces nothing of it.
+// 4. Under both, a client's delete replaces every try of its own earlier writes (writes_of).
 //
 // Not here: where records are stored, and when.
 #pragma once

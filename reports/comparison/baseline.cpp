@@ -15,8 +15,12 @@ namespace {
 // The metrics whose definition has been corrected since the baseline was saved.
 std::vector<std::string> corrected_since(const ComparisonBaseline& baseline) {
   std::vector<std::string> out;
-  if (baseline.older_metrics) out = {"converged_after_ns", "min_copies"};
-  if (baseline.simulation_version < 2) out.emplace_back("lost_writes");
+  if (baseline.older_metrics) out.emplace_back("converged_after_ns");
+  if (baseline.older_metrics || baseline.simulation_version < 9) out.emplace_back("min_copies");
+  if (baseline.simulation_version < 9) {
+    out.insert(out.end(), {"conflicts_lost", "lost_writes", "missing_keys", "missing_reads",
+                           "phantom_reads", "resurrections", "stale_reads"});
+  }
   if (baseline.metrics_version < 3) {
     out.insert(out.end(), {"operations_per_s", "redundant_after_ns", "repair_latency_p99_ns",
                            "unavailable_ns"});

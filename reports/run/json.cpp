@@ -31,6 +31,12 @@ Json violation_json(const RunRecord& record, const Violation& violation) {
                       violation);
 }
 
+Json excused_json(const RunRecord& record, const Violation& violation) {
+  Json out = violation_json(record, violation);
+  out["excuse"] = violation.excuse;
+  return out;
+}
+
 Json diagnosis_json(const RunRecord& record, const std::string& entry) {
   const Diagnosis found = record.diagnosis_of(entry);
   return {{"code", found.code}, {"fields", found.fields}, {"says", entry}, {"seed", record.seed}};
@@ -46,8 +52,14 @@ Json transition_json(const RunRecord& record, const Transition& step) {
                                  {"leader", node.leader}};
     if (node.primary) nodes[to_name(node.node)]["primary"] = true;
   }
-  return {{"at_ns", ns(step.at)}, {"completed_ns", ns(step.completed)}, {"label", step.label},
-          {"what", step.what},    {"nodes", std::move(nodes)},          {"seed", record.seed}};
+  return {{"at_ns", ns(step.at)},
+          {"completed_ns", ns(step.completed)},
+          {"label", step.label},
+          {"what", step.what},
+          {"nodes", std::move(nodes)},
+          {"seed", record.seed},
+          {"lost_writes", step.lost_writes},
+          {"unavailable_writes", step.unavailable_writes}};
 }
 
 Json read_json(const RunRecord& record, const ReadRecord& read) {
@@ -57,6 +69,7 @@ Json read_json(const RunRecord& record, const ReadRecord& read) {
           {"via", or_null(op.via.is_none() ? op.served_by : op.via)},
           {"result", result_name(op)},
           {"stale", read.stale},
+          {"at_non_owner", read.is_at_non_owner},
           {"returned_ns", or_null(op.returned)},
           {"value", op.result == ResultKind::value ? Json(op.value) : Json()},
           {"expected_value", or_null(read.expected_value)},
@@ -139,6 +152,7 @@ Json file_json(const std::vector<RunRecord>& trials) {
               {"messages", sums.messages},
               {"bytes", sums.bytes}};
   out["violations"] = all(&RunRecord::violations, violation_json);
+  out["excused"] = all(&RunRecord::excused, excused_json);
   out["unmet"] = all(&RunRecord::unmet, as_it_is);
   for (const std::string& miss : measured_misses(trials)) {
     if (trials.size() > 1) out["unmet"].push_back(miss);

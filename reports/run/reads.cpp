@@ -149,6 +149,12 @@ bool is_wrong(const ReadRecord& read) {
   return read.stale || !read.expected_value.empty() || !read.why.empty();
 }
 
+std::vector<ReadRecord>::const_iterator first_wrong_read(const RunRecord& record) {
+  const auto real = std::ranges::find_if(
+      record.reads, [](const ReadRecord& read) { return is_wrong(read) && !read.is_at_non_owner; });
+  return real != record.reads.end() ? real : std::ranges::find_if(record.reads, is_wrong);
+}
+
 std::string read_sentence(const ReadRecord& read) {
   const Operation& op = read.operation;
   const std::string step = op.label.empty() ? "" : " (" + op.label + ")";
@@ -162,6 +168,7 @@ void put_reads(Page& page, const RunRecord& record) {
   for (const ReadRecord& read : record.reads) {
     (is_wrong(read) ? wrong : is_answered(read) ? right : unanswered).push_back(&read);
   }
+  std::ranges::stable_sort(wrong, {}, &ReadRecord::is_at_non_owner);
   if (!wrong.empty()) {
     page.section(
         fmt::format("Wrong reads: {} of {}", grouped(wrong.size()), grouped(record.reads.size())));

@@ -343,9 +343,9 @@ Json head_json(const RunRecord& record, const RunPageOptions& options) {
 }  // namespace
 
 std::string verdict_sentence(const RunRecord& record) {
+  const std::string detail = record.reason.field("detail");
   // The JSON keeps the released wording, `broke`.
   if (record.reason.code == "violated") {
-    const std::string detail = record.reason.field("detail");
     return "violated " + record.reason.field("invariants") + (detail.empty() ? "" : ": " + detail);
   }
   if (record.verdict != Verdict::pass || record.violations.empty()) return record.verdict_says;
@@ -361,7 +361,8 @@ std::string verdict_sentence(const RunRecord& record) {
         "the " + (known == kFailures.end() ? violation.invariant + " violation" : known->second);
     if (std::ranges::count(failures, name) == 0) failures.push_back(name);
   }
-  return "reproduced " + join_words(failures) + " that it expects";
+  return "reproduced " + join_words(failures) + " that it expects" +
+         (detail.empty() ? "" : ", " + detail);
 }
 
 std::string result_name(const Operation& operation) {

@@ -24,6 +24,8 @@ void put_timeline(Page& page, const RunRecord& record);
 
 void put_reads(Page& page, const RunRecord& record);
 [[nodiscard]] bool is_wrong(const ReadRecord& read);
+// The first wrong read, or the end. One at a node that does not own its key is the last resort.
+[[nodiscard]] std::vector<ReadRecord>::const_iterator first_wrong_read(const RunRecord& record);
 // `At 58.866s (T5) node-3, read directly, answered NOT FOUND for key-125.`
 [[nodiscard]] std::string read_sentence(const ReadRecord& read);
 

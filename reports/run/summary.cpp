@@ -59,7 +59,7 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
   }
   const ViolationGroups groups = by_invariant(record.violations);
   const bool unexpected = !groups.empty() && !groups.begin()->first.first;
-  const auto read = std::ranges::find_if(record.reads, is_wrong);
+  const auto read = first_wrong_read(record);
   const auto is_of_read = [&](const Violation& violation) {
     const auto id = violation.fields.find("read");
     return read != record.reads.end() && id != violation.fields.end() &&
@@ -94,6 +94,11 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
       screen.add(line, {.paint = Paint::dim, .indent = 2, .is_detail = true});
     }
   }
+  const auto is_at_end = [](const Violation& each) {
+    return !each.expected && each.fields.contains("waited_ns");
+  };
+  if (std::ranges::any_of(record.violations, is_at_end))
+    screen.add("Recovery: " + record.recovery + ".", style);
   for (const std::string& missed : record.unmet) {
     if (missed != record.verdict_says) screen.add("Missed expectation: " + missed, style);
     add_why(missed);

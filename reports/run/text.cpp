@@ -135,9 +135,8 @@ Cell invariant_outcome(const RunRecord& record, const std::string& invariant,
 
 // What a trace is best narrowed to.
 std::string trace_filter(const RunRecord& record) {
-  for (const ReadRecord& read : record.reads) {
-    if (read.stale) return " key=" + read.operation.key;
-  }
+  if (const auto read = first_wrong_read(record); read != record.reads.end())
+    return " key=" + read->operation.key;
   const RunTransactions index(record);
   for (const Violation& violation : record.violations) {
     if (index.is_of_model(violation)) return std::string(kOperationsFilter);

@@ -64,10 +64,14 @@ std::vector<Cell> step_cells(const RunRecord& record, const Transition& step) {
   const bool wrong = std::ranges::any_of(record.reads, [&step](const ReadRecord& read) {
     return read.stale && read.operation.label == step.label;
   });
+  std::string what = step.what;
+  if (step.lost_writes != 0) what += "; lost: " + counted(step.lost_writes, "key");
+  if (step.unavailable_writes != 0)
+    what += "; unavailable: " + counted(step.unavailable_writes, "key");
   // The JSON keeps the released label.
   return {{step.label == "last phase" ? "recovery phase" : step.label, Paint::strong},
           {to_seconds_text(step.at)},
-          {step.what, wrong ? Paint::bad : Paint::plain}};
+          {std::move(what), wrong ? Paint::bad : Paint::plain}};
 }
 
 Table small_table(const RunRecord& record) {
@@ -212,7 +216,7 @@ Table timeline_table(const RunRecord& record) {
 std::ptrdiff_t focus_of(const RunRecord& record) {
   MonotonicTime at = MonotonicTime::max();
   const ViolationGroups groups = by_invariant(record.violations);
-  const auto read = std::ranges::find_if(record.reads, is_wrong);
+  const auto read = first_wrong_read(record);
   if (read != record.reads.end()) at = read->operation.invoked;
   if (!groups.empty() && (read == record.reads.end() || !groups.begin()->first.first)) {
     at = groups.begin()->second.front()->at;
@@ -232,7 +236,7 @@ std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
   std::ranges::stable_sort(
       order, {}, [focus](std::size_t i) { return i <= focus ? focus - i : 3 * (i - focus); });
   std::string why;
-  const auto read = std::ranges::find_if(record.reads, is_wrong);
+  const auto read = first_wrong_read(record);
   if (read != record.reads.end()) why = read->why;
   for (const auto& [failure, cause] : record.causes) why += " " + cause;
   const auto mentions = [&why](const std::string& text) {

@@ -11,4 +11,4 @@ timeline:
 check: [replicas-converge, no-stale-read]
 expect:
   violates: [replicas-converge, no-stale-read]
-  metrics: { lost-writes: { equals: 0 }, stale-keys: { at-least: 3 } }
+  metrics: { lost-writes: { equals: 3 }, stale-keys: { at-least: 3 } }

@@ -13,5 +13,6 @@ timeline:
   - { label: restart, restart: node-2 }
   - { label: back, when: { joined: node-2 } }
   - { label: repaired, when: { quiet: 2s }, read: { keys: key-1..key-20, via: node-2, direct: true }, expect: value }
+check: [acknowledged-writes-survive, no-duplicate-nodes, no-unexplained-halt, one-map-an-epoch, raft-election-safety, raft-state-machine-safety]
 expect:
   metrics: { members-removed: { equals: 1 } }

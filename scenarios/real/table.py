@@ -48,9 +48,9 @@ def run(file: Path) -> tuple[dict, str] | None:
 
 
 def lost(record: dict) -> str:
-    if any(read["result"] in ("value", "not-found") for read in record["reads"]):
-        return str(record["metrics"]["lost_writes"])
-    return "not readable"
+    """The keys whose last read missed an acknowledged write. The scenarios need not read every replica."""
+    last = {read["key"]: read["stale"] for read in record["reads"] if read["result"] in ("value", "not-found")}
+    return str(sum(last.values())) if last else "not readable"
 
 
 def main(systems: list[str]) -> int:

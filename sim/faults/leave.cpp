@@ -45,7 +45,7 @@ std::string says(const Params& params) {
                  .values = {{"target", "{ pick: [random, member, leader] }"},
                             {"keep_replicas", "true"},
                             {"timeout", "10s"}}},
-     .traits = {.removes_member = true},
+     .traits = {.removes_member = true, .drains = true},
      .example = "timeline:\n  - { leave: node-3 }"});
 
 }  // namespace

@@ -42,7 +42,7 @@ void on_report(Orders& orders, const FactSource& source, const Fact& fact) {
              logged->details.at("node") == to_name(node);
     };
     // A leader that removes itself exits before it can answer.
-    if ((halted != nullptr && source.node == node && is_departure(halted->reason)) ||
+    if ((halted != nullptr && source.node == node && halted->code == HaltCode::departed) ||
         is_logged(kMemberDeparted)) {
       ++orders.departed;
       return true;

@@ -46,6 +46,7 @@ std::string says(const Params& params) {
      .says = says,
      .nemesis = {.exempt = "a misconfigured node stays down until an operator fixes it, which is "
                            "the same as a crash"},
+     .traits = {.reconfigures = true},
      .example = "timeline:\n"
                 "  - { reconfigure: { target: node-3, partitions: 32 } }"});
 

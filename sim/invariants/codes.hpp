@@ -15,5 +15,7 @@ inline constexpr const char* kCodeNoAnswer = "no-answer";
 // The only field that is part of the signature. It distinguishes failures with one code, and must
 // come from outside rejoin: the text of a user's assertion, the name of a signal.
 inline constexpr const char* kFieldCause = "cause";
+// `false` if the violation is a direct read at a node that does not own the key; otherwise absent.
+inline constexpr const char* kFieldOwner = "owner";
 
 }  // namespace rejoin::sim

@@ -8,12 +8,17 @@
 //    `expect`).
 // 3. A violation is reported once per (invariant, node, key), with evidence a stranger can follow,
 //    and at most kViolationsMax by one invariant; the rest is counted.
+// 4. Excused violations, and reads at nodes that do not own their keys, have limits of their own,
+// so
+//    they never take the place of another violation.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -25,6 +30,7 @@
 #include "model/registry.hpp"
 #include "model/run_record.hpp"
 #include "sim/invariants/codes.hpp"
+#include "sim/invariants/excuses.hpp"
 #include "sim/invariants/world.hpp"
 
 namespace rejoin::sim {
@@ -42,6 +48,21 @@ struct FactEvent {
   const Fact& told;  // as it was published; the same one, unless it says what is not so
 };
 
+// The part of a run that a violation concerns. Only faults in it can withdraw a guarantee.
+struct Subject {
+  std::optional<RequestId> write{};  // that was lost or missed; gives `key` and `since`
+  Key key{};                         // default: that of the finding; empty means all partitions
+  MonotonicTime since{};
+  std::optional<FactTime> until{};  // default: when it is reported
+};
+
+// Whether a violation counts.
+struct Ruling {
+  const Excuse* excuse = nullptr;
+  bool is_guaranteed = false;
+  bool is_at_non_owner = false;
+};
+
 // What a plugin reports: what `says` and `evidence` are is told at Violation.
 struct Finding {
   NodeId node{};  // none when it concerns no single node
@@ -55,6 +76,8 @@ struct Finding {
   Diagram diagram{};
   std::string premise{};
   std::string role{};  // if the node has been through more since then
+  Subject subject{};
+  const Excuse* excuse = nullptr;  // one that the checker has verified
 };
 
 struct ReplicaReads;  // sim/invariants/replica_reads.hpp
@@ -72,12 +95,19 @@ struct Aftermath {
   std::vector<NodeId> without_data{};  // nodes with a capacity of 0
   // These two are known from the start. Whether messages from one node to another are cut off now:
   std::function<bool(NodeId, NodeId)> is_cut{};
-  Duration lease{};  // ReplicationSpec::lease
+  Duration lease{};         // ReplicationSpec::lease
   bool syncs_late = false;  // store.fsync is periodic
+  Duration sync_period{};
   bool logs_first = false;  // writes are durable in a Raft log, before any store has them
   Duration election{};      // the longest election timeout
   std::function<bool()> has_faults{};  // whether any that lasts is in force, apart from crashes
   const ReplicaReads* replica_reads = nullptr;  // null unless the replicas were read at the end
+
+  // With a periodic sync: when the node's unsynced changes have to be on its disk.
+  [[nodiscard]] MonotonicTime sync_deadline(const ShadowNode& node) const {
+    return std::max(node.unsynced_since, recovery_began) +
+           std::min<Duration>(sync_period, 24h * 365) + 1s;
+  }
 };
 
 class Invariant {
@@ -93,8 +123,8 @@ class Invariant {
   // `world` has not yet absorbed this fact in before(), and has in after().
   virtual void before(const FactEvent& /*fact*/, const World& /*world*/) {}
   virtual void after(const FactEvent& /*fact*/, const World& /*world*/) {}
-  // During the recovery phase: at_end would fail now, but the system has until this time. The run
-  // goes on until then, even beyond limits.settle. Asked again after each fact.
+  // For an invariant with a time bound of its own: at_end would fail now, but the system has until
+  // this time. The recovery phase does not end before it.
   [[nodiscard]] virtual MonotonicTime waits_until(const World& /*world*/) const { return {}; }
   // Once, when the run has settled.
   virtual void at_end(const World& /*world*/, MonotonicTime /*at*/, std::uint64_t /*event*/) {}
@@ -108,13 +138,22 @@ class Invariant {
   [[nodiscard]] virtual std::string why_vacuous() const { return {}; }
   // What some run of a search has to reach, and how often this one did: see is_search_goal.
   [[nodiscard]] virtual std::map<std::string, std::uint64_t> search_goals() const { return {}; }
-  // Whether only a leader can bring about what at_end checks. It is then not called if the voters
-  // have lost their majority for good.
+  // Whether only a leader can bring about what at_end checks. Its violations are then excused if
+  // the voters have lost their majority for good.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
   // At the start, when the recovery phase begins, and before at_end.
   void know(const Aftermath& aftermath) { aftermath_ = aftermath; }
   [[nodiscard]] bool has_replica_reads() const { return aftermath_.replica_reads != nullptr; }
-  // `invariant` is left empty: the name is the registry's.
+  // Without an arbiter, only the checker's own excuses apply.
+  using Arbiter = std::function<Ruling(const Subject& subject, const std::string& premise)>;
+  void set_arbiter(Arbiter arbiter) { arbiter_ = std::move(arbiter); }
+  // Calls at_end. With an excuse, nothing that it checks or finds counts.
+  void finish(const World& world, FactTime end, const Excuse* excuse);
+  [[nodiscard]] const std::vector<Violation>& excused() const { return excused_; }
+  [[nodiscard]] const std::map<std::string_view, std::uint64_t>& excuses_used() const {
+    return excuses_used_;
+  }
+  // Those that count. `invariant` is left empty: the name is the registry's.
   [[nodiscard]] const std::vector<Violation>& violations() const { return violations_; }
   // Of what was reported since the last call: what its nodes have been through.
   void note_roles(const World& world) {
@@ -127,9 +166,15 @@ class Invariant {
   }
   // Violations beyond kViolationsMax, which were not kept.
   [[nodiscard]] std::uint64_t suppressed() const { return suppressed_; }
+  // One that stands for all of them.
+  [[nodiscard]] const Violation& rest() const { return rest_; }
 
  protected:
-  void count_judgement(std::uint64_t count = 1) { judged_ += count; }
+  void count_judgement(std::uint64_t count = 1) { judged_ += final_excuse_ == nullptr ? count : 0; }
+  // For a checker that sums up several subjects in one finding.
+  [[nodiscard]] Ruling rule(const Subject& subject, const std::string& premise = {}) const {
+    return arbiter_ ? arbiter_(subject, premise) : Ruling{};
+  }
   // For a check that has run out of its budget. The verdict is UNKNOWN, unless something fails.
   void leave_undecided(std::string why) {
     if (undecided_.empty()) undecided_ = std::move(why);
@@ -141,32 +186,14 @@ class Invariant {
   }
   // True when nothing was reported for (node, key) yet: ask before gathering evidence.
   [[nodiscard]] bool is_new(NodeId node, const Key& key) const {
-    return !reported_.contains({node, key});
+    return !reported_.front().contains({node, key});
   }
   // Even if something was reported for its node and key.
   void report_another(const FactEvent& event, Finding finding) {
-    reported_.erase({finding.node, finding.key});
+    for (auto& each : reported_) each.erase({finding.node, finding.key});
     report(event.at, event.event, std::move(finding));
   }
-  void report(MonotonicTime at, std::uint64_t event, Finding finding) {
-    if (!reported_.insert({finding.node, finding.key}).second) return;
-    if (violations_.size() >= kViolationsMax) {
-      ++suppressed_;
-      return;
-    }
-    Violation& violation = violations_.emplace_back();
-    violation.at = at;
-    violation.event = event;
-    violation.node = finding.node;
-    violation.key = std::move(finding.key);
-    violation.says = std::move(finding.says);
-    violation.evidence = std::move(finding.evidence);
-    violation.code = finding.code.empty() ? kCodeUnspecified : std::move(finding.code);
-    violation.fields = std::move(finding.fields);
-    violation.diagram = std::move(finding.diagram);
-    violation.premise = std::move(finding.premise);
-    violation.role = std::move(finding.role);
-  }
+  void report(MonotonicTime at, std::uint64_t event, Finding finding);
   // For a checker that limits and groups its violations itself.
   void report(Violation violation) { violations_.push_back(std::move(violation)); }
   void report(const FactEvent& fact, Finding finding) {
@@ -180,7 +207,13 @@ class Invariant {
   std::uint64_t suppressed_ = 0;
   std::vector<Violation> violations_;
   std::size_t noted_ = 0;
-  std::set<std::pair<NodeId, Key>> reported_;
+  std::array<std::set<std::pair<NodeId, Key>>, 3> reported_;  // real, at non-owners, excused
+  std::vector<Violation> excused_;
+  std::map<std::string_view, std::uint64_t> excuses_used_;
+  Violation rest_;
+  Arbiter arbiter_;
+  std::optional<std::uint64_t> final_event_;  // during at_end
+  const Excuse* final_excuse_ = nullptr;
   Aftermath aftermath_;
   std::string undecided_;
 };
@@ -188,12 +221,15 @@ class Invariant {
 struct InvariantTraits {
   bool keeps_history = false;  // it needs memory for every operation
   bool finds_lost_writes = false;
-  // As a guarantee, it does not fail a file that expects the violation of another invariant.
+  // As a guarantee, it does not fail a file that expects another invariant to report the same
+  // thing.
   bool yields_to_expected = false;
-  bool needs_audit = false;  // it reads facts that the built-in nodes publish only on request
-  bool names_cause = false;  // a violation is a mistake in the code, and not a symptom of one
-  bool reads_replicas = false;  // for real programs, it needs Aftermath::replica_reads
+  bool needs_audit = false;        // it reads facts that the built-in nodes publish only on request
+  bool names_cause = false;        // a violation is a mistake in the code, and not a symptom of one
+  bool reads_replicas = false;     // for real programs, it needs Aftermath::replica_reads
   bool needs_no_recovery = false;  // its violations at the end count even in an unsettled run
+  bool survives_twin = false;      // as a guarantee, although a twin takes writes
+  bool is_implicit = false;  // reports name it only if it is violated, or if the file names it
 };
 
 struct InvariantSpec {

@@ -54,6 +54,8 @@ void Judges::begin_anew() {
       continue;
     old.is_retired = true;
     Judge fresh{old.name, old.spec->make(old.params), old.spec, old.params};
+    fresh.invariant->know(aftermath_);
+    if (arbiter_) connect(fresh);
     judges_.insert(judges_.begin() + static_cast<std::ptrdiff_t>(++i), std::move(fresh));
   }
   index_interests();
@@ -64,9 +66,15 @@ std::optional<Fact> Judges::corrected(const Fact& told) const {
   const Operation& operation = returned->operation;
   const std::optional<MonotonicTime> invoked = world_.invoked_at(operation.id);
   std::optional<Answer> answer = belied(operation, world_);
-  if (!answer && invoked.value_or(operation.invoked) == operation.invoked) return std::nullopt;
+  const auto is_hidden = [&](RequestId id) {
+    return operation.result == ResultKind::value && world_.is_delete(id);
+  };
+  if (!answer && invoked.value_or(operation.invoked) == operation.invoked &&
+      std::ranges::none_of(operation.observed, is_hidden))
+    return std::nullopt;
   fact::OperationReturned out = *returned;
   if (answer) out.operation.observed = std::move(answer->observed);
+  std::erase_if(out.operation.observed, is_hidden);
   if (invoked) out.operation.invoked = *invoked;
   return out;
 }
@@ -85,6 +93,8 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
     if (world_.clusters().successions() != successions) begin_anew();
     return fact;
   }
+  const auto* const returned = std::get_if<fact::OperationReturned>(&told);
+  read_ = is_return && is_answered_read(returned->operation) ? &returned->operation : nullptr;
   const FactEvent shown{at, event, source, fact, told};
   const bool is_hidden =
       world_.clusters().is_foreign(source.node) && !Clusters::kOfMachine.contains(fact.index());
@@ -102,33 +112,47 @@ const Fact& Judges::judge(MonotonicTime at, std::uint64_t event, const FactSourc
     invariant->after(shown, world_);
     invariant->note_roles(world_);
   }
+  read_ = nullptr;
   if (world_.clusters().successions() != successions) begin_anew();
   return fact;
 }
 
+void Judges::set_arbiter(Arbiter arbiter) {
+  arbiter_ = std::move(arbiter);
+  for (Judge& judge : judges_) connect(judge);
+}
+
+void Judges::connect(Judge& judge) {
+  judge.invariant->set_arbiter(
+      [this, name = judge.name](const Subject& subject, const std::string& premise) {
+        Ruling ruling = arbiter_(name, subject, premise, read_);
+        ruling.is_at_non_owner = read_ != nullptr && world_.is_at_non_owner(*read_);
+        return ruling;
+      });
+}
+
 void Judges::inform(const Aftermath& aftermath) {
+  aftermath_ = aftermath;
   for (const Judge& judge : judges_) judge.invariant->know(aftermath);
 }
 
-MonotonicTime Judges::waits_until() {
-  if (std::exchange(asked_at_, world_.order()) == world_.order()) return waits_until_;
-  waits_until_ = {};
+MonotonicTime Judges::waits_until() const {
+  MonotonicTime latest{};
   for (const Judge& judge : judges_) {
-    if (judge.is_retired) continue;
-    waits_until_ = std::max(waits_until_, judge.invariant->waits_until(world_));
+    if (!judge.is_retired) latest = std::max(latest, judge.invariant->waits_until(world_));
   }
-  return waits_until_;
+  return latest;
 }
 
 void Judges::at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath) {
   CHECK_THAT(!ended_);
   ended_ = true;
+  inform(aftermath);
   const bool can_elect = world_.voters().lost_majority().empty();
   for (const Judge& judge : judges_) {
-    if (judge.is_retired || (!can_elect && judge.invariant->needs_leader())) continue;
-    judge.invariant->know(aftermath);
-    judge.invariant->at_end(world_, at, event);
-    judge.invariant->note_roles(world_);
+    if (judge.is_retired) continue;
+    const bool is_hopeless = !can_elect && judge.invariant->needs_leader();
+    judge.invariant->finish(world_, {at, event}, is_hopeless ? &excuse::kMajorityLost : nullptr);
   }
 }
 
@@ -136,24 +160,40 @@ std::vector<Violation> Judges::violations() const {
   std::vector<Violation> all;
   for (const Judge& judge : judges_) {
     const auto& found = judge.invariant->violations();
-    if (found.empty()) continue;
     const std::size_t first = all.size();
     all.insert(all.end(), found.begin(), found.end());
     if (const std::uint64_t more = judge.invariant->suppressed(); more > 0) {
-      Violation rest;
+      Violation& rest = all.emplace_back(judge.invariant->rest());
       rest.at = found.back().at;
       rest.event = found.back().event;
       rest.says = "and " + count_text(more, "more violation") + " of the same kind";
       rest.code = kCodeMore;
-      rest.premise = found.back().premise;
       rest.fields = Details().add("count", more).take();
-      all.push_back(std::move(rest));
     }
     for (std::size_t i = first; i < all.size(); ++i) all[i].invariant = judge.name;
   }
-  std::stable_sort(all.begin(), all.end(),
-                   [](const Violation& a, const Violation& b) { return a.event < b.event; });
+  std::ranges::stable_sort(all, {}, [](const Violation& each) {
+    return std::pair(each.fields.contains(kFieldOwner), each.event);
+  });
   return all;
+}
+
+std::vector<Violation> Judges::excused() const {
+  std::vector<Violation> all;
+  for (const Judge& judge : judges_) {
+    for (const Violation& each : judge.invariant->excused())
+      all.emplace_back(each).invariant = judge.name;
+  }
+  std::ranges::stable_sort(all, {}, &Violation::event);
+  return all;
+}
+
+std::map<std::string_view, std::uint64_t> Judges::excuses_used() const {
+  std::map<std::string_view, std::uint64_t> out;
+  for (const Judge& judge : judges_) {
+    for (const auto& [code, count] : judge.invariant->excuses_used()) out[code] += count;
+  }
+  return out;
 }
 
 std::map<std::string, std::uint64_t> Judges::judged() const {

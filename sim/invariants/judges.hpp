@@ -5,14 +5,16 @@
 // 1. Of each fact every invariant sees the world before it and after it.
 // 2. What a read shows is what its values say, not its server (answers.hpp), and an operation began
 //    when it was invoked, whatever its client's clock makes of it later: facts that say otherwise
-//    are corrected before anyone judges by them.
+//    are corrected before anyone judges by them. A value does not show the tombstones beside it.
 // 3. Invariants check the cluster that the world follows. Of the nodes of another they see only
 //    Clusters::kOfMachine. When another cluster takes its place, those of Raft's log begin anew.
-// 4. Violations are ordered by (event, invariant), and by time of report within these.
+// 4. Violations are ordered by (event, invariant), and by time of report within these. Reads at
+//    nodes that do not own their keys come last.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -45,15 +47,21 @@ class Judges {
     world_.absorb(at, event, source, told);
     return told;
   }
-  // Once, when the run has settled; no fact may follow.
   // The latest Invariant::waits_until.
-  [[nodiscard]] MonotonicTime waits_until();
+  [[nodiscard]] MonotonicTime waits_until() const;
   void inform(const Aftermath& aftermath);
+  // `read` is the one that is being checked, as its server described it, or null.
+  using Arbiter = std::function<Ruling(const std::string& invariant, const Subject& subject,
+                                       const std::string& premise, const Operation* read)>;
+  void set_arbiter(Arbiter arbiter);
+  // Once, when the run has settled; no fact may follow.
   void at_end(MonotonicTime at, std::uint64_t event, const Aftermath& aftermath = {});
 
   [[nodiscard]] const World& world() const { return world_; }
   // Of an invariant that found more than kViolationsMax, the last one says how many more.
   [[nodiscard]] std::vector<Violation> violations() const;
+  [[nodiscard]] std::vector<Violation> excused() const;
+  [[nodiscard]] std::map<std::string_view, std::uint64_t> excuses_used() const;
   // How often each chosen invariant judged, by registered name.
   [[nodiscard]] std::map<std::string, std::uint64_t> judged() const;
   // What the run lacked for each that never judged, by registered name.
@@ -76,6 +84,7 @@ class Judges {
                     const Fact& told);
   void index_interests();
   void begin_anew();
+  void connect(Judge& judge);
   [[nodiscard]] std::optional<Fact> corrected(const Fact& told) const;
 
   World world_;
@@ -84,8 +93,9 @@ class Judges {
   std::array<std::vector<Invariant*>, std::variant_size_v<Fact>> interested_;
   std::optional<Fact> instead_;
   bool ended_ = false;
-  std::uint64_t asked_at_ = 0;  // World::order, when waits_until_ was computed
-  MonotonicTime waits_until_{};
+  Aftermath aftermath_;
+  Arbiter arbiter_;
+  const Operation* read_ = nullptr;
 };
 
 }  // namespace rejoin::sim

@@ -96,6 +96,16 @@ bool is_settled(const std::vector<Operation>& reads, const World& world) {
   });
 }
 
+WriteFate fate_by_reads(const Key& key, const std::vector<Operation>& reads, const World& world) {
+  const auto first = std::ranges::find_if(reads, is_answered_read);
+  const Operation* const missed = world.missed_write(
+      key, first == reads.end() ? std::vector<RequestId>() : first->observed, kForever);
+  if (missed == nullptr || replica_reads::best_of(reads, world) != nullptr) return {};
+  const bool is_lost = !reads.empty() && std::ranges::all_of(reads, is_answered_read) &&
+                       world.durability().is_served(world, world.partition_of_key(key));
+  return {is_lost ? WriteFate::State::lost : WriteFate::State::unavailable, missed};
+}
+
 void ReplicaInvariant::check_reads_agree(const World& world, FactTime now) {
   std::map<NodeId, replica_reads::Differences> wrong;
   for (const auto& [key, reads] : aftermath().replica_reads->by_key) {
@@ -115,13 +125,12 @@ void ReplicaInvariant::check_reads_agree(const World& world, FactTime now) {
 
 void ReplicaInvariant::check_reads_keep_writes(const World& world, FactTime now) {
   for (const auto& [key, reads] : aftermath().replica_reads->by_key) {
-    if (reads.empty() || world.history_of(key)->acknowledged.empty()) continue;
+    if (world.history_of(key)->acknowledged.empty()) continue;
     count_judgement();
-    if (replica_reads::best_of(reads, world) != nullptr) continue;
     const auto unread = std::ranges::find_if_not(reads, is_answered_read);
-    if (unread == reads.end()) {
+    if (fate_by_reads(key, reads, world).state == WriteFate::State::lost) {
       report(now.at, now.event, replica_reads::loss_in(reads, world));
-    } else {
+    } else if (unread != reads.end() && replica_reads::best_of(reads, world) == nullptr) {
       leave_undecided(replica_reads::no_answer(*unread) +
                       ", and no other replica has its last acknowledged write");
     }

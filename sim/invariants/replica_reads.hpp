@@ -15,6 +15,10 @@ struct ReplicaReads {
 // Whether all replicas have given the same answer, and it misses no acknowledged write.
 [[nodiscard]] bool is_settled(const std::vector<Operation>& reads, const World& world);
 
+// The fate of a key's last write, by the last read at each live replica.
+[[nodiscard]] WriteFate fate_by_reads(const Key& key, const std::vector<Operation>& reads,
+                                      const World& world);
+
 class ReplicaInvariant : public Invariant {
  protected:
   ReplicaInvariant() : Invariant(FactSet{0}) {}

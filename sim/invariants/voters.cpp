@@ -9,22 +9,22 @@
 namespace rejoin::sim {
 
 void Voters::absorb(const FactSource& source, const Fact& fact) {
+  // The servers of a partition's group have incarnations of their own, which no fact names.
+  const fact::RaftServer self{group_ == kClusterGroup ? source.node : NodeId(), source.incarnation};
   if (const auto* applied = std::get_if<fact::EntryApplied>(&fact)) {
-    if (configurations_.size() > 1 && applied->group == kClusterGroup) apply(*applied);
+    if (configurations_.size() > 1 && applied->group == group_) apply(*applied);
   } else if (const auto* recovered = std::get_if<fact::LogRecovered>(&fact)) {
-    if (recovered->group != kClusterGroup || recovered->voters.empty()) return;
-    std::erase(lost_, fact::RaftServer{source.node, source.incarnation});
+    if (recovered->group != group_ || recovered->voters.empty()) return;
+    std::erase(lost_, self);
     if (!configurations_.empty()) return;
     configurations_.push_back({recovered->last, recovered->term, recovered->voters});
     for (const NodeId node : std::exchange(wiped_early_, {})) lose(node);
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
     if (wiped->part != "data") lose(source.node);
-  } else if (std::holds_alternative<fact::StorageCorrupt>(fact)) {
-    lose(source.node);
   } else {
-    if (!lost_.empty()) std::erase(lost_, fact::RaftServer{source.node, source.incarnation});
+    if (!lost_.empty()) std::erase(lost_, self);
     const auto* const appended = std::get_if<fact::EntryAppended>(&fact);
-    if (appended != nullptr && !appended->voters.empty() && appended->group == kClusterGroup) {
+    if (appended != nullptr && !appended->voters.empty() && appended->group == group_) {
       configurations_.push_back({appended->index, appended->term, appended->voters});
     }
   }
@@ -58,18 +58,25 @@ bool Voters::is_lost(const fact::RaftServer& server) const {
   return std::ranges::find(lost_, server) != lost_.end();
 }
 
-const Voters::Configuration* Voters::lacking(NodeId without) const {
+const Voters::Configuration* Voters::lacking(const std::function<bool(NodeId)>& is_among) const {
   for (const Configuration& configuration : configurations_) {
     const auto left = std::ranges::count_if(configuration.voters, [&](const auto& server) {
-      return server.node != without && !is_lost(server);
+      return is_among(server.node) && !is_lost(server);
     });
     if (2 * left <= std::ssize(configuration.voters)) return &configuration;
   }
   return nullptr;
 }
 
+bool Voters::is_alone(NodeId node) const {
+  return std::ranges::any_of(configurations_, [node](const Configuration& each) {
+    return each.voters.size() == 1 && each.voters.front().node == node;
+  });
+}
+
 std::string Voters::lost_majority() const {
-  const Configuration* const configuration = lacking(NodeId());
+  if (lost_.empty()) return {};
+  const Configuration* const configuration = lacking([](NodeId) { return true; });
   if (configuration == nullptr) return {};
   std::vector<NodeId> lost;
   for (const fact::RaftServer& server : configuration->voters) {

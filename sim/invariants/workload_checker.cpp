@@ -120,6 +120,7 @@ void WorkloadChecker::at_end(const World& /*world*/, MonotonicTime at, std::uint
   for (Violation& violation : std::exchange(result_.violations, {})) {
     violation.at = at;
     violation.event = event;
+    violation.is_final = use_.workload->has_final;
     report(std::move(violation));
   }
 }

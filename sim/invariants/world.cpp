@@ -5,7 +5,6 @@
 
 #include "model/node_map.hpp"
 #include "sim/history/history.hpp"
-#include "sim/invariants/world/synced.hpp"
 
 namespace rejoin::sim {
 
@@ -34,6 +33,7 @@ World::World(const ClusterShape& shape)
       ShadowStores(shape),
       VersionOrder(shape),
       durability_(shape),
+      has_logs_(shape.replays_log),
       time_digits_(shape.time_digits) {
   if (preloaded() != nullptr) count_preloaded();
 }
@@ -44,32 +44,73 @@ std::string World::time_text(MonotonicTime time) const {
 
 void World::absorb(MonotonicTime at, std::uint64_t event, const FactSource& source,
                    const Fact& fact) {
-  if (kAuditFacts.contains(fact.index())) return;
+  // Such a fact has no position of its own, and counts as part of the next one.
+  if (kAuditFacts.contains(fact.index()))
+    return absorb_audit({at, event, order() + 1}, source, fact);
   count_fact();
   prepare(source, fact);
+  const FactTime now{at, event, order()};
   ShadowNode* node = source.twin ? nullptr : find_node(source.node);
   if (node == nullptr && !source.twin && !source.node.is_none()) node = &add_node(source.node);
   if (changes_cluster(fact, node)) last_change_ = at;
+  const NodeId gone = FaultLedger::kInterests.contains(fact.index()) && !is_fixed()
+                          ? ledger_.absorb(at, source, fact)
+                          : NodeId();
   if (source.twin) {
     if (const auto* map = std::get_if<fact::MapApplied>(&fact)) absorb_map(*map);
-    return;
-  }
-  if (node == nullptr) {
+    if (!is_fixed()) episodes_.absorb_twin(*this, now, source.node, fact);
+  } else if (node == nullptr) {
+    const auto* const invoked = std::get_if<fact::OperationInvoked>(&fact);
+    if (invoked != nullptr && episodes_.has_open() && changes_key(invoked->operation.kind))
+      episodes_.end_if_agreed(*this, at, partition_of_key(invoked->operation.key));
     absorb_client(at, fact);
-    if (shows_stores()) durability_.on_operation(*this, {at, event}, fact);
-    return;
+    if (is_any<fact::FaultInjected>(fact) && !is_fixed()) episodes_.absorb(*this, now, {}, fact);
+    if (shows_stores()) durability_.on_operation(*this, now, fact);
+  } else if (absorb_identity(at, *node, source, fact)) {
+    absorb_node(now, *node, source, fact);
   }
-  if (!absorb_identity(at, *node, source, fact)) return;
+  if (!gone.is_none()) absorb_departure(now, gone);
+}
+
+void World::absorb_node(FactTime now, ShadowNode& node, const FactSource& source,
+                        const Fact& fact) {
   if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
-    absorb_record({at, event}, *node, *written);
-  } else if (const auto* durable = std::get_if<fact::StoreDurable>(&fact)) {
-    make_durable(*node, durable->up_to);
-  } else if (!is_any<fact::SyncRequested, fact::SyncCompleted, fact::GateOpened>(fact)) {
-    absorb_role(at, order(), *node, fact);
-    absorb_store(*node, fact);
-    if (Durability::kInterests.contains(fact.index()))
-      durability_.on_fact(*this, {at, event}, *node, fact);
+    if (node.volatile_changes == 0) node.unsynced_since = now.at;
+    return absorb_record(now, node, *written);
   }
+  if (const auto* durable = std::get_if<fact::StoreDurable>(&fact)) {
+    node.unsynced_since = now.at;
+    return make_durable(node, durable->up_to);
+  }
+  if (is_any<fact::SyncRequested, fact::SyncCompleted>(fact)) return;
+  absorb_role(now.at, order(), node, fact);
+  if (has_logs_ && PartitionLogs::kInterests.contains(fact.index())) logs_.absorb(source, fact);
+  if (!is_fixed() && Episodes::kInterests.contains(fact.index()))
+    episodes_.absorb(*this, now, node.node, fact);
+  const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
+  if (halted != nullptr && halted->code == HaltCode::corrupt &&
+      ledger_.explains(node.node, halted->code, now.at))
+    lose_voter(node.node);
+  absorb_store(node, fact);
+  if (Durability::kInterests.contains(fact.index())) durability_.on_fact(*this, now, node, fact);
+}
+
+void World::absorb_audit(FactTime now, const FactSource& source, const Fact& fact) {
+  if (source.twin || is_fixed()) return;
+  if (const auto* changed = std::get_if<fact::ClockChanged>(&fact))
+    clocks_.absorb(now.at, source, *changed);
+  if (!is_any<fact::DiskHarmed>(fact) || find_node(source.node) == nullptr) return;
+  ledger_.absorb(now.at, source, fact);
+  episodes_.absorb(*this, now, source.node, fact);
+}
+
+void World::absorb_departure(FactTime now, NodeId id) {
+  shadow_preloaded(id);
+  if (!ledger_.drains(id)) {
+    logs_.lose(id);
+    episodes_.add(*this, {Setback::Kind::disk_lost, id, now});
+  }
+  durability_.on_gone(*this, now, node(id));
 }
 
 void World::absorb_record(FactTime now, ShadowNode& node, const fact::RecordWritten& written) {
@@ -120,22 +161,14 @@ std::vector<NodeId> World::live_owners(PartitionId partition) const {
   return live;
 }
 
-bool World::delete_survives(const KeyHistory& history, const Operation& remove,
-                            const std::vector<NodeId>& among) const {
-  bool hides = false;
-  for (const NodeId id : among) {
-    const ShadowNode& each = node(id);
-    const ShadowRecord* known = history.stored->remembered_by(each);
-    if (known == nullptr) continue;
-    const auto is_current = [&](const ShadowRecord& record) {
-      return record.any_origin([&](RequestId origin) {
-        return find_write(origin) != nullptr && !older(origin, remove.id);
-      });
-    };
-    if (holds_durably(each, *known, is_current)) return true;
-    hides |= !is_current(*known) && !known->deleted;
-  }
-  return !hides;
+bool World::is_at_non_owner(const Operation& read) const {
+  const ShadowNode* const server = find_node(read.served_by.is_none() ? read.via : read.served_by);
+  if (!read.direct || is_fixed() || server == nullptr) return false;
+  const PartitionId partition = partition_of_key(read.key);
+  const PartitionMap* const own = server->map.get();
+  return !map().owns(server->node, partition) &&
+         (own == nullptr || own->partition_count() != partition_count() ||
+          !own->owns(server->node, partition));
 }
 
 // Two majorities meet: with R + W > N a read meets at least one replica that holds the write.
@@ -201,7 +234,8 @@ std::vector<NodeSnapshot> World::snapshots() const {
   std::vector<NodeSnapshot> out;
   out.reserve(nodes().size());
   for (const auto& [id, node] : nodes()) out.push_back(without_copies(node));
-  if (const NodeId primary = primary_of({}); map().partition_count() == 1 && !primary.is_none())
+  if (const NodeId primary = primary_of(PartitionId(0));
+      map().partition_count() == 1 && !primary.is_none())
     place_of(out, &NodeSnapshot::node, primary)->primary = is_led(PartitionId(0));
   for (const KeyHistory* history : histories()) {
     for (const NodeId owner : map().owners_of(history->partition)) {

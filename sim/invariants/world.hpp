@@ -9,15 +9,19 @@
 // 2. A twin (FactSource) is nobody's state: what it stores, leads or applies is not its node's.
 //    Only the maps that it applies count, for they are the cluster's.
 //
-// Not here: Raft's logs (raft_shadow.hpp), and any verdict.
+// Not here: the contents of Raft's logs (raft_shadow.hpp), and any verdict.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
+#include "sim/invariants/world/clock_ledger.hpp"
 #include "sim/invariants/world/durability.hpp"
+#include "sim/invariants/world/episodes.hpp"
+#include "sim/invariants/world/fault_ledger.hpp"
 #include "sim/invariants/world/membership.hpp"
+#include "sim/invariants/world/partition_logs.hpp"
 #include "sim/invariants/world/stores.hpp"
 #include "sim/invariants/world/version_order.hpp"
 
@@ -46,15 +50,17 @@ class World : public ShadowMembership, public ShadowStores, public VersionOrder 
   // Owners of the partition by the newest map that are members and up.
   [[nodiscard]] std::vector<NodeId> live_owners(PartitionId partition) const;
   [[nodiscard]] const Durability& durability() const { return durability_; }
+  [[nodiscard]] const FaultLedger& ledger() const { return ledger_; }
+  [[nodiscard]] const ClockLedger& clocks() const { return clocks_; }
+  [[nodiscard]] const Episodes& episodes() const { return episodes_; }
+  [[nodiscard]] const PartitionLogs& logs() const { return logs_; }
+  // A direct read at a node that does not own the key, and so need not have it. A node that
+  // still takes itself for an owner counts as one.
+  [[nodiscard]] bool is_at_non_owner(const Operation& read) const;
   // When a node last stored or dropped data or started or ended a repair, the leader, a membership
   // or a map changed, or an operation was invoked or ended: for `quiet`.
   [[nodiscard]] MonotonicTime last_change() const { return last_change_; }
 
-  // Whether a delete of the history still shows on one of these nodes: durably known there (with a
-  // tombstone, or after it was erased or collected), or replaced by what is not older; or none of
-  // them has an older value that it would have to hide.
-  [[nodiscard]] bool delete_survives(const KeyHistory& history, const Operation& remove,
-                                     const std::vector<NodeId>& among) const;
   // Like missed_by, but only what the read was promised to see: everything, when it is direct; else
   // the writes acknowledged by so many owners (W) that W + R > N, the copies asked for.
   [[nodiscard]] const Operation* promise_broken_by(const Operation& read) const;
@@ -79,13 +85,22 @@ class World : public ShadowMembership, public ShadowStores, public VersionOrder 
   void shadow_affected(const FactSource& source, const Fact& fact);
   void shadow_preloaded(PartitionId partition);
   void shadow_preloaded(const Key& name);
+  void shadow_preloaded(NodeId owner);
   void absorb_record(FactTime now, ShadowNode& node, const fact::RecordWritten& written);
+  void absorb_node(FactTime now, ShadowNode& node, const FactSource& source, const Fact& fact);
+  void absorb_audit(FactTime now, const FactSource& source, const Fact& fact);
+  void absorb_departure(FactTime now, NodeId node);
   void absorb_store(ShadowNode& node, const Fact& fact);
   [[nodiscard]] Copy copy_of_owner(NodeId node, const KeyHistory& history) const;
   [[nodiscard]] Copy copy_of(const ShadowRecord* record, const KeyHistory& history) const;
   [[nodiscard]] std::optional<Cut> promised(const Operation& read) const;
 
   Durability durability_;
+  FaultLedger ledger_;
+  ClockLedger clocks_;
+  Episodes episodes_;
+  PartitionLogs logs_;
+  bool has_logs_;
   MonotonicTime last_change_{};
   int time_digits_;
 };

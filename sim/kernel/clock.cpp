@@ -53,6 +53,12 @@ WallTime Clock::wall(MonotonicTime now) const {
   return WallTime(Duration(std::max<std::int64_t>(saturated(shown), 0)));
 }
 
+fact::ClockChanged Clock::state(MonotonicTime now) const {
+  return {.wall_error = Duration(saturated(Int128(wall_.on(now).at) + wall_offset_ - ns_of(now))),
+          .wall_drift_ppm = wall_.rate - kOne,
+          .monotonic_drift_ppm = lines_.empty() ? 0 : lines_.back().rate - kOne};
+}
+
 // Rates add up, so that the order in which effects begin and end is of no matter.
 void Clock::change(MonotonicTime now) {
   std::int64_t monotonic = kOne;

@@ -33,6 +33,7 @@ class Clock {
   [[nodiscard]] MonotonicTime reached_at(MonotonicTime local) const {
     return lines_.empty() ? local : first_reached(local);
   }
+  [[nodiscard]] fact::ClockChanged state(MonotonicTime now) const;
   [[nodiscard]] bool is_true() const { return lines_.empty(); }
   [[nodiscard]] bool is_troubled() const { return !active_.empty(); }
   // A clock is read (or, of the monotonic one, a timer armed): of each effect that makes it wrong.

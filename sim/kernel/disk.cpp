@@ -204,6 +204,7 @@ void Disk::finish(File& file, const Pending& pending, Completed& completed) {
   write.bytes_hash = hash64(written);
   bytes_written_ += size_of(written);
   completed.writes.push_back(write);
+  if (pending.op != DiskOp::sync) note(Harm::replaced, *file.name);
 }
 
 // ---- Crashes ---------------------------------------------------------------------------------
@@ -228,6 +229,7 @@ DurableWrite Disk::settle(File& file) {
   std::size_t chosen = 0;
   while (chosen < file.current && draw_for(file, kLostReplace + chosen) % 2 != 0) ++chosen;
   if (chosen == file.current) chosen = carried_out(file);
+  const std::size_t written = file.generations[chosen].content.size();
   // A full disk takes no dirty pages either.
   if (!is_honest() && chosen + 1 == file.generations.size()) {
     Generation& last = file.generations[chosen];
@@ -238,12 +240,18 @@ DurableWrite Disk::settle(File& file) {
   Generation kept = std::move(file.generations[chosen]);
   std::size_t offset = chosen == 0 ? kept.durable : 0;
   if (tears(file)) {
+    if (kept.content.size() > kept.durable) note(Harm::torn, *file.name);
     tear_sectors(file, kept);
   } else {
     const std::uint64_t tail = kept.content.size() - kept.durable;
     kept.durable += below(draw_for(file, kTornTail), tail + 1);
     kept.content.edit().resize(kept.durable);
   }
+  if (kept.durable < std::exchange(kept.promised, 0) || chosen < file.current ||
+      !kept.holes.empty())
+    note(Harm::damaged, *file.name);
+  if (kept.durable < written || chosen + 1 < file.generations.size())
+    note(Harm::unsynced_lost, *file.name);
   for (const auto& [from, to] : std::exchange(kept.holes, {})) {
     std::fill(kept.content.edit().begin() + static_cast<std::ptrdiff_t>(from),
               kept.content.edit().begin() + static_cast<std::ptrdiff_t>(to), std::uint8_t{0});
@@ -308,6 +316,7 @@ std::vector<DurableWrite> Disk::crash(CrashScope scope) {
 }
 
 void Disk::wipe() {
+  while (!harmed_.empty()) note(Harm::replaced, std::string(*harmed_.begin()));
   paths_.clear();
   damaged_.clear();
   has_shown_damage_ = false;
@@ -315,9 +324,10 @@ void Disk::wipe() {
   files_.clear();
 }
 
-void Disk::wipe(const std::function<bool(std::string_view file)>& is_lost) {
+void Disk::wipe(const std::function<bool(std::string_view file)>& is_lost, bool is_arbitrary) {
   for (const auto& [name, index] : names_) {
     if (!is_lost(name)) continue;
+    note(is_arbitrary ? Harm::removed : Harm::replaced, name);
     files_[index].generations.assign(1, Generation{});
     files_[index].current = 0;
     files_[index].flushing = 0;

@@ -131,8 +131,16 @@ class Disk {
   // Ends a life: drops what was requested and not completed. Returns what became durable by it.
   std::vector<DurableWrite> crash(CrashScope scope = CrashScope::machine);
   void wipe();
-  // Only the files that are lost.
-  void wipe(const std::function<bool(std::string_view file)>& is_lost);
+  // Only the files that are lost. `is_arbitrary`: a component may lose only some of its files.
+  void wipe(const std::function<bool(std::string_view file)>& is_lost, bool is_arbitrary = false);
+
+  // ---- The record of what faults really did ----
+  using Harm = fact::DiskHarmed::Kind;
+  void note(Harm harm, const std::string& file);
+  // Since the last call.
+  [[nodiscard]] std::vector<fact::DiskHarmed> take_harm() { return std::exchange(harm_, {}); }
+  // The files that are damaged, or that lack synced bytes in durable_files().
+  [[nodiscard]] std::set<std::string> unfaithful_files() const;
 
   // ---- For a machine with its own file system (disk_images.cpp) ----
   // Damage spares this file: real file systems detect it in their metadata, and do not mount.
@@ -199,6 +207,7 @@ class Disk {
     bool exists = false;      // as the process sees it
     bool exists_durably = false;
     std::vector<Range> holes{};  // durable as far as any sync knows; zeros after a crash
+    std::size_t promised = 0;    // bytes that a lost sync has reported as durable
   };
   // What becomes of an operation.
   enum class Fate : std::uint8_t {
@@ -329,6 +338,8 @@ class Disk {
   std::map<std::string, std::set<std::uint64_t>> damage_;  // offsets, by path
   std::set<std::string> damaged_;
   bool has_shown_damage_ = false;
+  std::vector<fact::DiskHarmed> harm_;
+  std::set<std::string> harmed_;  // until they are replaced
   std::uint64_t reads_now_ = 0;
   std::uint64_t bytes_written_ = 0;
   std::uint64_t bytes_read_ = 0;

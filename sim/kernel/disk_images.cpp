@@ -105,7 +105,7 @@ bool Disk::read_now(std::string_view name, std::string& data) {
 }
 
 void Disk::note_damage(const File& file, std::uint64_t offset) {
-  if (!used_by_file_system_) return;
+  if (!used_by_file_system_) return note(Harm::damaged, *file.name);
   const std::string& image = *file.name;
   const std::size_t part = image.find('+', image.rfind('#'));
   if (part != std::string::npos)

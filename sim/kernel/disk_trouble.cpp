@@ -168,6 +168,7 @@ void Disk::finish_troubled(File& file, const Pending& pending, Completed& comple
   if (fails) {
     completed.done.status = IoStatus::failed;
     completed.sync = 0;
+    note(Harm::failed, *file.name);
   }
   if (fails || !is_sync || pending.fate == Fate::misdirected) count(pending);
   // Of a full disk a sync gets the prefix that fits.
@@ -194,6 +195,7 @@ void Disk::finish_troubled(File& file, const Pending& pending, Completed& comple
   // A lost sync leaves the bytes dirty, for the next one. It lied if there were any.
   if (pending.fate == Fate::lost) {
     if (end != current.durable || !current.exists_durably) count(pending);
+    current.promised = end;
     return;
   }
   if (pending.fate == Fate::misdirected) {
@@ -211,6 +213,7 @@ void Disk::finish_read(File& file, const Pending& pending, Completed& completed)
   if (pending.fate == Fate::failed_undone) {
     count(pending);
     data.clear();
+    note(Harm::failed, *file.name);
     completed.done.status = IoStatus::failed;
     return;
   }
@@ -219,12 +222,14 @@ void Disk::finish_read(File& file, const Pending& pending, Completed& completed)
     const std::uint64_t bit =
         below(draw_by(pending.key, file, pending.ordinal, Draw::rot_bit), data.size() * 8);
     count(pending);
+    note(Harm::misread, *file.name);
     data[bit / 8] = static_cast<std::uint8_t>(data[bit / 8] ^ (1U << (bit % 8)));
     return;
   }
   const auto from = place_for(draw_by(pending.key, file, pending.ordinal, Draw::source), &file);
   if (!from) return;
   count(pending);
+  note(Harm::misread, *file.name);
   const std::uint64_t sector =
       below(draw_by(pending.key, file, pending.ordinal, Draw::place), sectors(data.size()));
   const Generation& other = from->file->generations.front();
@@ -305,6 +310,23 @@ void Disk::tear_sectors(const File& file, Generation& kept) {
 }
 
 // ---- Damage ----------------------------------------------------------------------------------
+
+void Disk::note(Harm harm, const std::string& file) {
+  if (used_by_file_system_) return;  // such a machine asks has_shown_damage()
+  if (harm == Harm::replaced && harmed_.erase(file) == 0) return;
+  if (harm == Harm::damaged || harm == Harm::torn || harm == Harm::removed) harmed_.insert(file);
+  harm_.push_back({harm, file});
+}
+
+std::set<std::string> Disk::unfaithful_files() const {
+  std::set<std::string> out = harmed_;
+  for (const File& file : files_) {
+    const Generation& first = file.generations.front();
+    if (file.current != 0 || !first.holes.empty() || first.durable < first.promised)
+      out.insert(*file.name);
+  }
+  return out;
+}
 
 std::vector<DurableWrite> Disk::rot(std::string_view file_contains, std::uint32_t bits,
                                     std::uint64_t draw_key) {

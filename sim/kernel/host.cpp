@@ -6,7 +6,6 @@
 
 #include "model/check.hpp"
 #include "model/math.hpp"
-#include "model/operator.hpp"
 #include "model/random.hpp"
 #include "sim/kernel/wipe.hpp"
 
@@ -103,9 +102,9 @@ std::uint64_t Host::random(std::string_view label, std::uint64_t what, std::uint
                .attempt = attempt});
 }
 
-void Host::halt(std::string_view reason) {
+void Host::halt_with(HaltCode code, std::string_view reason) {
   // The process goes, the machine and its page cache stay.
-  if (is_up()) request_stop(fact::ProcessHalted{std::string(reason)}, CrashScope::process);
+  if (is_up()) request_stop(fact::ProcessHalted{std::string(reason), code}, CrashScope::process);
 }
 
 void Host::schedule_io(const Disk::Requested& requested, IoToken token) {
@@ -159,7 +158,8 @@ void Host::provision(std::string_view file, const Shared<Bytes>& data) {
 }
 
 void Host::back_up(const std::string& name) {
-  backups_.push_back({.name = name, .files = disk_.durable_files()});
+  backups_.push_back(
+      {.name = name, .files = disk_.durable_files(), .damaged = disk_.unfaithful_files()});
   engine_.publish(source(), fact::DiskBackedUp{name});
 }
 
@@ -210,7 +210,7 @@ void Host::end_life(const Fact& fact, CrashScope scope) {
   if (!stays) power_off(false);
   is_running_ = false;
   const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
-  is_spare_ = halted != nullptr && is_departure(halted->reason);
+  is_spare_ = halted != nullptr && halted->code == HaltCode::departed;
   is_on_ = scope == CrashScope::process;
   doomed_ = false;
   engine_.network.host_stopped(spec_.address);
@@ -242,14 +242,17 @@ void Host::wipe() {
   const Wipe wipe = std::exchange(wipe_at_start_, Wipe::none);
   if (spec_.diskless) disk_.wipe();
   if (wipe == Wipe::none) return;
-  disk_.wipe([&](std::string_view file) {
-    return is_lost(wipe, spec_, file,
-                   {.seed = engine_.weather_seed,
-                    .domain = Domain::disk,
-                    .who = entropy_,
-                    .what = hash64(file),
-                    .attempt = wipe_key_});
-  });
+  disk_.wipe(
+      [&](std::string_view file) {
+        return is_lost(wipe, spec_, file,
+                       {.seed = engine_.weather_seed,
+                        .domain = Domain::disk,
+                        .who = entropy_,
+                        .what = hash64(file),
+                        .attempt = wipe_key_});
+      },
+      wipe == Wipe::half);
+  publish_harm();
   engine_.publish(source(), fact::DiskWiped{.part = std::string(to_name(wipe))});
 }
 
@@ -259,6 +262,8 @@ void Host::restore() {
   CHECK_THAT(backup != backups_.end());
   disk_.wipe();
   for (const auto& [name, content] : backup->files) disk_.provision(name, content);
+  for (const std::string& name : backup->damaged) disk_.note(Disk::Harm::damaged, name);
+  publish_harm();
   engine_.publish(source(), fact::DiskRestored{std::exchange(backup_at_start_, {})});
 }
 
@@ -268,7 +273,12 @@ std::uint64_t Host::fold(const std::vector<DurableWrite>& writes) {
     fold(write);
     bytes += write.length;
   }
+  publish_harm();
   return bytes;
+}
+
+void Host::publish_harm() {
+  for (fact::DiskHarmed& harm : disk_.take_harm()) engine_.publish(source(), std::move(harm));
 }
 
 void Host::fold(const DurableWrite& write) {
@@ -297,24 +307,25 @@ void Host::slow(EffectId id, const HostOptions& options) {
 void Host::trouble_clock(EffectId id, const ClockTrouble& trouble) {
   const WallTime before = clock_.wall(engine_.now);
   clock_.begin(engine_.now, id, trouble);
-  report_wall_step(before);
+  on_clock_changed(before);
   if (trouble.monotonic_rate != Rate{}) requeue_timers();
 }
 
 void Host::step_wall_clock(Duration by) {
   const WallTime before = clock_.wall(engine_.now);
   clock_.step_wall(by);
-  report_wall_step(before);
+  on_clock_changed(before);
 }
 
-void Host::report_wall_step(WallTime before) {
+void Host::on_clock_changed(WallTime before) {
+  engine_.publish(source(), clock_.state(engine_.now));
   if (resident_ != nullptr && clock_.wall(engine_.now) != before) resident_->on_wall_step();
 }
 
 bool Host::end(EffectId id) {
   if (wires_ != nullptr && end_tripwire(id)) return true;
   if (const WallTime before = clock_.wall(engine_.now); clock_.end(engine_.now, id)) {
-    report_wall_step(before);
+    on_clock_changed(before);
     requeue_timers();
     return true;
   }

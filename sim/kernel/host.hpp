@@ -40,6 +40,7 @@ class Host final : public Env, public Observer, public Hardware {
   struct Backup {
     std::string name;
     std::map<std::string, Bytes> files;
+    std::set<std::string> damaged;
   };
 
   // A twin is a second machine with the id of another one's node.
@@ -68,7 +69,8 @@ class Host final : public Env, public Observer, public Hardware {
   void remove(std::string_view file, IoToken token) override;
   [[nodiscard]] std::uint64_t random(std::string_view label, std::uint64_t what,
                                      std::uint64_t attempt) override;
-  void halt(std::string_view reason) override;
+  void halt(std::string_view reason) override { halt_with(HaltCode::unspecified, reason); }
+  void halt_with(HaltCode code, std::string_view reason) override;
 
   // ---- Hardware ----
   void set_resident(Resident& resident) override;
@@ -133,7 +135,8 @@ class Host final : public Env, public Observer, public Hardware {
   void wipe();
   void restore();
   void requeue_timers();
-  void report_wall_step(WallTime before);
+  void on_clock_changed(WallTime before);
+  void publish_harm();
   void complete_io(EventRecord&& record);
   void begin_io(const IoDone& done);
   [[nodiscard, gnu::noinline]] MonotonicTime skewed_now() const;

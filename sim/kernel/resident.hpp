@@ -73,6 +73,7 @@ class Hardware {
 class SimulatedMachine : public Machine {
  public:
   [[nodiscard]] virtual Hardware& hardware() = 0;
+  virtual void halt_with(HaltCode code, std::string_view reason) = 0;
   virtual void show_assertion(const fact::Asserted& assertion) = 0;
 };
 

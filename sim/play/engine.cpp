@@ -105,7 +105,8 @@ std::string run(const Setup& setup, const Loaded& loaded, bool messages, const T
                                 .trace = &progress,
                                 .events = &events,
                                 .messages = messages,
-                                .unexplained = &unexplained};
+                                .unexplained = &unexplained,
+                                .costs = true};
   RunRecord record = sim::run(loaded.schedule, options);
   sim::explain(loaded.schedule, options, unexplained, record);
   return reports::run_page_json(

@@ -1,6 +1,7 @@
 #include "sim/run/run.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -13,6 +14,8 @@
 #include "sim/invariants/judges.hpp"
 #include "sim/kernel/network/network.hpp"
 #include "sim/kernel/resident.hpp"
+#include "sim/run/anomalies.hpp"
+#include "sim/run/guarantees.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
 #include "sim/run/metrics/costs.hpp"
 #include "sim/run/observers/activity.hpp"
@@ -24,11 +27,9 @@
 #include "sim/run/scaling/estimates.hpp"
 #include "sim/run/scaling/model.hpp"
 #include "sim/run/scaling/weights.hpp"
-#include "sim/run/scope.hpp"
 #include "sim/run/systems/attempts.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/timeline/last_phase.hpp"
-#include "sim/run/timeline/recovery_progress.hpp"
 #include "sim/run/timeline/replica_reader.hpp"
 #include "sim/run/timeline/setup.hpp"
 #include "sim/run/timeline/timeline.hpp"
@@ -77,7 +78,8 @@ class Runner final : public KernelListener {
                 schedule.check_params, workloads_of(schedule)),
         view_{.schedule = schedule, .kernel = kernel_, .world = judges_.world(), .system = system_},
         activity_(view_, record_),
-        scope_(view_, *system_),
+        guarantees_(view_, *system_),
+        anomalies_(judges_.world()),
         events_(options.events == nullptr
                     ? nullptr
                     : std::make_unique<EventRecorder>(view_, *options.events, options.messages)),
@@ -94,7 +96,7 @@ class Runner final : public KernelListener {
                 *this, add_observers()),
         setup_(schedule, kernel_, judges_.world()),
         timeline_(schedule, kernel_, judges_.world(), observers_),
-        last_phase_(schedule, kernel_, judges_.world(), timeline_) {
+        last_phase_(view_, kernel_, timeline_, aftermath_) {
     observers_.add(last_phase_);
     aftermath_.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); };
     aftermath_.rebalance_delay = schedule.node.partitioning.rebalance_delay;
@@ -107,10 +109,12 @@ class Runner final : public KernelListener {
     if (const auto lease = replication_of(schedule.node).lease)
       aftermath_.lease = lease(schedule.node, replication_params(schedule.node));
     aftermath_.syncs_late = schedule.node.store.fsync != Duration::zero();
+    aftermath_.sync_period = schedule.node.store.fsync;
     aftermath_.has_faults = [this] { return timeline_.has_faults(); };
     aftermath_.logs_first = system_->has_groups();
     aftermath_.election = schedule.node.raft.election.max;
     judges_.inform(aftermath_);
+    judges_.set_arbiter(std::bind_front(&GuaranteeScope::rule, &guarantees_));
     if (options.dispatch != nullptr) options.dispatch->kernel = &kernel_;
   }
   ~Runner() override {
@@ -142,6 +146,7 @@ class Runner final : public KernelListener {
                const Fact& told) override {
     if (kAuditFacts.contains(told.index())) {
       judges_.on_fact(at, event, source, told);
+      if (is_any<fact::PassScheduled>(told)) last_phase_.after_fact(at, source, told);
       return;
     }
     if (replica_reader_ && replica_reader_->takes(told)) return;
@@ -150,7 +155,8 @@ class Runner final : public KernelListener {
     const Fact& fact = judges_.on_fact(at, event, source, told);
     observers_.after_fact(at, source, fact);
     timeline_.on_fact(at, source, fact);
-    if (progress_) progress_->on_fact(at, source, fact);
+    if (RecoveryProgress* const progress = last_phase_.progress())
+      progress->on_fact(at, source, fact);
     if (const auto* const failed = std::get_if<fact::ProgramFailed>(&fact)) {
       const ClusterState* const state = system_->cluster_state();
       is_aborted_ = is_aborted_ || must_restart() || (state != nullptr && state->ends_run()) ||
@@ -169,7 +175,7 @@ class Runner final : public KernelListener {
     observers_.add(activity_);  // First, because its on_end completes the record.
     if (events_) observers_.add(*events_);
     observers_.add(recorder_);
-    observers_.add(scope_);
+    observers_.add(anomalies_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
       observers_.add(cluster_metrics_.emplace(view_));
       if (options_.incidents) observers_.add(incidents_.emplace(view_, record_));
@@ -235,7 +241,10 @@ class Runner final : public KernelListener {
     while (!timeline_.done()) {
       if (is_aborted_) return End::aborted;
       if (kernel_.now() >= patient) {
-        if (timeline_.stuck(kernel_.now(), patience)) break;
+        if (timeline_.stuck(kernel_.now(), patience)) {
+          timeline_.give_up();
+          break;
+        }
         patient = timeline_.patient_until(kernel_.now(), patience);
       }
       if (step_to_news(patient)) continue;
@@ -247,41 +256,28 @@ class Runner final : public KernelListener {
 
   End settle() {
     timeline_.dismiss();
-    progress_.emplace(view_);
-    last_phase_.begin();
+    last_phase_.begin(options_.extra_settle);
     aftermath_.recovery_began = kernel_.now();
     aftermath_.is_healed = schedule_.limits.heal;
     aftermath_.is_recovering = true;
     judges_.inform(aftermath_);
-    MonotonicTime until = kernel_.now() + schedule_.limits.settle;
-    const MonotonicTime latest = until + options_.extra_settle;
-    bool has_waited = false;  // for an invariant
-    bool is_extended = false;
-    while (true) {
-      if (is_aborted_) return End::aborted;
-      progress_->watch_traffic();
-      if (step_to_news(std::min(until, last_phase_.quiet_at()))) continue;
-      const MonotonicTime next = kernel_.next_event_at();
-      const bool is_over = next > until || (next > last_phase_.quiet_at() && last_phase_.is_over());
-      if (is_over) {
-        if (aftermath_.is_healed && (next <= judges_.waits_until() || awaits_repair(next))) {
-          has_waited = true;
-        } else if (has_waited && !std::exchange(is_extended, true)) {
-          // What it waited for has consequences, such as a removal, which have to settle too.
-          last_phase_.restart_quiet();
-          until = std::max(until, kernel_.now() + schedule_.limits.settle);
-        } else {
-          const MonotonicTime limit = std::max(until, kernel_.now());
-          const bool is_cut_short = next > until && last_phase_.would_go_on_after(limit);
-          if (!is_cut_short || !progress_->is_healthy_at(limit)) return End::settled;
-          if (limit >= latest) return progress_->has_begun() ? End::recovering : End::cut_short;
-          until = std::min<MonotonicTime>(latest, limit + 30s);
-        }
+    while (!is_aborted_) {
+      last_phase_.progress()->watch_traffic();
+      if (step_to_news(last_phase_.next_look())) continue;
+      if (kernel_.next_event_at() > last_phase_.next_look()) {
+        if (const std::optional<End> end = last_phase_.look(awaited())) return *end;
+      } else if (!within_bounds() || !kernel_.step()) {
+        return bound();
       }
-      if (!within_bounds()) return bound();
-      if (!kernel_.step()) break;
     }
-    return End::settled;
+    return End::aborted;
+  }
+
+  // The end of the time that an invariant or a comparison allows for something to happen.
+  [[nodiscard]] MonotonicTime awaited() const {
+    const auto since = costs_ ? costs_->repairing_since() : std::nullopt;
+    return std::max<MonotonicTime>(judges_.waits_until(),
+                                   since ? *since + options_.repair_deadline : MonotonicTime{});
   }
 
   End read_replicas() {
@@ -310,37 +306,21 @@ class Runner final : public KernelListener {
     record_.scope.undecided[name] = {"assertions-buffered", cluster->unread_assertions};
   }
 
-  [[nodiscard]] bool awaits_repair(MonotonicTime next) const {
-    const auto since = costs_ ? costs_->repairing_since() : std::nullopt;
-    return since && next - *since < options_.repair_deadline;
-  }
-
-  // A running node will sync within its period, and the run does not wait for that.
-  void assume_periodic_syncs() {
-    if (schedule_.node.store.fsync == Duration::zero()) return;
-    for (const auto& [id, node] : judges_.world().nodes()) {
-      if (!node.up || node.volatile_changes == 0) continue;
-      judges_.on_fact(kernel_.now(), kernel_.events(),
-                      {.node = id, .client = {}, .incarnation = {}},
-                      fact::StoreDurable{node.changes.back().seq});
-    }
-  }
-
   void finish(End end) {
     for (const Diagnosis& missed : timeline_.unmet()) {
       options_.expectations ? record_.add_unmet(missed) : record_.warn(missed);
     }
     if (!timeline_.first_excused().code.empty()) record_.warn(timeline_.first_excused());
     note_unfired();
-    last_phase_.finish(record_);
+    const WriteTally writes =
+        anomalies_.tally(aftermath_.replica_reads, end == End::settled || end == End::cut_short);
+    last_phase_.finish(record_, writes);
     activity_.finish();
     // A run that was cut short has not given the system its time to recover.
-    if (end != End::settled && end != End::recovering && end != End::cut_short)
-      aftermath_.is_healed = false;
-    assume_periodic_syncs();
+    if (!has_finished(end)) aftermath_.is_healed = false;
+    guarantees_.on_end();
     judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
-    const std::uint64_t losses = view_.world.durability().keys_with_losses(view_.world);
-    recorder_.finish(timeline_, losses);
+    recorder_.finish(timeline_, writes);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
     if (costs_) costs_->add_to(record_);
     record_.virtual_end = kernel_.now();
@@ -348,6 +328,9 @@ class Runner final : public KernelListener {
     if (costs_) costs_->add_totals(record_);
 
     record_.violations = judges_.violations();
+    record_.excused = judges_.excused();
+    for (const auto& [code, uses] : judges_.excuses_used()) count_excuse(code, uses, record_);
+    last_phase_.annotate(record_);
     if (!setup_.error().empty()) {
       Violation& error = record_.violations.emplace_back();
       error.invariant = "programs-behave";
@@ -375,12 +358,23 @@ class Runner final : public KernelListener {
     record_.scope.undecided = judges_.undecided();
     end_programs();
     omit_unused_assertions();
-    scope_.apply_guarantees(record_);
-    scope_.add_uncovered(record_, losses);
+    omit_implicit_checks();
+    guarantees_.add_to(record_);
+    anomalies_.add_to(record_, writes);
     record_.digest = kernel_.digest();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
     observers_.notify(&RunObserver::on_end, record_);
+  }
+
+  void omit_implicit_checks() {
+    for (const InvariantSpec& spec : Invariants::all()) {
+      if (!spec.traits.is_implicit || std::ranges::count(schedule_.check, spec.name) != 0 ||
+          std::ranges::count(record_.violations, spec.name, &Violation::invariant) != 0)
+        continue;
+      record_.judged.erase(std::string(spec.name));
+      record_.unjudged.erase(std::string(spec.name));
+    }
   }
 
   // Most programs have no assertions, which matters only if the scenario asks for them.
@@ -436,7 +430,8 @@ class Runner final : public KernelListener {
   Judges judges_;
   const RunView view_;
   Activity activity_;
-  ScopeObserver scope_;
+  GuaranteeScope guarantees_;
+  Anomalies anomalies_;
   std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;
   std::unique_ptr<PhaseTracker> phases_;   // likewise
@@ -450,7 +445,6 @@ class Runner final : public KernelListener {
   Setup setup_;
   Timeline timeline_;
   LastPhase last_phase_;
-  std::optional<RecoveryProgress> progress_;
   std::optional<ReplicaReader> replica_reader_;
   Aftermath aftermath_;
   bool is_aborted_ = false;

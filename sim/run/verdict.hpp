@@ -37,8 +37,16 @@ enum class End : std::uint8_t {
   aborted
 };
 
-// Marks expected violations, lists what was missed, warns of settings that nothing uses, and
-// decides. `expectations` false: nothing is expected, every violation fails.
+// Whether the run got to the end of its recovery phase.
+[[nodiscard]] constexpr bool has_finished(End end) {
+  return end == End::settled || end == End::recovering || end == End::cut_short;
+}
+
+// `code` is that of an excuse in excuses.hpp.
+void count_excuse(std::string_view code, std::uint64_t uses, RunRecord& record);
+
+// Applies the excuses that depend on the end of the run, checks the expectations, and records the
+// verdict of precedence.hpp. `expectations` false: nothing is expected, every violation fails.
 void judge(const Schedule& schedule, End end, bool expectations, RunRecord& record);
 
 // A mistake in the scenario that only the run could show, such as a `value` pointer that matches

@@ -362,7 +362,7 @@ class Replicas final : public Component, public RequestHandler {
     }
     if (out.repaired) catch_up.count(partition, *out.repaired);
     if (out.caught_up) catch_up.finish(partition);
-    if (out.gave_up) catch_up.abandon(partition, "its log has diverged from the primary's");
+    if (out.gave_up) catch_up.abandon(partition, fact::RepairFailed::Code::diverged);
 
     for (const auto& [client, reply] : out.replies) send_for_request(context_.env, client, reply);
     for (auto& [to, purpose, batch] : out.batches)

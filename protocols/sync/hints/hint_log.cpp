@@ -71,7 +71,7 @@ void HintLog::start() {
 
 HintLog::Progress HintLog::on_io(const IoDone& done) {
   if (done.status == IoStatus::failed) {
-    env_.halt("the disk of the hints failed");
+    env_.halt_with(HaltCode::disk_failed, "the disk of the hints failed");
     return Progress::none;
   }
   if (done.token == kReadHints) {

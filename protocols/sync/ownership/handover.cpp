@@ -36,14 +36,14 @@ void Handover::start() {
 
 void Handover::on_io(const IoDone& done) {
   if (done.status == IoStatus::failed)
-    return context_.env.halt("the file sync.epoch cannot be used");
+    return context_.env.halt_with(HaltCode::disk_failed, "the file sync.epoch cannot be used");
   if (done.token == kReadEpoch && done.status == IoStatus::ok) {
     const std::optional<RecordedEpoch> recorded = decode_epoch(done.data);
     if (!recorded) {
       context_.bus.publish(
           fact::StorageCorrupt{.file = "sync.epoch", .offset = 0, .what = "its checksum is wrong"});
-      return context_.env.halt(
-          "the file sync.epoch is damaged; restart this node on an empty disk");
+      return context_.env.halt_with(
+          HaltCode::corrupt, "the file sync.epoch is damaged; restart this node on an empty disk");
     }
     writing_ = recorded->epoch;
   }

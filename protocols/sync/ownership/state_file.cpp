@@ -42,7 +42,7 @@ std::optional<Turn> StateFile::on_io(const IoDone& done) {
     bus_.audit(io_ == Io::writing, "one replacement of the sync state is under way at a time");
     io_ = Io::idle;
     if (done.status != IoStatus::ok) {
-      env_.halt("the sync state could not be written");
+      env_.halt_with(HaltCode::disk_failed, "the sync state could not be written");
     } else if (next_) {
       write(*std::exchange(next_, std::nullopt));
     }
@@ -50,7 +50,7 @@ std::optional<Turn> StateFile::on_io(const IoDone& done) {
   }
   if (done.token != kReadState || is_read()) return std::nullopt;
   if (done.status == IoStatus::failed) {
-    env_.halt("the sync state could not be read");
+    env_.halt_with(HaltCode::disk_failed, "the sync state could not be read");
     return std::nullopt;
   }
   io_ = Io::idle;

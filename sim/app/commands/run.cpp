@@ -131,6 +131,7 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
                                 .events = events,
                                 .unexplained = &unexplained,
                                 .measurements = &job.scenario.measurements().all,
+                                .costs = true,
                                 .incidents = job.trials == 1};
   const auto start = std::chrono::steady_clock::now();
   const RunProgress progress(trace != nullptr);

@@ -67,13 +67,12 @@ std::string of_correct_answer(const Recording& run, const Operation& operation) 
 ReadDiagnosis of_lost_write(const Recording& run, const Explanation::Failure& failure) {
   const World& world = run.log->world();
   for (const KeyHistory* history : world.histories()) {
-    const auto loss =
-        world.durability().loss_of(world, *history, world.live_owners(history->partition));
-    if (!loss) continue;
+    const WriteFate loss = world.durability().fate_of(world, *history, /*is_over=*/true);
+    if (loss.state != WriteFate::State::lost) continue;
     Violation seen;
-    seen.at = loss->when ? loss->when->at : failure.at;
-    seen.event = loss->when ? loss->when->event : failure.event;
-    return why_nodes_lack(*run.log, *loss->write, seen);
+    seen.at = loss.when ? loss.when->at : failure.at;
+    seen.event = loss.when ? loss.when->event : failure.event;
+    return why_nodes_lack(*run.log, *loss.write, seen);
   }
   return {};
 }

@@ -74,6 +74,8 @@ class JudgedBy final : public Invariant {
     for (const Operation& operation : operations_) add(operation);
     input_.end = {at, event};
     const auto verdict = ask_checker(options_, std::move(input_));
+    if (!verdict && verdict.error().has_timed_out)
+      return leave_undecided("the checker gave no verdict: " + verdict.error().why);
     count_judgement();
     if (!verdict) return no_verdict(at, event, verdict.error());
     for (const Violation& each : *verdict) {
@@ -143,7 +145,8 @@ class JudgedBy final : public Invariant {
     false,
     {param_spec("command", ParamType::text, "", "shell command, such as python3 judge.py"),
      working_directory_param(),
-     param_spec("patience", ParamType::duration, "60s", "timeout for its verdict, in real time")});
+     param_spec("patience", ParamType::duration, "60s",
+                "timeout for its verdict, in real time; after it the result is UNKNOWN")});
 
 }  // namespace
 

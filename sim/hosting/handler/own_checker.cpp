@@ -100,11 +100,11 @@ tl::expected<std::vector<Violation>, NoVerdict> ask_checker(const ProgramOptions
                                                             CheckerInput input) {
   input.lines += "{\"type\":\"end\",\"at\":" + json_time(input.end.at) + "}\n";
   Program program(options);
-  const auto no_verdict = [&program](const std::string& why) {
-    return tl::unexpected(NoVerdict{with_excerpts(why), program.last_words()});
+  const auto no_verdict = [&program](const std::string& why, bool has_timed_out = false) {
+    return tl::unexpected(NoVerdict{with_excerpts(why), program.last_words(), has_timed_out});
   };
   const auto answer = program.tell_all(input.lines);
-  if (!answer) return no_verdict(answer.error().says);
+  if (!answer) return no_verdict(answer.error().says, answer.error().code == kCodeNoAnswer);
   std::vector<Violation> out;
   std::istringstream lines(answer->text);
   for (std::string line; std::getline(lines, line);) {

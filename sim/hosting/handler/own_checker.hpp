@@ -30,6 +30,7 @@ struct CheckerInput {
 struct NoVerdict {
   std::string why;         // a clause
   std::string last_words;  // on standard error
+  bool has_timed_out = false;
 };
 
 // Throws InputError if the answer is nested too deeply.

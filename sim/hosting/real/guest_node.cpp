@@ -270,7 +270,8 @@ void GuestNode::on_server_exit(const std::string& process, int status) {
                                  ? WTERMSIG(status) == SIGABRT
                                  : status != 0 && WEXITSTATUS(status) != kSegfaultInShell;
   if (is_deliberate && hardware_.disk().has_shown_damage())
-    return machine_.halt(std::string(kRejectsDamage) + "the program ended (" + how + ")");
+    return dynamic_cast<SimulatedMachine&>(machine_).halt_with(
+        HaltCode::corrupt, std::string(kRejectsDamage) + "the program ended (" + how + ")");
   Diagnosis failure =
       exit_diagnosis(WEXITSTATUS(status), WIFSIGNALED(status) ? WTERMSIG(status) : 0);
   if (!process.empty()) {

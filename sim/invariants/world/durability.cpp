@@ -1,92 +1,34 @@
 #include "sim/invariants/world/durability.hpp"
 
 #include <algorithm>
-#include <set>
 #include <variant>
 
-#include "model/operator.hpp"
 #include "sim/invariants/world.hpp"
-#include "sim/invariants/world/synced.hpp"
 
 namespace rejoin::sim {
 
 namespace {
 
+bool may_return(const World& world, const ShadowNode& node) {
+  return !world.ledger().is_gone(node.node) || (node.up && node.member);
+}
+
 // The common case, which needs no comparison of versions.
-bool is_on_running_node(const KeyHistory& history, RequestId write) {
-  return std::ranges::any_of(history.stored->holders, [write](const ShadowKey::Holder& each) {
-    return each.record && each.record->origin == write && each.node->up;
+bool is_on_running_node(const World& world, const KeyHistory& history, RequestId write) {
+  return std::ranges::any_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
+    return each.record && each.record->origin == write && each.node->up &&
+           (each.node->member || may_return(world, *each.node));
   });
 }
 
-// A delete may leave no record, so one that is newer or concurrent explains an absence. It does not
-// explain an older value.
-bool may_be_deleted(const World& world, const KeyHistory& history, RequestId write,
-                    RequestId except = {}) {
-  const auto may_follow = [&](std::size_t position) {
-    const RequestId remove = history.writes[position].id;
-    return remove != except && !world.older(remove, write);
-  };
-  const auto has_no_value = [&](NodeId owner) {
-    const ShadowRecord* const record = world.remembered(owner, history.stored->key);
-    return record == nullptr || record->deleted;
-  };
-  return std::any_of(history.deletes.rbegin(), history.deletes.rend(), may_follow) &&
-         std::ranges::any_of(world.map().owners_of(history.partition), has_no_value);
-}
-
-// A delete needs a record only while there is a value to hide.
-bool needs_record(const World& world, const KeyHistory& history, const Operation& write) {
-  if (write.kind != OperationKind::remove) return !may_be_deleted(world, history, write.id);
-  // External systems do not say which delete they applied.
+// A delete needs a record only while there is a value to hide. External systems do not say which
+// delete they applied.
+bool has_value_to_hide(const World& world, const KeyHistory& history) {
   return !world.is_fixed() &&
          std::ranges::any_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
            return each.record && !each.record->deleted && each.node->up &&
                   world.map().owns(each.node->node, history.partition);
          });
-}
-
-// The first acknowledged increment or addition that no owner's value includes. A counter names the
-// last increment of each client, and a set names each addition that has not been discarded.
-const Operation* unmerged_update(const World& world, const KeyHistory& history,
-                                 const std::vector<NodeId>& owners) {
-  const auto is_plain = [](const Operation& each) {
-    return each.kind == OperationKind::write || each.kind == OperationKind::remove;
-  };
-  if (world.is_fixed() || std::ranges::any_of(history.writes, is_plain)) return nullptr;
-  std::set<RequestId> held;
-  for (const NodeId owner : owners) {
-    const ShadowRecord* const record = world.stored(owner, history.stored->key);
-    if (record == nullptr) continue;
-    held.insert(record->origin);
-    held.insert(record->others.begin(), record->others.end());
-  }
-  for (const Operation& update : history.writes) {
-    if (!update.returned || update.kind == OperationKind::discard || held.contains(update.id))
-      continue;
-    const auto later = held.lower_bound(update.id);
-    const auto discards_it = [&](const Operation& each) {
-      return each.kind == OperationKind::discard && each.value == update.value &&
-             !world.older(each.id, update.id);
-    };
-    const bool is_replaced =
-        update.kind == OperationKind::increment
-            ? later != held.end() && later->client == update.id.client
-            : std::any_of(history.writes.rbegin(), history.writes.rend(), discards_it);
-    if (!is_replaced) return &update;
-  }
-  return nullptr;
-}
-
-// Without a majority of voters, nobody can readmit an evicted node. What it holds is then
-// unavailable, but not lost.
-std::vector<NodeId> with_locked_out(const World& world, std::vector<NodeId> owners,
-                                    const std::set<std::string>& departed) {
-  if (world.voters().lost_majority().empty()) return owners;
-  for (const auto& [id, node] : world.nodes()) {
-    if (node.up && !node.member && !departed.contains(to_name(id))) owners.push_back(id);
-  }
-  return owners;
 }
 
 const KeyHistory* history_of_write(const World& world, RequestId id) {
@@ -109,31 +51,78 @@ bool Durability::precedes(const World& world, RequestId version, RequestId write
 bool Durability::covers(const World& world, RequestId version, const Missing& missing) const {
   if (version == missing.write) return true;
   const Operation* const other = world.find_write(version);
+  if (other != nullptr && other->kind == OperationKind::increment &&
+      version.client == missing.write.client && version.n > missing.write.n)
+    return true;
   return other != nullptr && world.invocation(*other) < missing.since &&
          !precedes(world, version, missing.write);
 }
 
-Durability::Whereabouts Durability::locate(const World& world, const KeyHistory& history,
-                                           const Missing& missing) const {
-  Whereabouts best = Whereabouts::nowhere;
-  const auto found = [&best](bool is_reachable) {
-    best = std::max(best, is_reachable ? Whereabouts::within_reach : Whereabouts::out_of_reach);
+// A delete may leave no record, so one that is newer or concurrent explains an absence, provided
+// that some store has applied it. It does not explain an older value.
+bool Durability::may_be_deleted(const World& world, const KeyHistory& history, RequestId write,
+                                RequestId except) const {
+  const auto may_follow = [&](std::size_t position) {
+    const RequestId remove = history.writes[position].id;
+    return remove != except && !world.older(remove, write) &&
+           (world.is_fixed() || applied_deletes_.find(remove) != nullptr);
+  };
+  const auto has_no_value = [&](NodeId owner) {
+    const ShadowRecord* const record = world.remembered(owner, history.stored->key);
+    return record == nullptr || record->deleted;
+  };
+  return std::any_of(history.deletes.rbegin(), history.deletes.rend(), may_follow) &&
+         std::ranges::any_of(world.map().owners_of(history.partition), has_no_value);
+}
+
+bool Durability::has(const World& world, const ShadowNode& node, const KeyHistory& history,
+                     const Operation& write) const {
+  const ShadowRecord* const record = history.stored->remembered_by(node);
+  if (write.kind == OperationKind::remove && (record == nullptr || record->deleted)) return true;
+  const auto stands_in = [&](RequestId origin) {
+    return origin == write.id ||
+           (world.find_write(origin) != nullptr && !precedes(world, origin, write.id));
+  };
+  return (record != nullptr && record->any_origin(stands_in)) ||
+         world.logs().awaits_apply(node.node, write.id);
+}
+
+Durability::Copies Durability::locate(const World& world, const KeyHistory& history,
+                                      const Missing& missing) const {
+  Copies out;
+  const auto found = [&](const ShadowNode& node, bool is_in_reach) {
+    if (!may_return(world, node)) return;
+    out.is_in_reach |= is_in_reach;
+    if (std::ranges::count(out.holders, node.node) == 0) out.holders.push_back(node.node);
   };
   const auto stands_in = [&](RequestId version) { return covers(world, version, missing); };
+  // Until a node has read its disk, nobody knows which unsynced writes it has kept.
+  const auto may_be_kept = [&](const ShadowNode::Change& torn) {
+    return torn.place.of == history.stored && torn.after && torn.after->any_origin(stands_in);
+  };
   for (const auto& [node, partition, record] : history.stored->holders) {
-    if (!missing.skipped_by.is_none() && node->node != world.primary_of(history.stored->key))
-      continue;
-    const bool is_reachable =
-        node->up && (!missing.is_stranded || world.map().owns(node->node, partition));
-    if (record && record->any_origin(stands_in)) found(is_reachable);
-    // Until it has read its disk, nobody knows which unsynced writes it has kept.
-    if (!node->torn.empty()) best = std::max(best, Whereabouts::out_of_reach);
+    // The copy of a deposed primary will be rolled back.
+    if (!missing.skipped_by.is_none() && node->node != world.primary_of(partition)) continue;
+    if (record && record->any_origin(stands_in)) {
+      found(*node, node->up && (!missing.is_stranded || world.map().owns(node->node, partition)));
+    } else if (world.logs().awaits_apply(node->node, missing.write) ||
+               (out.holders.empty() && std::ranges::any_of(node->torn, may_be_kept))) {
+      found(*node, false);
+    }
+  }
+  for (const NodeId owner : world.map().owners_of(history.partition)) {
+    if (world.logs().awaits_apply(owner, missing.write)) found(world.node(owner), false);
   }
   for (auto hint = hints_.lower_bound({.write = missing.write});
        hint != hints_.end() && hint->first.write == missing.write; ++hint) {
-    found(world.node(hint->first.holder).up);
+    found(world.node(hint->first.holder), world.node(hint->first.holder).up);
   }
-  return best;
+  // The followers of a primary that has no value will drop theirs.
+  const Operation& write = *world.find_write(missing.write);
+  out.is_in_reach |= write.kind == OperationKind::remove && !missing.is_undone &&
+                     world.has_primaries() && world.is_led(history.partition) &&
+                     has(world, world.node(world.primary_of(history.partition)), history, write);
+  return out;
 }
 
 Durability::Missing& Durability::add(const KeyHistory& history, const Missing& missing) {
@@ -146,18 +135,31 @@ void Durability::review(const World& world, FactTime now, const KeyHistory* hist
   if (history == nullptr) return;
   for (const std::size_t position : history->newest) {
     const Operation& write = history->writes[position];
-    if (is_on_running_node(*history, write.id) || !needs_record(world, *history, write)) continue;
+    if (is_on_running_node(world, *history, write.id)) continue;
+    if (write.kind == OperationKind::remove ? !has_value_to_hide(world, *history)
+                                            : may_be_deleted(world, *history, write.id))
+      continue;
     add(*history, {.write = write.id, .since = world.order(), .is_confirmed = !world.is_fixed()});
   }
   const auto found = missing_.find(history->number);
   if (found == missing_.end()) return;
   std::vector<Missing>& all = found->second;
   for (auto each = all.begin(); each != all.end();) {
-    const Whereabouts place = locate(world, *history, *each);
-    if (place == Whereabouts::nowhere && !each->gone) each->gone = now;
-    if (place == Whereabouts::out_of_reach) each->was_on_disk = true;
-    if (place == Whereabouts::nowhere && each->was_on_disk) each->is_confirmed = true;
-    each = place == Whereabouts::within_reach ? all.erase(each) : each + 1;
+    const Copies copies = locate(world, *history, *each);
+    if (copies.holders.empty() && !each->gone && !backed_up_.contains(each->write)) {
+      each->gone = now;
+      const std::vector<NodeId>& owners = world.map().owners_of(history->partition);
+      const auto has_it = [&](NodeId owner) {
+        return has(world, world.node(owner), *history, *world.find_write(each->write));
+      };
+      // A node that has lost its tombstone does not hold the delete by being empty.
+      each->is_undone = each->was_on_disk && !world.has_primaries()
+                            ? !std::ranges::all_of(owners, has_it)
+                            : std::ranges::none_of(owners, has_it);
+    }
+    each->was_on_disk |= !copies.holders.empty();
+    each->is_confirmed |= copies.holders.empty() && each->was_on_disk;
+    each = copies.is_in_reach && !each->is_final ? all.erase(each) : each + 1;
   }
   if (all.empty()) missing_.erase(found);
 }
@@ -181,8 +183,16 @@ void Durability::review_node(const World& world, FactTime now, const ShadowNode&
     for (const KeyHistory* const history : world.histories()) review(world, now, history);
     return;
   }
+  review_missing(world, now);  // Its log may have had some of them.
   node.records.for_each([&](std::uint64_t, const std::vector<ShadowNode::Place>& places) {
-    for (const ShadowNode::Place place : places) review(world, now, place.of->history);
+    for (const ShadowNode::Place place : places) {
+      const KeyHistory* const history = place.of->history;
+      if (history == nullptr) continue;
+      // With `since` 0, no other write stands in for an update or hides it.
+      for (const Operation* const update : unmerged_updates(world, *history))
+        add(*history, {.write = update->id, .since = 0});
+      review(world, now, history);
+    }
   });
 }
 
@@ -215,11 +225,47 @@ void Durability::before_stored(const World& world, FactTime now, const ShadowNod
     if (is_absent && write->kind == OperationKind::remove) continue;
     // A full copy has no record of a delete whose tombstone is gone.
     if (is_absent && may_be_deleted(world, *key.history, write->id, later->id)) continue;
-    Missing& missing = add(*key.history, {.write = write->id});
-    missing.since = std::min(world.invocation(*later), world.invocation(*write) + 1);
-    if (!missing.gone) {
-      missing.gone = now;
-      missing.skipped_by = node.node;
+    skip(world, now, *key.history, *write);
+  }
+}
+
+Durability::Missing& Durability::skip(const World& world, FactTime now, const KeyHistory& history,
+                                      const Operation& write) {
+  Missing& missing = add(history, {.write = write.id});
+  missing.since = world.invocation(write) + 1;
+  if (!missing.gone) {
+    missing.gone = now;
+    missing.skipped_by = world.primary_of(history.partition);
+  }
+  return missing;
+}
+
+void Durability::find_skipped(const World& world, FactTime now, const KeyHistory& history) {
+  const ShadowNode& primary = world.node(world.primary_of(history.partition));
+  const ShadowRecord* const held = history.stored->remembered_by(primary);
+  for (const std::size_t position : history.newest) {
+    const Operation& write = history.writes[position];
+    if (has(world, primary, history, write)) continue;
+    if ((held == nullptr || held->deleted) && may_be_deleted(world, history, write.id)) continue;
+    skip(world, now, history, write).is_final = true;
+  }
+}
+
+// A primary that has led since before the write began has committed it, and all of its log before.
+void Durability::on_committed(const World& world, FactTime now, const KeyHistory& history,
+                              const Operation& write) {
+  const PartitionId partition = history.partition;
+  if (write.served_by != world.primary_of(partition)) unverified_.insert(partition);
+  if (write.served_by != world.primary_of(partition) || !world.is_led(partition) ||
+      world.led_since(partition) > world.invocation(write))
+    return;
+  find_skipped(world, now, history);
+  if (unverified_.erase(partition) == 0) return;
+  for (const auto& [id, node] : world.nodes()) {
+    const auto* const places = node.records.find(partition.value);
+    if (places == nullptr) continue;
+    for (const ShadowNode::Place place : *places) {
+      if (place.of->history != nullptr) find_skipped(world, now, *place.of->history);
     }
   }
 }
@@ -227,6 +273,10 @@ void Durability::before_stored(const World& world, FactTime now, const ShadowNod
 void Durability::on_stored(const World& world, FactTime now, const ShadowKey& key,
                            const fact::RecordWritten& written) {
   if (key.history == nullptr) return;
+  if (!key.history->deletes.empty()) {
+    applied_deletes_[written.origin] = true;
+    for (const RequestId sibling : written.others) applied_deletes_[sibling] = true;
+  }
   // A request that was still in flight may take effect once more.
   if (!given_up_.empty() && written.cause == fact::WriteCause::foreground)
     given_up_.erase(written.origin);
@@ -236,21 +286,24 @@ void Durability::on_stored(const World& world, FactTime now, const ShadowKey& ke
   const auto found = missing_.find(key.history->number);
   if (found == missing_.end()) return;
   for (Missing& each : found->second) {
-    if (each.hidden_by.is_none() && world.older(each.write, written.origin))
+    if (each.since != 0 && each.hidden_by.is_none() && world.older(each.write, written.origin))
       each.hidden_by = written.origin;
   }
 }
 
-// A write that arrives after its successor was only late.
+// A write that arrives after its successor was only late, unless it has lost to an older one too.
 void Durability::on_rejected(const World& world, const fact::RecordWritten& written) {
-  if (missing_.empty() || !written.replaced || world.find_write(written.origin) == nullptr ||
-      precedes(world, *written.replaced, written.origin))
+  if (!written.replaced || *written.replaced == written.origin ||
+      world.find_write(written.origin) == nullptr)
     return;
+  if (precedes(world, *written.replaced, written.origin)) outranked_.insert(written.origin);
+  if (missing_.empty() || outranked_.contains(written.origin)) return;
   const KeyHistory* const history = world.history_of(written.key);
   const auto found = history == nullptr ? missing_.end() : missing_.find(history->number);
   if (found == missing_.end()) return;
-  std::erase_if(found->second,
-                [&](const Missing& each) { return covers(world, written.origin, each); });
+  std::erase_if(found->second, [&](const Missing& each) {
+    return !each.is_final && covers(world, written.origin, each);
+  });
 }
 
 // Before `next` overwrites them.
@@ -262,7 +315,7 @@ void Durability::find_stranded(const World& world, const Operation& next) {
       continue;
     // A write that reads first counts as invoked earlier. Whatever was stored meanwhile is no loss.
     Missing missing{.write = write.id, .since = world.order(), .is_stranded = true};
-    if (locate(world, history, missing) == Whereabouts::within_reach) continue;
+    if (locate(world, history, missing).is_in_reach) continue;
     missing.since = world.invocation(next);
     add(history, missing);
   }
@@ -279,14 +332,17 @@ void Durability::on_operation(const World& world, FactTime now, const Fact& fact
   } else if (const auto* abandoned = std::get_if<fact::OperationAbandoned>(&fact)) {
     const RequestId id = abandoned->operation.id;
     const KeyHistory* const history = history_of_write(world, id);
-    if (history != nullptr && !world.is_fixed() && is_on_running_node(*history, id))
+    if (history != nullptr && !world.is_fixed() && is_on_running_node(world, *history, id))
       given_up_[id] = world.order();
   }
 }
 
 void Durability::on_returned(const World& world, FactTime now, const Operation& operation) {
   if (!world.is_fixed()) {
-    if (changes_key(operation.kind)) review(world, now, world.history_of(operation.key));
+    const KeyHistory* const history = history_of_write(world, operation.id);
+    review(world, now, history);
+    if (history != nullptr && world.has_primaries() && operation.result == ResultKind::ok)
+      on_committed(world, now, *history, operation);
     return;
   }
   if (missing_.empty() || operation.kind != OperationKind::read) return;
@@ -301,13 +357,8 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
                          const Fact& fact) {
   constexpr std::uint64_t kAllHints = UINT64_MAX;
   if (!world.shows_stores()) return;
-  if (const auto* logged = std::get_if<fact::Logged>(&fact)) {
-    if (logged->code == kMemberDeparted && !world.is_fixed())
-      departed_.insert(logged->details.at("node"));
-    return;
-  }
-  const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
-  if (halted != nullptr && is_departure(halted->reason)) departed_.insert(to_name(node.node));
+  if (const auto* primary = std::get_if<fact::BecamePrimary>(&fact))
+    unverified_.insert(primary->partition);
   if (const auto* stored = std::get_if<fact::HintStored>(&fact)) {
     hints_.emplace(Hint{stored->origin, node.node, stored->owner}, stored->seq);
     if (!missing_.empty()) review(world, now, world.history_of(stored->key));
@@ -318,6 +369,8 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
     review(world, now, world.history_of(ended->key));
   } else if (const auto* removed = std::get_if<fact::RecordRemoved>(&fact)) {
     review(world, now, world.history_of(removed->key));
+  } else if (const auto* command = std::get_if<fact::CommandApplied>(&fact)) {
+    if (!missing_.empty()) review(world, now, history_of_write(world, command->request));
   } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&fact)) {
     const auto* const places = node.records.find(dropped->partition.value);
     if (places == nullptr) return;
@@ -328,8 +381,15 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
       std::erase_if(all, [](const Missing& each) { return each.is_stranded && !each.gone; });
     }
   } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
-    if (wiped->part != "consensus") departed_.erase(to_name(node.node));
     review_node(world, now, node, wiped->part == "consensus" ? kAllHints : 0);
+  } else if (is_any<fact::DiskBackedUp>(fact)) {
+    node.records.for_each([this](std::uint64_t, const std::vector<ShadowNode::Place>& places) {
+      for (const ShadowNode::Place place : places) {
+        if (!place.record()) continue;
+        backed_up_.insert(place.record()->origin);
+        backed_up_.insert(place.record()->others.begin(), place.record()->others.end());
+      }
+    });
   } else if (is_any<fact::DiskRestored>(fact)) {
     review_node(world, now, node, 0);
   } else if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
@@ -339,65 +399,6 @@ void Durability::on_fact(const World& world, FactTime now, const ShadowNode& nod
   } else if (is_any<fact::BecamePrimary, fact::MapApplied>(fact) || world.is_fixed()) {
     review_missing(world, now);
   }
-}
-
-// ---- The result ------------------------------------------------------------------------------
-
-bool Durability::is_durable_on(const World& world, const KeyHistory& history,
-                               const Operation& write, const std::vector<NodeId>& owners) const {
-  if (write.kind == OperationKind::remove) return world.delete_survives(history, write, owners);
-  const auto stands_in = [&](RequestId origin) {
-    return origin == write.id ||
-           (world.find_write(origin) != nullptr && !precedes(world, origin, write.id));
-  };
-  const auto holds_it = [&](NodeId owner) {
-    const ShadowNode& node = world.node(owner);
-    const ShadowRecord* const record = history.stored->remembered_by(node);
-    return record != nullptr && holds_durably(node, *record, [&](const ShadowRecord& each) {
-             return !each.erased && each.any_origin(stands_in);
-           });
-  };
-  return std::ranges::any_of(owners, holds_it) || may_be_deleted(world, history, write.id);
-}
-
-std::optional<LostWrite> Durability::loss_of(const World& world, const KeyHistory& history,
-                                             const std::vector<NodeId>& owners) const {
-  if (const auto found = missing_.find(history.number); found != missing_.end()) {
-    for (const Missing& each : found->second) {
-      const Operation* const write = world.find_write(each.write);
-      const bool is_hidden = !each.hidden_by.is_none();
-      // Without a live owner the key is only unavailable. A forgotten delete is harmless if the old
-      // value has gone too.
-      const bool is_harmless = owners.empty() || (write->kind == OperationKind::remove &&
-                                                  world.delete_survives(history, *write, owners));
-      if (!each.is_confirmed || (!is_hidden && is_harmless)) continue;
-      return LostWrite{.write = write,
-                       .when = is_hidden || !replays_log_ ? each.gone : std::nullopt,
-                       .skipped_by = each.skipped_by,
-                       .hidden_by = each.hidden_by};
-    }
-  }
-  if (owners.empty()) return std::nullopt;
-  for (const std::size_t position : history.newest) {
-    const Operation& write = history.writes[position];
-    if (!is_durable_on(world, history, write, owners) &&
-        !is_durable_on(world, history, write, with_locked_out(world, owners, departed_)))
-      return LostWrite{.write = &write};
-  }
-  if (const Operation* update = unmerged_update(world, history, owners))
-    return LostWrite{.write = update};
-  return std::nullopt;
-}
-
-std::uint64_t Durability::keys_with_losses(const World& world) const {
-  std::vector<std::vector<NodeId>> owners(world.partition_count());
-  std::uint64_t count = 0;
-  for (const KeyHistory* const history : world.histories()) {
-    std::vector<NodeId>& live = owners[history->partition.value];
-    if (live.empty()) live = world.live_owners(history->partition);
-    if (loss_of(world, *history, live)) ++count;
-  }
-  return count;
 }
 
 }  // namespace rejoin::sim

@@ -68,11 +68,14 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
     lead(node, false);
     node.applied = LogIndex();
     node.repairing.clear();
-    std::erase_if(led_, [&node](const auto& each) { return each.second == node.node; });
+    std::erase_if(led_, [&node](const auto& each) { return each.second.node == node.node; });
   } else if (const auto* primary = std::get_if<fact::BecamePrimary>(&fact)) {
     auto& known = primaries_[primary->partition];
     known = std::max(known, {primary->epoch, node.node});
-    if (known.second == node.node) led_[primary->partition] = node.node;
+    if (known.second == node.node) led_[primary->partition] = {node.node, order};
+  } else if (const auto* changed = std::get_if<fact::InSyncChanged>(&fact)) {
+    fact::InSyncChanged& known = leaderships_[changed->partition];
+    if (changed->version >= known.version) known = *changed;
   } else if (const auto* log = std::get_if<fact::LogRecovered>(&fact)) {
     if (log->group == kClusterGroup) node.applied = std::max(node.applied, log->snapshot);
   } else if (const auto* snapshot = std::get_if<fact::SnapshotInstalled>(&fact)) {
@@ -85,7 +88,7 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
   } else if (const auto* lost = std::get_if<fact::LostLeadership>(&fact)) {
     if (lost->group == kClusterGroup) lead(node, false);
     std::erase_if(led_, [&](const auto& each) {
-      return each.second == node.node && group_of_partition(each.first) == lost->group;
+      return each.second.node == node.node && group_of_partition(each.first) == lost->group;
     });
   } else if (const auto* shown = std::get_if<fact::LeadingShown>(&fact)) {
     if (shown->leads && leading_ != ClusterShape::Leaders::all) node.leader_term = Term(order);
@@ -96,6 +99,7 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
   } else if (const auto* members = std::get_if<fact::MembersApplied>(&fact)) {
     absorb_members(at, node, *members);
   } else if (const auto* map = std::get_if<fact::MapApplied>(&fact)) {
+    node.map = map->map;
     absorb_map(*map);
   } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
     if (started->claims) node.repairing.insert(started->partition);
@@ -106,9 +110,14 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
   }
 }
 
-NodeId ShadowMembership::primary_of(const Key& key) const {
-  const auto known = primaries_.find(rejoin::partition_of(key, partitions_));
+NodeId ShadowMembership::primary_of(PartitionId partition) const {
+  const auto known = primaries_.find(partition);
   return known == primaries_.end() ? NodeId{} : known->second.second;
+}
+
+const fact::InSyncChanged* ShadowMembership::leadership_of(PartitionId partition) const {
+  const auto known = leaderships_.find(partition);
+  return known == leaderships_.end() ? nullptr : &known->second;
 }
 
 void ShadowMembership::absorb_cluster(MonotonicTime at, ShadowNode& node, const Fact& fact) {
@@ -128,6 +137,7 @@ void ShadowMembership::absorb_cluster(MonotonicTime at, ShadowNode& node, const 
   voters_ = Voters();
   primaries_.clear();
   led_.clear();
+  leaderships_.clear();
   auto map = std::make_shared<PartitionMap>();
   map->owners.resize(partitions_);
   set_map(std::move(map));

@@ -27,9 +27,18 @@ class ShadowMembership {
   [[nodiscard]] const std::vector<fact::MemberInfo>& members() const { return members_; }
   [[nodiscard]] std::uint32_t partition_count() const { return partitions_; }
   // Of the newest epoch, even if it is down. None if the key has never had one.
-  [[nodiscard]] NodeId primary_of(const Key& key) const;
+  [[nodiscard]] NodeId primary_of(const Key& key) const {
+    return primary_of(rejoin::partition_of(key, partitions_));
+  }
   // Whether that primary has neither stopped nor stepped down since it took over.
   [[nodiscard]] bool is_led(PartitionId partition) const { return led_.contains(partition); }
+  // World::order, when that primary took over.
+  [[nodiscard]] std::uint64_t led_since(PartitionId partition) const {
+    return led_.at(partition).since;
+  }
+  [[nodiscard]] NodeId primary_of(PartitionId partition) const;
+  // The newest that any node has applied. Null without in-sync sets.
+  [[nodiscard]] const fact::InSyncChanged* leadership_of(PartitionId partition) const;
   // Whether partitions have leaders.
   [[nodiscard]] bool has_primaries() const { return !primaries_.empty(); }
   // The node that leads the cluster group in the highest term; none when no node does.
@@ -50,6 +59,7 @@ class ShadowMembership {
   // `order` is the position of the fact among all facts.
   void absorb_role(MonotonicTime at, std::uint64_t order, ShadowNode& node, const Fact& fact);
   void absorb_map(const fact::MapApplied& applied);
+  void lose_voter(NodeId node) { voters_.lose(node); }
   void assign_cluster(NodeId node, ClusterId cluster) { clusters_.assign(node, cluster); }
   [[nodiscard]] NodeSnapshot without_copies(const ShadowNode& node) const;
   [[nodiscard]] bool has_ownerless_partition() const { return has_ownerless_; }
@@ -65,7 +75,12 @@ class ShadowMembership {
   std::uint32_t partitions_;
   ClusterShape::Leaders leading_;
   std::map<PartitionId, std::pair<std::uint64_t, NodeId>> primaries_;  // with their epochs
-  std::map<PartitionId, NodeId> led_;
+  struct Tenure {
+    NodeId node;
+    std::uint64_t since = 0;
+  };
+  std::map<PartitionId, Tenure> led_;
+  std::map<PartitionId, fact::InSyncChanged> leaderships_;
   std::map<NodeId, ShadowNode> nodes_;
   std::vector<ShadowNode*> by_id_;
   std::set<NodeId> leaders_;  // as far as they know themselves

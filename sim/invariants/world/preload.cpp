@@ -17,6 +17,7 @@ void VersionOrder::begin_preload(const ClusterShape& shape) {
   data.shadows.resize(static_cast<std::size_t>(data.keys.count));
   data.has_shadow.resize(data.shadows.size());
   data.untouched = data.keys.count;
+  for (const auto& indexes : data.unshadowed) data.untouched_in.push_back(indexes.size());
   data.write.kind = OperationKind::write;
   data.write.value = shape.preload.value();
   data.write.level = Consistency::all;
@@ -61,6 +62,7 @@ void VersionOrder::add_preloaded_write(ShadowKey& key, std::uint32_t index) {
   history.acknowledged = history.newest = {0};
   history.replicas_max = copies_;
   --preloaded_->untouched;
+  --preloaded_->untouched_in[key.partition.value];
 }
 
 void World::count_preloaded() {
@@ -115,9 +117,13 @@ void World::shadow_affected(const FactSource& source, const Fact& fact) {
     }
   } else if (is_any<fact::DiskWiped, fact::DiskBackedUp, fact::DiskRestored>(fact) ||
              (recovered != nullptr && recovered->up_to < preloaded()->keys.count)) {
-    for (std::uint32_t p = 0; p < partition_count(); ++p) {
-      if (first.owns(source.node, PartitionId(p))) shadow_preloaded(PartitionId(p));
-    }
+    shadow_preloaded(source.node);
+  }
+}
+
+void World::shadow_preloaded(NodeId owner) {
+  for (std::uint32_t p = 0; untouched_keys() != 0 && p < partition_count(); ++p) {
+    if (preloaded()->map->owns(owner, PartitionId(p))) shadow_preloaded(PartitionId(p));
   }
 }
 

@@ -20,6 +20,12 @@
 
 namespace rejoin::sim {
 
+struct FactTime {
+  MonotonicTime at{};
+  std::uint64_t event = 0;
+  std::uint64_t order = UINT64_MAX;  // World::order, which tells the facts of one instant apart
+};
+
 // What a node holds for a key: the writes it came from, the newest first. A tombstone has
 // `deleted`. When the delete left no tombstone, or the tombstone was dropped, `erased` is set, too:
 // the node holds nothing, and only judges remember that it once knew of the delete.
@@ -92,8 +98,9 @@ struct ShadowNode {
   MonotonicTime started{};   // of this process
   // When the members' list first had this incarnation of it, since it last had not.
   MonotonicTime member_since{};
-  LogIndex applied;                 // of the cluster group, in this life
-  std::set<PartitionId> repairing;  // not by passes of upkeep
+  LogIndex applied;                         // of the cluster group, in this life
+  std::shared_ptr<const PartitionMap> map;  // the last that it has applied; may be null
+  std::set<PartitionId> repairing;          // not by passes of upkeep
   std::uint64_t durable_seq = 0;
   // By partition, each that it ever had. The volatile view; when it is down, what is surely on
   // disk.
@@ -101,7 +108,8 @@ struct ShadowNode {
   std::uint64_t live_keys = 0;  // of them, those that hold a value
   std::deque<Change> changes;   // oldest first
   std::size_t volatile_changes =
-      0;  // the last of them; of the others a disk may have lied (recover)
+      0;                           // the last of them; of the others a disk may have lied (recover)
+  MonotonicTime unsynced_since{};  // the last sync, or the first change after it
   // Rolled back by the last crash. Of these a prefix may have reached the disk all the same; the
   // node says how far when it has read its disk (StoreRecovered).
   std::vector<Change> torn;
@@ -174,7 +182,8 @@ struct ClusterShape {
   Leaders leaders = Leaders::all;
   bool replays_log = false;              // a log restores whatever a crash takes from a store
   std::vector<std::uint32_t> regions{};  // from node-1 on; empty without sites
-  int time_digits = 3;  // decimal places of seconds; an imported history may need more
+  int time_digits = 3;            // decimal places of seconds; an imported history may need more
+  std::uint32_t read_quorum = 1;  // the replicas that a client's read needs
 };
 
 }  // namespace rejoin::sim

@@ -151,6 +151,7 @@ void VersionOrder::acknowledge(MonotonicTime at, const Operation& operation) {
   write.returned = at;
   write.result = operation.result;
   write.served_by = operation.served_by;
+  write.is_retried = operation.is_retried;
   if (!operation.context.empty()) {
     write.context = operation.context;
     history->contexts = true;
@@ -187,6 +188,11 @@ const Operation* VersionOrder::find_write(RequestId id) const {
   if (is_preloaded(id)) return preloaded_write(id);
   const auto [history, position] = written(id);
   return history == nullptr ? nullptr : &history->writes[position];
+}
+
+bool VersionOrder::is_delete(RequestId id) const {
+  const auto [history, position] = written(id);
+  return history != nullptr && history->writes[position].kind == OperationKind::remove;
 }
 
 std::optional<std::size_t> VersionOrder::position_of(RequestId id,
@@ -324,16 +330,16 @@ bool VersionOrder::delete_excuses(const KeyHistory& history, std::size_t write) 
 const Operation* VersionOrder::missed(const KeyHistory& history,
                                       std::span<const RequestId> observed,
                                       const std::vector<std::size_t>& newest_writes) const {
+  // Tombstones give the same answer as no record at all, whichever deletes they are of.
+  const auto is_absent = [&] {
+    return std::ranges::all_of(observed, [this](RequestId seen) { return is_delete(seen); });
+  };
   for (auto at = newest_writes.rbegin(); at != newest_writes.rend(); ++at) {
     const Operation& candidate = history.writes[*at];
-    if (!observed.empty()) {
-      const bool all_older = std::all_of(observed.begin(), observed.end(),
-                                         [&](RequestId seen) { return older(seen, candidate.id); });
-      if (all_older) return &candidate;
+    if (!std::ranges::all_of(observed, [&](RequestId seen) { return older(seen, candidate.id); }))
       continue;
-    }
-    if (candidate.kind != OperationKind::write) continue;
-    if (!delete_excuses(history, *at)) return &candidate;
+    if (!is_absent() || (candidate.kind == OperationKind::write && !delete_excuses(history, *at)))
+      return &candidate;
   }
   return nullptr;
 }
@@ -417,7 +423,7 @@ Staleness VersionOrder::staleness(const Operation& read) const {
   if (history == nullptr) return {};
   const std::uint64_t before = invocation(read);
   Staleness out = newer_than(*history, read.observed, before);
-  if (read.observed.empty() && out.versions > 0) {
+  if (read.result == ResultKind::not_found && out.versions > 0) {
     // Deletes that are older than one that was tried leave more behind than it does.
     std::optional<RequestId> tried;
     for (auto d = history->deletes.rbegin(); d != history->deletes.rend(); ++d) {

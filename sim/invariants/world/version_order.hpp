@@ -35,11 +35,19 @@ class VersionOrder {
   [[nodiscard]] const KeyHistory* history_of(const Key& key) const;
   // Valid until the next absorb, like every pointer to an operation below.
   [[nodiscard]] const Operation* find_write(RequestId id) const;
+  [[nodiscard]] bool is_delete(RequestId id) const;
   // Null unless the key was preloaded. Valid until the write of another key is asked for.
   [[nodiscard]] const Operation* preloaded_write(const Key& key) const;
   // Preloaded keys that are not in keys(): all their owners have them.
   [[nodiscard]] std::uint64_t untouched_keys() const {
     return preloaded_ == nullptr ? 0 : preloaded_->untouched;
+  }
+  [[nodiscard]] std::uint64_t untouched_keys(PartitionId partition) const {
+    return preloaded_ == nullptr ? 0 : preloaded_->untouched_in[partition.value];
+  }
+  // The nodes that hold those keys. Only if there are some.
+  [[nodiscard]] const std::vector<NodeId>& first_owners(PartitionId partition) const {
+    return preloaded_->map->owners_of(partition);
   }
   // ClusterShape::forgets_after
   [[nodiscard]] bool forgets_reads() const { return forgets_after_.has_value(); }
@@ -64,7 +72,7 @@ class VersionOrder {
   [[nodiscard]] std::vector<const Operation*> newest_acknowledged(const Key& key,
                                                                   MonotonicTime time) const;
   // The acknowledged write that makes an answer stale: one of newest_acknowledged(key, time) that
-  // is newer than everything in `observed` (or, when nothing was observed, any that is a write,
+  // is newer than everything in `observed` (or, when no value was observed, any that is a write,
   // unless a delete is concurrent with or newer than it). Null when the answer was fresh.
   [[nodiscard]] const Operation* missed_write(const Key& key,
                                               const std::vector<RequestId>& observed,
@@ -100,7 +108,8 @@ class VersionOrder {
     std::vector<std::unique_ptr<ShadowKey>> shadows;     // by index; they are not in stored_
     std::vector<bool> has_shadow;                        // the same, small enough for the cache
     std::uint64_t untouched = 0;
-    Operation write;  // of the untouched key that was last asked for
+    std::vector<std::uint64_t> untouched_in;  // by partition
+    Operation write;                          // of the untouched key that was last asked for
 
     [[nodiscard]] ShadowKey* shadow_at(std::size_t index) const {
       return has_shadow[index] ? shadows[index].get() : nullptr;

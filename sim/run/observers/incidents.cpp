@@ -13,7 +13,9 @@ void IncidentRecorder::add(MonotonicTime at, const char* label, std::string what
     ++omitted_;
     return;
   }
-  record_.incidents.push_back({at, at, label, std::move(what), run_.world.snapshots()});
+  const WriteTally writes = run_.world.durability().tally(run_.world, /*is_over=*/false);
+  record_.incidents.push_back(
+      {at, at, label, std::move(what), run_.world.snapshots(), writes.lost, writes.unavailable});
 }
 
 void IncidentRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -63,14 +65,18 @@ void IncidentRecorder::on_end(const RunRecord& record) {
   std::vector<NodeSnapshot> last = run_.world.snapshots();
   const bool has_later_load = !record.history.empty() &&
                               record.history.back().invoked > record.transitions.back().completed;
-  if (rows.empty() && !has_later_load &&
+  const auto lost = static_cast<std::uint64_t>(record.metrics.at("lost_writes").value_or(0));
+  const auto unavailable =
+      static_cast<std::uint64_t>(record.metrics.at("unavailable_writes").value_or(0));
+  if (rows.empty() && !has_later_load && lost == record.transitions.back().lost_writes &&
+      unavailable == record.transitions.back().unavailable_writes &&
       std::ranges::equal(last, record.transitions.back().nodes, {}, shown, shown))
     return;
   rows.push_back({record.virtual_end, record.virtual_end, "end",
                   "the run ends" + (omitted_ == 0 ? ""
                                                   : ", after " + std::to_string(omitted_) +
                                                         " more failovers and removals"),
-                  std::move(last)});
+                  std::move(last), lost, unavailable});
 }
 
 }  // namespace rejoin::sim

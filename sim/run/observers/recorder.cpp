@@ -190,11 +190,14 @@ void Recorder::add_answers() {
 
 const std::vector<NodeSnapshot>& Recorder::row() {
   if (std::exchange(is_row_current_, true)) return row_;
+  row_writes_ = world_.durability().tally(world_, /*is_over=*/false);
   return row_ = world_.snapshots();
 }
 
 void Recorder::take_row(std::size_t transition) {
   record_.transitions[transition].nodes = row();
+  record_.transitions[transition].lost_writes = row_writes_.lost;
+  record_.transitions[transition].unavailable_writes = row_writes_.unavailable;
 }
 
 void Recorder::take_late_rows() {
@@ -376,6 +379,7 @@ void Recorder::on_read(const Operation& read) {
     ++counts_["unavailable_reads"];
   } else if (const Operation* missed = world_.missed_by(read)) {
     out.stale = true;
+    out.is_at_non_owner = world_.is_at_non_owner(read);
     out.expected_value =
         missed->kind == OperationKind::remove ? "not-found (deleted)" : missed->value;
     if (const auto down = absences_.find(read.served_by);
@@ -387,14 +391,16 @@ void Recorder::on_read(const Operation& read) {
       unexplained_->push_back({.read = read.id, .missed = missed->id, .key = read.key});
     }
     const bool gone = missed->kind == OperationKind::remove;
-    if (read.result == ResultKind::value) {
+    if (out.is_at_non_owner) {
+      ++counts_["non_owner_reads"];
+    } else if (read.result == ResultKind::value) {
       ++counts_["stale_reads"];
       if (gone) ++counts_["phantom_reads"];
       if (gone && resurrected_.insert(read.key).second) ++counts_["resurrections"];
-    } else if (!gone) {  // An older tombstone gives the same answer as the newest one.
+    } else {
       ++counts_["missing_reads"];
     }
-    const Staleness behind = world_.staleness(read);
+    const Staleness behind = out.is_at_non_owner ? Staleness{} : world_.staleness(read);
     const auto raise = [this](const char* metric, std::uint64_t value) {
       std::uint64_t& most = counts_[metric];
       most = std::max(most, value);
@@ -417,24 +423,9 @@ void Recorder::set_metric(const std::string& name, std::uint64_t value) {
   record_.metrics[name] = static_cast<std::int64_t>(value);
 }
 
-// Nobody knows what a program holds but those who read it.
-void Recorder::count_unread() {
-  std::map<Key, const Operation*> last;
-  for (const Operation& operation : record_.history) {
-    if (is_answered_read(operation)) last[operation.key] = &operation;
-  }
-  for (const auto& [key, read] : last) {
-    const KeyHistory* const history = world_.history_of(key);
-    if (history == nullptr) continue;
-    const bool is_register = std::ranges::all_of(history->writes, [](const Operation& write) {
-      return write.kind == OperationKind::write || write.kind == OperationKind::remove;
-    });
-    if (is_register && world_.missed_by(*read) != nullptr) ++counts_["lost_writes"];
-  }
-}
-
 void Recorder::note_overruled(const fact::RecordWritten& written) {
-  if (!written.replaced || *written.replaced == written.origin) return;
+  // A leader puts concurrent writes in an order, so none of them loses.
+  if (!written.replaced || *written.replaced == written.origin || world_.has_primaries()) return;
   const RequestId lost = written.stored ? *written.replaced : written.origin;
   const RequestId kept = written.stored ? written.origin : *written.replaced;
   if (!world_.older(lost, kept) && !world_.older(kept, lost)) overruled_.insert(lost);
@@ -459,7 +450,7 @@ void Recorder::count_conflicts() {
   }
 }
 
-void Recorder::finish(const Timeline& timeline, std::uint64_t keys_with_losses) {
+void Recorder::finish(const Timeline& timeline, const WriteTally& writes) {
   add_effects(timeline);
   const Traffic& traffic = kernel_.traffic();
   record_.messages = traffic.messages;
@@ -469,7 +460,7 @@ void Recorder::finish(const Timeline& timeline, std::uint64_t keys_with_losses) 
   if (!verdict_only_) {
     take_late_rows();
     add_answers();
-    add_metrics(keys_with_losses);
+    add_metrics(writes);
   }
   // An operation that reads before it writes is reported later than it began.
   if (!std::ranges::is_sorted(record_.history, {}, &Operation::invoked)) {
@@ -477,13 +468,10 @@ void Recorder::finish(const Timeline& timeline, std::uint64_t keys_with_losses) 
   }
 }
 
-void Recorder::add_metrics(std::uint64_t keys_with_losses) {
+void Recorder::add_metrics(const WriteTally& writes) {
   const Traffic& traffic = kernel_.traffic();
-  if (world_.shows_stores()) {
-    counts_["lost_writes"] = keys_with_losses;
-  } else {
-    count_unread();
-  }
+  counts_["lost_writes"] = writes.lost;
+  counts_["unavailable_writes"] = writes.unavailable;
   count_conflicts();
   for (const NodeSnapshot& snapshot : row()) {
     counts_["stale_keys"] += snapshot.stale_keys;

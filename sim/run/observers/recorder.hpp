@@ -44,7 +44,7 @@ class Recorder final : public RunObserver {
   void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
   void on_expired(const Step& step) override;
   // Before the verdict: the effects of faults, traffic and metrics.
-  void finish(const Timeline& timeline, std::uint64_t keys_with_losses);
+  void finish(const Timeline& timeline, const WriteTally& writes);
 
  private:
   [[nodiscard]] std::size_t index_of(const Step& step) const {
@@ -65,9 +65,8 @@ class Recorder final : public RunObserver {
   void keep_history(MonotonicTime at, const Fact& fact);
   [[nodiscard]] bool count_streamed(MonotonicTime at, const Fact& fact);
   void add_effects(const Timeline& timeline);
-  void add_metrics(std::uint64_t keys_with_losses);
+  void add_metrics(const WriteTally& writes);
   void warn(const Diagnosis& warning);
-  void count_unread();
   void note_overruled(const fact::RecordWritten& written);
   void count_conflicts();
   void set_metric(const std::string& name, std::uint64_t value);
@@ -103,7 +102,8 @@ class Recorder final : public RunObserver {
   std::map<NodeId, std::vector<Span>> absences_;     // when it was down
   FlatMap<std::uint64_t, std::string_view> counts_;  // by metric
   std::vector<NodeSnapshot> row_;                    // the last that was taken
-  bool is_row_current_ = false;                      // no fact since then can have changed it
+  WriteTally row_writes_;
+  bool is_row_current_ = false;  // no fact since then can have changed it
   StaleTime stale_time_;
   Convergence convergence_;
   FewestCopies fewest_copies_;

@@ -482,6 +482,22 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
   return lack.cause.says + ", and " + to_name(node) + " got it only after its copy was read";
 }
 
+// Empty unless the answer came from a copy that keeps the delete as a sibling of the value.
+Text of_unread_value(const CausalLog& log, const Operation& read, const Operation& missed) {
+  const CausalLog::Read& noted = log.read(read.id);
+  const auto has_delete = [&](const auto& look) {
+    const Replica replica(log, missed, look.first, look.second.when);
+    return replica.has() && replica.has_record();
+  };
+  if (missed.kind != OperationKind::remove || !tracks_causality(log.options().store.versions) ||
+      read.observed.empty() || log.world().seen_by(read.observed.front(), missed.id) ||
+      std::ranges::none_of(noted.looks, has_delete))
+    return {};
+  return to_name(missed.id.client) +
+         " had not read the value, and with version vectors a delete "
+         "replaces only what its client has read or written";
+}
+
 }  // namespace
 }  // namespace why
 
@@ -500,6 +516,8 @@ ReadDiagnosis why_read_missed(const CausalLog& log, const Operation& read,
   if (const std::string deposed = why::deposed_leader(log, read, missed); !deposed.empty())
     return {.summary = out.summary + deposed};
   if (why::add_failover(log, missed, log.read(read.id).returned, out)) return out;
+  if (const std::string unread = why::of_unread_value(log, read, missed); !unread.empty())
+    return {.summary = out.summary + unread};
   if (read.direct || log.world().is_fixed() || read.level == kUnstatedConsistency) {
     out.summary += why::of_copy(log, read, missed, read.served_by, "it", out.causes);
     return out;

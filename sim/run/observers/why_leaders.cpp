@@ -231,8 +231,7 @@ std::optional<ReadDiagnosis::Cause> stopped_follower(const CausalLog& log, const
       continue;
     const CausalLog::Noted& last = repairs->second.back();
     const auto* const failed = std::get_if<fact::RepairFailed>(&last.fact);
-    if (failed == nullptr || last.at > now.at ||
-        failed->reason.find("diverged") == std::string::npos)
+    if (failed == nullptr || last.at > now.at || failed->code != fact::RepairFailed::Code::diverged)
       continue;
     return {{last.at,
              to_name(holder) +

@@ -27,9 +27,9 @@ class AuditList {
            {"dead-nodes-detected", "departed-stay-departed", "health-views-agree"})
         add(name);
     }
-    if (has_slack()) add("healthy-cluster-serves", {true_clocks_, intact_disks_});
+    if (has_slack()) add("healthy-cluster-serves", {close_clocks_, intact_disks_});
     const ReplicationSpec& replication = replication_of(node_);
-    if (replication.has_groups) return add("leases-disjoint", {true_clocks_});
+    if (replication.has_groups) return add("leases-disjoint", {true_timers_});
     add("acknowledgements-durable");
     replication.has_leader ? add_of_primary() : add_of_quorums();
   }
@@ -108,8 +108,16 @@ class AuditList {
   std::vector<Promise>& out_;
   const Condition true_clocks_{
       .name = "agreeing-clocks",
-      .says = "clocks agree",
+      .says = "writes of a key are further apart than the clocks differ",
       .met = [](const Terms& terms, const Params&) { return terms.clocks_agree; }};
+  const Condition close_clocks_{
+      .name = "agreeing-clocks",
+      .says = "clocks differ by less than half of client.try-timeout",
+      .met = [](const Terms& terms, const Params&) { return terms.clocks_are_close; }};
+  const Condition true_timers_{
+      .name = "agreeing-clocks",
+      .says = "the rates of clocks differ by less than 10%",
+      .met = [](const Terms& terms, const Params&) { return terms.timers_agree; }};
   const Condition intact_disks_{
       .name = "intact-disks",
       .says = "no node loses synced data",

@@ -103,6 +103,7 @@ class BuiltinNode final : public System {
   [[nodiscard]] ClientOptions client_options() const override {
     ClientOptions options = schedule_.client;
     options.conflict = options_.store.conflict;
+    if (!replication_of(options_).has_leader) options.versions = options_.store.versions;
     if (replication_of(options_).has_leader || options_.store.versions == VersionScheme::none) {
       options.timestamps = Timestamps::each_try;  // no timestamp orders the writes
     }
@@ -115,6 +116,9 @@ class BuiltinNode final : public System {
                      .partitions = options_.partitioning.partitions,
                      .copies = options_.partitioning.replication,
                      .replays_log = replication_of(options_).has_groups};
+    // A local quorum is at least one replica.
+    if (const Consistency read = weakest_client(schedule_).read; read != Consistency::local_quorum)
+      out.read_quorum = replicas_needed(read, out.copies);
     if (!schedule_.topology.sites.empty()) {
       const Layout layout = layout_of(schedule_);
       for (const Layout::Machine& each : layout.machines) out.regions.push_back(each.region());
@@ -197,7 +201,7 @@ class BuiltinNode final : public System {
     return promises_of(schedule_, damage);
   }
   [[nodiscard]] std::vector<std::string> always_checked() const override {
-    std::vector<std::string> out;
+    std::vector<std::string> out{"no-unexplained-halt"};
     if (may_found_cluster_) out.emplace_back("one-cluster");
     if (has_program()) out.emplace_back("programs-behave");
     return out;

@@ -239,10 +239,11 @@ class OwnReplica final : public OwnProcess, public SimulatedMachine, public Clus
     reply.served_by = request.direct ? request.target : NodeId();
     options_.answer(reply);
   }
-  void halt(std::string_view reason) override {
+  void halt(std::string_view reason) override { halt_with(HaltCode::unspecified, reason); }
+  void halt_with(HaltCode code, std::string_view reason) override {
     if (!note("halt", reason)) return;
     has_ended_ = true;
-    env_.halt(reason);
+    env_.halt_with(code, reason);
   }
   void fail(std::string_view what) override { fail_coded({.says = std::string(what)}); }
   void fail_coded(const Diagnosis& failure) override {

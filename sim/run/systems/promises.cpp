@@ -7,6 +7,7 @@
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/invariant.hpp"
 #include "sim/run/systems/audits.hpp"
 
 namespace rejoin::sim {
@@ -91,7 +92,8 @@ Damage possible_damage(const Schedule& schedule) {
     const Params& params = inject->params;
     if (fault->traits.adds_member) continue;
     out.has_promotion = out.has_promotion || fault->traits.promotes;
-    if (destroys_data(*inject)) disks.add(params);
+    if (fault->destroys || (fault->nemesis.destroys != nullptr && fault->nemesis.destroys(params)))
+      disks.add(params);
     out.disks_lie = out.disks_lie || (fault->destroys && fault->kind == FaultClass::disk);
     // A node whose disk fails halts.
     const bool stops = fault->traits.fails_io || fault->traits.stops_later ||
@@ -106,6 +108,8 @@ Damage possible_damage(const Schedule& schedule) {
   out.crashes = crashes.count();
   out.power_losses = power.count();
   out.disk_losses = disks.count();
+  out.keeps_logs = 2 * out.disk_losses < schedule.node.partitioning.replication;
+  out.timers_agree = out.clocks_are_close = out.clocks_agree;
   return out;
 }
 
@@ -121,7 +125,12 @@ Terms terms_of(const Schedule& schedule, const ClientOptions& weakest, const Dam
           .power_losses = damage.power_losses,
           .disk_losses = damage.disk_losses,
           .disks_lie = damage.disks_lie,
-          .has_promotion = damage.has_promotion};
+          .has_promotion = damage.has_promotion,
+          .keeps_majority = damage.keeps_majority,
+          .keeps_logs = damage.keeps_logs,
+          .timers_agree = damage.timers_agree,
+          .clocks_are_close = damage.clocks_are_close,
+          .can_lead = damage.can_lead};
 }
 
 }  // namespace
@@ -143,12 +152,6 @@ ClientOptions weakest_client(const Schedule& schedule) {
   out.write = weakest.write.value_or(out.write);
   out.read = weakest.read.value_or(out.read);
   return out;
-}
-
-bool destroys_data(const action::Inject& inject) {
-  const FaultSpec& fault = *Faults::find(inject.fault);
-  return fault.destroys ||
-         (fault.nemesis.destroys != nullptr && fault.nemesis.destroys(inject.params));
 }
 
 std::vector<Promise> promises_of(const Schedule& schedule) {
@@ -181,11 +184,17 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
     }
   }
   if (schedule.limits.audit && replication != nullptr) add_audits(schedule, terms, out);
-  if (!damage.is_rolled_back) return out;
-  // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
   for (Promise& promise : out) {
-    if (promise.unmet.empty()) promise.first_unmet = "no-rollback";
-    promise.unmet.emplace_back("no `restore` or `force-new-cluster`");
+    const auto withdraw = [&promise](const char* condition, const char* says) {
+      if (promise.unmet.empty()) promise.first_unmet = condition;
+      promise.unmet.emplace_back(says);
+    };
+    // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
+    if (damage.is_rolled_back) withdraw("no-rollback", "no `restore` or `force-new-cluster`");
+    // A leader cannot tell which twin has an entry. Audits of a single node's work still apply.
+    const InvariantTraits& traits = Invariants::find(promise.invariant)->traits;
+    if (damage.has_twin && !traits.names_cause && !traits.survives_twin)
+      withdraw("no-twin", "no `twin` takes writes in the name of a replica");
   }
   return out;
 }

@@ -1,6 +1,7 @@
 // What the sync mechanisms of the built-in node promise in a schedule, and under which conditions.
 #pragma once
 
+#include <compare>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,9 +34,15 @@ struct Damage {
   bool clocks_agree = true;
   bool is_rolled_back = false;  // FaultTraits::rolls_back
   bool has_promotion = false;
+  bool keeps_majority = true;
+  bool keeps_logs = true;
+  bool timers_agree = true;
+  bool clocks_are_close = true;
+  bool can_lead = true;
+  bool has_twin = false;
+  friend auto operator<=>(const Damage&, const Damage&) = default;
 };
 
-[[nodiscard]] bool destroys_data(const action::Inject& inject);
 [[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage);
 // Before the run: with the most damage that the faults can do.
 [[nodiscard]] std::vector<Promise> promises_of(const Schedule& schedule);

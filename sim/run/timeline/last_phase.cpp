@@ -2,10 +2,7 @@
 
 #include <algorithm>
 
-#include "model/operator.hpp"
-#include "model/system.hpp"
 #include "model/unmet.hpp"
-#include "protocols/replication/replication.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network/network.hpp"
@@ -21,49 +18,29 @@ constexpr std::string_view kLabel = "last phase";  // no step has it: labels hav
 
 void LastPhase::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
   if (source.node.is_none() || source.twin) return;
-  Past& past = past_[source.node];
-  if (std::holds_alternative<fact::ProcessStarted>(fact)) {
-    past.started = true;
-    past.corrupt = false;
-    past.halted.clear();
-    past.failed.clear();
-    past.active.clear();
-    past.pass_peers.clear();
-  } else if (const auto* halted = std::get_if<fact::ProcessHalted>(&fact)) {
-    past.halted = halted->reason;
-    if (is_departure(past.halted) || past.halted.starts_with(kRejectsDamage))
-      std::erase(core_, source.node);
-  } else if (std::holds_alternative<fact::DiskRestored>(fact)) {
-    past.corrupt = false;
-  } else if (std::holds_alternative<fact::StorageCorrupt>(fact)) {
-    past.corrupt = true;
-  } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&fact)) {
-    if (wiped->part == "all") past.corrupt = false;
-  } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
-    past.active.insert(started->partition);
-    if (!started->claims && started->sources.size() == 1)
-      past.pass_peers[started->partition] = started->sources.front();
-    past.optional.erase(started->partition);
-    if (!started->claims || started->mechanism == fact::kCopyForMove)
-      past.optional.insert(started->partition);
-  } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
-    past.active.erase(failed->partition);
-    const auto pass = past.pass_peers.extract(failed->partition);
-    if (pass && !world_.node(pass.mapped()).up) past.held_up_until = at;
-    if (past.optional.erase(failed->partition) == 0) past.failed.insert(failed->partition);
-  } else if (const auto* completed = std::get_if<fact::RepairCompleted>(&fact)) {
-    past.active.erase(completed->partition);
-    past.pass_peers.erase(completed->partition);
-    past.failed.erase(completed->partition);
-  } else if (const auto* opened = std::get_if<fact::GateOpened>(&fact)) {
-    // A removal cancels repairs as a crash does, and not every strategy repeats them on return.
-    if (opened->claims_repaired) past.failed.erase(opened->partition);
-  }
+  work_.absorb(at, source.node, fact);
+  if (is_any<fact::ProcessStarted>(fact)) past_[source.node].halt.reset();
+  const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
+  if (halted == nullptr) return;
+  past_[source.node].halt = *halted;
+  past_[source.node].is_explained = world_.ledger().explains(source.node, halted->code, at);
+  // Nobody knows whether an external system can replace a node whose disk is lost.
+  if (halted->code == HaltCode::departed ||
+      (halted->code == HaltCode::corrupt && world_.is_fixed()))
+    std::erase(core_, source.node);
 }
 
-void LastPhase::begin() {
-  begun_ = true;
-  began_ = quiet_from_ = kernel_.now();
+bool LastPhase::has_halted(NodeId node, HaltCode code) const {
+  const Past& past = past_.at(node);
+  return past.halt && past.halt->code == code;
+}
+
+void LastPhase::begin(Duration extra) {
+  progress_.emplace(run_);
+  began_ = looked_ = kernel_.now();
+  earliest_look_ = began_ + schedule_.limits.settle_quiet;
+  deadline_ = began_ + schedule_.limits.settle;
+  extra_ = extra;
   if (!schedule_.limits.heal) return;
   timeline_.take_back_all();
   const std::vector<Address> hosts =
@@ -71,131 +48,45 @@ void LastPhase::begin() {
               {.schedule = schedule_, .kernel = kernel_, .world = world_, .label = kLabel});
   for (const auto& [node, past] : past_) {
     const bool named = std::ranges::find(hosts, kernel_.address_of(node)) != hosts.end();
-    if (named && past.started && !is_departure(past.halted)) core_.push_back(node);
+    if (named && !has_halted(node, HaltCode::departed)) core_.push_back(node);
   }
   (void)revive();
 }
 
-MonotonicTime LastPhase::quiet_at() const {
-  return std::max(quiet_from_, world_.last_change()) + schedule_.limits.settle_quiet;
+MonotonicTime LastPhase::next_look() const {
+  return std::min(deadline_,
+                  std::max(earliest_look_, world_.last_change() + schedule_.limits.settle_quiet));
 }
 
-void LastPhase::restart_quiet() {
-  quiet_from_ = kernel_.now();
-  looked_at_ = {};
-}
-
-bool LastPhase::is_over() {
-  // Without a fact nothing has changed, and a large cluster is not looked at for each event.
-  if (looked_at_ == world_.order()) return had_recovered_;
-  if (revive() || is_stale_node_repairing() || is_pass_held_up() || is_hint_due()) {
-    quiet_from_ = kernel_.now();
-    return false;
+std::optional<End> LastPhase::look(MonotonicTime awaited) {
+  const Duration quiet = schedule_.limits.settle_quiet;
+  const MonotonicTime now = next_look();
+  // Work that ended without a change has done so at some time since the last look.
+  const bool was_pending = !pending_.empty() && world_.last_change() <= looked_;
+  looked_ = now;
+  pending_ = work_.at(now, deadline_, core_);
+  if (now < deadline_ && revive()) pending_.emplace_back("a restart");
+  if (schedule_.limits.heal && awaited > now) {
+    pending_.emplace_back("a time bound");
+    deadline_ = std::max(deadline_, now + std::max<Duration>(schedule_.limits.settle, 1ms));
   }
-  if (const MonotonicTime done = kernel_.disks_slow_until();
-      schedule_.limits.heal && done > std::max(quiet_from_, world_.last_change())) {
-    quiet_from_ = done;
-    return false;
+  if (!pending_.empty()) {
+    earliest_look_ = std::max<MonotonicTime>(now + quiet / 4, kernel_.next_event_at());
+  } else if (was_pending) {
+    earliest_look_ = now + quiet;
+  } else if (schedule_.limits.heal) {
+    earliest_look_ = std::max<MonotonicTime>(earliest_look_, kernel_.disks_slow_until() + quiet);
   }
-  looked_at_ = world_.order();
-  return had_recovered_ = has_recovered();
-}
-
-bool LastPhase::would_go_on_after(MonotonicTime limit) const {
-  return quiet_at() > limit || !has_recovered() || is_stale_node_repairing() || is_pass_held_up() ||
-         is_hint_due() || (schedule_.limits.heal && kernel_.disks_slow_until() > limit);
-}
-
-bool LastPhase::is_hint_due() const {
-  return std::ranges::any_of(world_.durability().hints(), [this](const auto& entry) {
-    const Durability::Hint& hint = entry.first;
-    const Operation* const write = world_.find_write(hint.write);
-    if (write == nullptr || !world_.node(hint.holder).up) return false;
-    const PartitionId partition = world_.partition_of_key(write->key);
-    // A hint for a former owner goes to all present ones.
-    const bool has_moved = !world_.map().owns(hint.owner, partition);
-    const auto covers = [&](RequestId held) {
-      return held == hint.write || world_.older(hint.write, held);
-    };
-    return std::ranges::any_of(world_.live_owners(partition), [&](NodeId owner) {
-      const ShadowRecord* const record = world_.remembered(owner, write->key);
-      return (has_moved || owner == hint.owner) &&
-             (record == nullptr || !record->any_origin(covers)) && can_talk(hint.holder, owner);
-    });
-  });
-}
-
-// An evicted node may bring back writes that no owner has.
-bool LastPhase::awaits_rejoin() const {
-  if (!schedule_.limits.heal || !schedule_.node.membership.rejoin_when_removed) return false;
-  const auto is_evicted = [this](const auto& each) {
-    return each.second.state() == NodeState::evicted && !world_.clusters().is_foreign(each.first);
-  };
-  return std::ranges::any_of(world_.nodes(), is_evicted) &&
-         world_.durability().keys_with_losses(world_) != 0;
-}
-
-bool LastPhase::has_recovered() const {
-  // A follower catches up by itself, and may have to wait for a full copy.
-  const auto catches_up = [](const auto& each) { return !each.second.repairing.empty(); };
-  if (replication_of(schedule_.node).has_leader &&
-      std::ranges::any_of(world_.nodes(), catches_up)) {
-    return false;
-  }
-  // No pass of anti-entropy runs between replicas that still wait for their own repairs.
-  const auto is_unrepaired = [this](const auto& each) {
-    return each.second.up && each.second.member && past_.contains(each.first) &&
-           repairs(each.first);
-  };
-  if (schedule_.limits.heal && schedule_.limits.promises &&
-      std::ranges::any_of(world_.nodes(), is_unrepaired))
-    return false;
-  return !somebody_lags() && !awaits_rejoin() && world_.map().moves.empty() &&
-         std::all_of(core_.begin(), core_.end(), [this](NodeId node) { return is_whole(node); });
-}
-
-bool LastPhase::is_stale_node_repairing() const {
-  if (!schedule_.limits.heal || !schedule_.limits.promises) return false;
-  // A restarted node begins its repair when it hears from a leader, and an election may take longer
-  // than the quiet period.
-  constexpr int kElectionsMax = 4;
-  const NodeOptions& options = schedule_.node;
-  const bool awaits_leader =
-      schedule_.cluster.system.name.empty() && world_.leader().is_none() &&
-      (!options.sync.mechanisms.empty() || replication_of(options).has_leader) &&
-      (kernel_.now() - began_) / kElectionsMax < options.raft.election.max;
-  const auto is_repairing = [this, awaits_leader](NodeId node) {
-    const auto past = past_.find(node);
-    return past != past_.end() && (awaits_leader || !past->second.active.empty()) &&
-           world_.node(node).up;
-  };
-  if (std::ranges::none_of(past_, [&](const auto& each) { return is_repairing(each.first); })) {
-    return false;
-  }
-  return std::ranges::any_of(world_.snapshots(), [&](const NodeSnapshot& each) {
-    return each.stale_keys + each.missing_keys != 0 && is_repairing(each.node);
-  });
-}
-
-bool LastPhase::is_pass_held_up() const {
-  if (!schedule_.limits.heal || !schedule_.limits.promises) return false;
-  const auto has_dead_peer = [this](const auto& pass) { return !world_.node(pass.second).up; };
-  const auto is_held_up = [&](const auto& each) {
-    const Past& past = each.second;
-    return world_.node(each.first).up && (past.held_up_until > quiet_from_ ||
-                                          std::ranges::any_of(past.pass_peers, has_dead_peer));
-  };
-  if (std::ranges::none_of(past_, is_held_up)) return false;
-  return std::ranges::any_of(world_.histories(), [this](const KeyHistory* history) {
-    const auto live_writes = [&](NodeId owner) {
-      const ShadowRecord* const record = world_.stored(owner, history->stored->key);
-      return record == nullptr || record->deleted ? std::vector<RequestId>() : record->origins();
-    };
-    const std::vector<NodeId> owners = world_.live_owners(history->partition);
-    return std::ranges::any_of(owners, [&](NodeId owner) {
-      return !std::ranges::is_permutation(live_writes(owner), live_writes(owners.front()));
-    });
-  });
+  const bool is_quiet =
+      pending_.empty() && now >= earliest_look_ && now >= world_.last_change() + quiet;
+  if (is_quiet) return End::settled;
+  if (now < deadline_) return std::nullopt;
+  if (!progress_->is_healthy_at(now)) return End::settled;
+  if (extra_ == Duration::zero()) return progress_->has_begun() ? End::recovering : End::cut_short;
+  const Duration more = std::min<Duration>(extra_, 30s);
+  extra_ -= more;
+  deadline_ += more;
+  return std::nullopt;
 }
 
 bool LastPhase::can_talk(NodeId a, NodeId b) const {
@@ -210,18 +101,7 @@ bool LastPhase::can_talk(NodeId a, NodeId b) const {
   return !kernel_.network().is_cut(from, to) && !kernel_.network().is_cut(to, from);
 }
 
-// By the log of the cluster: a leader applies what it commits at once.
-bool LastPhase::somebody_lags() const {
-  const NodeId leader = world_.leader();
-  if (leader.is_none()) return false;
-  const LogIndex committed = world_.node(leader).applied;
-  return std::any_of(world_.nodes().begin(), world_.nodes().end(), [&](const auto& item) {
-    const auto& [id, node] = item;
-    return node.up && node.member && node.applied < committed && can_talk(leader, id);
-  });
-}
-
-// Starts who is down and may be tried once more.
+// Starts the nodes that are down and may be tried once more.
 bool LastPhase::revive() {
   bool any = false;
   for (const NodeId node : core_) {
@@ -229,30 +109,14 @@ bool LastPhase::revive() {
     const Address host = kernel_.address_of(node);
     if (kernel_.is_up(host) || past.tries == kTriesMax) continue;
     ++past.tries;
-    // Of other systems nobody knows that they replace a node whose disk is lost.
-    const bool wipe =
-        schedule_.cluster.system.name.empty() &&
-        ((past.corrupt && past.tries > 1) || (past.tries == kTriesMax && !past.halted.empty()));
+    const bool wipe = past.halt && past.is_explained &&
+                      past.tries >= (has_halted(node, HaltCode::corrupt) ? 2 : kTriesMax);
     if (!kernel_.start(host, {.wipe = wipe ? Wipe::all : Wipe::none})) continue;
     const std::string name = to_name(node) + (wipe ? " (on an empty disk)" : "");
     if (std::ranges::count(started_, name) == 0) started_.push_back(name);
     any = true;
   }
   return any;
-}
-
-bool LastPhase::repairs(NodeId node) const {
-  if (!world_.node(node).repairing.empty()) return true;
-  const std::set<PartitionId>& failed = past_.at(node).failed;
-  return std::any_of(failed.begin(), failed.end(), [&](PartitionId partition) {
-    return partition.value < world_.map().partition_count() && world_.map().owns(node, partition);
-  });
-}
-
-bool LastPhase::is_whole(NodeId node) const {
-  const ShadowNode& shadow = world_.node(node);
-  if (world_.clusters().is_foreign(node)) return true;
-  return shadow.up && shadow.member && !repairs(node);
 }
 
 // A node outside the cluster serves nothing, so no invariant notices it.
@@ -269,8 +133,8 @@ void LastPhase::warn_of_outsiders(RunRecord& record, bool must_recover) const {
                {{"nodes", list_text(outside)}}});
 }
 
-void LastPhase::finish(RunRecord& record) const {
-  if (!begun_) return;
+void LastPhase::finish(RunRecord& record, const WriteTally& writes) const {
+  if (!progress_) return;
   const std::string lost = world_.voters().lost_majority();
   if (!lost.empty()) {
     record.warn(
@@ -279,9 +143,9 @@ void LastPhase::finish(RunRecord& record) const {
   const bool must_recover = schedule_.limits.promises && lost.empty();
   warn_of_outsiders(record, must_recover);
   for (const auto& [node, past] : past_) {
-    if (past.halted.starts_with(kRejectsDamage))
+    if (world_.is_fixed() && has_halted(node, HaltCode::corrupt))
       record.warn({"stopped-after-damage",
-                   to_name(node) + " is down: " + past.halted,
+                   to_name(node) + " is down: " + past.halt->reason,
                    {{"node", to_name(node)}}});
   }
   if (core_.empty()) return;
@@ -294,17 +158,46 @@ void LastPhase::finish(RunRecord& record) const {
     row.what += "; " + list_text(started_) + (started_.size() == 1 ? " starts" : " start");
   }
   row.nodes = world_.snapshots();
+  row.lost_writes = writes.lost;
+  row.unavailable_writes = writes.unavailable;
   if (!must_recover) return;
   for (const NodeId node : core_) {
-    if (is_whole(node)) continue;
     const ShadowNode& shadow = world_.node(node);
-    const std::string& halted = past_.at(node).halted;
+    if (world_.clusters().is_foreign(node) ||
+        (shadow.up && shadow.member && !work_.is_unrepaired(node)))
+      continue;
+    const auto& halt = past_.at(node).halt;
     const Phrase& lacks = !shadow.up       ? unmet::kCoreDown
                           : !shadow.member ? unmet::kCoreRemoved
                                            : unmet::kCoreUnrepaired;
     std::string after = to_seconds_text(MonotonicTime(kernel_.now() - began_));
-    if (!shadow.up && !halted.empty()) after.insert(0, "(" + halted + ") ");
+    if (!shadow.up && halt) after.insert(0, "(" + halt->reason + ") ");
     record.add_unmet(lacks.with({to_name(node), after}));
+  }
+}
+
+void LastPhase::annotate(RunRecord& record) const {
+  if (!progress_) return;
+  const MonotonicTime waited(looked_ - began_);
+  Details details;
+  details.add("waited", waited).add("pending", pending_.empty() ? "nothing" : join(pending_));
+  record.recovery = "the run waited " + to_seconds_text(waited) + " after its last step";
+  if (looked_ >= deadline_) record.recovery += " (limits.settle)";
+  record.recovery +=
+      pending_.empty() ? "; nothing was pending" : "; still pending: " + list_text(pending_);
+  if (const auto pass = work_.next_pass()) {
+    details.add("next_pass", *pass);
+    record.recovery += "; the next periodic pass was due at " + to_seconds_text(*pass);
+  } else if (!world_.is_fixed()) {
+    record.recovery += "; no periodic pass was scheduled";
+  }
+  const auto fields = details.take();
+  for (Violation& each : record.violations) {
+    const InvariantSpec* const spec = Invariants::find(each.invariant);
+    if (!each.is_final || spec == nullptr || !spec->liveness || each.code == kCodeMore) continue;
+    each.fields.insert(fields.begin(), fields.end());
+    each.evidence.push_back(
+        Evidence().add(kernel_.now(), "recovery phase", record.recovery).lines().front());
   }
 }
 

@@ -80,8 +80,8 @@ Duration RecoveryProgress::longest_pause() const {
   include(replication_of(node).params, replication_params(node));
   for (const SyncOptions::Mechanism& each : node.sync.mechanisms)
     include(Mechanisms::find(each.name)->params, each.params);
-  return std::max(pause + 2 * node.sync.fetch_timeout,
-                  node.membership.join_timeout + node.membership.join_backoff_max);
+  return std::max({pause + 2 * node.sync.fetch_timeout, 2 * node.raft.election.max,
+                   node.membership.join_timeout + node.membership.join_backoff_max});
 }
 
 bool RecoveryProgress::is_healthy_at(MonotonicTime time) const {

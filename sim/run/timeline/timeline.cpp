@@ -129,7 +129,7 @@ void Timeline::on_control(std::uint64_t id) {
     acting_ = step;
     return planned.run();
   }
-  if (steps_[step].phase != Phase::scheduled) return;
+  if (steps_[step].phase != Phase::scheduled || has_given_up_) return;
   if (const auto* quiet = std::get_if<trigger::Quiet>(&schedule_.timeline[step].trigger)) {
     const MonotonicTime since = std::max(steps_[step].reached, world_.last_change());
     if (world_.open_operations() != 0 || kernel_.now() < since + quiet->length) {

@@ -73,6 +73,8 @@ class Timeline final : public Agenda {
   }
   // What may miss, and still waits, has missed.
   void dismiss();
+  // It is stuck. The steps that are left stay unfired, even if recovery brings about their events.
+  void give_up() { has_given_up_ = true; }
   // A direct read that belongs to no step, so on_fact must not see it.
   void read_replica(const std::string& label, NodeId node, const Key& key, Duration pause);
   // What the fault of that step has done so far; 0 of one that touched nothing.
@@ -152,6 +154,7 @@ class Timeline final : public Agenda {
   std::uint64_t awaited_ = 0;
   std::size_t completed_ = 0;
   std::size_t spare_ = 0;  // steps that wait, and that nobody waits for
+  bool has_given_up_ = false;
   std::uint64_t operations_open_ = 0;
   std::vector<Diagnosis> unmet_;
   Diagnosis first_excused_;

@@ -389,8 +389,7 @@ const std::vector<Field>& fields() {
       FIELD("limits.settle", limits.settle,
             "Maximum wait after the last step for the cluster to become quiet", kPositive),
       FIELD("limits.settle-quiet", limits.settle_quiet,
-            "Time without changes after which the cluster counts as quiet; it starts again if a "
-            "node with stale copies is still repairing",
+            "Time without changes or pending work after which the recovery phase ends",
             kPositive),
       FIELD("limits.patience", limits.patience, "Maximum wait of a step for its `when` event",
             kPositive),

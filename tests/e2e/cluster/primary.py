@@ -117,8 +117,9 @@ limits: { settle: 60s }
         self.passing(busy, "trials=30")
 
     def test_a_lost_write_is_explained_by_the_truncation(self):
-        report = rejoin("explain", "cases/primary-unsent-writes", "--reseeds", 2, "-v").stdout
-        self.assertIn("to follow", report)
+        command = ("explain", "cases/primary-unsent-writes", "--reseeds", 2, "-v")
+        self.assertIn("went on as primary without it", rejoin(*command).stdout)
+        self.assertIn("to follow", rejoin(*command, "--set", "timeline.later.after=15s").stdout)
 
 
 class LagLimit(Case):

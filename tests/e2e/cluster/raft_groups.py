@@ -72,7 +72,7 @@ class Groups(Case):
 
     def test_only_a_lease_depends_on_clocks(self):
         report = self.passing("raft/lease-slow-clock")
-        self.assertIn("no clock faults", " ".join(report["warnings"]))
+        self.assertIn("rates of clocks differ by less than 10%", " ".join(report["warnings"]))
         for reads in ("log", "read-index"):
             self.assertEqual(self.broken("raft/lease-slow-clock", f"replicate={{raft: {{reads: {reads}}}}}"), set())
         self.assertEqual(self.broken("raft/lease-slow-clock", "timeline.slow.clock-rate.rate=-5%"), set())
@@ -83,7 +83,7 @@ class Groups(Case):
 
     def test_a_wipe_can_lose_writes_but_not_linearizability(self):
         report = self.passing("raft/lost-majority")
-        self.assertIn("no node loses synced data", " ".join(report["warnings"]))
+        self.assertIn("a majority of each group's voters keeps its logs", " ".join(report["warnings"]))
         self.assertNotIn("linearizable", " ".join(report["warnings"]))
 
     def test_a_member_leaves_or_is_removed(self):

@@ -103,7 +103,7 @@ class Agreement(Case):
 """
 
         def lost(real):
-            return [self.run_on(real, timeline, seed)[0]["metrics"]["lost_writes"] for seed in range(1, 6)]
+            return [self.run_on(real, timeline, seed)[0]["metrics"]["missing_reads"] for seed in range(1, 6)]
 
         for losses in self.both("power loss", lost):
             self.assertTrue(0 < max(losses) <= 100, losses)

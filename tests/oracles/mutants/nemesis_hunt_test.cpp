@@ -113,10 +113,12 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
       {"raft-restless", 5},
       {"raft-retry-applied-twice", 5},
       {"raft-snapshot-behind", 20},
+      {"raft-torn-tail-corrupt", 5},
       {"raft-vote-not-synced", 10},
       {"rebalance-no-fence", 55},
       {"rebalance-old-quorum", 10},
       {"rebalance-one-source", 25},
+      {"store-drops-write", 3},
       {"store-keeps-value", 1},
       {"swim-no-reconnect", 50},
       {"swim-no-refutation", 10},
@@ -167,7 +169,7 @@ TEST_CASE("without a bug the scenarios that are made for one break nothing") {
         "sync-tombstones",   "sync-trees",     "versions-actors", "versions-clocks",
         "versions-counters", "versions-dots",  "versions-lives",  "versions-siblings",
         "phi-accrual",       "staged-moves",   "staged-reads",    "swim",
-        "swim-evictions"}) {
+        "swim-evictions",    "raft-power"}) {
     check_survives(file, 100);
   }
 }

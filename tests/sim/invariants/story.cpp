@@ -169,6 +169,12 @@ Story& Story::begin_write(RequestId id, const Key& key, Consistency level,
   return invoke(operation);
 }
 
+Story& Story::begin_write_at(std::uint32_t node, RequestId id, const Key& key) {
+  Operation write = of(id, OperationKind::write, key, Consistency::one);
+  write.via = write.served_by = NodeId(node);
+  return invoke(write);
+}
+
 Story& Story::write(RequestId id, const Key& key, Consistency level) {
   return begin_write(id, key, level).answer(id, ResultKind::ok);
 }

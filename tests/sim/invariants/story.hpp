@@ -69,6 +69,7 @@ class Story {
   // A write of "v<client>.<n>", invoked and not answered.
   Story& begin_write(RequestId id, const Key& key, Consistency level = Consistency::one,
                      std::vector<RequestId> context = {});
+  Story& begin_write_at(std::uint32_t node, RequestId id, const Key& key);
   Story& write(RequestId id, const Key& key, Consistency level = Consistency::one);
   Story& begin_remove(RequestId id, const Key& key);
   Story& remove(RequestId id, const Key& key);
@@ -83,6 +84,7 @@ class Story {
   void inform(const Aftermath& aftermath) { judges_.inform(aftermath); }
   Story& end(const Aftermath& aftermath = {});
   std::vector<Violation> violations() const;
+  std::vector<Violation> excused() const { return judges_.excused(); }
   VerdictScope::Gaps undecided() const { return judges_.undecided(); }
   std::uint64_t judged(const std::string& invariant) const;
   // What the run lacked for one that never judged.

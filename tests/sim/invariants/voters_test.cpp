@@ -72,7 +72,12 @@ TEST_CASE("a voter is lost with its log, until the same incarnation takes part a
   Story story = founded();
   story.tell(1, fact::DiskWiped{"data"}).tell(2, fact::DiskWiped{"half"});
   CHECK(lost(story).empty());
-  story.tell(3, fact::StorageCorrupt{"raft.log", 0, "checksum"});
+  const fact::ProcessHalted halt{"raft.log is corrupt", HaltCode::corrupt};
+  story.tell(3, fact::StorageCorrupt{"raft.log", 0, "checksum"}).tell(3, halt);
+  CHECK_MESSAGE(lost(story).empty(), "the node's own report counts for nothing");
+  story.tell(3, fact::DiskHarmed{fact::DiskHarmed::Kind::damaged, "raft.log"})
+      .start(3)
+      .tell(3, halt);
   CHECK(lost(story) == "node-2 and node-3 lost their logs, which leaves no majority of 3 voters");
   story.tell(3, appends(2, 2), 2);
   CHECK(!lost(story).empty());

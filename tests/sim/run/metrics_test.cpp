@@ -173,6 +173,8 @@ TEST_CASE("metrics: they agree with the trace in the shipped scenarios, and none
       }
     }
   }
+  const RunRecord dark = checked_run(with_steps({"label: off, after: 1s, crash: nodes"}));
+  if (dark.metrics.at("unavailable_writes") == 10) exercised.insert("unavailable_writes");
   for (const MetricSpec& spec : metric_specs()) {
     if (spec.of == MetricOf::workload) continue;  // see tests/e2e/servers/maelstrom_workloads.py
     if (spec.of == MetricOf::cost) continue;      // see tests/e2e/cluster/preload.py
@@ -210,7 +212,7 @@ TEST_CASE("metrics: NOT FOUND from an older tombstone is no phantom and no missi
                   "label: second, delete: { keys: key-1, via: node-1 }",
                   "label: read, after: 5s, read: { keys: key-1, via: node-3, direct: true }"},
                  "sync: none\n"));
-  REQUIRE(record.reads.at(0).stale);
+  CHECK_FALSE(record.reads.at(0).stale);
   for (const char* const name : {"phantom_reads", "resurrections", "missing_reads"}) {
     CHECK_MESSAGE(record.metrics.at(name) == 0, std::string(name));
   }

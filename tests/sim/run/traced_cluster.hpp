@@ -64,18 +64,21 @@ struct TracedKey {
     }
     return list(out);
   }
-  // The write that a reader who sees `shown` has missed, or null. Seeing nothing is right if a
+  // The write that a reader who sees `shown` has missed, or null. Seeing no value is right if a
   // delete may have come last.
   [[nodiscard]] const Operation* missed(const std::vector<RequestId>& shown,
                                         const Set& among) const {
+    const bool is_absent = std::ranges::all_of(shown, [this](RequestId id) {
+      return find(id) && writes[*find(id)].kind == OperationKind::remove;
+    });
     for (const Operation* write : newest(among)) {
       const auto may_hide = [&](const Operation& other) {
         return other.kind == OperationKind::remove && !is_older(other.id, write->id);
       };
-      const bool is_missed = shown.empty() ? write->kind == OperationKind::write &&
-                                                 std::ranges::none_of(writes, may_hide)
-                                           : all_older(shown, *write);
-      if (is_missed) return write;
+      if (!all_older(shown, *write)) continue;
+      if (!is_absent) return write;
+      if (write->kind == OperationKind::write && std::ranges::none_of(writes, may_hide))
+        return write;
     }
     return nullptr;
   }
@@ -127,6 +130,7 @@ struct TracedNode {
   };
 
   bool up = false;
+  std::shared_ptr<const PartitionMap> map;  // the last one that it applied
   LogIndex applied;
   std::uint64_t durable = 0;
   std::vector<Entry> log;
@@ -169,6 +173,7 @@ class TracedCluster {
     if (const auto* applied = std::get_if<fact::MapApplied>(&fact)) {
       const bool fits = applied->map->partition_count() == partitions_;
       if (fits && (map_ == nullptr || applied->map->epoch > map_->epoch)) map_ = applied->map;
+      if (fits && !source.twin) nodes[source.node].map = applied->map;
     } else if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
       const Operation& operation = invoked->operation;
       if (changes_key(operation.kind)) keys[operation.key].invoke(operation);
@@ -185,6 +190,22 @@ class TracedCluster {
 
   [[nodiscard]] bool owns(NodeId node, const Key& key) const {
     return external_ || (map_ != nullptr && map_->owns(node, partition_of(key, partitions_)));
+  }
+
+  [[nodiscard]] bool is_at_non_owner(const Operation& read) const {
+    const NodeId id = read.served_by.is_none() ? read.via : read.served_by;
+    if (!read.direct || owns(id, read.key)) return false;
+    const auto& own = nodes.at(id).map;
+    return own == nullptr || !own->owns(id, partition_of(read.key, partitions_));
+  }
+
+  // Whether at least half of the key's owners are running members.
+  [[nodiscard]] bool is_served(const Key& key) const {
+    int balance = 0;
+    for (const auto& [id, node] : nodes) {
+      if (owns(id, key)) balance += node.up && (external_ || members_.contains(id)) ? 1 : -1;
+    }
+    return balance >= 0;
   }
 
   // Of the copies that clients may read: on owners that are up and members.

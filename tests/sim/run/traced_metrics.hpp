@@ -44,6 +44,9 @@ class TracedMetrics final : public sim::TraceSink {
                                    "stale_reads",
                                    "missing_reads",
                                    "phantom_reads",
+                                   "non_owner_reads",
+                                   "lost_writes",
+                                   "unavailable_writes",
                                    "staleness_versions_max",
                                    "staleness_max_ns",
                                    "disk_bytes"}) {
@@ -233,6 +236,8 @@ class TracedMetrics final : public sim::TraceSink {
     if (durable != nullptr && !row.source.twin) {
       count_durable(cluster_.nodes[row.source.node], *durable);
     }
+    if (const auto* primary = std::get_if<fact::BecamePrimary>(&row.fact))
+      primaries_[primary->partition] = row.source.node;
     const bool showed_stores = cluster_.shows_stores;
     cluster_.absorb(row.source, row.fact);
     if (const auto* invoked = std::get_if<fact::OperationInvoked>(&row.fact)) {
@@ -282,7 +287,7 @@ class TracedMetrics final : public sim::TraceSink {
   }
 
   void note_write(const fact::RecordWritten& written) {
-    if (!written.replaced || *written.replaced == written.origin) return;
+    if (!written.replaced || *written.replaced == written.origin || !primaries_.empty()) return;
     const TracedKey& history = cluster_.keys[written.key];
     if (history.is_older(written.origin, *written.replaced)) return;
     if (history.is_older(*written.replaced, written.origin)) return;
@@ -296,6 +301,7 @@ class TracedMetrics final : public sim::TraceSink {
     const Operation* const missed = history.missed(read.observed, owed);
     if (missed == nullptr) return;
     wrong_reads_.insert(read.id);
+    if (cluster_.is_at_non_owner(read)) return add("non_owner_reads", 1);
     const bool found = read.result == ResultKind::value;
     const bool deleted = missed->kind == OperationKind::remove;
     add("stale_reads", found ? 1 : 0);
@@ -308,9 +314,9 @@ class TracedMetrics final : public sim::TraceSink {
       return out;
     };
     std::vector<const Operation*> lag = newer_than(read.observed);
-    // NOT FOUND without a tombstone may stand for any delete: take the one that lags least.
+    // NOT FOUND may stand for any delete: take the one that lags least.
     for (const Operation& write : history.writes) {
-      if (!read.observed.empty() || write.kind != OperationKind::remove) continue;
+      if (found || write.kind != OperationKind::remove) continue;
       if (const auto since = newer_than({write.id}); since.size() <= lag.size()) lag = since;
     }
     raise("staleness_versions_max", std::ssize(lag));
@@ -343,13 +349,18 @@ class TracedMetrics final : public sim::TraceSink {
     }
   }
 
-  [[nodiscard]] bool is_lost(const Key& key, const TracedKey& history) const {
+  [[nodiscard]] bool is_absent(const Key& key, const TracedKey& history) const {
     const std::vector<const Operation*> newest = history.newest(history.acknowledged);
     const auto remove = std::ranges::find(newest, OperationKind::remove, &Operation::kind);
     bool old_value_remains = false;
     for (const auto& [id, node] : cluster_.nodes) {
       const TracedNode::Record* const record = node.known(key);
       if (!node.up || record == nullptr || !cluster_.owns(id, key)) continue;
+      const auto primary =
+          primaries_.find(partition_of(key, schedule_.node.partitioning.partitions));
+      if (primary != primaries_.end() && primary->second != id &&
+          cluster_.nodes.at(primary->second).up)
+        continue;
       for (const Operation* write : newest) {
         const auto covers = [&](RequestId origin) {
           return origin == write->id || history.is_older(write->id, origin);
@@ -364,17 +375,19 @@ class TracedMetrics final : public sim::TraceSink {
   }
 
   void count_losses(const RunRecord& record) {
-    std::map<Key, bool> lost;
+    std::map<Key, std::map<NodeId, bool>> last_reads;  // whether each was wrong
     for (const Operation& read : record.history) {
-      const bool answered =
-          read.result == ResultKind::value || read.result == ResultKind::not_found;
-      if (answered) lost[read.key] = wrong_reads_.contains(read.id);
+      if (read.result == ResultKind::value || read.result == ResultKind::not_found)
+        last_reads[read.key][read.served_by] = wrong_reads_.contains(read.id);
     }
     for (const auto& [key, history] : cluster_.keys) {
-      if (cluster_.shows_stores) lost[key] = is_lost(key, history);
+      const auto was_wrong = [&reads = last_reads[key]](const auto& node) {
+        return !node.second.up || (reads.contains(node.first) && reads.at(node.first));
+      };
+      if (cluster_.shows_stores ? is_absent(key, history)
+                                : std::ranges::all_of(cluster_.nodes, was_wrong))
+        add(cluster_.is_served(key) ? "lost_writes" : "unavailable_writes", 1);
     }
-    values_["lost_writes"] =
-        std::ranges::count_if(lost, [](const auto& key) { return key.second; });
   }
 
   void count_conflicts() {
@@ -450,6 +463,7 @@ class TracedMetrics final : public sim::TraceSink {
   std::set<Write> conflicts_;
   std::set<LogIndex> removals_;
   std::set<Epoch> epochs_;
+  std::map<PartitionId, NodeId> primaries_;
 };
 
 }  // namespace rejoin::test

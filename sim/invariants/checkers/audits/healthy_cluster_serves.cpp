@@ -13,8 +13,7 @@ class HealthyClusterServes final : public Invariant {
  public:
   HealthyClusterServes()
       : Invariant(fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted,
-                           fact::OperationReturned, fact::OperationAbandoned, fact::MapApplied>()) {
-  }
+                           fact::OperationReturned, fact::OperationAbandoned>()) {}
 
   void after(const FactEvent& event, const World& world) override {
     const Fact& what = event.fact;
@@ -37,23 +36,23 @@ class HealthyClusterServes final : public Invariant {
     if (!operation.via.is_none() && !world.node(operation.via).up) return;
     if (aftermath().has_faults && aftermath().has_faults()) return;
     const auto is_well = [](const auto& each) {
-      return each.second.starts == 0 || each.second.state() == NodeState::alive;
+      return each.second.starts == 0 || (each.second.up && each.second.member);
     };
     if (world.members().size() < world.copies_wanted() ||
         !std::ranges::all_of(world.nodes(), is_well))
       return;
     count_judgement();
     if (operation.returned && operation.result != ResultKind::unavailable) return;
-    report(
-        event,
-        {.says = "the " + std::string(to_name(operation.kind)) + " of " + operation.key + " at " +
-                 to_seconds_text(operation.invoked) +
-                 " failed, although nothing had disturbed the cluster since " +
-                 to_seconds_text(disturbed_),
-         .evidence = Evidence().add(operation).lines(),
-         .code = operation.returned ? "unavailable" : "no-answer",
-         .fields =
-             Details().add("request", to_name(operation.id)).add("disturbed", disturbed_).take()});
+    report(event,
+           {.says = "the " + std::string(to_name(operation.kind)) + " of " + operation.key +
+                    " at " + to_seconds_text(operation.invoked) +
+                    " failed, although nothing had disturbed the cluster since " +
+                    to_seconds_text(disturbed_),
+            .evidence = Evidence().add(operation).lines(),
+            .code = operation.returned ? "unavailable" : "no-answer",
+            .fields =
+                Details().add("request", to_name(operation.id)).add("disturbed", disturbed_).take(),
+            .subject = {.key = operation.key, .since = operation.invoked}});
   }
 
   MonotonicTime disturbed_{};
@@ -61,9 +60,11 @@ class HealthyClusterServes final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<HealthyClusterServes>(
     "healthy-cluster-serves", "a minute after the last fault, every operation is served",
-    "Checked on each operation that begins at least a minute after the last fault, process start "
-    "or change of the map, if every node that has ever run is a member, is up and has no repair "
-    "pending. Direct reads are not checked. Overload, or timeouts that are too short for the "
+    "Checked on each operation that begins at least a minute after the last fault or process "
+    "start, "
+    "if every node that has ever run is a member and is up. Direct reads are not checked. "
+    "Overload, a repair that keeps reads fenced for that long, or timeouts that are too short for "
+    "the "
     "network, violate it too.",
     {.example = "timeline:\n"
                 "  - { write: key-1 }\n"

@@ -68,7 +68,8 @@ class InSyncReplicasComplete final : public Invariant {
                            version_text(missed->id, world) + " of " + key,
                    .evidence = Evidence().add(*missed).add_held(event.at, node, key, world).lines(),
                    .code = "write-missing",
-                   .fields = Details().write("write", *missed).take()});
+                   .fields = Details().write("write", *missed).take(),
+                   .subject = {.write = missed->id}});
   }
 
   std::map<PartitionId, Trusted> sets_;

@@ -34,7 +34,8 @@ class LeasesDisjoint final : public Invariant {
                               "becomes leader of term " + std::to_string(newest.term.value))
                          .lines(),
          .code = "overlap",
-         .fields = Details().add("term", lease.term.value).add("leader", newest.node).take()});
+         .fields = Details().add("term", lease.term.value).add("leader", newest.node).take(),
+         .subject = {.since = newest.at - 2 * aftermath().election}});
   }
 
   [[nodiscard]] std::string why_vacuous() const override { return "no leader held a lease"; }

@@ -13,8 +13,7 @@ namespace {
 class RaftIsolatedServersYield final : public Invariant {
  public:
   RaftIsolatedServersYield()
-      : Invariant(fact_set<fact::FaultInjected, fact::FaultEnded, fact::VoteGranted,
-                           fact::BecameLeader, fact::EntryAppended>()) {}
+      : Invariant(fact_set<fact::FaultInjected, fact::FaultEnded, fact::VoteGranted>()) {}
 
   void before(const FactEvent& event, const World& world) override {
     const Fact& what = event.fact;
@@ -25,13 +24,9 @@ class RaftIsolatedServersYield final : public Invariant {
       others_.erase(ended->label);
       if (const auto over = isolated_.extract(ended->label))
         check_leader(event, over.mapped(), world);
-    } else if (const auto* won = std::get_if<fact::BecameLeader>(&what)) {
-      has_sole_voter_ |= won->group == kClusterGroup && won->voters.size() == 1;
-    } else if (const auto* entry = std::get_if<fact::EntryAppended>(&what)) {
-      has_sole_voter_ |= entry->group == kClusterGroup && entry->voters.size() == 1;
     } else if (const auto& vote = std::get<fact::VoteGranted>(what);
                vote.group == kClusterGroup && vote.candidate == node) {
-      check_candidate(event);
+      check_candidate(event, world);
     }
   }
 
@@ -64,9 +59,7 @@ class RaftIsolatedServersYield final : public Invariant {
   }
 
   void check_leader(const FactEvent& event, const Isolation& over, const World& world) {
-    if (has_sole_voter_ || over.is_disturbed ||
-        event.at - over.since < 4 * aftermath().election + 2s)
-      return;
+    if (event.at - over.since < 4 * aftermath().election + 2s) return;
     count_judgement();
     if (!world.node(over.node).leader) return;
     report(event,
@@ -75,14 +68,17 @@ class RaftIsolatedServersYield final : public Invariant {
                     " still considered itself the leader, although it had been isolated since " +
                     to_seconds_text(over.since),
             .code = "still-leading",
-            .fields = Details().add("isolated", over.since).take()});
+            .fields = Details().add("isolated", over.since).take(),
+            .excuse = world.voters().is_alone(over.node) ? &excuse::kSoleVoter
+                      : over.is_disturbed                ? &excuse::kDelayed
+                                                         : nullptr});
   }
 
-  void check_candidate(const FactEvent& event) {
+  void check_candidate(const FactEvent& event, const World& world) {
     // Messages that were in flight, and a transfer of leadership, can each start one.
     constexpr std::uint32_t kElectionsMax = 4;
     for (auto& [label, each] : isolated_) {
-      if (has_sole_voter_ || each.node != event.source.node) continue;
+      if (each.node != event.source.node) continue;
       count_judgement();
       if (++each.elections <= kElectionsMax) continue;
       report(event, {.node = each.node,
@@ -90,13 +86,13 @@ class RaftIsolatedServersYield final : public Invariant {
                              count_text(each.elections, "time") + " since it was isolated at " +
                              to_seconds_text(each.since),
                      .code = "term-inflated",
-                     .fields = Details().add("isolated", each.since).take()});
+                     .fields = Details().add("isolated", each.since).take(),
+                     .excuse = world.voters().is_alone(each.node) ? &excuse::kSoleVoter : nullptr});
     }
   }
 
   std::map<std::string, Isolation> isolated_;          // by the label of the fault
   std::map<std::string, std::vector<NodeId>> others_;  // likewise
-  bool has_sole_voter_ = false;                        // at some time; it needs nobody to lead
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftIsolatedServersYield>(

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/invariants/world/contents.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"
+#include "sim/invariants/world/contents.hpp"
 
 namespace rejoin::sim::invariants::recovery_complete {
 
@@ -22,16 +22,19 @@ class RecoveryComplete final : public Invariant {
   void after(const FactEvent& event, const World& world) override {
     const Fact& what = event.fact;
     if (const auto* fault = std::get_if<fact::FaultInjected>(&what)) {
-      if (!fault->traits.misreports_disk && !fault->traits.rolls_back) return;
-      for (const NodeId node : fault->nodes) disks_[node].is_unreliable = true;
+      for (const NodeId node : fault->nodes) {
+        if (fault->traits.founds_cluster) disks_[node].votes.clear();  // It begins a new log.
+      }
       return;
     }
+    if (world.is_fixed()) return;
     Promised& disk = disks_[event.source.node];
-    const auto* const wiped = std::get_if<fact::DiskWiped>(&what);
-    if (wiped != nullptr && wiped->part == "all" && aftermath().has_faults &&
-        !aftermath().has_faults())
-      disk = {};
-    if (disk.is_unreliable || world.is_fixed()) return;
+    // Whether a fault has harmed the component since the node last read these files.
+    const auto find_excuse = [&](const char* component, MonotonicTime& last_read) {
+      const bool is_harmed = world.ledger().was_harmed(event.source.node, component,
+                                                       std::exchange(last_read, event.at));
+      excuse_ = is_harmed ? &excuse::kDiskHarmed : nullptr;
+    };
     if (const auto* durable = std::get_if<fact::StoreDurable>(&what)) {
       disk.store = durable->up_to;
     } else if (const auto* hint = std::get_if<fact::HintStored>(&what)) {
@@ -47,10 +50,13 @@ class RecoveryComplete final : public Invariant {
     } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&what)) {
       disk.votes.erase(group_of_partition(dropped->partition));
     } else if (const auto* store = std::get_if<fact::StoreRecovered>(&what)) {
+      find_excuse("store", disk.store_read);
       check(event, *store, disk, world);
     } else if (const auto* found = std::get_if<fact::HintsRecovered>(&what)) {
+      find_excuse("sync", disk.hints_read);
       check(event, *found, disk);
     } else if (const auto* log = std::get_if<fact::LogRecovered>(&what)) {
+      find_excuse("raft", disk.logs_read[log->group]);
       check(event, *log, disk);
     } else {
       disk = {};  // It was wiped or restored.
@@ -65,7 +71,9 @@ class RecoveryComplete final : public Invariant {
     std::uint64_t hints_durable = 0;
     std::map<std::uint64_t, std::pair<NodeId, RequestId>> hints;
     std::map<GroupId, fact::VoteGranted> votes;
-    bool is_unreliable = false;
+    MonotonicTime store_read{};
+    MonotonicTime hints_read{};
+    std::map<GroupId, MonotonicTime> logs_read;
   };
 
   void fail(const FactEvent& event, const char* code, const std::string& how) {
@@ -73,7 +81,8 @@ class RecoveryComplete final : public Invariant {
     report(event, {.node = node,
                    .says = to_name(node) + " restarted " + how,
                    .code = code,
-                   .fields = Details().add("restarted", event.at).take()});
+                   .fields = Details().add("restarted", event.at).take(),
+                   .excuse = excuse_});
   }
 
   void check(const FactEvent& event, const fact::StoreRecovered& found, Promised& disk,
@@ -106,7 +115,7 @@ class RecoveryComplete final : public Invariant {
     });
   }
 
-  void check(const FactEvent& event, const fact::LogRecovered& found, const Promised& disk) {
+  void check(const FactEvent& event, const fact::LogRecovered& found, Promised& disk) {
     if (!disk.votes.contains(found.group)) return;
     count_judgement();
     const fact::VoteGranted& vote = disk.votes.at(found.group);
@@ -114,16 +123,19 @@ class RecoveryComplete final : public Invariant {
     fail(event, "vote-lost",
          "without its vote for " + to_name(vote.candidate) + " in term " +
              std::to_string(vote.term.value) + group_suffix(found.group));
+    disk.votes.erase(found.group);
   }
 
   std::map<NodeId, Promised> disks_;
+  const Excuse* excuse_ = nullptr;  // for the files that are being checked
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RecoveryComplete>(
     "recovery-complete", "a node recovers all the records, hints and votes that it called durable",
     "Checked whenever a built-in node has read its disk. Its store must also hold exactly the "
-    "records that it had at the recovered sequence. A wipe clears its promises, and a node is no "
-    "longer checked once a fault has corrupted its disk or rolled it back. Raft's entries are "
+    "records that it had at the recovered sequence. A wipe or restore clears its promises. A loss "
+    "is "
+    "excused if a fault has harmed those files since the node last read them. Raft's entries are "
     "checked by raft-acknowledged-entries-survive, and its configurations by replica-states-match.",
     {.example = "timeline:\n"
                 "  - { at: 2s, crash: leader, for: 10s }\n"

@@ -65,19 +65,21 @@ class RepairsComplete final : public Invariant {
       };
       if (held != nullptr && held->any_origin(is_as_new)) continue;
       const Key& key = place.of->key;
+      const auto has_twin = [&](NodeId id) { return world.ledger().had_twin_since(id, began.at); };
       return report(
-          event,
-          {.node = flow.to,
-           .key = key,
-           .says = "the repair that began at " + to_seconds_text(began.at) +
-                   " completed without bringing the " + version_text(origin, world) + " of " + key +
-                   " from " + to_name(flow.from) + " to " + to_name(flow.to),
-           .evidence = Evidence()
-                           .add_held(event.at, flow.from, key, world)
-                           .add_held(event.at, flow.to, key, world)
-                           .lines(),
-           .code = flow.to == event.source.node ? "not-pulled" : "not-pushed",
-           .fields = Details().add("write", to_name(origin)).add("source", flow.from).take()});
+          event, {.node = flow.to,
+                  .key = key,
+                  .says = "the repair that began at " + to_seconds_text(began.at) +
+                          " completed without bringing the " + version_text(origin, world) +
+                          " of " + key + " from " + to_name(flow.from) + " to " + to_name(flow.to),
+                  .evidence = Evidence()
+                                  .add_held(event.at, flow.from, key, world)
+                                  .add_held(event.at, flow.to, key, world)
+                                  .lines(),
+                  .code = flow.to == event.source.node ? "not-pulled" : "not-pushed",
+                  .fields = Details().add("write", to_name(origin)).add("source", flow.from).take(),
+                  .subject = {.write = origin},
+                  .excuse = has_twin(flow.from) || has_twin(flow.to) ? &excuse::kTwin : nullptr});
     }
   }
 

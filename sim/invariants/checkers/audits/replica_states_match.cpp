@@ -2,10 +2,10 @@
 #include <map>
 #include <tuple>
 
-#include "sim/invariants/world/contents.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/invariants/raft_shadow.hpp"
+#include "sim/invariants/world/contents.hpp"
 
 namespace rejoin::sim::invariants::replica_states_match {
 

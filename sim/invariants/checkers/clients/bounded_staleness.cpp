@@ -14,7 +14,9 @@ class BoundedStaleness final : public Invariant {
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
     if (!is_answered_read(read)) return;
-    if (world.newest_acknowledged_before(read).empty()) return;
+    if (world.newest_acknowledged_before(read).empty() &&
+        world.preloaded_write(read.key) == nullptr)
+      return;
     count_judgement();
     const Staleness behind = world.staleness(read);
     if (behind.versions <= versions_ && behind.time <= time_) return;

@@ -227,9 +227,11 @@ class Linearizable final : public Invariant {
             .evidence = evidence.lines(),
             .code = code,
             .fields = details.take(),
-            .diagram = timeline_of(calls, witness, [&](std::size_t i) {
-              return item_of(history.operations[i].operation, describe(i));
-            })};
+            .diagram = timeline_of(calls, witness,
+                                   [&](std::size_t i) {
+                                     return item_of(history.operations[i].operation, describe(i));
+                                   }),
+            .subject = {.until = FactTime{.at = *last.returned, .order = *breaker.returned}}};
   }
 
   static Diagram::Item item_of(const Operation& operation, const CallText& text) {

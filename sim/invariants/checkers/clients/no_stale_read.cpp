@@ -32,7 +32,8 @@ class NoStaleRead final : public Invariant {
             .evidence = evidence.lines(world.time_digits()),
             .code = stale_read_code(read),
             .fields =
-                Details().read(read).add("invoked", read.invoked).write("missed", *missed).take()});
+                Details().read(read).add("invoked", read.invoked).write("missed", *missed).take(),
+            .subject = {.write = missed->id}});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -38,6 +38,7 @@ class NoStaleReadAfterRepair final : public Invariant {
     } else {
       claims_.erase(node);  // a claim is made by one life of the node
       started_.erase(node);
+      stopped_[node] = event.at;
     }
   }
 
@@ -80,12 +81,29 @@ class NoStaleReadAfterRepair final : public Invariant {
     return best;
   }
 
+  // The answer may be that of any owner.
+  [[nodiscard]] std::optional<Claim> weakest_claim(PartitionId partition, MonotonicTime time,
+                                                   const World& world) const {
+    std::optional<Claim> weakest;
+    for (const NodeId owner : world.map().owners_of(partition)) {
+      const std::optional<Claim> made = claim_before(owner, partition, time);
+      // A process that has stopped may have answered before that.
+      const auto stopped = stopped_.find(owner);
+      if (!world.node(owner).up && (stopped == stopped_.end() || stopped->second < time)) continue;
+      if (!made) return std::nullopt;
+      if (!weakest || made->since < weakest->since) weakest = made;
+    }
+    return weakest;
+  }
+
   void judge(const FactEvent& event, const Operation& read, const World& world) {
     if (!is_answered_read(read)) return;
-    if (!read.direct && read.level != Consistency::one) return;
+    const bool asks_all = !read.direct && read.level == Consistency::first;
+    if (!read.direct && read.level != Consistency::one && !asks_all) return;
     const NodeId node = server_of(read);
     const PartitionId partition = world.partition_of_key(read.key);
-    const std::optional<Claim> made = claim_before(node, partition, read.invoked);
+    const std::optional<Claim> made = asks_all ? weakest_claim(partition, read.invoked, world)
+                                               : claim_before(node, partition, read.invoked);
     if (!made) return;
     count_judgement();
     const Operation* missed = world.missed_write(read.key, read.observed, made->since);
@@ -117,18 +135,21 @@ class NoStaleReadAfterRepair final : public Invariant {
                                  .write("missed", *missed)
                                  .add("partition", partition.value)
                                  .add("repaired_as_of", made->since)
-                                 .take()});
+                                 .take(),
+                   .subject = {.write = missed->id}});
   }
 
   std::map<NodeId, std::map<PartitionId, std::vector<Claim>>> claims_;
   std::map<NodeId, std::map<PartitionId, MonotonicTime>> started_;  // repairs under way
+  std::map<NodeId, MonotonicTime> stopped_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoStaleReadAfterRepair>(
     "no-stale-read-after-repair",
     "after a repair, a node serves data at least as fresh as the start of that repair",
     "Checked on every direct read and every read at level one, if the answering node had reported "
-    "the key's partition as repaired before the read began. After RepairCompleted, the data must "
+    "the key's partition as repaired before the read began. At level `first`, every running owner "
+    "must have, and the weakest report counts. After RepairCompleted, the data must "
     "be at least as fresh as the start of that repair. If the node lifted its read fence without a "
     "repair, the data must be as fresh as the latest of three times: the start of the process, the "
     "node's admission to the cluster, and the time that the node reports. A report remains in "

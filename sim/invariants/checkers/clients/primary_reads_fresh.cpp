@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "sim/invariants/evidence.hpp"
@@ -23,13 +24,9 @@ class PrimaryReadsFresh final : public Invariant {
       : Invariant(fact_set<fact::OperationReturned, fact::BecamePrimary, fact::EntryApplied,
                            fact::SnapshotInstalled, fact::BecameLeader, fact::LostLeadership,
                            fact::ProcessCrashed, fact::ProcessHalted, fact::FaultInjected,
-                           fact::FaultEnded>(),
-                  true) {}
+                           fact::FaultEnded>()) {}
 
   void after(const FactEvent& event, const World& world) override {
-    // An answer does not say which of two twins gave it.
-    has_twins_ = has_twins_ || event.source.twin;
-    if (has_twins_) return;
     const NodeId node = event.source.node;
     if (const auto* returned = std::get_if<fact::OperationReturned>(&event.fact)) {
       if (is_answered_read(returned->operation) && !returned->operation.direct)
@@ -42,7 +39,10 @@ class PrimaryReadsFresh final : public Invariant {
     } else {
       steady_since_ = event.at;
       const auto* const fault = std::get_if<fact::FaultInjected>(&event.fact);
-      if (fault != nullptr && !fault->traits.is_outage) has_other_faults_ = true;
+      if (fault != nullptr && fault->lasts && !fault->traits.is_outage)
+        delaying_.insert(fault->label);
+      const auto* const ended = std::get_if<fact::FaultEnded>(&event.fact);
+      if (ended != nullptr && delaying_.erase(ended->label) != 0) delayed_until_ = event.at + 1min;
     }
   }
 
@@ -64,6 +64,11 @@ class PrimaryReadsFresh final : public Invariant {
                   found->says;
     found->evidence = Evidence().add_observed(read, world).add(*missed).add(read).lines();
     found->fields = Details().read(read).write("missed", *missed).take();
+    found->subject = {.write = missed->id};
+    // An answer does not say which of two twins gave it.
+    if (world.ledger().had_twin_since(read.served_by, read.invoked) ||
+        world.ledger().had_twin_since(missed->served_by, missed->invoked))
+      found->excuse = &excuse::kTwin;
     report(event, *std::move(found));
   }
 
@@ -96,14 +101,16 @@ class PrimaryReadsFresh final : public Invariant {
                      .code = "deposed"};
     }
     if (!is_lease_over(read, world)) return std::nullopt;
-    return Finding{.says = "had been cut off for longer than its lease", .code = "not-fenced"};
+    // Faults other than outages may slow a clock, or deliver a heartbeat much later.
+    const bool is_delayed = !delaying_.empty() || read.invoked < delayed_until_;
+    return Finding{.says = "had been cut off for longer than its lease",
+                   .code = "not-fenced",
+                   .excuse = is_delayed ? &excuse::kDelayed : nullptr};
   }
 
-  // Faults other than outages may slow a clock, or deliver a heartbeat much later.
   [[nodiscard]] bool is_lease_over(const Operation& read, const World& world) const {
     const Duration lease = aftermath().lease;
-    if (lease == Duration::zero() || has_other_faults_ || read.invoked <= steady_since_ + 2 * lease)
-      return false;
+    if (lease == Duration::zero() || read.invoked <= steady_since_ + 2 * lease) return false;
     return std::ranges::none_of(world.nodes(), [&](const auto& each) {
       return each.second.leader &&
              (each.first == read.served_by || !aftermath().is_cut(each.first, read.served_by));
@@ -113,8 +120,8 @@ class PrimaryReadsFresh final : public Invariant {
   std::map<PartitionId, std::vector<Tenure>> tenures_;
   std::map<NodeId, std::uint64_t> last_applied_;  // World::order
   MonotonicTime steady_since_{};                  // of the network and of the cluster's leaders
-  bool has_other_faults_ = false;
-  bool has_twins_ = false;
+  std::set<std::string> delaying_;                // the labels of such faults, while they last
+  MonotonicTime delayed_until_{};
 };
 
 [[maybe_unused]] const bool registered = register_invariant<PrimaryReadsFresh>(
@@ -122,13 +129,14 @@ class PrimaryReadsFresh final : public Invariant {
     "Checked on every read that a partition's primary answers. It must show the writes that were "
     "acknowledged before it began. A deposed primary may miss its successors' writes until it "
     "learns of them, but with `fence` not once an outage has cut it off from the controller for "
-    "two leases. If this invariant is only a guarantee, and acknowledged-writes-survive is not "
+    "two leases, unless another kind of fault was in force in the last minute. If this invariant "
+    "is only a guarantee, and acknowledged-writes-survive is not "
     "guaranteed, a new primary may miss its predecessors' writes.",
     {.example = "replicate: primary\n"
                 "check: [primary-reads-fresh]",
      .blind_spot =
          "direct reads, or stale reads that the settings allow; linearizable is stricter"},
-    false, {}, {.yields_to_expected = true});
+    false, {}, {.yields_to_expected = true, .survives_twin = true});
 
 }  // namespace
 }  // namespace rejoin::sim::invariants::primary_reads_fresh

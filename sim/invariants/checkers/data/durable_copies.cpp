@@ -21,6 +21,13 @@ class DurableCopies final : public AcknowledgedKeys {
       if (!has_copy(world, key, owner)) without.push_back(owner);
     }
     if (without.empty()) return;
+    const auto will_sync = [&](NodeId owner) {
+      const ShadowRecord* const held = world.stored(owner, key);
+      return aftermath().syncs_late && at < aftermath().sync_deadline(world.node(owner)) &&
+             held != nullptr && world.missed_write(key, held->origins(), kForever) == nullptr;
+    };
+    const bool is_early = std::ranges::all_of(without, will_sync);
+    if (!is_early) std::erase_if(without, will_sync);
     const std::vector<const Operation*> newest = world.newest_acknowledged(key, kForever);
     Evidence evidence;
     for (const Operation* write : newest) evidence.add(*write);
@@ -44,7 +51,8 @@ class DurableCopies final : public AcknowledgedKeys {
                           .write("write", *newest.back())
                           .add("owners", owners)
                           .add("without_copy", without)
-                          .take()});
+                          .take(),
+            .excuse = is_early ? &excuse::kSyncNotDue : nullptr});
   }
 };
 
@@ -54,7 +62,9 @@ class DurableCopies final : public AcknowledgedKeys {
     "Every owner in the newest map that is up and a member must store a durable copy, up to "
     "`cluster.replication` copies. A copy must not be older than any acknowledged version; a copy "
     "that is concurrent with the newest version is accepted. For a deleted key, an owner that "
-    "stores nothing also counts as having a copy.",
+    "stores nothing also counts as having a copy. With a periodic `store.fsync`, an unsynced copy "
+    "is "
+    "excused until its sync is due.",
     {.example = "versions: hlc\n"
                 "sync: merkle\n"
                 "check: [durable-copies]",

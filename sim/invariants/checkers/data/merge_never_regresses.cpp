@@ -50,7 +50,8 @@ class MergeNeverRegresses final : public Invariant {
                    .evidence = evidence.lines(),
                    .code = written.cause == fact::WriteCause::repair ? "by-repair" : "by-write",
                    .fields = Details().write("newer", newer).write("older", older).take(),
-                   .premise = is_resurrected ? "no-stale-read-after-repair" : ""});
+                   .premise = is_resurrected ? "no-stale-read-after-repair" : "",
+                   .subject = {.write = newer.id}});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {

@@ -1,6 +1,4 @@
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include "sim/invariants/evidence.hpp"
 
@@ -10,27 +8,16 @@ namespace {
 
 class RebalanceKeepsCopies final : public Invariant {
  public:
-  RebalanceKeepsCopies()
-      : Invariant(fact_set<fact::MapApplied, fact::DiskWiped, fact::DiskRestored,
-                           fact::StorageCorrupt>()) {}
+  RebalanceKeepsCopies() : Invariant(fact_set<fact::MapApplied>()) {}
 
   void before(const FactEvent& event, const World& world) override {
     const auto* const applied = std::get_if<fact::MapApplied>(&event.fact);
-    if (applied == nullptr) {
-      // `join` wipes a node that has never run, and so had nothing to lose.
-      if (world.node(event.source.node).starts != 0) damaged_.insert(event.source.node);
-      return;
-    }
     const PartitionMap& old = world.map();
     if (applied->map == nullptr || old.epoch.is_none() || applied->map->epoch <= old.epoch) return;
     for (const KeyHistory* const history : world.histories()) {
       const std::vector<NodeId>& before = old.owners_of(history->partition);
       const std::vector<NodeId>& after = applied->map->owners_of(history->partition);
-      // A node may have forgotten a key that it saw deleted.
-      if (before == after || !history->deletes.empty()) continue;
-      const auto is_damaged = [this](NodeId node) { return damaged_.contains(node); };
-      if (std::ranges::any_of(before, is_damaged) || std::ranges::any_of(after, is_damaged))
-        continue;
+      if (before == after) continue;
       for (const std::size_t newest : history->newest) {
         check(event, history->writes[newest], {before, after}, world);
       }
@@ -51,9 +38,12 @@ class RebalanceKeepsCopies final : public Invariant {
                                      const World& world) {
     std::vector<NodeId> out;
     for (const NodeId node : owners) {
-      const ShadowRecord* const held = world.stored(node, write.key);
+      const ShadowRecord* const held = world.remembered(node, write.key);
       const auto is_current = [&](RequestId origin) { return !world.older(origin, write.id); };
-      if (held != nullptr && held->any_origin(is_current)) out.push_back(node);
+      const bool has_no_value = held == nullptr || held->deleted;
+      if ((has_no_value && write.kind == OperationKind::remove) ||
+          (held != nullptr && held->any_origin(is_current)))
+        out.push_back(node);
     }
     return out;
   }
@@ -93,10 +83,25 @@ class RebalanceKeepsCopies final : public Invariant {
                                  .add("epoch", epoch)
                                  .add("owners", owners.after)
                                  .add("holders", have)
-                                 .take()});
+                                 .take(),
+                   .subject = {.write = write.id},
+                   .excuse = excuse_for(write, owners, world)});
   }
 
-  std::set<NodeId> damaged_;  // nodes that have lost data
+  static const Excuse* excuse_for(const Operation& write, const Owners& owners,
+                                  const World& world) {
+    // `join` wipes a node that has never run, and so had nothing to lose.
+    const auto has_lost_it = [&](NodeId node) {
+      return world.node(node).starts > 1 && world.ledger().lost_data_since(node, write.invoked);
+    };
+    if (std::ranges::any_of(owners.before, has_lost_it) ||
+        std::ranges::any_of(owners.after, has_lost_it))
+      return &excuse::kDataLost;
+    // A node may have forgotten a key that it saw deleted.
+    const bool may_be_deleted = write.kind == OperationKind::write &&
+                                world.missed_write(write.key, {}, kForever) == nullptr;
+    return may_be_deleted ? &excuse::kConcurrentDelete : nullptr;
+  }
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RebalanceKeepsCopies>(
@@ -106,16 +111,16 @@ class RebalanceKeepsCopies final : public Invariant {
     "acknowledged may be missing from at most N - W of the new owners, so that every read with "
     "R + W > N meets it. Staged rebalancing guarantees this if there are versions and quorums are "
     "not sloppy. Immediate rebalancing does not. "
-    "Keys are skipped if they were ever deleted, if an owner has lost data, or if only removed "
-    "nodes held the write.",
+    "A write is excused if a concurrent delete may have replaced it, or if an owner has lost data "
+    "since it began. It is skipped if only removed nodes held it.",
     {.example = "versions: hlc\n"
                 "cluster: { nodes: 4, initial-members: 3, rebalance: staged }\n"
                 "timeline:\n"
                 "  - { write: key-1..key-50 }\n"
                 "  - { at: 2s, join: node-4 }\n"
                 "check: [rebalance-keeps-copies]",
-     .blind_spot = "copies that are lost while the owners stay the same, keys that were ever "
-                   "deleted, or partitions with an owner that has lost its disk"});
+     .blind_spot = "copies that are lost while the owners stay the same, or writes from before an "
+                   "owner lost its disk"});
 
 }  // namespace
 

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -36,12 +37,15 @@ struct Differences {
   std::uint64_t concurrent = 0;  // of `diverged`
   bool is_alone = true;          // in each of these keys, no other owner holds the same
   std::vector<Difference> examples;
+  Subject subject{};  // of one of them, if possible of one that is guaranteed
 };
 
 // A key whose last acknowledged write no live owner has: they may well agree.
 struct Lost {
   Key key;
   std::vector<Copy> copies;
+  Subject subject;
+  std::string premise;
 };
 
 struct Found {
@@ -58,7 +62,7 @@ class ReplicasConverge final : public ReplicaInvariant {
       if (!history.acknowledged.empty())
         acknowledged[history.partition.value].push_back(history.stored);
     }
-    Found found;
+    std::array<Found, 2> all;  // those that count, and those that are excused
     std::map<NodeId, std::uint64_t> keys_judged;
     std::uint64_t keys_in_all = 0;
     for (std::uint32_t p = 0; p < world.partition_count(); ++p) {
@@ -67,14 +71,16 @@ class ReplicasConverge final : public ReplicaInvariant {
       count_judgement();
       const auto keys = keys_of(world, owners, PartitionId(p), std::move(acknowledged[p]));
       for (const ShadowKey* key : keys) {
-        if (!all_hold_the_last_write(world, owners, *key)) compare(world, owners, key->key, found);
+        if (!all_hold_the_last_write(world, owners, *key)) compare(world, owners, key->key, all);
       }
       for (const NodeId owner : owners) keys_judged[owner] += keys.size();
       keys_in_all += keys.size();
     }
-    if (!found.lost.empty()) report(at, event, lost_everywhere(world, at, found.lost, keys_in_all));
-    for (const auto& [node, differences] : found.by_node) {
-      report(at, event, finding(world, at, node, differences, keys_judged[node]));
+    for (const Found& found : all) {
+      if (!found.lost.empty())
+        report(at, event, lost_everywhere(world, at, found.lost, keys_in_all));
+      for (const auto& [node, differences] : found.by_node)
+        report(at, event, finding(world, at, node, differences, keys_judged[node]));
     }
   }
 
@@ -157,8 +163,8 @@ class ReplicasConverge final : public ReplicaInvariant {
 
   // What should be held is what most owners hold that miss no acknowledged write; ties go to the
   // owner named first in the map. Who holds something else differs; when all miss one, none does.
-  static void compare(const World& world, const std::vector<NodeId>& owners, const Key& key,
-                      Found& found) {
+  void compare(const World& world, const std::vector<NodeId>& owners, const Key& key,
+               std::array<Found, 2>& all) const {
     std::vector<Copy> copies = copies_of(world, owners, key);
     const auto equals = [&](const std::vector<RequestId>& live) {
       return static_cast<std::size_t>(std::ranges::count_if(
@@ -170,12 +176,21 @@ class ReplicasConverge final : public ReplicaInvariant {
       if (right == nullptr || equals(copy.live) > equals(right->live)) right = &copy;
     }
     if (right == nullptr) {
-      found.lost.push_back({key, std::move(copies)});
+      const bool agree =
+          std::ranges::count(copies, copies.front().live, &Copy::live) == std::ssize(copies);
+      const Subject subject{.write = copies.front().missed->id};
+      const std::string premise = agree ? "acknowledged-writes-survive" : "";
+      all[rule(subject, premise).excuse == nullptr ? 0 : 1].lost.push_back(
+          {key, std::move(copies), subject, premise});
       return;
     }
     for (const Copy& copy : copies) {
       if (copy.missed == nullptr && copy.live == right->live) continue;
-      Differences& differences = found.by_node[copy.node];
+      Subject subject{.key = key};
+      if (copy.missed != nullptr) subject.write = copy.missed->id;
+      const Ruling ruling = rule(subject);
+      Differences& differences = all[ruling.excuse == nullptr ? 0 : 1].by_node[copy.node];
+      if (differences.examples.empty() || ruling.is_guaranteed) differences.subject = subject;
       ++(copy.missed == nullptr ? differences.diverged
          : copy.live.empty()    ? differences.missing
                                 : differences.stale);
@@ -228,7 +243,8 @@ class ReplicasConverge final : public ReplicaInvariant {
                           .add("missing", differences.missing)
                           .add("stale", differences.stale)
                           .add("diverged", differences.diverged)
-                          .take()};
+                          .take(),
+            .subject = differences.subject};
   }
 
   static std::string difference_text(const World& world, const Difference& difference) {
@@ -246,8 +262,8 @@ class ReplicasConverge final : public ReplicaInvariant {
   }
 
   // One finding for all of their owners: none of them is the odd one out.
-  static Finding lost_everywhere(const World& world, MonotonicTime at,
-                                 const std::vector<Lost>& lost, std::uint64_t keys_judged) {
+  Finding lost_everywhere(const World& world, MonotonicTime at, const std::vector<Lost>& lost,
+                          std::uint64_t keys_judged) const {
     std::vector<std::string> keys;
     for (const Lost& each : lost) keys.push_back(each.key);
     Finding out;
@@ -258,12 +274,13 @@ class ReplicasConverge final : public ReplicaInvariant {
     out.code = "lost-everywhere";
     out.fields =
         Details().add("keys", keys_judged).add("lost", lost.size()).add("deletes", deletes).take();
-    const auto differing = std::ranges::count_if(lost, [](const Lost& each) {
-      return std::ranges::any_of(
-          each.copies, [&](const Copy& copy) { return copy.live != each.copies.front().live; });
-    });
+    const auto differing = std::ranges::count(lost, "", &Lost::premise);
     if (differing != 0) out.fields["differing"] = std::to_string(differing);
-    if (differing == 0) out.premise = "acknowledged-writes-survive";
+    const Lost& worst = *std::ranges::max_element(lost, {}, [this](const Lost& each) {
+      return rule(each.subject, each.premise).is_guaranteed;
+    });
+    out.subject = worst.subject;
+    out.premise = worst.premise;
     out.says = std::string("at the end no live replica ") +
                (deletes == lost.size() ? "knows of the last acknowledged delete of "
                 : deletes == 0         ? "holds the last acknowledged write of "

@@ -11,7 +11,8 @@ class SiblingsBounded final : public Invariant {
   SiblingsBounded() : Invariant(fact_set<fact::OperationReturned>()) {}
 
   void after(const FactEvent& event, const World& world) override {
-    const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
+    // As told, a read includes the tombstones that its answer hides.
+    const Operation& read = std::get<fact::OperationReturned>(event.told).operation;
     if (!is_answered_read(read) || read.observed.size() < 2) return;
     count_judgement();
     const auto [kept, false_sibling] = comparable(read, world);

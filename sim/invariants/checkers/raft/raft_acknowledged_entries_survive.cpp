@@ -1,9 +1,6 @@
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <deque>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "sim/invariants/evidence.hpp"
@@ -20,22 +17,12 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   RaftAcknowledgedEntriesSurvive()
       : Invariant(fact_set<fact::DiskWiped, fact::SyncRequested, fact::SyncCompleted,
                            fact::EntryAppended, fact::LogTruncated, fact::Committed,
-                           fact::SnapshotInstalled, fact::LogRecovered, fact::FaultInjected,
-                           fact::FaultEnded, fact::PartitionDropped>(),
+                           fact::SnapshotInstalled, fact::LogRecovered, fact::PartitionDropped>(),
                   true) {}
 
-  void before(const FactEvent& event, const World& /*world*/) override {
+  void before(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
-    if (const auto* fault = std::get_if<fact::FaultInjected>(&event.fact)) {
-      if (!fault->traits.misreports_disk) return;
-      untrue_.insert(fault->nodes.begin(), fault->nodes.end());
-      if (fault->lasts) lying_[fault->label] = fault->nodes;
-      return;
-    }
-    if (const auto* ended = std::get_if<fact::FaultEnded>(&event.fact)) lying_.erase(ended->label);
-    // Of a twin nobody knows on which of the two disks an entry is that the name has acknowledged.
-    if (event.source.twin) doubled_.insert(node);
-    if (doubled_.contains(node)) return;
+    if (event.source.twin) return absorb_twin(node, event.fact);
     if (const auto* requested = std::get_if<fact::SyncRequested>(&event.fact)) {
       syncs_[node] = requested->count;
     } else if (const auto* completed = std::get_if<fact::SyncCompleted>(&event.fact)) {
@@ -43,8 +30,6 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     } else if (const auto* wiped = std::get_if<fact::DiskWiped>(&event.fact)) {
       syncs_.erase(node);
       if (wiped->part == "data") return;
-      untrue_.erase(node);
-      for (const auto& [label, nodes] : lying_) untrue_.insert(nodes.begin(), nodes.end());
       for (auto& [id, server] : servers_) {
         if (id.first == node) forget(server);
       }
@@ -59,7 +44,10 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     } else if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&event.fact)) {
       install(event, server_of(event, installed->group), installed->index);
     } else if (const auto* recovered = std::get_if<fact::LogRecovered>(&event.fact)) {
-      recover(event, server_of(event, recovered->group), *recovered);
+      Server& server = server_of(event, recovered->group);
+      if (world.ledger().was_harmed(node, "raft", std::exchange(server.recovered, event.at)))
+        admit(server, server.last, excuse::kDiskHarmed);
+      recover(event, server, *recovered);
     } else if (const auto* committed = std::get_if<fact::Committed>(&event.fact)) {
       server_of(event, committed->group).committed = committed->index;
       for (const fact::RaftServer& holder : committed->holders) count(event, *committed, holder);
@@ -92,7 +80,25 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     LogIndex longest;    // before it was last cut
     LogIndex forgotten;  // an earlier server of this node may have acknowledged up to here
     Incarnation wiped;   // of that server
+    MonotonicTime recovered{};
+    LogIndex excused;  // a leader may count entries up to here that this server does not have
+    const Excuse* excuse = nullptr;
   };
+
+  static void admit(Server& server, LogIndex up_to, const Excuse& excuse) {
+    server.excused = std::max(server.excused, up_to);
+    server.excuse = &excuse;
+  }
+
+  // Nobody knows on which of the two disks an entry is that the node has acknowledged.
+  void absorb_twin(NodeId node, const Fact& fact) {
+    if (const auto* appended = std::get_if<fact::EntryAppended>(&fact))
+      admit(servers_[{node, appended->group}], appended->index, excuse::kTwin);
+    if (const auto* recovered = std::get_if<fact::LogRecovered>(&fact))
+      admit(servers_[{node, recovered->group}], recovered->last, excuse::kTwin);
+    if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&fact))
+      admit(servers_[{node, installed->group}], installed->index, excuse::kTwin);
+  }
 
   static void forget(Server& server) {
     Server fresh;
@@ -181,7 +187,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   void count(const FactEvent& event, const fact::Committed& committed,
              const fact::RaftServer& holder) {
     const auto found = servers_.find({holder.node, committed.group});
-    if (found == servers_.end() || doubled_.contains(holder.node)) return;
+    if (found == servers_.end()) return;
     Server& server = found->second;
     if (committed.group == kClusterGroup && server.incarnation != holder.incarnation) return;
     // The acknowledgement may have been under way when the disk was wiped.
@@ -213,7 +219,7 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   void tell(const FactEvent& event, const Cause& cause, const Server& server, const char* code,
             const std::string& says, NodeId node = {}) {
     if (node.is_none()) node = event.source.node;
-    if (untrue_.contains(node) || !is_new(node, {})) return;
+    if (!is_new(node, {})) return;
     Evidence evidence;
     if (!server.acknowledged.is_none()) {
       evidence.add(
@@ -230,7 +236,8 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
                                  .add("committed_index", server.committed.value)
                                  .add("durable_index", server.durable.value)
                                  .add("last_index", server.last.value)
-                                 .take()});
+                                 .take(),
+                   .excuse = server.acknowledged <= server.excused ? server.excuse : nullptr});
   }
 
   static std::string number(LogIndex index) { return std::to_string(index.value); }
@@ -239,9 +246,6 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
   std::map<std::pair<NodeId, GroupId>, Server> servers_;
   std::map<NodeId, std::uint64_t> syncs_;           // requested so far, of the machine
   std::map<NodeId, std::vector<Server*>> syncing_;  // at least all with unsynced entries
-  std::set<NodeId> doubled_;
-  std::set<NodeId> untrue_;                           // whose disk may have lied since it was empty
-  std::map<std::string, std::vector<NodeId>> lying_;  // by fault in force, which outlasts a wipe
 };
 
 [[maybe_unused]] const bool registered = register_invariant<RaftAcknowledgedEntriesSurvive>(
@@ -251,8 +255,8 @@ class RaftAcknowledgedEntriesSurvive final : public Invariant {
     "them. Each of those servers must have the entries, and must have completed a sync since "
     "appending them. From then on, its log and snapshot must cover those entries across every "
     "restart, and it must not install a snapshot that ends before its commit index. A server with "
-    "a wiped disk counts as a new server. A server is no longer checked once a fault has silently "
-    "corrupted its disk or lost synced data. See the Raft paper, figure 2: state is updated on "
+    "a wiped disk counts as a new server. Entries are excused if a fault has harmed the log that "
+    "held them, or if a twin had them. See the Raft paper, figure 2: state is updated on "
     "stable storage before responding.",
     {.example = "timeline:\n"
                 "  - { at: 2s, crash: leader, for: 10s }\n"

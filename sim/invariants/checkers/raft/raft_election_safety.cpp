@@ -29,7 +29,7 @@ class RaftElectionSafety final : public Invariant {
     } else if (const auto* vote = std::get_if<fact::VoteGranted>(&event.fact)) {
       judge(event, *vote);
     } else if (const auto* recovered = std::get_if<fact::LogRecovered>(&event.fact)) {
-      recovered_.insert({recovered->group, recovered->term, event.source.node});
+      recovered_.insert({recovered->group, recovered->term, event.source.node, recovered->vote});
     } else if (const auto* dropped = std::get_if<fact::PartitionDropped>(&event.fact)) {
       ++removals_[{group_of_partition(dropped->partition), event.source.node}];
     }
@@ -106,8 +106,8 @@ class RaftElectionSafety final : public Invariant {
   // A vote is told of when it is durable, and only then may its candidate hear of it.
   void judge_counted(const FactEvent& event, const fact::BecameLeader& won, NodeId voter) {
     // It may have read the vote back, after a crash between the disk's answer and its own.
-    if (recovered_.contains({won.group, won.term, voter})) return;
     const NodeId candidate = event.source.node;
+    if (recovered_.contains({won.group, won.term, voter, candidate})) return;
     auto vote = votes_.lower_bound({won.group, won.term, voter, Incarnation()});
     for (; vote != votes_.end(); ++vote) {
       const auto& [group, term, node, incarnation] = vote->first;
@@ -132,7 +132,7 @@ class RaftElectionSafety final : public Invariant {
 
   std::map<std::pair<GroupId, Term>, Leader> leaders_;
   std::map<std::tuple<GroupId, Term, NodeId, Incarnation>, Leader> votes_;
-  std::set<std::tuple<GroupId, Term, NodeId>> recovered_;  // who has started in that term
+  std::set<std::tuple<GroupId, Term, NodeId, NodeId>> recovered_;  // votes read from a disk
   std::map<std::pair<GroupId, NodeId>, std::uint32_t> removals_;
 };
 

@@ -23,4 +23,22 @@ TEST_CASE("acknowledgements-durable counts synced copies, and asks the disk") {
   });
 }
 
+TEST_CASE("acknowledgements-durable goes on after a twin and a restore") {
+  check_audit("acknowledgements-durable", "too-few-copies", [](Story& story, bool is_right) {
+    story.tell_twin(3, fact::ProcessStarted{}).tell(2, fact::DiskRestored{"old"});
+    story.begin_write(kWrite, "k").put(1, "k", kWrite);
+    if (is_right) sync_disk(story, 1);
+    story.answer(kWrite, ResultKind::ok);
+  });
+}
+
+TEST_CASE("acknowledgements-durable notices a periodic sync that never comes") {
+  check_audit("acknowledgements-durable", "never-synced", [](Story& story, bool is_right) {
+    const Aftermath periodic{.syncs_late = true, .sync_period = 5s};
+    story.inform(periodic);
+    story.begin_write(kWrite, "k").put(1, "k", kWrite).answer(kWrite, ResultKind::ok);
+    story.at(is_right ? 4s : 7s).end(periodic);
+  });
+}
+
 }  // namespace rejoin::sim::audits_test::acknowledgements_durable_test

@@ -13,4 +13,12 @@ TEST_CASE("healthy-cluster-serves allows failures only soon after a fault") {
   });
 }
 
+TEST_CASE("healthy-cluster-serves is suspended neither by a new map nor by a stuck repair") {
+  check_audit("healthy-cluster-serves", "no-answer", [](Story& story, bool is_right) {
+    story.at(100s).map(2, {1, 2}).tell(2, fact::RepairStarted{PartitionId(0), {NodeId(1)}, "any"});
+    story.begin_write(kWrite, "k");
+    is_right ? story.answer(kWrite, ResultKind::ok) : story.abandon(kWrite);
+  });
+}
+
 }  // namespace rejoin::sim::audits_test::healthy_cluster_serves_test

@@ -18,6 +18,16 @@ Story& repair(Story& story, const Key& key, Duration from, Duration until) {
 
 }  // namespace
 
+TEST_CASE("no-stale-read-after-repair checks a read at level first once all owners are repaired") {
+  Story story({kName}, {.partitions = 1});
+  story.cluster().write(request(1, 1), "k");
+  repair(story, "k", 5s, 6s).read(request(2, 1), "k", Consistency::first, {});
+  CHECK(story.judged(kName) == 0);
+  for (const std::uint32_t node : {1U, 2U}) story.tell(node, fact::RepairCompleted{PartitionId(0)});
+  story.read(request(2, 2), "k", Consistency::first, {});
+  CHECK(story.violations().size() == 1);
+}
+
 TEST_CASE("no-stale-read-after-repair accepts what was written after the repair started") {
   Story story({kName});
   story.cluster().at(10s).write(request(1, 1), "k");

@@ -87,26 +87,30 @@ TEST_CASE("raft-acknowledged-entries-survive takes a wiped disk for another serv
   CHECK(story.violations().empty());
 }
 
-TEST_CASE("raft-acknowledged-entries-survive does not judge a node that has a twin") {
+TEST_CASE("raft-acknowledged-entries-survive excuses only the entries that a twin had") {
   Story story = three_entries();
   story.tell_twin(2, appends(4, 1)).tell(1, appends(4, 1));
-  sync(story, 1, 2).tell(1, commits(1, 4, {1, 2})).crash(2).start(2).tell(2, recovers(0, 1, 1));
+  sync(story, 1, 2).tell(1, commits(1, 4, {1, 2}));
   CHECK(story.violations().empty());
+  CHECK(story.excused().at(0).excuse == "twin");
+  sync(story.tell(1, appends(5, 1)), 1, 3).tell(1, commits(1, 5, {1, 2}));
+  CHECK(story.violations().size() == 1);
 }
 
-TEST_CASE("raft-acknowledged-entries-survive does not judge a disk that a fault made lie") {
-  const auto lied = [](NodeId whose, bool misreports) {
+TEST_CASE("raft-acknowledged-entries-survive excuses only a log that a fault has really damaged") {
+  const auto violations = [](std::uint32_t node, const Fact& harm) {
     Story story = three_entries();
-    story.tell(0, fact::FaultInjected{.fault = "any",
-                                      .target = "",
-                                      .nodes = {whose},
-                                      .traits = {.misreports_disk = misreports}});
-    story.crash(2).start(2).tell(2, recovers(0, 1, 1));
+    story.tell(node, harm).crash(2).start(2).tell(2, recovers(0, 1, 1));
     return story.violations().size();
   };
-  CHECK(lied(NodeId(2), true) == 0);
-  CHECK(lied(NodeId(3), true) == 1);
-  CHECK(lied(NodeId(2), false) == 1);
+  constexpr auto kDamaged = fact::DiskHarmed::Kind::damaged;
+  CHECK(violations(2, fact::DiskHarmed{kDamaged, "raft.log"}) == 0);
+  CHECK(violations(3, fact::DiskHarmed{kDamaged, "raft.log"}) == 1);
+  CHECK(violations(2, fact::DiskHarmed{kDamaged, "store.log"}) == 1);
+  CHECK(violations(0, fact::FaultInjected{.fault = {},
+                                          .target = {},
+                                          .nodes = {NodeId(2)},
+                                          .traits = {.misreports_disk = true}}) == 1);
 }
 
 }  // namespace raft_acknowledged_entries_survive_test

@@ -67,9 +67,13 @@ TEST_CASE("raft-election-safety accepts votes that are durable, or may have been
   Story story({kName});
   story.tell(1, votes(4, 1)).tell(2, votes(4, 1)).tell(1, leads(4, {1, 2}));
   // The disk had the vote of node-3 when it crashed, and its process had not heard of that.
-  story.tell(1, votes(5, 1)).crash(3).start(3).tell(3, recovers(1, 9, 5));
-  story.tell(1, leads(5, {1, 3}));
+  auto log = std::get<fact::LogRecovered>(recovers(1, 9, 5));
+  log.vote = NodeId(1);
+  story.tell(1, votes(5, 1)).crash(3).start(3).tell(3, log).tell(1, leads(5, {1, 3}));
   CHECK(story.violations().empty());
+  // It restarts in this term too, but without the vote.
+  story.tell(1, votes(6, 1)).crash(3).start(3).tell(3, recovers(1, 9, 6)).tell(1, leads(6, {1, 3}));
+  CHECK(story.violations().size() == 1);
 }
 
 TEST_CASE("raft-election-safety rejects a vote for another candidate as no vote for this one") {

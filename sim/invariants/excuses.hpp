@@ -1,0 +1,58 @@
+// Every reason for which a violation does not count. Reports count the uses of each.
+//
+// Invariants:
+// 1. An excuse rests on the simulator's own record of something that happened before the violation.
+// 2. An excused violation is marked, and stays in RunRecord::excused.
+// 3. Each excuse has a test that it excuses a correct run, and one that a bug nearby is still
+// found.
+#pragma once
+
+#include <string_view>
+
+namespace rejoin::sim {
+
+struct Excuse {
+  std::string_view code;  // never changes
+  std::string_view why;   // a clause
+};
+
+namespace excuse {
+
+// These excuse only guarantees and audits, and never an invariant that the file names.
+inline constexpr Excuse kConditionUnmet{
+    "condition-unmet", "more went wrong in that partition than the configuration tolerates"};
+inline constexpr Excuse kPremiseWithdrawn{"premise-withdrawn",
+                                          "it follows from a loss that is not ruled out"};
+inline constexpr Excuse kUnreadValue{"unread-value", "the deleter had not read the value"};
+inline constexpr Excuse kExpectedElsewhere{"expected-elsewhere",
+                                           "the file expects it under another name"};
+
+// Checkers give these, from the simulator's record.
+inline constexpr Excuse kDiskHarmed{"disk-harmed", "a fault had harmed that part of the disk"};
+inline constexpr Excuse kDiskFailed{"disk-failed", "a disk operation had failed"};
+inline constexpr Excuse kOperator{"operator", "a step had removed or reconfigured the node"};
+inline constexpr Excuse kDataLost{"data-lost", "a fault had destroyed data of that node"};
+inline constexpr Excuse kTwin{"twin", "a second process had the node's identity"};
+inline constexpr Excuse kMajorityLost{"majority-lost", "a majority of the voters lost their logs"};
+inline constexpr Excuse kSoleVoter{"sole-voter", "the node was the only voter"};
+inline constexpr Excuse kDelayed{"delayed", "a fault may have delayed its timers or messages"};
+inline constexpr Excuse kConcurrentDelete{"concurrent-delete",
+                                          "a concurrent delete may have replaced the write"};
+inline constexpr Excuse kMergedWrite{"merged-write", "a later record may have absorbed the write"};
+inline constexpr Excuse kSyncNotDue{"sync-not-due", "the node's periodic sync was not due yet"};
+
+// The way in which the run ended gives these.
+inline constexpr Excuse kStillRecovering{"still-recovering", "the recovery phase was cut short"};
+inline constexpr Excuse kRunCutShort{"run-cut-short", "the run did not reach its end"};
+inline constexpr Excuse kInputError{"input-error", "the scenario has a mistake"};
+
+inline constexpr const Excuse* kAll[] = {&kConditionUnmet,    &kPremiseWithdrawn, &kUnreadValue,
+                                         &kExpectedElsewhere, &kDiskHarmed,       &kDiskFailed,
+                                         &kOperator,          &kDataLost,         &kTwin,
+                                         &kMajorityLost,      &kSoleVoter,        &kDelayed,
+                                         &kConcurrentDelete,  &kMergedWrite,      &kSyncNotDue,
+                                         &kStillRecovering,   &kRunCutShort,      &kInputError};
+
+}  // namespace excuse
+
+}  // namespace rejoin::sim

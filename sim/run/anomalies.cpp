@@ -1,0 +1,81 @@
+#include "sim/run/anomalies.hpp"
+
+#include <algorithm>
+
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim {
+
+void Anomalies::after_fact(MonotonicTime /*at*/, const FactSource& /*source*/, const Fact& fact) {
+  const auto* const returned = std::get_if<fact::OperationReturned>(&fact);
+  const Operation& read = returned != nullptr ? returned->operation
+                                              : std::get<fact::OperationAbandoned>(fact).operation;
+  if (read.kind != OperationKind::read) return;
+  if (!is_answered_read(read)) return void(unanswered_.insert(read.key));
+  unanswered_.erase(read.key);
+  const Operation* const missed = world_.missed_by(read);
+  // A counter or a set has no single version that a read could miss.
+  if (missed == nullptr || (world_.is_fixed() && missed->kind > OperationKind::remove))
+    return void(last_reads_.erase(read.key));
+  if (!world_.shows_stores()) last_reads_[read.key][server_of(read)] = read;
+  if (world_.is_at_non_owner(read)) {
+    ++non_owner_reads_;
+  } else if (missed->kind != OperationKind::remove) {
+    ++stale_reads_;
+  } else {
+    resurrected_.insert(read.key);
+  }
+}
+
+WriteTally Anomalies::tally(const ReplicaReads* replica_reads, bool is_over) const {
+  WriteTally out;
+  if (replica_reads != nullptr) {
+    for (const auto& [key, reads] : replica_reads->by_key)
+      out.add(fate_by_reads(key, reads, world_));
+    return out;
+  }
+  if (world_.shows_stores()) return world_.durability().tally(world_, is_over);
+  for (const auto& [key, by_node] : last_reads_) {
+    std::vector<Operation> reads;
+    bool is_complete = true;
+    for (const NodeId owner : world_.map().owners_of(world_.partition_of_key(key))) {
+      if (!world_.node(owner).up) continue;
+      is_complete = is_complete && by_node.contains(owner);
+      if (is_complete) reads.push_back(by_node.at(owner));
+    }
+    if (is_complete && is_over) out.add(fate_by_reads(key, reads, world_));
+  }
+  return out;
+}
+
+void Anomalies::add_to(RunRecord& record, const WriteTally& writes) const {
+  const auto add = [&record](const char* name, std::uint64_t count) {
+    if (count != 0) record.scope.uncovered[name].count = count;
+  };
+  const auto is_reported = [&record](auto is_it) {
+    return std::ranges::any_of(record.violations, is_it);
+  };
+  if (!is_reported([](const Violation& each) {
+        const InvariantSpec* const spec = Invariants::find(each.invariant);
+        return spec != nullptr && spec->traits.finds_lost_writes;
+      }))
+    add("lost_writes", writes.lost);
+  add("unavailable_writes", writes.unavailable);
+  if (const Operation* const write = writes.first_unavailable) {
+    const std::vector<NodeId> holders = world_.durability().holders_of(world_, *write);
+    record.warn({"write-unavailable",
+                 "the acknowledged " + version_text(write->id, world_) + " of " + write->key +
+                     " is unavailable: " +
+                     (holders.empty() ? "no running replica shows it, but others are down"
+                                      : "it is only on " + list_text(holders) +
+                                            ", and no running owner has it"),
+                 {{"key", write->key}, {"nodes", list_text(holders)}}});
+  }
+  if (!record.judged.contains("last-reads-answered")) add("unanswered_reads", unanswered_.size());
+  if (is_reported([](const Violation& each) { return each.fields.contains("read"); })) return;
+  add("stale_reads", stale_reads_);
+  add("non_owner_reads", non_owner_reads_);
+  add("resurrections", resurrected_.size());
+}
+
+}  // namespace rejoin::sim

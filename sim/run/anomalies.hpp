@@ -1,0 +1,38 @@
+// Finds what a PASS has to admit: anomalies that no check of the run forbids.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "sim/invariants/replica_reads.hpp"
+#include "sim/run/observers/observer.hpp"
+
+namespace rejoin::sim {
+
+class Anomalies final : public RunObserver {
+ public:
+  explicit Anomalies(const World& world) : world_(world) {}
+
+  [[nodiscard]] FactSet interests() const override {
+    return fact_set<fact::OperationReturned, fact::OperationAbandoned>();
+  }
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
+
+  // Of a system that does not show its stores, only the last read at each replica tells: that of
+  // the replica check if there was one, and otherwise that of the clients.
+  [[nodiscard]] WriteTally tally(const ReplicaReads* replica_reads, bool is_over) const;
+  // The record has its violations.
+  void add_to(RunRecord& record, const WriteTally& writes) const;
+
+ private:
+  const World& world_;
+  std::uint64_t stale_reads_ = 0;
+  std::uint64_t non_owner_reads_ = 0;
+  std::set<Key> resurrected_;
+  std::set<Key> unanswered_;                               // their last read
+  std::map<Key, std::map<NodeId, Operation>> last_reads_;  // if the stores are not shown
+};
+
+}  // namespace rejoin::sim

@@ -1,0 +1,147 @@
+#include "sim/run/expectations.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "model/records/metrics.hpp"
+#include "model/text/listing.hpp"
+#include "model/unmet.hpp"
+#include "sim/invariants/evidence.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+std::string quantity(const std::string& name, std::int64_t value) {
+  return name.ends_with("_ns") ? to_text(Duration(value)) : std::to_string(value);
+}
+
+// With at most one decimal: `673.9ms`, `1.5 MiB`.
+std::string readable_quantity(const std::string& name, std::int64_t value) {
+  const bool is_time = name.ends_with("_ns");
+  if (is_time ? value % 1'000'000'000 == 0 : !name.ends_with("bytes")) return quantity(name, value);
+  const auto units =
+      is_time ? std::array{"ns", "us", "ms", "s"} : std::array{" B", " KiB", " MiB", " GiB"};
+  const std::int64_t base = is_time ? 1000 : 1024;
+  std::int64_t scale = 1;
+  std::size_t unit = 0;
+  for (; unit + 1 < units.size() && value / scale >= base; ++unit) scale *= base;
+  const std::int64_t tenths = value % scale * 10 / scale;
+  return std::to_string(value / scale) + (tenths == 0 ? "" : "." + std::to_string(tenths)) +
+         units[unit];
+}
+
+// Counts only grow, but the state of the stores can still improve.
+bool may_reach(const std::string& metric, std::optional<std::int64_t> value, std::int64_t limit) {
+  const auto spec = std::ranges::find(metric_specs(), metric, &MetricSpec::name);
+  return value < limit || (spec != metric_specs().end() && spec->of == MetricOf::stores);
+}
+
+void check_metrics(const Schedule& schedule, End end, RunRecord& record) {
+  for (const auto& [name, bound] : schedule.expect.metrics) {
+    const auto found = record.metrics.find(name);
+    const std::optional<std::int64_t> value =
+        found == record.metrics.end() ? std::nullopt : found->second;
+    const auto miss = [&](std::string_view what, std::int64_t limit) {
+      if ((end == End::recovering || end == End::cut_short) && may_reach(name, value, limit)) {
+        record.scope.undecided.try_emplace(name, still_recovering(schedule));
+        return;
+      }
+      const auto worded = [&](const auto& text) {
+        return unmet::kMetric.with({name, value ? text(name, *value) : "unknown",
+                                    std::string(what) + " " + text(name, limit)});
+      };
+      // The fields stay exact. So does the sentence, if rounding would hide the difference.
+      Diagnosis missed = worded(quantity);
+      if (!value || readable_quantity(name, *value) != readable_quantity(name, limit))
+        missed.says = worded(readable_quantity).says;
+      record.add_unmet(std::move(missed));
+    };
+    if (bound.at_least && (!value || *value < *bound.at_least)) miss("at least", *bound.at_least);
+    if (bound.at_most && (!value || *value > *bound.at_most)) miss("at most", *bound.at_most);
+    if (bound.equals && (!value || *value != *bound.equals)) miss("exactly", *bound.equals);
+  }
+}
+
+void check_steps(const Schedule& schedule, End end, RunRecord& record) {
+  for (const Step& step : schedule.timeline) {
+    const auto* operate = std::get_if<action::Operate>(&step.action);
+    if (operate == nullptr || !operate->expect) continue;
+    std::size_t wrong = 0;
+    const Operation* first = nullptr;
+    for (const Operation& operation : record.history) {
+      if (operation.label != step.label || operation.result == *operate->expect) continue;
+      if (!operation.returned && !has_finished(end)) continue;  // Its answer may be on the way.
+      if (wrong++ == 0) first = &operation;
+    }
+    if (wrong == 0) continue;
+    const std::string got = std::string(to_name(first->kind)) + " of " + first->key + " got " +
+                            std::string(to_name(first->result)) +
+                            (wrong > 1 ? " (and " + std::to_string(wrong - 1) + " more)" : "");
+    record.add_unmet(unmet::kStepResult.with({step.label, to_name(*operate->expect), got}));
+  }
+}
+
+// `violates` is an exact set: what was expected and stayed away is a miss too.
+void check_violations(const Schedule& schedule, RunRecord& record) {
+  const std::set<std::string> expected(schedule.expect.violates.begin(),
+                                       schedule.expect.violates.end());
+  std::set<std::string> seen;
+  for (Violation& violation : record.violations) {
+    violation.expected = expected.contains(violation.invariant);
+    seen.insert(violation.invariant);
+  }
+  for (const std::string& name : expected) {
+    if (!seen.contains(name) && !record.scope.undecided.contains(name)) {
+      record.add_unmet(unmet::kHeld.with({name}));
+    }
+  }
+}
+
+}  // namespace
+
+VerdictScope::Gap still_recovering(const Schedule& schedule) {
+  return {"settle-limit", "the cluster was still recovering after " +
+                              to_text(schedule.limits.settle) + " (limits.settle)"};
+}
+
+void check_expectations(const Schedule& schedule, End end, RunRecord& record) {
+  check_violations(schedule, record);
+  check_metrics(schedule, end, record);
+  check_steps(schedule, end, record);
+}
+
+std::vector<std::string> reasons_for_vacuity(const Schedule& schedule, const RunRecord& record) {
+  std::vector<std::string> out;
+  const auto allowed = [&](const std::string& name) {
+    return std::ranges::count(schedule.expect.vacuous, name) != 0;
+  };
+  if (std::string never = never_served(record.served); !never.empty()) {
+    out.push_back(std::move(never));
+  }
+  for (const std::string& name : required_invariants(schedule)) {
+    if (!schedule.limits.promises && Invariants::find(name)->liveness) continue;  // not asked for
+    const auto judged = record.judged.find(name);
+    const bool never = judged == record.judged.end() || judged->second == 0;
+    if (!never || allowed(name)) continue;
+    const auto why = record.unjudged.find(name);
+    const bool has_reason = why != record.unjudged.end() && !why->second.empty();
+
+    out.push_back(name + " had nothing to check" + (has_reason ? " (" + why->second + ")" : ""));
+  }
+  std::map<std::string, std::vector<std::string>> idle;  // labels of steps, by reason
+  for (const FaultRecord& fault : record.faults) {
+    if (fault.may_miss || (fault.touched != 0 && fault.did != 0) || allowed(fault.fault)) continue;
+    const char* const reason = fault.touched == 0 ? " found nothing to act on" : " had no effect";
+    idle[fault.fault + reason].push_back(fault.label);
+  }
+  for (const auto& [reason, labels] : idle) {
+    out.push_back(reason + (labels.size() == 1 ? " (step " : " (steps ") + list_text(labels) + ")");
+  }
+  return out;
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,20 @@
+// Compares a run with what its file expects, and finds the reasons why it may prove nothing.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/run/verdict.hpp"
+
+namespace rejoin::sim {
+
+[[nodiscard]] VerdictScope::Gap still_recovering(const Schedule& schedule);
+
+// Marks the expected violations, and adds what was missed to `unmet`.
+void check_expectations(const Schedule& schedule, End end, RunRecord& record);
+
+// The reasons why a pass would prove nothing, except for those that `expect.vacuous` allows.
+[[nodiscard]] std::vector<std::string> reasons_for_vacuity(const Schedule& schedule,
+                                                           const RunRecord& record);
+
+}  // namespace rejoin::sim

@@ -1,0 +1,298 @@
+#include "sim/run/guarantees.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "model/text/listing.hpp"
+#include "protocols/replication/replication.hpp"
+#include "sim/run/verdict.hpp"
+
+namespace rejoin::sim {
+
+namespace {
+
+// The first promise of the invariant if none is kept. Null if one is kept, or if there is none.
+const Promise* broken_promise(const std::vector<Promise>& promises, const std::string& invariant) {
+  const auto is_kept = [&](const Promise& each) {
+    return each.invariant == invariant && each.unmet.empty();
+  };
+  const auto first = std::ranges::find(promises, invariant, &Promise::invariant);
+  return first == promises.end() || std::ranges::any_of(promises, is_kept) ? nullptr : &*first;
+}
+
+bool is_before(const FactTime& a, const FactTime& b) {
+  return std::pair(a.at, a.order) <= std::pair(b.at, b.order);
+}
+
+Damage damage_of(const Episode& episode, const FactTime& until) {
+  Damage damage;
+  using Kind = Setback::Kind;
+  const auto count = [&](std::initializer_list<Kind> kinds) {
+    std::set<NodeId> nodes;
+    for (const Setback& each : episode.setbacks) {
+      if (is_before(each.when, until) && std::ranges::count(kinds, each.kind) != 0)
+        nodes.insert(each.node);
+    }
+    return static_cast<std::uint32_t>(nodes.size());
+  };
+  damage.crashes = count({Kind::crash});
+  damage.power_losses = count({Kind::unsynced_lost});
+  damage.disk_losses = count({Kind::disk_lost, Kind::disk_lied});
+  damage.disks_lie = count({Kind::disk_lied}) != 0;
+  damage.is_rolled_back = count({Kind::rollback}) != 0;
+  damage.has_promotion = count({Kind::promotion}) != 0;
+  damage.has_twin = count({Kind::twin}) != 0;
+  damage.keeps_logs = count({Kind::logs_lost}) == 0;
+  const std::size_t gone = count({Kind::disk_lost, Kind::disk_lied, Kind::eviction});
+  damage.keeps_majority = gone == 0 || 2 * gone < episode.replicas;
+  return damage;
+}
+
+// With version vectors, a delete replaces only what its client has read or written. Such a vector
+// covers a single try of another client's write, and without dots it replaces all values or none.
+bool shows_unread_value(const Operation& read, const Subject& subject, const RunView& run) {
+  const World& world = run.world;
+  const VersionScheme versions = run.schedule.node.store.versions;
+  bool has_delete = false;
+  for (const RequestId remove : read.observed) {
+    if (!world.is_delete(remove)) continue;
+    has_delete |= !subject.write || !world.older(remove, *subject.write);
+    for (const RequestId id : read.observed) {
+      const Operation* const value = world.find_write(id);
+      if (value == nullptr || value->kind == OperationKind::remove) continue;
+      const bool is_read = versions == VersionScheme::dvv && world.seen_by(id, remove) &&
+                           value->returned && !value->is_retried;
+      if (is_read || (id.client == remove.client && id.n < remove.n)) return false;
+    }
+  }
+  return has_delete && read.result == ResultKind::value && tracks_causality(versions);
+}
+
+std::string unmet_text(const Promise& promise, bool is_whole) {
+  if (promise.missed.size() == promise.unmet.size())
+    return is_whole ? join(promise.missed, "; ") : promise.missed.front();
+  return is_whole ? "it would require: " + join(promise.unmet, "; ")
+                  : promise.mechanism + " requires: " + promise.unmet.front();
+}
+
+}  // namespace
+
+bool can_lead(const Schedule& schedule, const World& world, PartitionId partition) {
+  const auto rule = replication_of(schedule.node).can_lead;
+  if (world.is_fixed()) return true;
+  const auto is_up = [&world](NodeId node) { return !node.is_none() && world.node(node).up; };
+  // Without the cluster's leader, no replica is appointed, admitted or told to repair.
+  if (!world.voters().has_majority(is_up)) return false;
+  if (rule == nullptr) return true;
+  const Voters* const voters = world.logs().voters_of(partition);
+  Candidates nodes{.is_led = world.is_led(partition),
+                   .has_voters = voters == nullptr || voters->has_majority(is_up),
+                   .is_last_running = is_up(world.primary_of(partition)),
+                   .running = static_cast<std::uint32_t>(world.live_owners(partition).size())};
+  if (const fact::InSyncChanged* const sets = world.leadership_of(partition)) {
+    const std::vector<NodeId>& safe = sets->in_sync.empty() ? sets->eligible : sets->in_sync;
+    nodes.safe = static_cast<std::uint32_t>(safe.size());
+    nodes.safe_running = static_cast<std::uint32_t>(std::ranges::count_if(safe, is_up));
+  }
+  return rule(schedule.node, replication_params(schedule.node), nodes);
+}
+
+GuaranteeScope::GuaranteeScope(const RunView& run, const System& system)
+    : run_(run), system_(system) {
+  for (std::string& name : required_invariants(run.schedule)) named_.insert(std::move(name));
+  named_.insert(run.schedule.expect.violates.begin(), run.schedule.expect.violates.end());
+}
+
+const std::vector<Promise>& GuaranteeScope::promises(const Damage& damage) {
+  const auto [known, is_new] = promises_.try_emplace(damage);
+  if (is_new) known->second = system_.promises(damage);
+  return known->second;
+}
+
+Ruling GuaranteeScope::rule(const std::string& invariant, Subject subject,
+                            const std::string& premise, const Operation* read) {
+  if (std::ranges::count(promises({}), invariant, &Promise::invariant) == 0) return {};
+  if (const Operation* const write =
+          subject.write ? run_.world.find_write(*subject.write) : nullptr) {
+    subject.key = write->key;
+    subject.since = write->invoked;
+  }
+  const Excuse* excuse = nullptr;
+  if (!run_.schedule.limits.promises || !applies(invariant, subject)) {
+    excuse = &excuse::kConditionUnmet;
+  } else if (!premise.empty() && !applies(premise, subject)) {
+    excuse = &excuse::kPremiseWithdrawn;
+  } else if (read != nullptr && shows_unread_value(*read, subject, run_)) {
+    excuse = &excuse::kUnreadValue;
+  }
+  return {.excuse = named_.contains(invariant) ? nullptr : excuse,
+          .is_guaranteed = excuse == nullptr};
+}
+
+bool GuaranteeScope::applies(const std::string& invariant, const Subject& subject) {
+  const World& world = run_.world;
+  const FactTime until = subject.until.value_or(FactTime{.at = run_.kernel.now()});
+  const Damage clocks = clock_damage(subject, until.at);
+  const std::uint32_t first = subject.key.empty() ? 0 : world.partition_of_key(subject.key).value;
+  const std::uint32_t end = subject.key.empty() ? world.partition_count() : first + 1;
+  bool holds = true;
+  for (std::uint32_t p = first; p < end; ++p) {
+    const PartitionId partition(p);
+    holds &= survives(invariant, clocks, partition, {subject.since, until.at});
+    if (leaderless_.contains(partition) && until.at == run_.kernel.now())
+      holds &= survives(invariant, {.can_lead = false}, partition, {until.at, kForever});
+    const auto episodes = world.episodes().all().find(partition);
+    if (episodes == world.episodes().all().end()) continue;
+    for (const Episode& each : episodes->second) {
+      if (each.until < subject.since) continue;
+      holds &= survives(invariant, damage_of(each, until), partition,
+                        {each.setbacks.front().when.at, each.until});
+    }
+  }
+  return holds;
+}
+
+bool GuaranteeScope::survives(const std::string& invariant, const Damage& damage,
+                              PartitionId partition, ClockLedger::Span span) {
+  const Promise* const broken = broken_promise(promises(damage), invariant);
+  if (broken == nullptr) return true;
+  Withdrawal& withdrawal = withdrawals_.try_emplace(invariant, Withdrawal{*broken}).first->second;
+  if (broken->unmet.size() > withdrawal.promise.unmet.size()) withdrawal.promise = *broken;
+  withdrawal.partitions.insert(partition);
+  withdrawal.from = std::min(withdrawal.from, span.from);
+  withdrawal.until = std::max(withdrawal.until, span.until);
+  return false;
+}
+
+Damage GuaranteeScope::clock_damage(const Subject& subject, MonotonicTime until) const {
+  const World& world = run_.world;
+  if (world.clocks().are_true()) return {};
+  const ClusterOptions& cluster = run_.schedule.cluster;
+  const ClockLedger::Span span{std::min(subject.since, until), until};
+  const ClockLedger::Errors nodes = world.clocks().errors({.nodes = cluster.nodes}, span);
+  const ClockLedger::Errors all = world.clocks().errors({cluster.nodes, cluster.clients}, span);
+  constexpr std::int64_t kTrueRate = 1'000'000;
+  Damage out{.timers_agree =
+                 10 * (kTrueRate + nodes.slowest_ppm) > 9 * (kTrueRate + nodes.fastest_ppm)};
+  out.clocks_are_close =
+      out.timers_agree && all.most - all.least < run_.schedule.client.try_timeout / 2;
+  const KeyHistory* const history = world.history_of(subject.key);
+  if (history == nullptr) return out;
+  const auto is_misordered = [&](const Operation& write) {
+    return subject.write.value_or(write.id) == write.id &&
+           may_be_misordered(*history, write, until);
+  };
+  out.clocks_agree = std::ranges::none_of(history->writes, is_misordered);
+  return out;
+}
+
+// Whether the write can have got a lower timestamp than one that had ended before it began. An
+// unanswered write has ended when its client gave up, or when it was read.
+bool GuaranteeScope::may_be_misordered(const KeyHistory& history, const Operation& write,
+                                       MonotonicTime until) const {
+  const Schedule& schedule = run_.schedule;
+  const Timestamps stamps = schedule.client.timestamps;
+  const ClockLedger::Hosts hosts{stamps == Timestamps::client ? 0 : schedule.cluster.nodes,
+                                 stamps == Timestamps::each_try ? 0 : schedule.cluster.clients};
+  const Duration timeout = std::min<Duration>(schedule.client.timeout, 24h * 365);
+  std::optional<ClockLedger::Span> earlier;
+  for (const Operation* each = &write; each-- != history.writes.data();) {
+    const MonotonicTime ended = each->returned.value_or(each->invoked + timeout);
+    if (ended > write.invoked && !run_.world.older(each->id, write.id)) continue;
+    if (earlier && ended + timeout < earlier->from) break;
+    if (!earlier) earlier = {each->invoked, {}};
+    earlier->until = std::max(earlier->until, std::min(ended, write.invoked));
+  }
+  // A hybrid clock, and a client that stamps a write, go on from the highest timestamp of any key.
+  const auto is_stamped_by_client = [stamps](const Operation& each) {
+    return stamps == Timestamps::client ||
+           (stamps == Timestamps::first_try && (each.is_retried || !each.returned));
+  };
+  const bool is_hybrid = schedule.node.store.versions != VersionScheme::timestamp ||
+                         std::any_of(history.writes.data(), &write, is_stamped_by_client);
+  const MonotonicTime since = is_hybrid ? MonotonicTime{} : history.writes.front().invoked;
+  return earlier && write.invoked <= until &&
+         run_.world.clocks().may_invert(
+             hosts, since, *earlier,
+             {write.invoked, std::min(until, write.returned.value_or(until))});
+}
+
+void GuaranteeScope::on_end() {
+  for (std::uint32_t p = 0; p < run_.world.partition_count(); ++p) {
+    if (!can_lead(run_.schedule, run_.world, PartitionId(p))) leaderless_.emplace(p);
+  }
+}
+
+// To the newest write of some key. As a side effect, it notes wherever the guarantee is withdrawn.
+bool GuaranteeScope::applies_anywhere(const std::string& invariant) {
+  const World& world = run_.world;
+  const bool applies_everywhere = applies(invariant, {});
+  if (applies_everywhere && world.clocks().are_true()) return true;
+  bool applies_to_one = applies_everywhere || world.untouched_keys() != 0;
+  for (const KeyHistory* const history : world.histories()) {
+    if (history->newest.empty() || (applies_to_one && world.clocks().are_true())) continue;
+    const Operation& write = history->writes[history->newest.back()];
+    applies_to_one |=
+        applies(invariant, {.write = write.id, .key = write.key, .since = write.invoked});
+  }
+  return applies_to_one;
+}
+
+void GuaranteeScope::add_to(RunRecord& record) {
+  const auto is_violated = [&record](const std::string& name) {
+    return std::ranges::count(record.violations, name, &Violation::invariant) != 0;
+  };
+  if (!run_.schedule.limits.promises) {
+    const VerdictScope::Gap gap{"guarantees-off",
+                                "the nemesis is unbounded, or `limits.guarantees` is false"};
+    for (const std::string& name : run_.schedule.check) {
+      if (!record.judged.contains(name)) record.scope.withdrawn.try_emplace(name, gap);
+    }
+    for (const Promise& each : promises({})) {
+      if (!record.judged.contains(each.invariant))
+        record.scope.withdrawn.try_emplace(each.invariant, gap);
+    }
+  }
+  std::set<std::string> done;
+  for (const Promise& offered : promises({})) {
+    const std::string& name = offered.invariant;
+    if (!done.insert(name).second) continue;
+    const Promise* broken = broken_promise(promises({}), name);
+    std::string extent;
+    if (broken == nullptr && run_.schedule.limits.promises) {
+      if (!applies_anywhere(name) && !named_.contains(name) && !is_violated(name)) {
+        record.judged.erase(name);
+        record.unjudged.erase(name);
+        record.scope.undecided.erase(name);
+      }
+      const auto found = withdrawals_.find(name);
+      if (found == withdrawals_.end()) {
+        record.guarantees.push_back(name);
+        continue;
+      }
+      const auto& [promise, partitions, from, until] = found->second;
+      broken = &promise;
+      extent = "in " +
+               (partitions.size() == 1 ? to_name(*partitions.begin())
+                                       : count_text(partitions.size(), "partition")) +
+               " from " + to_seconds_text(from) +
+               (until == kForever ? " on: " : " to " + to_seconds_text(until) + ": ");
+    }
+    if (broken == nullptr) continue;
+    // Faults can add to the conditions that the settings miss.
+    if (withdrawals_.contains(name)) broken = &withdrawals_.at(name).promise;
+    if (std::ranges::count(run_.schedule.check, name) == 0)
+      record.scope.withdrawn.try_emplace(
+          name, VerdictScope::Gap{broken->first_unmet, extent + unmet_text(*broken, false)});
+    const auto is_explained = [&name](const Violation& each) {
+      return each.invariant == name && !each.is_guaranteed;
+    };
+    if (std::ranges::none_of(record.violations, is_explained)) continue;
+    record.warn({"condition-unmet",
+                 broken->mechanism + " does not guarantee " + name + " in this run, because " +
+                     unmet_text(*broken, true),
+                 {{"invariant", name}, {"condition", broken->first_unmet}}});
+  }
+}
+
+}  // namespace rejoin::sim

@@ -1,0 +1,60 @@
+// The work that is under way or due in the recovery phase, which therefore has to go on.
+//
+// It does not depend on the checks of the run. A difference that nothing is repairing is not
+// pending, and neither is a periodic pass that has not begun.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/invariants/invariant.hpp"
+#include "sim/run/observers/observer.hpp"
+
+namespace rejoin::sim {
+
+class PendingWork {
+ public:
+  static constexpr FactSet kInterests =
+      fact_set<fact::ProcessStarted, fact::GateOpened, fact::RepairStarted, fact::RepairFailed,
+               fact::RepairCompleted>();
+
+  PendingWork(const RunView& run, const Aftermath& aftermath) : run_(run), aftermath_(aftermath) {}
+
+  // Takes the facts of kInterests and PassScheduled, from the start of the run.
+  void absorb(MonotonicTime at, NodeId node, const Fact& fact);
+
+  // A noun phrase for each kind of work. `core`: the nodes that have to become members.
+  [[nodiscard]] std::vector<std::string> at(MonotonicTime now, MonotonicTime deadline,
+                                            const std::vector<NodeId>& core) const;
+  // Whether the node repairs a partition that it owns, or has to try that again. A repair that
+  // has no leader to wait for does not count.
+  [[nodiscard]] bool is_unrepaired(NodeId node) const;
+  // On any running node. None if no mechanism has scheduled one.
+  [[nodiscard]] std::optional<MonotonicTime> next_pass() const;
+
+ private:
+  // Of a node's current process.
+  struct Repairs {
+    std::map<PartitionId, bool> active{};  // true: it is tried again if it fails
+    std::set<PartitionId> failed{};
+    std::optional<MonotonicTime> pass_failed{};
+    std::set<MonotonicTime> passes{};            // that are scheduled
+    std::map<PartitionId, std::size_t> in_vain;  // passes completed since `unchanged_since`
+    MonotonicTime unchanged_since{};
+  };
+
+  [[nodiscard]] bool is_hint_due() const;
+  [[nodiscard]] bool member_lags() const;
+  [[nodiscard]] bool copies_differ(const std::set<PartitionId>& partitions) const;
+  [[nodiscard]] std::set<PartitionId> compared_partitions(MonotonicTime now) const;
+  [[nodiscard]] std::set<PartitionId> electing_partitions() const;
+
+  const RunView& run_;
+  const Aftermath& aftermath_;
+  std::map<NodeId, Repairs> repairs_;
+};
+
+}  // namespace rejoin::sim
