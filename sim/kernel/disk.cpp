@@ -74,18 +74,16 @@ Disk::Requested Disk::request(MonotonicTime now, std::uint32_t index, const Pend
                               std::uint64_t bytes, DurationRange latency) {
   File& file = files_[index];
   ++file.operations;
-  Duration transfer = transfer_time(bytes, options_->bandwidth_bytes_per_s);
-  Duration delay = uniform(draw_for(file, pending.ordinal), latency);
-  if (!troubles_.empty()) [[unlikely]] {
-    const Slowness slow = slowness(file, pending, transfer + delay > 0ns);
-    const auto factor = static_cast<std::int64_t>(slow.factor);
-    transfer *= factor;
-    delay = delay * factor + slow.extra;
-  }
-  busy_until_ = std::max(now, busy_until_) + transfer;
-  file.last_done = std::max<MonotonicTime>(busy_until_ + delay, file.last_done + 1ns);
+  Timing& timing = file.pending.emplace_back(pending).timing;
+  timing.number = ++requests_;
+  timing.transfer = transfer_time(bytes, options_->bandwidth_bytes_per_s);
+  timing.latency = uniform(draw_for(file, pending.ordinal), latency);
+  if (!troubles_.empty()) [[unlikely]]
+    timing.slowness = slowness(file, file.pending.back(), true);
+  timing.transferred_at = busy_until_ = std::max(now, busy_until_) + timing.slow_transfer();
+  timing.ready_at = busy_until_ + timing.slow_latency();
+  timing.done_at = file.last_done = std::max<MonotonicTime>(timing.ready_at, file.last_done + 1ns);
   if (file.last_done - now > kSlowOperation) slow_until_ = std::max(slow_until_, file.last_done);
-  file.pending.push_back(pending);
   return {
       .done_at = file.last_done, .file = index, .ordinal = pending.ordinal, .sync = pending.sync};
 }
@@ -239,9 +237,12 @@ DurableWrite Disk::settle(File& file) {
   }
   Generation kept = std::move(file.generations[chosen]);
   std::size_t offset = chosen == 0 ? kept.durable : 0;
+  bool has_lost_sectors = false;
   if (tears(file)) {
     if (kept.content.size() > kept.durable) note(Harm::torn, *file.name);
+    const auto whole = kept.content;
     tear_sectors(file, kept);
+    has_lost_sectors = *kept.content != *whole;
   } else {
     const std::uint64_t tail = kept.content.size() - kept.durable;
     kept.durable += below(draw_for(file, kTornTail), tail + 1);
@@ -250,7 +251,7 @@ DurableWrite Disk::settle(File& file) {
   if (kept.durable < std::exchange(kept.promised, 0) || chosen < file.current ||
       !kept.holes.empty())
     note(Harm::damaged, *file.name);
-  if (kept.durable < written || chosen + 1 < file.generations.size())
+  if (kept.durable < written || chosen + 1 < file.generations.size() || has_lost_sectors)
     note(Harm::unsynced_lost, *file.name);
   for (const auto& [from, to] : std::exchange(kept.holes, {})) {
     std::fill(kept.content.edit().begin() + static_cast<std::ptrdiff_t>(from),

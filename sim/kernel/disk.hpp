@@ -16,6 +16,7 @@
 //    is decided when it is requested, by draws of each trouble's own key: one moves nothing that
 //    another does. Two troubles of a kind compose: factors multiply, delays add, shares are those
 //    of independent events, the least room counts.
+// 6. When a trouble ends, the rest of each operation continues at the speed that the others leave.
 //
 // What the troubles do, as devices do them:
 // - A sync that fails has written everything, or nothing, by a draw. Nothing means that its pages
@@ -53,6 +54,7 @@
 #include "sim/kernel/effect_counts.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/kernel/resident.hpp"
+#include "sim/kernel/retiming.hpp"
 
 namespace rejoin::sim {
 
@@ -180,6 +182,10 @@ class Disk {
   // `key`: whose draws these are, without the seed.
   void trouble(EffectId id, DiskTrouble what, std::uint64_t key);
   bool end(EffectId id);  // false when it is none of its own
+  [[nodiscard]] bool is_slowed_by(EffectId id) const;
+  // To be called after the end of such a trouble. Moves the completions of all pending operations,
+  // whose subjects are their files (of Requested).
+  void retime(MonotonicTime now, std::vector<Scheduled>& completions);
   // Damage of what is durable in files whose name contains `file_contains`, drawn by `draw_key`
   // alone: so many distinct bits of all of them together flipped; each byte of the last `bytes` of
   // each of them made another. Returns what was damaged, a write for each run of bytes.
@@ -219,6 +225,26 @@ class Disk {
     misdirected,
     rotten,  // a read
   };
+  // How much longer an operation takes by what is wrong.
+  struct Slowness {
+    std::int64_t factor = 1;
+    Duration extra{};
+  };
+  // An operation waits for the bus, is transferred, and then takes its latency.
+  struct Timing {
+    std::uint64_t number = 0;  // of the request, on this disk
+    Duration transfer{};       // without troubles, as is the next
+    Duration latency{};
+    Slowness slowness{};
+    MonotonicTime transferred_at{};
+    MonotonicTime ready_at{};
+    MonotonicTime done_at{};  // after the earlier operations on its file
+
+    [[nodiscard]] Duration slow_transfer() const { return transfer * slowness.factor; }
+    [[nodiscard]] Duration slow_latency() const {
+      return latency * slowness.factor + slowness.extra;
+    }
+  };
   struct Pending {
     DiskOp op{};
     IoToken token{};
@@ -229,6 +255,7 @@ class Disk {
     std::uint64_t key = 0;       // of the first of them
     std::uint64_t sync = 0;
     std::uint64_t ordinal = 0;
+    Timing timing{};
   };
   struct File {
     const std::string* name = nullptr;  // in names_
@@ -293,12 +320,8 @@ class Disk {
   [[nodiscard]] bool is_honest() const {
     return troubles_.empty() && options_->capacity_bytes == 0;
   }
-  // How long an operation takes by what is wrong, and by whose doing.
-  struct Slowness {
-    std::uint64_t factor = 1;
-    Duration extra{};
-  };
-  [[nodiscard]] Slowness slowness(const File& file, const Pending& pending, bool takes_time);
+  // `counts`: the troubles that slow the operation count that.
+  [[nodiscard]] Slowness slowness(const File& file, const Pending& pending, bool counts);
   [[nodiscard]] bool tears(const File& file) const;
   [[nodiscard]] std::uint64_t used() const;
   [[nodiscard]] std::uint64_t room(const File& file) const;
@@ -333,6 +356,7 @@ class Disk {
   std::vector<Trouble> troubles_;
   std::uint64_t life_ = 0;
   std::uint64_t syncs_ = 0;
+  std::uint64_t requests_ = 0;
   std::optional<std::uint64_t> used_by_file_system_;
   std::map<std::string, std::string> paths_;
   std::map<std::string, std::set<std::uint64_t>> damage_;  // offsets, by path

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kSectorBytes = 512;
 // Together: a sync of minutes, far from any overflow.
-constexpr std::uint64_t kSlowerMax = 1'000'000;
+constexpr std::int64_t kSlowerMax = 1'000'000;
 
 std::size_t sectors(std::size_t bytes) {
   return (bytes + kSectorBytes - 1) / kSectorBytes;
@@ -36,12 +36,58 @@ void Disk::trouble(EffectId id, DiskTrouble what, std::uint64_t key) {
   troubles_.push_back({.id = id, .what = std::move(what), .key = key, .used_max = used_max});
 }
 
+bool Disk::is_slowed_by(EffectId id) const {
+  return std::ranges::any_of(troubles_, [id](const Trouble& trouble) {
+    return trouble.id == id && (trouble.what.slower > 1 || trouble.what.extra.max != 0ns);
+  });
+}
+
 bool Disk::end(EffectId id) {
   return std::erase_if(troubles_, [id](const Trouble& trouble) { return trouble.id == id; }) != 0;
 }
 
-// `takes_time`: that it would, of an honest disk.
-Disk::Slowness Disk::slowness(const File& file, const Pending& pending, bool takes_time) {
+void Disk::retime(MonotonicTime now, std::vector<Scheduled>& completions) {
+  std::map<std::uint64_t, std::pair<std::uint32_t, Pending*>> in_order;  // of requests
+  for (std::uint32_t index = 0; index < files_.size(); ++index) {
+    File& file = files_[index];
+    for (Pending& pending : file.pending) in_order[pending.timing.number] = {index, &pending};
+    if (!file.pending.empty()) file.last_done = now - 1ns;
+  }
+  std::map<std::pair<std::uint64_t, MonotonicTime>, MonotonicTime> moved;  // by file and old time
+  busy_until_ = now;
+  MonotonicTime last_done = now;
+  for (const auto& [number, operation] : in_order) {
+    const auto [index, pending] = operation;
+    File& file = files_[index];
+    Timing& timing = pending->timing;
+    const Timing old = timing;
+    // A trouble that began after the request does not make the operation slower than it was.
+    const Slowness left = slowness(file, *pending, false);
+    timing.slowness = {.factor = std::min(old.slowness.factor, left.factor),
+                       .extra = std::min(old.slowness.extra, left.extra)};
+    if (old.transferred_at > now) {
+      const Duration rest = std::min(old.transferred_at - now, old.slow_transfer());
+      busy_until_ += rest_at_new_rate(rest, old.slow_transfer(), timing.slow_transfer());
+      timing.transferred_at = busy_until_;
+      timing.ready_at = busy_until_ + timing.slow_latency();
+    } else if (old.ready_at > now) {
+      timing.ready_at =
+          now + rest_at_new_rate(old.ready_at - now, old.slow_latency(), timing.slow_latency());
+    }
+    timing.done_at =
+        std::min(old.done_at, std::max<MonotonicTime>(timing.ready_at, file.last_done + 1ns));
+    moved[{index, old.done_at}] = file.last_done = timing.done_at;
+    last_done = std::max(last_done, timing.done_at);
+  }
+  slow_until_ = std::min(slow_until_, last_done);
+  for (Scheduled& completion : completions) {
+    const auto found = moved.find({completion.subject, completion.at});
+    if (found != moved.end()) completion.at = found->second;
+  }
+}
+
+Disk::Slowness Disk::slowness(const File& file, const Pending& pending, bool counts) {
+  const bool takes_time = pending.timing.transfer + pending.timing.latency > 0ns;
   Slowness out;
   for (const Trouble& trouble : troubles_) {
     if (!trouble.concerns(file)) continue;
@@ -51,7 +97,8 @@ Disk::Slowness Disk::slowness(const File& file, const Pending& pending, bool tak
       extra = uniform(draw_by(trouble.key, file, pending.ordinal, Draw::extra), trouble.what.extra);
     }
     out.extra += extra;
-    if ((takes_time && trouble.what.slower > 1) || extra > 0ns) counts_.add(trouble.id);
+    const bool slows = (takes_time && trouble.what.slower > 1) || extra > 0ns;
+    if (slows && counts) counts_.add(trouble.id);
   }
   return out;
 }

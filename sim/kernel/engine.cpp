@@ -45,6 +45,26 @@ EventRecord& Engine::schedule(MonotonicTime at, std::uint64_t order, const Event
   return record;
 }
 
+void Engine::retime(const std::function<std::optional<std::uint64_t>(const EventHead&)>& subject_of,
+                    const Retimer& retimer) {
+  std::vector<std::pair<std::uint64_t, QueueEntry>> chosen;
+  for (const QueueEntry& entry : queue.take_all()) {
+    const bool is_event = (entry.slot & kTimerBit) == 0 && !records[entry.slot].turn;
+    const auto subject = is_event ? subject_of(records[entry.slot]) : std::nullopt;
+    subject ? (void)chosen.emplace_back(*subject, entry) : queue.push(entry);
+  }
+  std::stable_sort(chosen.begin(), chosen.end());
+  std::vector<Scheduled> times;
+  for (const auto& [subject, entry] : chosen) {
+    times.push_back({.subject = subject, .at = MonotonicTime(Duration(entry.at_ns))});
+  }
+  retimer(times);
+  for (std::size_t i = 0; i < chosen.size(); ++i) {
+    chosen[i].second.at_ns = std::max(times[i].at, now).time_since_epoch().count();
+    queue.push(chosen[i].second);
+  }
+}
+
 void Engine::publish(const FactSource& source, const Fact& fact) {
   if (kAuditFacts.contains(fact.index())) return listener.on_fact(now, events, source, fact);
   scratch.clear();
@@ -99,7 +119,7 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
     record.host = to;
     record.from = from;
     record.aux = tag.attempt;
-    record.life = std::uint64_t{direct->stream} << 32U | direct->number;
+    record.life = message_id(direct->stream, direct->number);
     record.id = tag.identity;
     record.refusal = tag.refusal;
     return copy_frame(frame, record.frame);
@@ -109,8 +129,7 @@ void Engine::send(Address from, Address to, Transport transport, ByteView frame,
   Parcel parcel{.from = from, .to = to, .tag = tag, .frame = std::move(records[slot].frame)};
   records.release(slot);
   parcel.omitted_bytes = bytes - frame.size();
-  if (extra_trips != 0)
-    parcel.extra_delay = network.round_trip(sending) * static_cast<std::int64_t>(extra_trips) / 100;
+  if (extra_trips != 0) parcel.trips = network.trips(sending, extra_trips);
   copy_frame(frame, parcel.frame);
   network.send(transport, std::move(parcel));
 }
@@ -163,11 +182,20 @@ void Engine::carry(MonotonicTime at, Parcel&& parcel) {
             .host = parcel.to,
             .from = parcel.from,
             .aux = tag.attempt,
-            .life = std::uint64_t{parcel.stream} << 32U | parcel.number,
+            .life = message_id(parcel.stream, parcel.number),
             .id = tag.identity,
             .round = parcel.round,
             .refusal = tag.refusal})
       .frame = std::move(parcel.frame);
+}
+
+void Engine::retime(const Retimer& retimer) {
+  retime(
+      [](const EventHead& event) {
+        const bool has_id = event.kind == EventKind::deliver && event.life != 0;
+        return has_id ? std::optional(event.life) : std::nullopt;
+      },
+      retimer);
 }
 
 void Engine::wake(MonotonicTime at, std::uint64_t link, std::uint64_t ticket) {

@@ -108,6 +108,10 @@ struct Engine final : Carrier {
                                        std::uint64_t attempt) const;
   // Returns its record, for the frame of a message.
   EventRecord& schedule(MonotonicTime at, std::uint64_t order, const EventHead& head);
+  // Moves the events to which `subject_of` gives a subject, but to no time before now. It passes
+  // over the whole queue, so it is only for the end of a fault.
+  void retime(const std::function<std::optional<std::uint64_t>(const EventHead&)>& subject_of,
+              const Retimer& retimer);
   // Of an event that is over. Its frame stays for the next, unless that is much memory to keep.
   void release(std::uint32_t slot) {
     constexpr std::size_t kKeptBytesMax = 2048;
@@ -154,6 +158,7 @@ struct Engine final : Carrier {
   [[nodiscard]] EffectId next_effect() override { return EffectId(++last_effect); }
   [[nodiscard]] EffectCounts& counts() override { return effect_counts; }
   void carry(MonotonicTime at, Parcel&& parcel) override;
+  void retime(const Retimer& retimer) override;
   void wake(MonotonicTime at, std::uint64_t link, std::uint64_t ticket) override;
   void lose(const Parcel& parcel, DropReason reason) override;
   void note(const Parcel& parcel, Mishap mishap) override;

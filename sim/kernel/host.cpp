@@ -333,7 +333,32 @@ bool Host::end(EffectId id) {
     serve_next();
     return true;
   }
-  return std::erase_if(loads_, [id](const auto& load) { return load.first == id; }) != 0;
+  if (std::erase_if(loads_, [id](const auto& load) { return load.first == id; }) != 0) {
+    retime_service();
+    return true;
+  }
+  const bool was_slow = disk_.is_slowed_by(id);
+  if (!disk_.end(id)) return false;
+  if (was_slow) retime_disk();
+  return true;
+}
+
+void Host::retime_service() {
+  if (turn_ == 0 || waiting_.empty() || turn_at_ <= engine_.now) return;
+  const Duration service = service_of(waiting_.front(), false);
+  if (service >= service_) return;
+  schedule_turn(rest_at_new_rate(turn_at_ - engine_.now, service_, service));
+  service_ = service;
+}
+
+void Host::retime_disk() {
+  engine_.retime(
+      [this](const EventHead& event) {
+        const bool is_own =
+            event.kind == EventKind::io && event.host == spec_.address && event.life == life_;
+        return is_own ? std::optional<std::uint64_t>(event.aux) : std::nullopt;
+      },
+      [this](std::vector<Scheduled>& completions) { disk_.retime(engine_.now, completions); });
 }
 
 void Host::requeue_timers() {
@@ -368,12 +393,18 @@ void Host::wait(EventRecord&& record) {
 // Gives the first that waits its time, unless it is being given already.
 void Host::serve_next() {
   if (turn_ != 0 || waiting_.empty() || !pauses_.empty()) return;
+  service_ = std::exchange(served_, true) ? Duration{} : service_of(waiting_.front(), true);
+  schedule_turn(service_);
+}
+
+// An earlier turn no longer counts.
+void Host::schedule_turn(Duration delay) {
   const EventRecord& first = waiting_.front();
-  const Duration service = std::exchange(served_, true) ? Duration{} : service_of(first);
   turn_ = ++turns_;
+  turn_at_ = engine_.now + delay;
   const std::uint64_t order =
       engine_.order_of(first.kind, spec_.address, mix(first.id, first.from.value), first.aux);
-  engine_.schedule(engine_.now + service, order,
+  engine_.schedule(turn_at_, order,
                    {.kind = first.kind, .host = spec_.address, .life = turn_, .turn = true});
 }
 
@@ -388,7 +419,7 @@ void Host::on_turn() {
   serve_next();
 }
 
-Duration Host::service_of(const EventRecord& record) {
+Duration Host::service_of(const EventRecord& record, bool counts) {
   Duration service{};
   if (record.kind == EventKind::start) return service;
   for (const auto& [id, load] : loads_) {
@@ -396,7 +427,7 @@ Duration Host::service_of(const EventRecord& record) {
     if (record.kind == EventKind::deliver) {
       own += transfer_time(size_of(record.frame), load.bytes_per_s);
     }
-    if (own > 0ns) engine_.effect_counts.add(id);
+    if (own > 0ns && counts) engine_.effect_counts.add(id);
     service += own;
   }
   return service;

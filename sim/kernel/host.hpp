@@ -11,6 +11,7 @@
 //    in its time, and the process hears of it later.
 // 5. The process lives in the time of its own clock, everyone else in true time: times are
 //    translated here, in arm and in on_fact, and nowhere else.
+// 6. When a load ends, the event being served continues at the speed that the others leave.
 #pragma once
 
 #include <deque>
@@ -89,6 +90,7 @@ class Host final : public Env, public Observer, public Hardware {
   }
   [[nodiscard]] bool is_twin() const { return twin_; }
   [[nodiscard]] bool is_up() const { return is_running_ && !doomed_; }
+  [[nodiscard]] bool is_starting() const { return start_pending_ != 0; }
   [[nodiscard]] bool is_spare() const { return is_spare_ && start_pending_ == 0; }
   [[nodiscard]] const std::vector<Backup>& backups() const { return backups_; }
   // Only a program's messages, which ask for a refusal, reach a resident without programs.
@@ -148,8 +150,12 @@ class Host final : public Env, public Observer, public Hardware {
   }
   [[gnu::noinline]] void wait(EventRecord&& record);
   void serve_next();
+  void schedule_turn(Duration delay);
   void on_turn();
-  [[nodiscard]] Duration service_of(const EventRecord& record);
+  // `counts`: the loads that slow the event count that.
+  [[nodiscard]] Duration service_of(const EventRecord& record, bool counts);
+  void retime_service();
+  void retime_disk();
   void handle(const EventRecord& record);
   void handle_start(const EventRecord& record);
   [[nodiscard]] bool is_queue_full() const;
@@ -225,6 +231,8 @@ class Host final : public Env, public Observer, public Hardware {
   bool served_ = false;      // the first that waits has been given its time
   std::uint64_t turn_ = 0;   // whose entry in the queue counts; 0: none
   std::uint64_t turns_ = 0;  // ever
+  Duration service_{};       // of the first that waits, in all
+  MonotonicTime turn_at_{};
   std::unique_ptr<Process> process_;
   bool is_running_ = false;       // false while `process_` is only a resident
   Resident* resident_ = nullptr;  // part of `process_`

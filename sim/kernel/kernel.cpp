@@ -265,6 +265,10 @@ bool Kernel::crash(Address host, CrashScope scope) {
   return found != nullptr && found->crash(scope);
 }
 
+bool Kernel::has_pending_start() const {
+  return std::ranges::any_of(impl_->hosts, &Host::is_starting);
+}
+
 bool Kernel::is_spare(Address host) const {
   const Host* const found = impl_->find(host);
   return found != nullptr && found->is_spare();
@@ -396,9 +400,8 @@ std::uint64_t Kernel::corrupt_tail(Address host, std::string_view file_contains,
 bool Kernel::end(EffectId effect) {
   if (effect.is_none()) return false;
   if (impl_->engine.network.end(effect)) return true;
-  return std::any_of(impl_->hosts.begin(), impl_->hosts.end(), [effect](const auto& host) {
-    return host->end(effect) || host->disk().end(effect);
-  });
+  return std::any_of(impl_->hosts.begin(), impl_->hosts.end(),
+                     [effect](const auto& host) { return host->end(effect); });
 }
 
 std::uint64_t Kernel::done_by(EffectId effect) const {
@@ -467,6 +470,11 @@ void Kernel::control_at(MonotonicTime at, std::uint64_t id, std::uint64_t key) {
   Engine& engine = impl_->engine;
   engine.schedule(at, engine.order_of(EventKind::control, Address{}, key, 0),
                   {.kind = EventKind::control, .id = id});
+}
+
+void Kernel::control_last(std::uint64_t id, std::uint32_t rank) {
+  constexpr std::uint64_t kAfterAll = ~std::uint64_t{0} << 32U;
+  impl_->engine.schedule(now(), kAfterAll | rank, {.kind = EventKind::control, .id = id});
 }
 
 bool Kernel::step() {

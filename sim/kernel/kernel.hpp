@@ -190,7 +190,7 @@ struct Traffic {
   std::array<std::uint64_t, kPurposeCount> messages_by_purpose{};
   std::array<std::uint64_t, kPurposeCount> bytes_by_purpose{};
   std::array<bool, std::size_t{16} * 256>
-      kinds{};  // that were sent, by value: a channel is below 16
+      kinds{};                     // that were sent, by value: a channel is below 16
   std::uint64_t client_bytes = 0;  // foreground traffic to and from clients
 };
 
@@ -213,6 +213,8 @@ class Kernel {
   // Kills the process; false when it is down already.
   bool crash(Address host, CrashScope scope = CrashScope::machine);
   [[nodiscard]] bool is_up(Address host) const;
+  // Whether the start of some host is scheduled, and has not happened yet.
+  [[nodiscard]] bool has_pending_start() const;
   // It has never run, or its last process exited because it is out of the cluster for good.
   [[nodiscard]] bool is_spare(Address host) const;
   // Sends a signal to the running process, which sees it as this timer. False if the host is down.
@@ -280,6 +282,9 @@ class Kernel {
   // Calls listener.on_control(id) at `at`, or at once when that has passed; `key` is what it is by
   // its place among the events of that instant.
   void control_at(MonotonicTime at, std::uint64_t id, std::uint64_t key);
+  // The same after all other events of this instant, even those that are yet to be scheduled. Of
+  // several such calls, the one with the lowest `rank` comes first.
+  void control_last(std::uint64_t id, std::uint32_t rank);
   // Dispatches the next event; false when there is none.
   bool step();
   // Dispatches events up to one of which the listener may have been told anything. False when it

@@ -9,6 +9,7 @@
 #include "model/time.hpp"
 #include "sim/kernel/effect_counts.hpp"
 #include "sim/kernel/kernel.hpp"
+#include "sim/kernel/retiming.hpp"
 
 namespace rejoin::sim {
 
@@ -37,16 +38,27 @@ struct Sending {
           .bytes = bytes};
 }
 
+// The further round trips of a MessageWeight.
+struct Trips {
+  std::uint64_t percent = 0;
+  Duration delay{};
+};
+
+// Of Parcel::stream and Parcel::number. It is 0 for a datagram without a number.
+[[nodiscard]] constexpr std::uint64_t message_id(std::uint32_t stream, std::uint32_t number) {
+  return std::uint64_t{stream} << 32U | number;
+}
+
 struct Parcel {
   Address from{};
   Address to{};
   Tag tag{};
   Bytes frame{};
   std::uint32_t stream = 0;  // 1 + its slot in Streams; 0: a datagram
-  std::uint32_t number = 0;  // on its stream, counted from 1; of a datagram, see Network::Queued
+  std::uint32_t number = 0;  // on its stream, counted from 1; of a datagram, 0 unless it waits
   std::uint32_t round = 0;   // how often it was sent before
   std::uint64_t omitted_bytes = 0;  // by the sized values in the frame
-  Duration extra_delay{};           // for the round trips of its MessageWeight
+  Trips trips{};
 
   [[nodiscard]] std::uint64_t size() const { return frame.size() + omitted_bytes; }
 };
@@ -65,6 +77,8 @@ class Carrier {
   [[nodiscard]] virtual EffectCounts& counts() = 0;
   // At `at`, the network is asked whether the parcel arrives (Network::arrive).
   virtual void carry(MonotonicTime at, Parcel&& parcel) = 0;
+  // Moves parcels that are being carried. Their subjects are their message ids, other than 0.
+  virtual void retime(const Retimer& retimer) = 0;
   // At `at`, Network::wake is called, if by then it still awaits that ticket.
   virtual void wake(MonotonicTime at, std::uint64_t link, std::uint64_t ticket) = 0;
   // It will not arrive.

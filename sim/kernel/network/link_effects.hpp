@@ -45,6 +45,12 @@ struct Trouble {
   Impairment what{};
   WeatherOptions weather{};
   std::unique_ptr<const Distribution> extra{};
+
+  // It is a fault that makes messages take longer.
+  [[nodiscard]] bool slows() const {
+    return !id.is_none() && (what.bandwidth_bytes_per_s != 0 || extra != nullptr ||
+                             what.reorder.ppm != 0 || weather.extra.max != 0ns);
+  }
 };
 
 class LinkEffects {

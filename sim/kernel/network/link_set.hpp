@@ -26,6 +26,10 @@ class LinkSet {
   void adopt(Address host, Address beside);
 
   [[nodiscard]] bool contains(Address from, Address to) const;
+  // In either direction.
+  [[nodiscard]] bool connects(Address a, Address b) const {
+    return contains(a, b) || contains(b, a);
+  }
 
  private:
   friend class LinkCounter;

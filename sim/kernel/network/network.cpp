@@ -1,6 +1,8 @@
 #include "sim/kernel/network/network.hpp"
 
 #include <algorithm>
+#include <map>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -90,19 +92,21 @@ void Network::carry_datagram(Parcel&& parcel) {
   DropReason dropped{};
   const auto passage = transit_.send(now, sending, dropped);
   if (!passage) return carrier_.lose(parcel, dropped);
+  const MonotonicTime arrival = passage->arrival + parcel.trips.delay;
   if (!transit_.is_plain()) {
-    if (!residents_.empty() && passage->left > now + kSendingTime) {
+    const bool is_queued = !residents_.empty() && passage->left > now + kSendingTime;
+    if (is_queued || passage->is_slowed) parcel.number = ++last_queued_;
+    if (passage->is_slowed) transit_.follow(parcel, Duration{}, arrival);
+    if (is_queued) {
       if (queued_.size() == queued_.capacity()) {
         std::erase_if(queued_, [now](const Queued& each) { return each.leaves_at <= now; });
         queued_.reserve(2 * queued_.size());
       }
-      parcel.number = ++last_queued_;
       queued_.push_back({.number = parcel.number, .from = parcel.from, .leaves_at = passage->left});
     }
     duplicate(parcel, sending, passage->left);
     corrupt(parcel, sending);
   }
-  const MonotonicTime arrival = passage->arrival + parcel.extra_delay;
   carrier_.carry(arrival, std::move(parcel));
 }
 
@@ -245,9 +249,35 @@ void Network::release() {
   streams_.release();
 }
 
+void Network::retime(const LinkSet& links) {
+  // The remaining effects have already counted these messages.
+  const EffectCounts counts = carrier_.counts();
+  const std::map<std::uint64_t, Retimed> retimed = transit_.retime(carrier_.time(), links);
+  for (Queued& each : queued_) {
+    const auto found = retimed.find(message_id(0, each.number));
+    if (found != retimed.end()) each.leaves_at = found->second.left;
+  }
+  carrier_.retime([&](std::vector<Scheduled>& carried) {
+    const auto is_datagram = [](const Scheduled& each) { return each.subject < message_id(1, 0); };
+    const auto of_streams = std::ranges::partition_point(carried, is_datagram);
+    // By the gain, because a duplicate has a delay of its own.
+    for (Scheduled& each : std::span(carried.begin(), of_streams)) {
+      const auto found = retimed.find(each.subject);
+      if (found != retimed.end()) each.at -= found->second.gain;
+    }
+    streams_.retime(links, retimed, std::span(of_streams, carried.end()));
+  });
+  carrier_.counts() = counts;
+}
+
 bool Network::end(EffectId effect) {
   if (transit_.restore(effect)) return true;
+  std::optional<LinkSet> slowed;
+  for (const Trouble& trouble : transit_.effects().troubles()) {
+    if (trouble.id == effect && trouble.slows()) slowed = trouble.links;
+  }
   if (!transit_.effects().end(effect)) return false;
+  if (slowed) retime(*slowed);
   release();
   return true;
 }

@@ -6,6 +6,7 @@
 // 2. A stream is in order, without gaps, or broken (Streams).
 // 3. A partition is judged when a message is sent and again when it would arrive.
 // 4. Effects compose; ending one leaves the others as they are.
+// 5. When an effect ends, what waits at a sender continues at the rate that the others leave.
 //
 // Not here: when events happen (Carrier), what one transmission meets (Transit).
 #pragma once
@@ -35,8 +36,8 @@ class Network {
   Network(const NetworkOptions& options, const TopologyOptions& topology, std::uint64_t seed,
           Carrier& carrier);
   void reseed(std::uint64_t seed) { transit_.reseed(seed); }
-  [[nodiscard]] Duration round_trip(const Sending& sending) {
-    return transit_.round_trip(carrier_.time(), sending);
+  [[nodiscard]] Trips trips(const Sending& sending, std::uint64_t percent) {
+    return {.percent = percent, .delay = transit_.trips_delay(carrier_.time(), sending, percent)};
   }
 
   // A new host; `beside`: which one's site it shares, unless the topology names its own, and which
@@ -125,6 +126,8 @@ class Network {
   void corrupt(Parcel& parcel, const Sending& sending);
   [[nodiscard]] bool datagram_arrives(Parcel& parcel, bool up);
   EffectId begin_trouble(Trouble trouble);
+  // An effect that slowed these links has ended.
+  void retime(const LinkSet& links);
   // What effects held and hold no longer goes on.
   void release();
   // The links without a way through the topology.

@@ -43,6 +43,17 @@ class Pipe {
     }
   }
 
+  // Frees what was booked, as far as it is not forgotten.
+  void cancel(MonotonicTime begin, Duration length) {
+    const MonotonicTime end = begin + length;
+    auto at = std::ranges::find_if(booked_, [begin](const Booking& b) { return b.end > begin; });
+    if (at == booked_.end() || at->begin >= end || length == 0ns) return;
+    const Booking around = *at;
+    at = booked_.erase(at);
+    if (end < around.end) at = booked_.insert(at, {end, around.end});
+    if (around.begin < begin) booked_.insert(at, {around.begin, begin});
+  }
+
  private:
   struct Booking {
     MonotonicTime begin;

@@ -73,10 +73,11 @@ bool Streams::transmit(Stream& stream, Held& held) {
   if (passage->left > carrier_.time() + kSendingTime) {
     last_left_[link_id(stream.from, stream.to)] = passage->left;
   }
-  MonotonicTime at = passage->arrival + *opening + parcel.extra_delay;
+  MonotonicTime at = passage->arrival + *opening + parcel.trips.delay;
   // What is sent into a stall may overtake: it is put in order where it arrives.
   if (!stream.stalled) at = std::max<MonotonicTime>(at, stream.last_arrival + 1ns);
   stream.last_arrival = std::max(stream.last_arrival, at);
+  if (passage->is_slowed) transit_.follow(parcel, *opening, at);
   carrier_.carry(at, std::move(parcel));
   return true;
 }
@@ -219,6 +220,41 @@ void Streams::release() {
   std::vector<std::uint64_t> links;
   for (const auto& [link, stall] : stalls_) links.push_back(link);
   for (const std::uint64_t link : links) drain(streams_[*slots_.find(link) - 1]);
+}
+
+void Streams::retime(const LinkSet& links, const std::map<std::uint64_t, Retimed>& retimed,
+                     std::span<Scheduled> carried) {
+  const MonotonicTime now = carrier_.time();
+  const auto is_concerned = [&](const Stream& stream) {
+    return stream.from != stream.to && links.connects(stream.from, stream.to);
+  };
+  for (Stream& stream : streams_) {
+    if (!is_concerned(stream)) continue;
+    stream.last_arrival = std::min(stream.last_arrival, now);
+    Stall* const stall = stall_of(stream);
+    if (stall == nullptr) continue;
+    for (auto& [number, held] : stall->held) {
+      Trips& trips = held.parcel.trips;
+      if (trips.percent == 0) continue;
+      const Sending key = sending_of(stream.from, stream.to, Transport::stream, held.parcel.tag, 0);
+      trips.delay = std::min(trips.delay, transit_.trips_delay(now, key, trips.percent));
+    }
+  }
+  for (Scheduled& message : carried) {
+    Stream& stream = streams_[(message.subject >> 32U) - 1];
+    if (!is_concerned(stream) || message.at <= now) continue;
+    const auto found = retimed.find(message.subject);
+    if (found != retimed.end()) {
+      message.at = found->second.arrival;
+      MonotonicTime* const left = last_left_.find(link_id(stream.from, stream.to));
+      if (left != nullptr) *left = found->second.left;
+    }
+    // A message of a broken connection holds nothing back.
+    if (static_cast<std::uint32_t>(message.subject) <= stream.settled) continue;
+    if (!stream.stalled)
+      message.at = std::max<MonotonicTime>(message.at, stream.last_arrival + 1ns);
+    stream.last_arrival = std::max(stream.last_arrival, message.at);
+  }
 }
 
 void Streams::drop_queued(Address host, MonotonicTime time) {

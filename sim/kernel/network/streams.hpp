@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "model/flat_map.hpp"
@@ -69,6 +70,10 @@ class Streams {
   void wake(std::uint64_t link);
   // A clog has ended: what it alone held arrives at this instant.
   void release();
+  // An effect that slowed these links has ended. Moves the messages of streams that are being
+  // carried, which are ordered by message id, to their new times.
+  void retime(const LinkSet& links, const std::map<std::uint64_t, Retimed>& retimed,
+              std::span<Scheduled> carried);
   // Its process is gone.
   void host_stopped(Address host);
   // Breaks the host's streams that have a message which leaves it after `time`.

@@ -98,6 +98,7 @@ void Transit::judge_all() {
 void Transit::clear_queues(Address host, const std::vector<Address>& peers) {
   ports_out_.erase(host.value);
   for (const Address peer : peers) links_.erase(link_id(host, peer));
+  std::erase_if(journeys_, [host](const Journey& each) { return each.sending.from == host; });
 }
 
 // ---- Latency of links ----------------------------------------------------------------------
@@ -263,7 +264,7 @@ Sending Transit::copy_of(Sending sending, const Trouble& trouble) {
   return sending;
 }
 
-Duration Transit::round_trip(MonotonicTime now, Sending sending) {
+Duration Transit::trips_delay(MonotonicTime now, Sending sending, std::uint64_t percent) {
   constexpr int kTrips = 4;
   Duration sum{};
   for (int half = 0; half < 2 * kTrips; ++half) {
@@ -271,7 +272,7 @@ Duration Transit::round_trip(MonotonicTime now, Sending sending) {
     sum += bare_delay(now, sending);
     std::swap(sending.from, sending.to);
   }
-  return sum / kTrips;
+  return sum / kTrips * static_cast<std::int64_t>(percent) / 100;
 }
 
 Duration Transit::copy_delay(MonotonicTime now, const Sending& sending, const Trouble& trouble) {
@@ -399,14 +400,20 @@ bool Transit::is_full(Duration wait, std::uint64_t bytes, std::uint64_t bytes_pe
   return wait > transfer_time(queue_bytes - std::min(bytes, queue_bytes), bytes_per_s);
 }
 
-bool Transit::pass(Pipe& pipe, MonotonicTime now, MonotonicTime& at, std::uint64_t bytes,
-                   std::uint64_t bytes_per_s, std::uint64_t queue_bytes) {
+bool Transit::pass(FlatMap<Pipe>& pipes, std::uint64_t key, MonotonicTime now, MonotonicTime& at,
+                   std::uint64_t bytes, std::uint64_t bytes_per_s, std::uint64_t queue_bytes,
+                   Journey* journey) {
   const Duration length = transfer_time(bytes, bytes_per_s);
-  const MonotonicTime begin = pipe.begin_of(now, at, length);
+  const MonotonicTime begin = pipes[key].begin_of(now, at, length);
   if (is_full(begin - at, bytes, bytes_per_s, queue_bytes)) return false;
-  pipe.book(begin, length);
+  book({.pipes = &pipes, .key = key, .begin = begin, .length = length}, journey);
   at = begin + length;
   return true;
+}
+
+void Transit::book(const Booked& booked, Journey* journey) {
+  (*booked.pipes)[booked.key].book(booked.begin, booked.length);
+  if (journey != nullptr) journey->booked.push_back(booked);
 }
 
 // What comes to a port comes now, so that there are no gaps to fill as in a Pipe.
@@ -421,29 +428,42 @@ bool Transit::leave_port(MonotonicTime& at, const Sending& sending, std::uint64_
 
 bool Transit::pass_links(MonotonicTime now, Passage& passage, const Sending& sending,
                          const Limits& limits, const std::vector<Hop>* path) {
-  const std::uint64_t bytes = sending.bytes;
-  const std::uint64_t queue = limits.queue_bytes;
+  passage.is_slowed = is_slowed(sending.from, sending.to);
+  Journey* const journey = passage.is_slowed ? &begin_journey(now, sending, path) : nullptr;
+  const MonotonicTime ready = passage.left;
   if (limits.link_bandwidth != 0) {
     count_narrow(sending);
-    if (!pass(links_[link_id(sending.from, sending.to)], now, passage.left, bytes,
-              limits.link_bandwidth, queue)) {
+    if (!pass(links_, link_id(sending.from, sending.to), now, passage.left, sending.bytes,
+              limits.link_bandwidth, limits.queue_bytes, journey)) {
       return false;
     }
   }
-  MonotonicTime& at = passage.arrival;
-  at = passage.left + delay(now, sending);
+  const Duration on_wire = delay(now, sending);
+  passage.arrival = passage.left + on_wire;
+  const bool arrives = pass_path(now, passage.arrival, sending, limits.queue_bytes, path, journey);
+  if (journey != nullptr) {
+    journey->ready = ready;
+    journey->on_link = transfer_time(sending.bytes, limits.link_bandwidth);
+    journey->left = passage.left;
+    journey->delay = on_wire;
+    journey->trips_from = journey->over_at = passage.arrival;
+  }
+  return arrives;
+}
+
+bool Transit::pass_path(MonotonicTime now, MonotonicTime& at, const Sending& sending,
+                        std::uint64_t queue_bytes, const std::vector<Hop>* path, Journey* journey) {
+  const auto passes = [&](FlatMap<Pipe>& pipes, std::uint64_t key, std::uint64_t bytes_per_s) {
+    return bytes_per_s == 0 ||
+           pass(pipes, key, now, at, sending.bytes, bytes_per_s, queue_bytes, journey);
+  };
   if (path != nullptr) {
     for (const Hop& hop : *path) {
-      if (hop.bandwidth_bytes_per_s != 0 &&
-          !pass(hops_[hop_id(hop)], now, at, bytes, hop.bandwidth_bytes_per_s, queue)) {
-        return false;
-      }
+      if (!passes(hops_, hop_id(hop), hop.bandwidth_bytes_per_s)) return false;
       at += hop_delay(sending, hop);
     }
   }
-  return options_.receive_bandwidth_bytes_per_s == 0 ||
-         pass(ports_in_[sending.to.value], now, at, bytes, options_.receive_bandwidth_bytes_per_s,
-              queue);
+  return passes(ports_in_, sending.to.value, options_.receive_bandwidth_bytes_per_s);
 }
 
 std::optional<Passage> Transit::send(MonotonicTime now, const Sending& sending,

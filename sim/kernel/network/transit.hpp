@@ -41,6 +41,14 @@ inline constexpr std::uint64_t kSegmentBytes = 1460;
 struct Passage {
   MonotonicTime left{};     // the sender's end
   MonotonicTime arrival{};  // having passed all queues
+  bool is_slowed = false;   // by a fault: Transit::follow is to be called next
+};
+
+// The new times of a message, after a fault has ended.
+struct Retimed {
+  MonotonicTime left{};
+  MonotonicTime arrival{};  // if it does not wait for an earlier message of its stream
+  Duration gain{};          // by which that is earlier than before
 };
 
 class Transit {
@@ -68,8 +76,13 @@ class Transit {
   // when one of the two is lost on the way.
   [[nodiscard]] std::optional<Duration> handshake(MonotonicTime now, const Sending& first);
 
-  // The mean of a few round trips on the path of the message, without queues.
-  [[nodiscard]] Duration round_trip(MonotonicTime now, Sending sending);
+  // The time of so many percent of a mean round trip on the path of the message, without queues.
+  [[nodiscard]] Duration trips_delay(MonotonicTime now, Sending sending, std::uint64_t percent);
+
+  // Names the message that `send` has just slowed. `opening`: the time of its handshake.
+  void follow(const Parcel& parcel, Duration opening, MonotonicTime carried_to);
+  // A fault that slowed these links has ended. Returns the messages on them, by message id.
+  [[nodiscard]] std::map<std::uint64_t, Retimed> retime(MonotonicTime now, const LinkSet& links);
 
   // The delay of a datagram's second copy, by the trouble that made it; it had left its port.
   [[nodiscard]] Duration copy_delay(MonotonicTime now, const Sending& sending,
@@ -129,15 +142,40 @@ class Transit {
     std::string name;
     Topology::Part part;
   };
+  struct Booked {
+    FlatMap<Pipe>* pipes = nullptr;
+    std::uint64_t key = 0;
+    MonotonicTime begin{};
+    Duration length{};
+  };
+  // A transmission on a link that a fault slows, with all that is needed to time it again.
+  struct Journey {
+    Sending sending{};
+    MonotonicTime sent{};
+    std::vector<Hop> path{};
+    std::uint64_t message = 0;  // 0: a full queue on the way has dropped it
+    MonotonicTime ready{};      // it has passed its port
+    Duration on_link{};         // the time that the link takes for all of it
+    MonotonicTime left{};
+    Duration delay{};
+    std::vector<Booked> booked{};
+    Duration opening{};
+    Trips trips{};
+    Sending trips_key{};
+    MonotonicTime trips_from{};  // it arrives `trips_left` after this
+    Duration trips_left{};
+    MonotonicTime over_at{};  // it can be forgotten
+  };
   using ByPurpose = std::array<std::uint32_t, kPurposeCount>;
 
   [[nodiscard]] static bool is_too_large(const Sending& sending, std::uint64_t mtu_bytes) {
     return sending.transport == Transport::datagram && mtu_bytes != 0 && sending.bytes > mtu_bytes;
   }
   // Moves `at` on to when the bytes have left the pipe; false when its queue is full.
-  [[nodiscard]] static bool pass(Pipe& pipe, MonotonicTime now, MonotonicTime& at,
-                                 std::uint64_t bytes, std::uint64_t bytes_per_s,
-                                 std::uint64_t queue_bytes);
+  [[nodiscard]] static bool pass(FlatMap<Pipe>& pipes, std::uint64_t key, MonotonicTime now,
+                                 MonotonicTime& at, std::uint64_t bytes, std::uint64_t bytes_per_s,
+                                 std::uint64_t queue_bytes, Journey* journey);
+  static void book(const Booked& booked, Journey* journey);
   [[nodiscard]] static bool is_full(Duration wait, std::uint64_t bytes, std::uint64_t bytes_per_s,
                                     std::uint64_t queue_bytes);
   [[nodiscard]] bool leave_port(MonotonicTime& at, const Sending& sending,
@@ -145,6 +183,10 @@ class Transit {
   // From the sender's port into the receiver's.
   [[nodiscard]] bool pass_links(MonotonicTime now, Passage& passage, const Sending& sending,
                                 const Limits& limits, const std::vector<Hop>* path);
+  // Through the topology and the receiver's port.
+  [[nodiscard]] bool pass_path(MonotonicTime now, MonotonicTime& at, const Sending& sending,
+                               std::uint64_t queue_bytes, const std::vector<Hop>* path,
+                               Journey* journey);
   [[nodiscard]] Limits limits_of(Address from, Address to) const;
   [[nodiscard]] bool is_on(const Trouble& trouble, const Sending& sending) const {
     return trouble.id.is_none() || trouble.links.contains(sending.from, sending.to);
@@ -191,6 +233,12 @@ class Transit {
 
   void restore(const SiteCut& cut);
 
+  // ---- journeys.cpp ----
+  // In either direction, because round trips take both.
+  [[nodiscard]] bool is_slowed(Address from, Address to) const;
+  Journey& begin_journey(MonotonicTime now, const Sending& sending, const std::vector<Hop>* path);
+  void send_rest(MonotonicTime now, Journey& journey);
+
   // ---- What effects have done to a message ----
   void count_site_cuts(Address from, Address to);
   void count_too_large(const Sending& sending);
@@ -215,8 +263,9 @@ class Transit {
   std::map<EffectId, SiteCut> site_cuts_;
   FlatMap<MonotonicTime> ports_out_;  // by host: when it is free
   FlatMap<Pipe> ports_in_;
-  FlatMap<Pipe> links_;  // by link
-  FlatMap<Pipe> hops_;   // by link of the topology and direction
+  FlatMap<Pipe> links_;            // by link
+  FlatMap<Pipe> hops_;             // by link of the topology and direction
+  std::vector<Journey> journeys_;  // in order of sending; some are over
 };
 
 }  // namespace rejoin::sim

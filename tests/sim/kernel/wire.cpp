@@ -19,6 +19,21 @@ void Wire::carry(MonotonicTime at, Parcel&& parcel) {
   due.push_back({.at = std::max(at, now), .order = ++order, .parcel = std::move(parcel)});
 }
 
+void Wire::retime(const Retimer& retimer) {
+  const auto id_of = [](const Due& item) {
+    return message_id(item.parcel.stream, item.parcel.number);
+  };
+  std::ranges::stable_sort(due, {},
+                           [&](const Due& item) { return std::pair(id_of(item), item.at); });
+  std::vector<Scheduled> times;
+  for (const Due& item : due) {
+    if (id_of(item) != 0) times.push_back({.subject = id_of(item), .at = item.at});
+  }
+  retimer(times);
+  const std::size_t first = due.size() - times.size();
+  for (std::size_t i = 0; i < times.size(); ++i) due[first + i].at = std::max(times[i].at, now);
+}
+
 void Wire::wake(MonotonicTime at, std::uint64_t link, std::uint64_t ticket) {
   due.push_back({.at = at, .order = ++order, .link = link, .ticket = ticket});
 }

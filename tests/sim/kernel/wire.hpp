@@ -44,6 +44,7 @@ class Wire final : public Carrier {
   [[nodiscard]] EffectId next_effect() override;
   [[nodiscard]] EffectCounts& counts() override { return effect_counts; }
   void carry(MonotonicTime at, Parcel&& parcel) override;
+  void retime(const Retimer& retimer) override;
   void wake(MonotonicTime at, std::uint64_t link, std::uint64_t ticket) override;
   void lose(const Parcel& parcel, DropReason reason) override;
   void note(const Parcel& parcel, Mishap mishap) override;
