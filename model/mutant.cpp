@@ -8,6 +8,9 @@ const std::vector<MutantSpec>& mutants() {
   static const std::vector<MutantSpec> all = {
       {"cluster-apply-twice", "a retried request is applied twice", "applied-exactly-once",
        "scenarios/nemesis/raft.yaml"},
+      {"cluster-drained-node-returns",
+       "a node that has left is admitted again if the map still names it", "departures-are-final",
+       "scenarios/nemesis/departures.yaml"},
       {"cluster-rebalance-lost",
        "a new leader does not finish the rebalancing that its predecessor left undone",
        "no-under-replicated-partitions", "scenarios/nemesis/rebalances.yaml"},

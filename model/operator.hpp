@@ -47,6 +47,13 @@ inline constexpr TimerId kPromoteSignal{6 * Order::kFirstSignal};
 // How long the node keeps asking the controller for that.
 inline constexpr Duration kPromotionTimeout = 30s;
 
+// Whether a timer, with its channel, is one of the above.
+[[nodiscard]] constexpr bool is_signal(TimerId timer) {
+  constexpr std::uint64_t kNodeTimers = static_cast<std::uint64_t>(Channel::node) << 56U;
+  return timer.value >= kNodeTimers + Order::kFirstSignal &&
+         timer.value <= kNodeTimers + kPromoteSignal.value;
+}
+
 // The codes of the lines below. Their fields are `node` or `cluster`.
 inline constexpr const char* kMemberDeparted = "member-departed";
 inline constexpr const char* kOrderRejected = "order-rejected";

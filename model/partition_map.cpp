@@ -21,6 +21,13 @@ PartitionId RecentKeys::partition_of(std::string_view key, std::size_t partition
   return PartitionId(static_cast<std::uint32_t>(known.head % partition_count));
 }
 
+bool PartitionMap::names(NodeId node) const {
+  for (PartitionId p(0); p.value < partition_count(); p = p.next()) {
+    if (owns(node, p)) return true;
+  }
+  return false;
+}
+
 const Move* PartitionMap::move_of(PartitionId partition) const {
   const auto at = std::partition_point(moves.begin(), moves.end(), [partition](const Move& move) {
     return move.partition < partition;

@@ -44,6 +44,9 @@ struct PartitionMap {
     return false;
   }
 
+  // Whether the node owns some partition.
+  [[nodiscard]] bool names(NodeId node) const;
+
   // Null if the partition is not moving.
   [[nodiscard]] const Move* move_of(PartitionId partition) const;
   [[nodiscard]] Epoch changed_at(PartitionId partition) const {

@@ -105,6 +105,8 @@ struct FaultRecord {
   std::string unit;       // what that counts, one of them: `host`, `link`
   std::uint64_t did = 0;  // by the end of the run
   std::string of;         // what that counts: `message lost`; `unit`, of what is done in a moment
+  // Of an order that the cluster has not carried out: what it waits for, as a clause.
+  std::string unfinished{};
 };
 
 // How many copies of keys were stale or missing, over the whole run.

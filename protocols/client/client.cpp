@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "model/check.hpp"
-#include "model/value_name.hpp"
 #include "protocols/client/map_cache.hpp"
 #include "protocols/client/messages.hpp"
 #include "protocols/client/own_writes.hpp"
+#include "protocols/client/seen.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/versions/conflict.hpp"
 
@@ -49,38 +49,6 @@ struct Open {
   bool is_backing_off = false;   // the timer of the try starts the next one
   VersionVector context;         // of a change
 };
-
-// What the last read of a key has shown.
-struct Seen {
-  VersionVector context;
-  std::vector<RequestId> observed;
-  Value state;  // of a replicated data type, as it was sent
-};
-
-// Whose writes an answer shows. Its values tell; of deletions, and of values that name nobody, its
-// node does.
-std::vector<RequestId> shown_by(const ClientReply& reply) {
-  if (reply.result != ResultKind::value) return reply.observed;
-  std::vector<RequestId> writers;
-  const auto add = [&writers](const Value& value) {
-    const std::optional<RequestId> writer = writer_of(value);
-    if (writer) writers.push_back(*writer);
-    return writer.has_value();
-  };
-  if (!add(reply.value) || !std::all_of(reply.others.begin(), reply.others.end(), add)) {
-    return reply.observed;
-  }
-  const auto among = [](const std::vector<RequestId>& ids) {
-    return [&ids](RequestId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); };
-  };
-  if (std::all_of(writers.begin(), writers.end(), among(reply.observed))) return reply.observed;
-  // As many others as there are besides values may be deletions.
-  const std::size_t size = std::max(writers.size(), reply.observed.size());
-  for (const RequestId id : reply.observed) {
-    if (writers.size() < size && !among(writers)(id)) writers.push_back(id);
-  }
-  return writers;
-}
 
 }  // namespace
 
@@ -135,7 +103,7 @@ struct Client::Impl {
   ClientId self;
   ClientOptions options;
   const ConflictSpec* conflict;  // null: values are plain
-  std::map<Key, Seen> seen;
+  std::map<Key, client_detail::Seen> seen;
   std::map<Key, Value> changes;  // the last state that each key's changes made
   OwnWrites own_writes;
   Version newest;  // that it has met
@@ -152,6 +120,8 @@ struct Client::Impl {
   bool map_awaited = false;
   bool has_leaders = false;
   std::uint32_t failures = 0;  // tries since the last success
+  std::uint32_t timeouts = 0;  // of tries, since the last answer
+  std::function<Address(NodeId)> resolve_name;
 };
 
 // ---- Operations, one after the other -------------------------------------------------------
@@ -401,7 +371,7 @@ void Client::Impl::take_read(const ClientReply& reply) {
   newest = std::max(newest, reply.version);
   if (reply.context.empty() && !shows) return;
   seen[key] = {.context = reply.context,
-               .observed = shows ? reply.observed : shown_by(reply),
+               .observed = shows ? reply.observed : client_detail::shown_by(reply),
                .state = reply.value};
 }
 
@@ -435,6 +405,7 @@ bool Client::Impl::on_overloaded(Address /*from*/, const Overloaded& rejection) 
 
 void Client::Impl::finish(ResultKind result) {
   if (result != ResultKind::unavailable) failures = 0;
+  timeouts = 0;
   open->operation.result = result;
   open->operation.returned = env.now();
   publish(fact::OperationReturned{.operation = std::move(open->operation)});
@@ -458,6 +429,10 @@ void Client::Impl::on_try_timeout() {
   if (open->asked) {
     silent_until[*open->asked] = env.now() + options.avoid_silent;
     locate(*open->asked);
+  }
+  // The nodes that could tell a new address may have moved too.
+  if (++timeouts > 1 && resolve_name) {
+    for (NodeAddress& each : nodes) each.address = resolve_name(each.node);
   }
   if (!has_tries_left()) return on_operation_timeout();
   retry();
@@ -555,6 +530,10 @@ Client::~Client() = default;
 
 void Client::expect_leaders() {
   impl_->has_leaders = true;
+}
+
+void Client::resolve_names_with(std::function<Address(NodeId)> resolve) {
+  impl_->resolve_name = std::move(resolve);
 }
 
 void Client::submit(OperationRequest request) {

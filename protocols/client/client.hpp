@@ -18,6 +18,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -58,6 +59,9 @@ class Client final : public Process {
 
   // Partitions have leaders, so a redirect from one owner to another needs no new map.
   void expect_leaders();
+  // Looks up the host name of a node. Without this, a client learns of a new address only from
+  // another node.
+  void resolve_names_with(std::function<Address(NodeId)> resolve);
   void submit(OperationRequest request);
 
   void start() override;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/membership/departure.hpp"
 
 namespace rejoin {
 
@@ -236,6 +237,7 @@ void ClusterStateMachine::apply_command(LogIndex index, const command::Admit& co
   if (known != nullptr && known->nonce == command.nonce) return;
   const Incarnation highest = state_.highest_incarnation(command.node);
   const bool returns = known != nullptr ? known->returns : !highest.is_none();
+  if (command.resumes_drain) resume_drain(state_, command.node);
   state_.incarnations.edit()[command.node] = highest.next();
   state_.admissions[command.node] =
       Admission{.incarnation = highest.next(), .nonce = command.nonce, .returns = returns};

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -93,7 +94,13 @@ struct ChangeSetting {
 struct Admit {
   NodeId node;
   std::uint64_t nonce = 0;
-  REJOIN_FIELDS(node, nonce)
+  bool resumes_drain = false;  // it was evicted while it was leaving, and has kept its disk
+
+  template <class Archive, class Self>
+  static void fields(Archive& ar, Self& self) {
+    ar("node", self.node)("nonce", self.nonce);
+    if (!std::is_const_v<Self> || self.resumes_drain) ar("resumes_drain", self.resumes_drain);
+  }
 };
 // Each register is written if it still has the version that is given.
 struct SetRegisters {

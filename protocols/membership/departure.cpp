@@ -39,13 +39,11 @@ std::optional<Departure> departure_of(const ClusterState& state, NodeId node,
 std::optional<Departure> final_departure(const ClusterState& state, NodeId node,
                                          Incarnation incarnation) {
   const std::optional<Departure> departure = departure_of(state, node, incarnation);
-  if (!departure || !departure->drains || incarnation != departure->incarnation) return departure;
-  const Member* const member = state.find(node);
-  if (member != nullptr && member->incarnation != incarnation) return departure;
-  for (std::uint32_t p = 0; p < state.map->partition_count(); ++p) {
-    if (state.map->owns(node, PartitionId(p))) return std::nullopt;
-  }
-  return departure;
+  if (!departure || !departure->drains || departure->is_drained) return departure;
+  const Incarnation first = departure->first.is_none() ? departure->incarnation : departure->first;
+  const bool is_latest_disk =
+      incarnation >= first && state.highest_incarnation(node) == departure->incarnation;
+  return is_latest_disk && state.map->names(node) ? std::nullopt : departure;
 }
 
 std::vector<NodeId> departing_members(const ClusterState& state) {
@@ -55,6 +53,27 @@ std::vector<NodeId> departing_members(const ClusterState& state) {
     const NodeId node(static_cast<std::uint32_t>(at->first - kFirstOperatorRegister));
     const Member* const member = state.find(node);
     if (member != nullptr && departure_of(state, node, member->incarnation)) out.push_back(node);
+  }
+  return out;
+}
+
+std::vector<NodeId> drained_members(const ClusterState& state) {
+  std::vector<NodeId> out = departing_members(state);
+  std::erase_if(out, [&state](NodeId node) {
+    const auto departure = departure_of(state, node, state.find(node)->incarnation);
+    return !departure || !departure->is_drained;
+  });
+  return out;
+}
+
+std::vector<NodeId> departed_nodes(const ClusterState& state) {
+  std::vector<NodeId> out;
+  for (auto at = state.registers.upper_bound(kFirstOperatorRegister); at != state.registers.end();
+       ++at) {
+    const NodeId node(static_cast<std::uint32_t>(at->first - kFirstOperatorRegister));
+    if (state.find(node) == nullptr &&
+        final_departure(state, node, state.highest_incarnation(node)))
+      out.push_back(node);
   }
   return out;
 }
@@ -73,6 +92,16 @@ command::SetRegisters record_departure(const ClusterState& state, NodeId node,
   out.writes[key] = {.version = known == state.registers.end() ? 0 : known->second.version,
                      .value = encode(departure)};
   return out;
+}
+
+void resume_drain(ClusterState& state, NodeId node) {
+  const Incarnation highest = state.highest_incarnation(node);
+  std::optional<Departure> departure = departure_of(state, node, highest);
+  if (!departure) return;
+  if (departure->first.is_none()) departure->first = departure->incarnation;
+  departure->incarnation = highest.next();
+  Register& entry = state.registers[kFirstOperatorRegister + node.value];
+  entry = {.version = entry.version + 1, .value = encode(*departure)};
 }
 
 bool has_replaced(const ClusterState& state, ClusterId other) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/mutant.hpp"
 #include "model/operator.hpp"
 #include "protocols/membership/departure.hpp"
 #include "protocols/membership/internal.hpp"
@@ -84,6 +85,7 @@ void Membership::ask() {
   CHECK_THAT(standing_ == Standing::asking);
   if (consensus_.leads(kClusterGroup) && is_applied_member()) return settle();
   if (moved_while_leading()) return wait_and_ask();
+  if (resolve_seeds_) seeds_ = resolve_seeds_();
   const std::vector<Address> all = targets(rotation_ + 1);
   if (all.empty()) {
     // The founder waits to hear from a leader that it is a member; that may never be.
@@ -240,9 +242,10 @@ void Membership::on_assigned(const JoinReply& reply) {
 bool Membership::on_join_request(Address from, const JoinRequest& request) {
   if (request.node.is_none() || request.address != from) return false;
   const Member* const member = cluster_.state().find(request.node);
-  if (!leading_ && member != nullptr && request.cluster == cluster_.state().cluster) {
-    // Recording a new address needs a leader, and electing one may need the new address.
-    if (member->address != from) seen_at_[request.node] = from;
+  if (!leading_ && request.cluster == cluster_.state().cluster) {
+    // Recording a new address needs a leader, and electing one may need the new address. After a
+    // start, only the log may know the member.
+    if (member != nullptr && member->address != from) seen_at_[request.node] = from;
     consensus_.on_seen({.node = request.node, .incarnation = request.incarnation, .address = from});
   }
   const JoinReply reply = answer(request);
@@ -289,7 +292,8 @@ void Membership::answer_as_leader(const JoinRequest& request, JoinReply& reply) 
       request.incarnation.is_none() ? request.replaces : request.incarnation;
   const bool is_outside = member == nullptr || member->incarnation != of_disk;
   const auto departure = final_departure(state, request.node, of_disk);
-  if (departure && is_outside && !request.cluster.is_none()) {
+  const bool overlooks = MUTANT("cluster-drained-node-returns") && state.map->names(request.node);
+  if (departure && is_outside && !request.cluster.is_none() && !overlooks) {
     reply.answer = departure->drains ? JoinAnswer::left : JoinAnswer::expelled;
   } else if (request.node == self_) {
     // Whoever asks, it is not this node: this one leads.
@@ -344,9 +348,14 @@ void Membership::give_life(const JoinRequest& request, JoinReply& reply) {
     reply.incarnation = admission->incarnation;
     return;
   }
-  const ClusterCommand command = command::Admit{.node = request.node, .nonce = request.nonce};
+  if (consensus_.applied(kClusterGroup) < departure_proposed_) return;  // invariant 7
+  const bool was_leaving =
+      !request.cluster.is_none() && departure_of(state, request.node, request.replaces);
+  const ClusterCommand command =
+      command::Admit{.node = request.node, .nonce = request.nonce, .resumes_drain = was_leaving};
   // Refused or lost: the node asks again.
-  static_cast<void>(consensus_.propose(kClusterGroup, encode(command)));
+  admission_proposed_ =
+      consensus_.propose(kClusterGroup, encode(command)).index.value_or(admission_proposed_);
 }
 
 // A life that was given out and is no member yet.
@@ -389,6 +398,10 @@ void Membership::propose_removal(NodeId node) {
         ClusterCommand(command::RemoveMember{.node = node, .incarnation = member->incarnation}));
   }
   static_cast<void>(consensus_.propose_member(kClusterGroup, change, std::move(command)));
+}
+
+bool Membership::is_admitting() const {
+  return consensus_.applied(kClusterGroup) < admission_proposed_;
 }
 
 void Membership::send_reply(Address to, const JoinReply& reply) {

@@ -8,6 +8,7 @@
 #include "protocols/membership/departure.hpp"
 #include "protocols/membership/internal.hpp"
 #include "protocols/node/dispatch.hpp"
+#include "protocols/node/node_list.hpp"
 
 namespace rejoin {
 
@@ -69,6 +70,8 @@ void Membership::on_timer(TimerId timer) {
     on_join_timer();
   } else if (timer == membership::kHedgeTimer) {
     ask_the_others();
+  } else if (timer == membership::kIdentityTimer) {
+    write_identity();
   } else if (timer == membership::kOrphanTimer) {
     on_orphan_timer();
   } else if (timer == membership::kCycleTimer) {
@@ -145,6 +148,9 @@ void Membership::on_identity_read(const IoDone& done) {
 }
 
 void Membership::write_identity() {
+  // A disk with an identity and without a log would look as if it had lost its votes.
+  constexpr Duration kLookAgain = 10ms;
+  if (!consensus_.is_ready()) return env_.arm(membership::kIdentityTimer, env_.now() + kLookAgain);
   env_.replace(kIdentityFile, encode_identity(persisting_), kWriteIdentity);
 }
 
@@ -166,6 +172,7 @@ void Membership::on_leader_changed(const local::LeaderChanged& changed) {
   if (changed.self == leading_) return;
   leading_ = changed.self;
   waiting_.clear();
+  admission_proposed_ = departure_proposed_ = {};
   if (!options_.every_member_checks) leading_ ? start_checks() : stop_checks();
   if (!leading_) return;
   elected_ = env_.now();
@@ -183,6 +190,8 @@ void Membership::on_cluster_changed(const local::ClusterChanged& changed) {
   for (const NodeId node : changed.updated) seen_at_.erase(node);
   // A snapshot may be the one that this disk held at start: it says nothing about now.
   review(!changed.from_snapshot);
+  if (standing_ == Standing::member && contains(changed.updated, self_) && is_listed_elsewhere())
+    begin_asking();
   start_protocol();
   if (!leading_) return;
   remove_suspects();
@@ -207,6 +216,12 @@ bool Membership::is_applied_member() const {
   const Member* member = cluster_.state().find(self_);
   return member != nullptr && identity_ && member->incarnation == identity_->incarnation &&
          member->address == env_.self();
+}
+
+bool Membership::is_listed_elsewhere() const {
+  const Member* member = cluster_.state().find(self_);
+  return member != nullptr && identity_ && member->incarnation == identity_->incarnation &&
+         member->address != env_.self();
 }
 
 void Membership::settle() {
@@ -254,7 +269,7 @@ void Membership::on_orphan_timer() {
                                   ? now
                                   : consensus_.leader_heard(kClusterGroup).value_or(settled_at_);
   const MonotonicTime due = std::max(heard, settled_at_) + orphan_timeout();
-  if (now < due) return env_.arm(membership::kOrphanTimer, due);
+  if (now < due && !is_listed_elsewhere()) return env_.arm(membership::kOrphanTimer, due);
   begin_asking();
 }
 

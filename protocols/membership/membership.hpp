@@ -11,10 +11,14 @@
 // 5. Every message may be lost, duplicated, late or reordered. A late request of an earlier life
 //    cannot remove a later one: to replace a member, a request must name its incarnation.
 // 6. A disk whose incarnation has departed (departure.hpp) gets no other, and its process halts.
+//    Only a drain that an eviction has interrupted goes on under a new incarnation.
+// 7. A leader never has an admission and a departure under way together, or a disk could escape
+//    its departure under a new incarnation.
+// 8. A late request from an address that a node has left moves the member back there. A member
+//    that finds itself listed elsewhere therefore asks again.
 //
-// Known limits: two live machines that are given one node id take it from each other, for the
-// leader cannot tell an empty disk from a misconfigured twin; a late request from an address that
-// a node has left moves the member back there until the node, orphaned, asks again.
+// Known limit: two live machines that are given one node id take it from each other, for the
+// leader cannot tell an empty disk from a misconfigured twin.
 //
 // membership.cpp: the component, and whether this node is a member. join.cpp: asking, and being
 // asked. health.cpp: checking, and being checked. removal.cpp: verdicts of the detector.
@@ -22,9 +26,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "model/options.hpp"
@@ -53,12 +59,19 @@ class Membership final : public Component {
   void on_refused(Address by, MessageKind kind) override;
   void on_local(const LocalEvent& event) override;
 
+  // It is called before each attempt to join. It may be empty.
+  void resolve_seeds_with(std::function<std::vector<Address>()> resolve) {
+    resolve_seeds_ = std::move(resolve);
+  }
   // None before it has one.
   [[nodiscard]] const std::optional<Identity>& identity() const { return identity_; }
   // It knew itself a member at its last contact with the cluster.
   [[nodiscard]] bool is_member() const { return standing_ == Standing::member; }
   // Leader only. The proposal may be refused or lost.
   void propose_removal(NodeId node);
+  // Leader only: both sides of invariant 7.
+  [[nodiscard]] bool is_admitting() const;
+  void on_departure_proposed(LogIndex index) { departure_proposed_ = index; }
 
  private:
   enum class Standing : std::uint8_t {
@@ -82,6 +95,7 @@ class Membership final : public Component {
   void on_cluster_changed(const local::ClusterChanged& changed);
   void review(bool current);
   [[nodiscard]] bool is_applied_member() const;
+  [[nodiscard]] bool is_listed_elsewhere() const;
   void settle();
   void on_removed();
   [[nodiscard]] Duration orphan_timeout() const;
@@ -146,6 +160,7 @@ class Membership final : public Component {
   MembershipOptions options_;
   bool learners_;
   std::vector<Address> seeds_;
+  std::function<std::vector<Address>()> resolve_seeds_;
   const ClusterStateMachine& cluster_;
   raft::Consensus& consensus_;
 
@@ -172,6 +187,8 @@ class Membership final : public Component {
   // ---- Of the leader ----
   bool leading_ = false;
   MonotonicTime elected_{};
+  LogIndex admission_proposed_;
+  LogIndex departure_proposed_;
   // Requests that were answered `joining`, by node: answered again as soon as something changes.
   std::map<NodeId, membership::JoinRequest> waiting_;
 
@@ -182,8 +199,8 @@ class Membership final : public Component {
   MonotonicTime next_cycle_{};
   bool cycle_due_ = false;  // the interval passed while a cycle was under way
   Shared<NodeMap<Member>> to_check_;
-  std::size_t position_ = 0;        // in to_check_
-  std::vector<NodeId> checking_;    // and unanswered
+  std::size_t position_ = 0;      // in to_check_
+  std::vector<NodeId> checking_;  // and unanswered
 
   // ---- Of either kind of detector ----
   const DetectorSpec& detector_;

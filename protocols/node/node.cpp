@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -103,7 +104,7 @@ struct Node::Impl {
         membership(env, bus, config.node, config.options.membership, config.options.raft.learners,
                    config.seeds, cluster, raft),
         partitioning(env, bus, config.node, partitioning_of(config.options), cluster, raft,
-                     config.layout),
+                     config.layout, &coordination.roles),
         store(env, bus, config.options.store, config.options.partitioning.partitions),
         coordinator(env, bus, config.node, config.options.coordinator, cluster, raft, store, gate,
                     coordination, config.options.partitioning, config.layout),
@@ -112,7 +113,8 @@ struct Node::Impl {
                                coordination, config.layout},
                               replication_params(config.options))),
         decommission({config.node, env, bus, cluster, raft, membership, partitioning,
-                      coordination.is_copying}) {
+                      coordination.is_copying, coordination.roles}) {
+    membership.resolve_seeds_with(config.resolve_seeds);
     if (!config.first_cluster.is_none()) {
       bus.fence =
           std::make_unique<ClusterFence>(config.first_cluster, env, bus, membership, cluster);
@@ -152,6 +154,7 @@ struct Node::Impl {
     bootstrap.reset();
     for (Component* component : components) component->start();
     bus.drain(components);
+    for (const TimerId signal : std::exchange(early_signals, {})) env.arm(signal, env.now());
   }
 
   // Null if no component has the channel.
@@ -202,6 +205,7 @@ struct Node::Impl {
   std::unique_ptr<Component> replication;
   Decommission decommission;
   std::unique_ptr<Bootstrap> bootstrap;  // while it exists, it gets all events
+  std::set<TimerId> early_signals;       // except for these, which wait
   std::vector<std::unique_ptr<Component>> added;
   std::vector<Component*> components;  // in the order in which they start and get local events
   std::array<Component*, kChannelMax + 1> by_channel{};
@@ -238,7 +242,11 @@ void Node::on_message(Address from, ByteView bytes) {
 }
 
 void Node::on_timer(TimerId timer) {
-  if (impl_->bootstrap != nullptr) return impl_->bootstrap->on_timer();
+  if (impl_->bootstrap != nullptr) {
+    if (!is_signal(timer)) return impl_->bootstrap->on_timer();
+    impl_->early_signals.insert(timer);
+    return;
+  }
   if (timer == Throttle::kTimer) {
     impl_->bus.limiter->on_timer();
   } else {

@@ -59,6 +59,8 @@ struct NodeConfig {
   // See bootstrap.hpp.
   bool is_first_seed = false;
   bool forces_new_cluster = false;
+  // Resolves the host names of `seeds` again. Empty if their addresses never change.
+  std::function<std::vector<Address>()> resolve_seeds{};
 };
 
 class Node final : public Process {

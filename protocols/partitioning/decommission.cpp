@@ -60,9 +60,16 @@ void Decommission::advance() {
   for (const NodeId node : departing) {
     const Member* const member = state().find(node);
     if (member == nullptr) continue;
-    const std::optional<Departure> departure = departure_of(state(), node, member->incarnation);
-    if (departure && (!departure->drains || is_drained(node))) {
-      parts_.membership.propose_removal(node);
+    std::optional<Departure> departure = departure_of(state(), node, member->incarnation);
+    if (!departure || (departure->drains && !is_drained(node))) continue;
+    if (!departure->drains || departure->is_drained || !state().map->names(node)) {
+      const auto& is_needed = parts_.roles.is_needed;
+      if (!departure->drains || !is_needed || !is_needed(node))
+        parts_.membership.propose_removal(node);
+    } else if (!is_proposing()) {
+      // No other member can take its place, so the map cannot tell its removal from an eviction.
+      departure->is_drained = true;
+      propose(record_departure(state(), node, *departure));
     }
   }
 }
@@ -74,6 +81,7 @@ void Decommission::decide_orders() {
   // Invariant 2: a new leader has applied all earlier decisions once it applies an entry of its
   // own.
   if (proposed_in_ != parts_.consensus.term(kClusterGroup)) propose(command::SetRegisters{});
+  if (parts_.membership.is_admitting()) return;
   for (auto at = orders_.begin(); at != orders_.end() && !is_proposing();) {
     at = decide(*at) ? orders_.erase(at) : at + 1;
   }
@@ -88,13 +96,16 @@ bool Decommission::decide(Pending& pending) {
   }
   const bool drains = pending.order.kind != Order::Kind::remove;
   const std::optional<Departure> known = departure_of(state(), node, pending.incarnation);
-  if (known && (member == nullptr || member->incarnation > pending.incarnation)) {
+  if (known) pending.incarnation = known->incarnation;  // A drain may have been resumed.
+  if (known && has_gone(node, pending.incarnation)) {
     parts_.bus.publish(
         fact::Logged{departed_line(node), kMemberDeparted, {{"node", to_name(node)}}});
     return true;
   }
   // `remove` cuts a drain short.
   if (known && (drains || !known->drains)) return false;
+  // The node may be about to join, so this is no refusal: the operator repeats the order.
+  if (member == nullptr && (drains || pending.incarnation.is_none())) return true;
   if (const std::string why = obstacle(pending.order); !why.empty()) {
     // Whoever gives a conditional order expects that it may be refused.
     const bool is_expected = pending.order.kind == Order::Kind::leave_if_spare;
@@ -108,19 +119,27 @@ bool Decommission::decide(Pending& pending) {
   return false;
 }
 
+// The configuration shows an addition before it is applied.
+bool Decommission::has_gone(NodeId node, Incarnation incarnation) const {
+  const Member* const member = state().find(node);
+  const raft::Server* const server = parts_.consensus.configuration(kClusterGroup).find(node);
+  return (member == nullptr || member->incarnation > incarnation) &&
+         (server == nullptr || server->incarnation > incarnation) &&
+         final_departure(state(), node, incarnation);
+}
+
 std::string Decommission::obstacle(const Order& order) const {
-  if (state().highest_incarnation(order.node).is_none()) return "it has never been a member";
   std::vector<NodeId> staying = staying_members(state());
   std::erase(staying, order.node);
   if (staying.empty()) return "no member would be left";
   if (order.kind == Order::Kind::remove) return {};
-  if (state().find(order.node) == nullptr) return "it is not a member";
   return parts_.partitioning.why_too_few(staying, order.kind == Order::Kind::leave_if_spare);
 }
 
 void Decommission::propose(const ClusterCommand& command) {
   proposed_in_ = parts_.consensus.term(kClusterGroup);
   proposed_ = parts_.consensus.propose(kClusterGroup, encode(command)).index.value_or(LogIndex{});
+  parts_.membership.on_departure_proposed(proposed_);
 }
 
 bool Decommission::is_proposing() const {

@@ -9,6 +9,7 @@
 // 2. The leader decides one order at a time, on a state that includes all earlier decisions.
 // 3. A draining member stays until the new owners have its data: until its staged moves are done,
 //    or until every member that stays has reported that it has nothing left to copy for the map.
+//    It also stays until it has handed over its roles as a primary and as a voter.
 #pragma once
 
 #include <cstdint>
@@ -45,6 +46,7 @@ class Decommission final : public Component {
     Membership& membership;
     const Partitioning& partitioning;
     const std::function<bool()>& is_copying;  // empty: this node never copies
+    const ReplicaRoles& roles;
   };
   explicit Decommission(const Parts& parts)
       : parts_(parts), env_(parts.machine, Channel::node, "node") {}
@@ -67,6 +69,7 @@ class Decommission final : public Component {
   void decide_orders();
   // True if the order is finished or refused.
   [[nodiscard]] bool decide(Pending& pending);
+  [[nodiscard]] bool has_gone(NodeId node, Incarnation incarnation) const;
   [[nodiscard]] std::string obstacle(const Order& order) const;
   void propose(const ClusterCommand& command);
   [[nodiscard]] bool is_proposing() const;

@@ -22,6 +22,8 @@ namespace {
 
 constexpr TimerId kRebalanceTimer{1};
 constexpr TimerId kReportTimer{2};
+constexpr TimerId kStallTimer{3};
+constexpr Duration kStall = 5s;
 constexpr Duration kReportAgain = 500ms;
 // Reports that arrive within this time share one new map.
 constexpr Duration kGatherReports = 10ms;
@@ -31,24 +33,18 @@ constexpr Duration kRetry = 100ms;
 // The map waits this long for a wiped node to take its old place.
 constexpr Duration kReplacementTime = 10s;
 
-bool names(const PartitionMap& map, NodeId node) {
-  for (std::uint32_t p = 0; p < map.partition_count(); ++p) {
-    if (map.owns(node, PartitionId(p))) return true;
-  }
-  return false;
-}
-
 }  // namespace
 
 Partitioning::Partitioning(Env& machine, NodeBus& bus, NodeId self, PartitioningOptions options,
                            const ClusterStateMachine& cluster, raft::Consensus& consensus,
-                           Layout layout)
+                           Layout layout, const ReplicaRoles* roles)
     : env_(machine, Channel::partitioning, "partitioning"),
       bus_(bus),
       self_(self),
       options_(std::move(options)),
       layout_(std::move(layout)),
       is_staged_(is_staged(options_)),
+      roles_(roles),
       cluster_(cluster),
       consensus_(consensus) {}
 
@@ -83,6 +79,7 @@ void Partitioning::on_local(const LocalEvent& event) {
 
 void Partitioning::on_timer(TimerId timer) {
   if (timer == kReportTimer) return report_progress();
+  if (timer == kStallTimer) return schedule(Duration{});
   CHECK_THAT(timer == kRebalanceTimer);
   scheduled_ = false;
   rebalance();
@@ -155,6 +152,7 @@ void Partitioning::stop() {
   refused_for_.reset();
   target_.reset();
   progress_.clear();
+  if (!std::exchange(stalled_since_, {}).empty()) env_.disarm(kStallTimer);
 }
 
 // The configuration is in force once appended, members once applied: they differ while a change
@@ -216,8 +214,8 @@ std::string Partitioning::why_too_few(const std::vector<NodeId>& members,
 
 bool Partitioning::has_moved_off(NodeId node) const {
   const PartitionMap& map = *cluster_.state().map;
-  if (!is_staged_) return !names(map, node);
-  if (!target_ || names(*target_, node)) return false;
+  if (!is_staged_) return !map.names(node);
+  if (!target_ || target_->names(node)) return false;
   for (std::uint32_t i = 0; i < map.partition_count(); ++i) {
     const PartitionId p(i);
     if (!map.takes_writes(node, p)) continue;
@@ -240,18 +238,49 @@ void Partitioning::take_step(const std::vector<NodeId>& members) {
     if (!wanted) refuse(wanted.error(), members);
     target_ = std::move(wanted).value_or(heading);
   }
-  const RebalanceStep step = next_step({.map = map,
-                                        .target = *target_,
-                                        .members = members,
-                                        .down = down_,
-                                        .progress = progress_,
-                                        .layout = layout_,
-                                        .options = options_});
+  const bool replicas_vote = roles_ != nullptr && roles_->vote;
+  const RebalanceStep step =
+      next_step({.map = map,
+                 .target = *target_,
+                 .members = members,
+                 .down = down_,
+                 .progress = progress_,
+                 .layout = layout_,
+                 .options = options_,
+                 .departed = departed_nodes(cluster_.state()),
+                 .stalled = review_stalls(),
+                 .has_leaders = replicas_vote || (roles_ != nullptr && roles_->lacks_primary),
+                 .replicas_vote = replicas_vote});
   if (step.stranded) {
     refuse(to_name(*step.stranded) + " cannot move until more of its owners have rejoined",
            members);
   }
   if (step.map) propose(command::SetStagedMap{*step.map});
+}
+
+bool Partitioning::is_stalled(PartitionId partition) const {
+  if (roles_ == nullptr) return false;
+  if (roles_->lacks_primary && roles_->lacks_primary(partition)) return true;
+  const std::vector<NodeId>& owners = cluster_.state().map->owners_of(partition);
+  const auto is_member = [this](NodeId node) { return cluster_.state().find(node) != nullptr; };
+  return roles_->vote && 2 * std::ranges::count_if(owners, is_member) <= std::ssize(owners);
+}
+
+// The partitions that should move, and have been unable to for longer than an election takes.
+std::set<PartitionId> Partitioning::review_stalls() {
+  const PartitionMap& map = *cluster_.state().map;
+  std::set<PartitionId> out;
+  for (PartitionId p(0); target_ && p.value < map.partition_count(); p = p.next()) {
+    const bool is_in_place = map.move_of(p) == nullptr &&
+                             std::ranges::is_permutation(map.owners_of(p), target_->owners_of(p));
+    if (!is_stalled(p) || is_in_place) {
+      stalled_since_.erase(p);
+    } else if (env_.now() - stalled_since_.try_emplace(p, env_.now()).first->second >= kStall) {
+      out.insert(p);
+    }
+  }
+  stalled_since_.empty() ? env_.disarm(kStallTimer) : env_.arm(kStallTimer, env_.now() + kStall);
+  return out;
 }
 
 void Partitioning::propose(const ClusterCommand& command) {
@@ -322,8 +351,8 @@ void Partitioning::run_hooks(const PartitionMap& before, const PartitionMap& aft
 
 // A map that names a node has taken account of its coming, one that does not, of its going.
 void Partitioning::forget_explained(const PartitionMap& after) {
-  if (names(after, self_)) came_.reset();
-  std::erase_if(removed_, [&after](NodeId node) { return !names(after, node); });
+  if (after.names(self_)) came_.reset();
+  std::erase_if(removed_, [&after](NodeId node) { return !after.names(node); });
 }
 
 }  // namespace rejoin

@@ -26,6 +26,7 @@
 #include "model/options.hpp"
 #include "protocols/membership/cluster_state.hpp"
 #include "protocols/node/component.hpp"
+#include "protocols/node/replica_roles.hpp"
 #include "protocols/partitioning/layout.hpp"
 #include "protocols/raft/consensus.hpp"
 
@@ -45,8 +46,10 @@ struct MoveReport {
 
 class Partitioning final : public Component {
  public:
+  // `roles` outlives the component. If it is null, replicas have neither primaries nor votes.
   Partitioning(Env& machine, NodeBus& bus, NodeId self, PartitioningOptions options,
-               const ClusterStateMachine& cluster, raft::Consensus& consensus, Layout layout = {});
+               const ClusterStateMachine& cluster, raft::Consensus& consensus, Layout layout = {},
+               const ReplicaRoles* roles = nullptr);
 
   [[nodiscard]] Channel channel() const override { return Channel::partitioning; }
   void start() override {}
@@ -71,6 +74,8 @@ class Partitioning final : public Component {
   void rebalance();
   [[nodiscard]] std::vector<NodeId> placed_members() const;
   void take_step(const std::vector<NodeId>& members);
+  [[nodiscard]] bool is_stalled(PartitionId partition) const;
+  [[nodiscard]] std::set<PartitionId> review_stalls();
   void propose(const ClusterCommand& command);
   [[nodiscard]] bool on_report(Address from, const partitioning::MoveReport& report);
   void report_progress();
@@ -85,6 +90,7 @@ class Partitioning final : public Component {
   PartitioningOptions options_;
   Layout layout_;
   bool is_staged_;
+  const ReplicaRoles* roles_;
   const ClusterStateMachine& cluster_;
   raft::Consensus& consensus_;
 
@@ -98,6 +104,7 @@ class Partitioning final : public Component {
   std::optional<std::vector<NodeId>> refused_for_;
   std::optional<PartitionMap> target_;  // of staged rebalancing, for the current members
   std::map<NodeId, local::MoveProgress> progress_;
+  std::map<PartitionId, MonotonicTime> stalled_since_;
 
   // ---- Of every node ----
   bool has_baseline_ = false;

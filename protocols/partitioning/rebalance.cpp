@@ -31,7 +31,16 @@ class Planner {
   }
 
   RebalanceStep plan() {
-    for (const Move& move : in_.map.moves) advance(move);
+    for (std::uint32_t p = 0; !in_.departed.empty() && p < next_.partition_count(); ++p) {
+      if (in_.replicas_vote) {
+        retire_voter(PartitionId(p));
+      } else {
+        write_off(PartitionId(p));
+      }
+    }
+    for (const Move& move : in_.map.moves) {
+      if (next_.changed_at(move.partition) != next_.epoch) advance(move);
+    }
     // Partitions that have lost a replica come first.
     for (const bool is_urgent : {true, false}) {
       for (std::uint32_t p = 0; p < next_.partition_count(); ++p) begin(PartitionId(p), is_urgent);
@@ -51,13 +60,43 @@ class Planner {
     return at == in_.progress.end() ? no_progress_ : at->second;
   }
 
-  // A copy that waits for a node that is down would only take the place of one that can proceed.
+  // A copy that waits for a leader, or for a node that is down, would only take the place of one
+  // that can proceed.
   [[nodiscard]] bool can_copy(const Move& move) const {
     const std::vector<NodeId> sources = transfer_sources(next_.owners_of(move.partition), move.from,
                                                          in_.members, in_.options.replication);
     const auto is_down = [this](NodeId node) { return in_.down.contains(node); };
-    return is_member(move.to) && !is_down(move.to) && !sources.empty() &&
-           std::ranges::none_of(sources, is_down);
+    return !in_.stalled.contains(move.partition) && is_member(move.to) && !is_down(move.to) &&
+           !sources.empty() && std::ranges::none_of(sources, is_down);
+  }
+
+  // The exception to invariant 2. A voter that never returns would still count towards a majority.
+  void retire_voter(PartitionId p) {
+    std::vector<NodeId>& owners = next_.owners[p.value];
+    const auto is_owner = [&](NodeId node) { return contains(owners, node); };
+    if (in_.map.move_of(p) != nullptr || in_.stalled.contains(p) ||
+        !std::ranges::all_of(in_.target.owners_of(p), is_owner))
+      return;
+    const auto is_departed = [this](NodeId node) { return contains(in_.departed, node); };
+    if (std::erase_if(owners, is_departed) != 0) next_.changed[p.value] = next_.epoch;
+  }
+
+  // The exception to invariant 3. The partition then gains replicas one at a time.
+  void write_off(PartitionId p) {
+    const auto is_departed = [this](NodeId node) { return contains(in_.departed, node); };
+    const auto has_lost_majority = [&](const std::vector<NodeId>& owners) {
+      return std::cmp_greater(std::ranges::count_if(owners, is_departed),
+                              in_.options.replication / 2);
+    };
+    std::vector<NodeId>& owners = next_.owners[p.value];
+    const Move* const move = in_.map.move_of(p);
+    const bool has_old_owners = move != nullptr && move->is_switched;
+    if (!has_lost_majority(owners) &&
+        !(has_old_owners && has_lost_majority(replaced(owners, move->to, move->from))))
+      return;
+    std::erase_if(owners, is_departed);
+    if (owners.empty()) owners = in_.target.owners_of(p);
+    next_.changed[p.value] = next_.epoch;
   }
 
   void advance(Move move) {
@@ -67,7 +106,11 @@ class Planner {
       const std::vector<NodeId> old = covering_owners(
           replaced(next_.owners_of(p), move.to, move.from), in_.members, in_.options.replication);
       const auto is_fenced = [&](NodeId node) { return progress_of(node).durable >= since; };
-      if (old.empty() || !std::ranges::all_of(old, is_fenced)) return next_.moves.push_back(move);
+      // Epochs of leaders shut out a former owner, so the move need not wait for its fence.
+      const bool is_waived =
+          in_.has_leaders && !is_member(move.from) && (old.empty() || in_.stalled.contains(p));
+      if (!is_waived && (old.empty() || !std::ranges::all_of(old, is_fenced)))
+        return next_.moves.push_back(move);
     } else if (in_.target.owns(move.to, p) && !in_.target.owns(move.from, p) && can_copy(move)) {
       const auto& copied = progress_of(move.to).copied;
       if (const auto at = copied.find(p); at == copied.end() || at->second != since) {

@@ -12,9 +12,12 @@
 // Invariants:
 // 1. No step raises the number of owners that lack an acknowledged write above what its level
 //    allows, unless the write was held only by removed nodes.
-// 2. A removed node stays among the owners until another one has its data.
+// 2. A removed node stays among the owners until another one has its data. The exception is a
+//    voter that is out for good, in a cluster that has no member to take its place.
 // 3. A partition does not move unless enough of its owners are members to meet every majority. The
-//    others could be alive, and acknowledging writes among themselves.
+//    others could be alive, and acknowledging writes among themselves. The exception is a partition
+//    of which an operator has taken a majority out for good: unless its replicas vote, it goes on
+//    with the owners that are left, or with none of its data.
 #pragma once
 
 #include <cstdint>
@@ -39,6 +42,10 @@ struct RebalanceInput {
   const std::map<NodeId, local::MoveProgress>& progress;
   const Layout& layout;
   const PartitioningOptions& options;
+  std::vector<NodeId> departed{};   // taken out for good by an operator
+  std::set<PartitionId> stalled{};  // without a leader, from which a new owner could copy
+  bool has_leaders = false;
+  bool replicas_vote = false;
 };
 
 struct RebalanceStep {

@@ -74,9 +74,12 @@ Proposed Core::propose_member(MonotonicTime now, const MemberChange& change, Byt
   // same before it removes a member, by its strict reconfiguration check.) Lately: who is refused
   // asks again.
   const bool loses_voter = next.voter_count() < voters().size();
-  const bool looks = options_.check_quorum && !MUTANT("raft-no-check-quorum");
-  const auto answers = [this](NodeId node) { return answers_lately(node); };
-  if (looks && loses_voter && !is_majority(*next.servers, answers)) {
+  // Without check-quorum, the leader gives up on a server only after a long silence.
+  const auto answers = [this](NodeId node) {
+    if (options_.check_quorum) return answers_lately(node);
+    return !peers_.contains(node) || is_heard(node, 2 * options_.election.max);
+  };
+  if (loses_voter && !MUTANT("raft-no-check-quorum") && !is_majority(*next.servers, answers)) {
     return {.index = {}, .refusal = Refusal::too_few_heard};
   }
   append_configuration(std::move(next), std::move(command));

@@ -126,6 +126,8 @@ class Consensus {
   virtual bool transfer_leadership(GroupId /*group*/, const std::vector<NodeId>& /*candidates*/) {
     return false;
   }
+  // Whether this process has read its log, and the log exists on the disk.
+  [[nodiscard]] virtual bool is_ready() const { return true; }
   // A server of the cluster's group is at that address, whatever the configuration says.
   virtual void on_seen(const Server& /*server*/) {}
 };

@@ -145,7 +145,7 @@ MonotonicTime Core::deadline() const {
   if (quiescent_) return kForever;
   if (role_ == Role::leader) return next_beat_;
   // Without a vote there is nothing to campaign for: an empty disk waits to be added.
-  if (evicted_ || !is_voter()) return kForever;
+  if (evicted_ || self_as_candidate() == nullptr) return kForever;
   return election_since_ + election_timeout_;
 }
 
@@ -214,6 +214,19 @@ const Server* Core::self_in_configuration() const {
 bool Core::is_voter() const {
   const Server* server = self_in_configuration();
   return server != nullptr && server->voter;
+}
+
+// Dissertation 4.2.2: a server whose removal is not committed yet may be the only one with a log
+// that can win, so it still campaigns. Its own vote does not count then.
+const Server* Core::self_as_candidate() const {
+  if (!self_) return nullptr;
+  for (auto each = configurations_.rbegin(); each != configurations_.rend(); ++each) {
+    const Server* const server = each->value.find(self_->node);
+    if (server != nullptr && server->incarnation == self_->incarnation && server->voter)
+      return server;
+    if (each->index <= commit_) break;
+  }
+  return nullptr;
 }
 
 PersistSeq Core::persist(Record record) {

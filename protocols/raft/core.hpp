@@ -290,6 +290,8 @@ class Core {
   void put_in_force(LogIndex index, Configuration configuration);
   [[nodiscard]] const std::vector<Server>& voters() const { return configurations_.back().voters; }
   [[nodiscard]] const Server* self_in_configuration() const;
+  // This server, in the latest configuration that lets it campaign. Null if it may not.
+  [[nodiscard]] const Server* self_as_candidate() const;
   template <class Predicate>
   [[nodiscard]] bool has_quorum(Predicate agrees) const {
     return is_quorum(configuration(), voters(), agrees);

@@ -10,7 +10,7 @@
 namespace rejoin::raft {
 
 void Core::campaign() {
-  CHECK_THAT(is_voter() && role_ != Role::leader);
+  CHECK_THAT(self_as_candidate() != nullptr && role_ != Role::leader);
   // A whole campaign has brought no leader, so this server may be cut off from one.
   if (draw_attempt_ != 0 && !leader_) fall_behind();
   election_since_ = now_;
@@ -80,9 +80,10 @@ void Core::count_votes() {
 }
 
 void Core::become_leader() {
-  CHECK_THAT(role_ == Role::candidate);
+  const Server* const self = self_as_candidate();
+  CHECK_THAT(role_ == Role::candidate && self != nullptr);
   role_ = Role::leader;
-  leader_ = *self_in_configuration();
+  leader_ = *self;
   leader_heard_ = now_;
   fact::BecameLeader won{.group = group_, .term = term_};
   for (const Server& server : voters()) {

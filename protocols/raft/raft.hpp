@@ -98,6 +98,7 @@ class Raft final : public Component, public Consensus {
   [[nodiscard]] std::optional<MonotonicTime> leader_heard(GroupId group) const override;
   Proposed propose(GroupId group, Bytes command) override;
   Proposed propose_member(GroupId group, const MemberChange& change, Bytes command) override;
+  [[nodiscard]] bool is_ready() const override { return ready_; }
   void on_seen(const Server& server) override;
 
  private:

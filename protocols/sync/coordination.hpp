@@ -10,6 +10,7 @@
 #include "model/ids.hpp"
 #include "model/random.hpp"
 #include "model/record.hpp"
+#include "protocols/node/replica_roles.hpp"
 
 namespace rejoin {
 
@@ -63,6 +64,7 @@ struct Coordination {
   HintKeeper* hints = nullptr;            // null: nothing is kept for anyone
   // Whether this node may still copy a partition that it owns. Empty: it never does.
   std::function<bool()> is_copying;
+  ReplicaRoles roles{};
 };
 
 }  // namespace rejoin

@@ -160,8 +160,8 @@ Condition covering_sources() {
 Condition majority() {
   return {.name = "majority",
           .says =
-              "between two complete repairs, a majority of the replicas keeps its data and stays "
-              "in the cluster",
+              "between two complete repairs, a majority of the replicas keeps its data, stays "
+              "in the cluster and is not replaced at once",
           .met = [](const Terms& terms, const Params&) { return terms.keeps_majority; },
           .promises = about_places()};
 }

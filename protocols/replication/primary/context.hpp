@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/node/replica_roles.hpp"
 #include "protocols/replication/catch_up.hpp"
 #include "protocols/replication/primary/messages.hpp"
 
@@ -29,7 +30,8 @@ struct Context {
   // The registers as this node has applied them.
   std::vector<Versioned> leaderships;
   std::map<NodeId, Holder> registered{};
-  Holder me{};  // without a node until this process has registered
+  Holder me{};                    // without a node until this process has registered
+  std::vector<NodeId> drained{};  // see Input
 
   // Sent at the end of the event, by receiver and purpose.
   std::map<std::pair<NodeId, Purpose>, std::vector<Position>> positions{};
@@ -41,6 +43,26 @@ struct Context {
   // It owns the partition, or a move involves it.
   [[nodiscard]] bool is_assigned(NodeId node, PartitionId partition) const {
     return partition.value < map().partition_count() && map().takes_writes(node, partition);
+  }
+  // A primary must not exit with entries that only it has, nor a former owner while it still counts
+  // in a majority.
+  [[nodiscard]] bool is_needed(NodeId node) const {
+    for (PartitionId p(0); p.value < leaderships.size(); p = p.next()) {
+      const Leadership& state = leaderships[p.value].state;
+      const bool votes =
+          settings.acks == Acks::majority && find_holder(state.in_sync, node) != nullptr;
+      if (is_assigned(node, p) ? state.last == node : votes) return true;
+    }
+    return false;
+  }
+  // The result refers to this context.
+  [[nodiscard]] ReplicaRoles roles() const {
+    const auto lacks_primary = [this](PartitionId partition) {
+      return leaderships[partition.value].state.primary.node.is_none();
+    };
+    return {.is_needed = [this](NodeId node) { return is_needed(node); },
+            .lacks_primary = lacks_primary,
+            .vote = settings.acks == Acks::majority};
   }
 };
 

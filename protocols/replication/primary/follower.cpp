@@ -82,7 +82,7 @@ void Follower::on_batch(const Input& in, const Batch& batch) {
   if (!batch.needs_copy && !batch.diverged && state_ != State::copying)
     return on_entries(in, batch);
   fall_behind(in);
-  if (batch.diverged && state_ != State::copying) on_diverged(*batch.diverged);
+  if (batch.diverged && state_ != State::copying) on_diverged(in, *batch.diverged);
 }
 
 void Follower::on_entries(const Input& in, const Batch& batch) {
@@ -103,17 +103,20 @@ void Follower::on_entries(const Input& in, const Batch& batch) {
 }
 
 // KIP-279. If this log lacks the primary's epoch too, the next position finds an earlier one.
-void Follower::on_diverged(EpochOffset common) {
+void Follower::on_diverged(const Input& in, EpochOffset common) {
   seat_.output.probes.add("primary: follower has diverged");
   seat_.output.repaired = 0;
-  if (seat_.settings.diverged == Diverged::stop) {
+  // A former owner to which the partition moves back is a new replica, whose old copy is discarded.
+  const Move* const move = in.map.move_of(seat_.partition);
+  const bool is_new = move != nullptr && move->to == seat_.self && !move->is_switched;
+  if (seat_.settings.diverged == Diverged::stop && !is_new) {
     state_ = State::stopped;
     seat_.output.gave_up = true;
     return;
   }
   Offset cut = std::min(common.offset, seat_.log.end_of(common.epoch).offset);
   if (MUTANT("primary-answer-without-epoch")) cut = common.offset;
-  if (seat_.settings.diverged == Diverged::copy || cut < seat_.log.start()) {
+  if (seat_.settings.diverged != Diverged::truncate || cut < seat_.log.start()) {
     state_ = State::copying;
   } else {
     seat_.output.truncate = cut;

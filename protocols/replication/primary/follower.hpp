@@ -48,7 +48,7 @@ class Follower {
   void fall_behind(const Input& in);
   void send_position(Purpose purpose);
   void on_entries(const Input& in, const Batch& batch);
-  void on_diverged(EpochOffset common);
+  void on_diverged(const Input& in, EpochOffset common);
   void on_chunk(const Input& in, const Chunk& chunk);
 
   Seat seat_;

@@ -154,7 +154,7 @@ bool Leader::is_at_rest(const Input& in) const {
 
 void Leader::review(const Input& in) {
   const Rest now{in.known.version, in.map.epoch, seat_.log.end()};
-  if (rest_ == now && unanswered_.empty()) return;
+  if (rest_ == now && unanswered_.empty() && in.drained.empty()) return;
   if (proposed_ && proposed_->version != in.known.version) {
     proposed_.reset();
     may_propose_ = std::min(may_propose_, in.now + kTick / 10);
@@ -201,15 +201,17 @@ bool Leader::is_out_of_sync(const Input& in, NodeId node) const {
   return !seat_.log.has_tail_within(end, limit);
 }
 
-// None unless the partition has moved away from this node, or a preferred one can take over.
+// None unless this node is giving up the partition, or a preferred one can take over.
 NodeId Leader::successor(const Input& in) const {
-  const PartitionMap& map = in.map;
   if (!named_.is_none()) return named_;
-  const bool is_owner = map.owns(seat_.self, seat_.partition);
+  const auto stays = [&](NodeId node) {
+    return in.map.owns(node, seat_.partition) && std::ranges::count(in.drained, node) == 0;
+  };
+  const bool is_owner = stays(seat_.self);
   NodeId best;
   for (const Holder& each : in.known.state.in_sync) {
     if (is_owner && !is_preferred(in, each.node)) continue;
-    if (!map.owns(each.node, seat_.partition) || is_lagging(in, each.node)) continue;
+    if (!stays(each.node) || is_lagging(in, each.node)) continue;
     if (best.is_none() || end_of(each.node) > end_of(best)) best = each.node;
   }
   return best;

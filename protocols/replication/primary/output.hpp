@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct Input {
   const PartitionMap& map;
   std::optional<MonotonicTime> controller_heard{};
   std::uint64_t serial = 0;  // of the next LogFetch
+  // Owners that are about to leave, although no other node takes their place in the map.
+  std::span<const NodeId> drained{};
 };
 
 template <class Item>

@@ -7,6 +7,7 @@
 
 #include "model/hash.hpp"
 #include "model/operator.hpp"
+#include "protocols/membership/departure.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/replication/primary/controller.hpp"
 #include "protocols/replication/primary/fetch_session.hpp"
@@ -41,6 +42,7 @@ class Replicas final : public Component, public RequestHandler {
         started_(parts.machine.now()),
         replicas_(parts.gate.partition_count()) {
     parts.coordination.requests = this;
+    parts.coordination.roles = context_.roles();
     context_.settings.layout = parts.layout;
   }
 
@@ -182,6 +184,7 @@ class Replicas final : public Component, public RequestHandler {
 
   void on_registers(const std::vector<std::uint64_t>& keys) {
     const Holder before = context_.me;
+    context_.drained = drained_members(context_.cluster.state());
     for (const std::uint64_t key : keys) {
       const Register& written = context_.cluster.state().registers.at(key);
       if (key < replicas_.size()) {
@@ -296,7 +299,8 @@ class Replicas final : public Component, public RequestHandler {
             .known = context_.leaderships[partition.value],
             .map = context_.map(),
             .controller_heard = context_.consensus.leader_heard(kClusterGroup),
-            .serial = context_.serial};
+            .serial = context_.serial,
+            .drained = context_.drained};
   }
 
   void review(PartitionId partition) {

@@ -40,6 +40,7 @@ Replicas::Replicas(const ReplicationParts& parts, const Settings& settings)
                           .is_throttled = parts.options.sync.throttle_bytes_per_s != 0});
   if (settings.node_timeout != Duration::zero()) raft_.links().set_timeout(settings.node_timeout);
   parts.coordination.requests = &requests_;
+  parts.coordination.roles.vote = true;
 }
 
 // ---- Events ----------------------------------------------------------------------------------

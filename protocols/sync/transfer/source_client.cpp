@@ -114,7 +114,8 @@ void SourceClient::on_timer(TimerId timer) {
 void SourceClient::fail_attempt(Session& session) {
   session.call = 0;
   end_turn(session);
-  if (++session.attempt >= context_.options.fetch_attempts || session.phase == Phase::probing) {
+  if (++session.attempt >= context_.options.fetch_attempts || session.phase == Phase::probing ||
+      context_.member(session.source) == nullptr) {
     close(session, Outcome::silent);
   } else if (session.phase == Phase::copying) {
     pause(session, context_.env.now() + context_.options.retry_backoff);
@@ -185,8 +186,9 @@ template void SourceClient::ask<FetchRequest>(Session& session);
 bool SourceClient::on_freshness(Address from, const FreshnessReply& reply) {
   if (!context_.knows(reply.partition) || !known(reply.state)) return false;
   Session* const session = find({reply.repair, reply.source}, Phase::probing);
-  if (session == nullptr) return true;  // late
-  if (from != session->address || reply.partition != session->question.partition) return false;
+  // A late reply may be from a source that has been evicted since, or has moved.
+  if (session == nullptr || from != session->address) return true;
+  if (reply.partition != session->question.partition) return false;
   forget(*session);
   listener_.on_probed(reply.repair, {reply.source, reply.newest, reply.records},
                       outcome_of(reply.state));
@@ -196,8 +198,8 @@ bool SourceClient::on_freshness(Address from, const FreshnessReply& reply) {
 bool SourceClient::on_chunk(Address from, FetchReply reply) {
   if (!well_formed_chunk(reply)) return false;
   Session* const session = find({reply.repair, reply.source}, Phase::copying);
-  if (session == nullptr || fetch_) return true;  // late
-  if (from != session->address || reply.partition != session->question.partition) return false;
+  if (session == nullptr || fetch_ || from != session->address) return true;  // late
+  if (reply.partition != session->question.partition) return false;
   if (reply.chunk != session->step) return true;  // late
   if (session->step > 0 && !reply.records.empty() && reply.records.front().key <= session->after) {
     return false;

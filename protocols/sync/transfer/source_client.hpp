@@ -10,7 +10,8 @@
 // 4. A comparison is `answered` (or `incomplete`, as the source says) when every record that
 //    differed was fetched and told to the listener (`pull`), and everything that this node then
 //    held durably and the source did not is durable at the source (`push`).
-// 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times.
+// 5. A source that makes no progress for fetch_timeout is asked again, fetch_attempts times,
+//    unless it has been removed from the cluster.
 // 6. The sources of a repair compare at the same time, but send records in turn, and leave out
 //    those that the repair has. A source that times out loses its turn.
 //
@@ -127,8 +128,8 @@ class SourceClient {
 
     std::uint64_t permits = 0;  // asked of the throttle; only the last one counts
     bool has_had_turn = false;
-    bool is_waiting = false;           // for its turn or for the throttle, without a timer
-    std::vector<std::uint64_t> known;  // of the open request
+    bool is_waiting = false;                // for its turn or for the throttle, without a timer
+    std::vector<std::uint64_t> known;       // of the open request
     std::optional<std::size_t> keys_max{};  // in one pull, after the first
 
     // Of a copy.
@@ -226,7 +227,7 @@ class SourceClient {
   std::map<SessionKey, Session> sessions_;
   std::map<TimerId, SessionKey> by_timer_;
   std::map<std::uint64_t, Turns> turns_;  // by repair, until cancel()
-  std::uint64_t questions_ = 0;  // probes and copies so far
+  std::uint64_t questions_ = 0;           // probes and copies so far
   std::uint64_t comparisons_ = 0;
   std::uint64_t calls_ = 0;
   std::uint64_t exchanges_ = 0;

@@ -18,10 +18,13 @@ struct Leader {
   std::map<NodeId, local::MoveProgress> progress{};
   PartitioningOptions options{};
   Layout layout{};
+  std::vector<NodeId> departed{};
+  bool has_leaders = false;
   bool is_stranded = false;
 
   bool step() {
-    const RebalanceStep next = next_step({map, target, members, down, progress, layout, options});
+    const RebalanceStep next = next_step(
+        {map, target, members, down, progress, layout, options, departed, {}, has_leaders});
     is_stranded = next.stranded.has_value();
     map = next.map.value_or(map);
     return next.map.has_value();
@@ -66,6 +69,33 @@ TEST_CASE("a copy is cancelled when the target changes or a node that it needs i
   CHECK(leader.map.moves.empty());
   CHECK(leader.map.changed_at(kFirst) == Epoch(3));
   CHECK(leader.step() == leader.down.empty());
+}
+
+TEST_CASE("a partition without a majority moves only if its owners have gone for good") {
+  Leader leader;
+  leader.members = {kA, kD, kE};
+  leader.target.owners = {{kA, kD, kE}};
+  leader.departed = {kB};
+  CHECK_FALSE(leader.step());
+  CHECK(leader.is_stranded);
+  leader.departed = {kB, kC};
+  REQUIRE(leader.step());
+  CHECK(leader.map.owners_of(kFirst) == std::vector{kA});
+  REQUIRE(leader.step());
+  CHECK(leader.map.moves == std::vector<Move>{{kFirst, NodeId(), kD, false}});
+}
+
+TEST_CASE("with leaders, a switched move ends although most of its old owners are out") {
+  Leader leader;
+  leader.members = {kA, kD, kE};
+  leader.target.owners = {{kA, kD, kE}};
+  leader.map = {Epoch(2), {{kA, kB, kD}}, {{kFirst, kC, kD, true}}, {Epoch(2)}};
+  CHECK_FALSE(leader.step());
+  leader.has_leaders = true;
+  REQUIRE(leader.step());
+  CHECK(leader.map.moves.empty());
+  REQUIRE(leader.step());
+  CHECK(leader.map.moves == std::vector<Move>{{kFirst, kB, kE, false}});
 }
 
 TEST_CASE("partitions that have lost a replica move first") {

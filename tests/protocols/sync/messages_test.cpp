@@ -56,7 +56,6 @@ TEST_CASE("a malformed answer is rejected, and the right one is still accepted a
   bad[7].last.clear();
   bad[7].more = true;
   for (const FetchReply& reply : bad) CHECK_FALSE(asked.receive(reply));
-  CHECK_FALSE(asked.receive(asked.good, Address{2}));
   CHECK(asked.node(3).all_facts().empty());
   CHECK(asked.node(3).contents().empty());
 
@@ -64,8 +63,9 @@ TEST_CASE("a malformed answer is rejected, and the right one is still accepted a
   CHECK(asked.node(3).contents().size() == 1);
 }
 
-TEST_CASE("an answer to another repair or chunk is ignored") {
+TEST_CASE("an answer to another repair or chunk, or from another address, is ignored") {
   Asked asked;
+  CHECK(asked.receive(asked.good, Address{2}));
   FetchReply other = asked.good;
   ++other.repair;
   CHECK(asked.receive(other));

@@ -1,0 +1,45 @@
+// The part of an answer that a client remembers for its next change of the key.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "model/value_name.hpp"
+#include "protocols/client/messages.hpp"
+
+namespace rejoin::client_detail {
+
+// What the last read of a key has shown.
+struct Seen {
+  VersionVector context;
+  std::vector<RequestId> observed;
+  Value state;  // of a replicated data type, as it was sent
+};
+
+// Whose writes an answer shows. Its values tell; of deletions, and of values that name nobody, its
+// node does.
+[[nodiscard]] inline std::vector<RequestId> shown_by(const ClientReply& reply) {
+  if (reply.result != ResultKind::value) return reply.observed;
+  std::vector<RequestId> writers;
+  const auto add = [&writers](const Value& value) {
+    const std::optional<RequestId> writer = writer_of(value);
+    if (writer) writers.push_back(*writer);
+    return writer.has_value();
+  };
+  if (!add(reply.value) || !std::all_of(reply.others.begin(), reply.others.end(), add)) {
+    return reply.observed;
+  }
+  const auto among = [](const std::vector<RequestId>& ids) {
+    return [&ids](RequestId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); };
+  };
+  if (std::all_of(writers.begin(), writers.end(), among(reply.observed))) return reply.observed;
+  // As many others as there are besides values may be deletions.
+  const std::size_t size = std::max(writers.size(), reply.observed.size());
+  for (const RequestId id : reply.observed) {
+    if (writers.size() < size && !among(writers)(id)) writers.push_back(id);
+  }
+  return writers;
+}
+
+}  // namespace rejoin::client_detail
