@@ -98,7 +98,8 @@ std::vector<FaultTotal> fault_totals(const RunRecord& record) {
     total.unit = fault.unit;
     total.of = fault.of;
     ++total.steps;
-    total.effective += fault.touched != 0 && fault.did != 0 ? 1U : 0U;
+    total.effective +=
+        fault.touched != 0 && (fault.did != 0 || !fault.unfinished.empty()) ? 1U : 0U;
     total.touched += fault.touched;
     total.did += fault.did;
   }

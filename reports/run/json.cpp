@@ -81,10 +81,12 @@ Json read_json(const RunRecord& record, const ReadRecord& read) {
 }
 
 Json fault_json(const RunRecord& record, const FaultRecord& fault) {
-  return {{"label", fault.label},     {"fault", fault.fault},
-          {"touched", fault.touched}, {"unit", plural_of(fault.unit)},
-          {"did", fault.did},         {"of", plural_of(fault.of)},
-          {"seed", record.seed}};
+  Json out{{"label", fault.label},     {"fault", fault.fault},
+           {"touched", fault.touched}, {"unit", plural_of(fault.unit)},
+           {"did", fault.did},         {"of", plural_of(fault.of)},
+           {"seed", record.seed}};
+  if (!fault.unfinished.empty()) out["unfinished"] = fault.unfinished;
+  return out;
 }
 
 Json metrics_json(const std::vector<RunRecord>& trials) {

@@ -71,6 +71,8 @@ struct Injection {
   std::vector<EffectId> effects{};  // what it is in the kernel, which counts what they do
   std::function<std::uint64_t()> did{};  // what it has done so far besides; empty: nothing
   std::string places{};                  // the files and offsets that it has damaged
+  // Of an order that the cluster carries out later: the nodes for which it is still open.
+  std::function<std::vector<NodeId>()> open_orders{};
 
   // Done in a moment: what it touched is all that it did.
   [[nodiscard]] bool is_momentary() const { return effects.empty() && !did; }

@@ -1,11 +1,14 @@
 // Restarts a node with the equivalent of etcd's --force-new-cluster (protocols/node/bootstrap.hpp).
 #include <algorithm>
 #include <memory>
+#include <utility>
 
-#include "sim/faults/fault.hpp"
+#include "sim/faults/operating.hpp"
 
 namespace rejoin::sim::faults::force_new_cluster {
 namespace {
+
+constexpr Duration kFoundingTimeout = 1min;
 
 Injection inject(FaultSite& site) {
   Injection out;
@@ -21,6 +24,15 @@ Injection inject(FaultSite& site) {
         if (cluster == nullptr || !cluster->is_forced || *founded == hosts.size()) return;
         if (std::ranges::count(hosts, kernel.address_of(source.node)) != 0) ++*founded;
       });
+  // Until the new cluster is on its disk, another restart would bring back the old one.
+  site.agenda.hold_step();
+  await(
+      site.kernel, site.agenda, kFoundingTimeout,
+      [founded, hosts, &kernel = site.kernel] {
+        const auto is_up = [&kernel](Address host) { return kernel.is_up(host); };
+        return std::cmp_greater_equal(*founded, std::ranges::count_if(hosts, is_up));
+      },
+      [&agenda = site.agenda](bool /*is_founded*/) { agenda.release_step({}); });
   out.did = [founded] { return *founded; };
   return out;
 }

@@ -55,6 +55,14 @@ void on_report(Orders& orders, const FactSource& source, const Fact& fact) {
 
 }  // namespace orders_detail
 
+std::vector<NodeId> nodes_among(const Kernel& kernel, const std::vector<Address>& hosts) {
+  std::vector<NodeId> out;
+  for (NodeId node(1); !kernel.address_of(node).is_none(); node = node.next()) {
+    if (std::ranges::count(hosts, kernel.address_of(node)) != 0) out.push_back(node);
+  }
+  return out;
+}
+
 Injection signal_targets(FaultSite& site, TimerId signal) {
   const TimerId timer(static_cast<std::uint64_t>(Channel::node) << 56U | signal.value);
   Injection out;
@@ -71,15 +79,15 @@ Injection give_orders(FaultSite& site, Order::Kind kind, const std::vector<Addre
              .agenda = site.agenda,
              .kind = kind,
              .until = now + std::min(site.params.get<Duration>("timeout"), kForever - now)});
-  for (NodeId node(1); !site.kernel.address_of(node).is_none(); node = node.next()) {
-    if (std::ranges::count(hosts, site.kernel.address_of(node)) != 0) orders->open.push_back(node);
-  }
+  orders->open = nodes_among(site.kernel, hosts);
   if (orders->open.empty()) return {};
   site.agenda.watch_reports([orders](const FactSource& source, const Fact& fact) {
     orders_detail::on_report(*orders, source, fact);
   });
   orders_detail::repeat(orders);
-  return {.touched = orders->open.size(), .did = [orders] { return orders->departed; }};
+  return {.touched = orders->open.size(),
+          .did = [orders] { return orders->departed; },
+          .open_orders = [orders] { return orders->open; }};
 }
 
 ParamSpec order_timeout_param() {

@@ -6,6 +6,10 @@
 
 namespace rejoin::sim::faults {
 
+// The nodes that run on these hosts, without twins.
+[[nodiscard]] std::vector<NodeId> nodes_among(const Kernel& kernel,
+                                              const std::vector<Address>& hosts);
+
 // Sends a signal of model/operator.hpp to each running host of the parameter `target`.
 [[nodiscard]] Injection signal_targets(FaultSite& site, TimerId signal);
 

@@ -1,6 +1,7 @@
 // A manual failover, like `patronictl failover` or an unclean election by kafka-leader-election.sh.
 #include <map>
 #include <memory>
+#include <set>
 
 #include "sim/faults/orders.hpp"
 
@@ -9,25 +10,34 @@ namespace rejoin::sim::faults::promote {
 namespace {
 
 struct Tally {
-  std::map<Address, int> orders;  // that each target has received since this step began
+  std::map<NodeId, int> orders;  // that each target has received since this step began
+  std::set<NodeId> open;
   std::uint64_t promotions = 0;
+
+  void on_logged(NodeId node, const fact::Logged& logged) {
+    const auto received = orders.find(node);
+    if (received == orders.end()) return;
+    // After a second order, a promotion belongs to a later step.
+    if (logged.code == kPromotionOrdered && ++received->second > 1) open.erase(node);
+    if (logged.code != kPromoted || received->second != 1) return;
+    ++promotions;
+    open.erase(node);
+  }
 };
 
 Injection inject(FaultSite& site) {
   const auto tally = std::make_shared<Tally>();
-  for (const Address host : site.hosts.at("target")) tally->orders[host] = 0;
-  site.agenda.watch_reports(
-      [tally, &kernel = site.kernel](const FactSource& source, const Fact& fact) {
-        const auto* const logged = std::get_if<fact::Logged>(&fact);
-        if (logged == nullptr || source.node.is_none()) return;
-        const auto orders = tally->orders.find(kernel.address_of(source.node));
-        if (orders == tally->orders.end()) return;
-        if (logged->code == kPromotionOrdered) ++orders->second;
-        // After a second order, a promotion belongs to a later step.
-        if (logged->code == kPromoted && orders->second == 1) ++tally->promotions;
-      });
+  for (const NodeId node : nodes_among(site.kernel, site.hosts.at("target"))) {
+    tally->orders[node] = 0;
+    if (site.kernel.is_up(site.kernel.address_of(node))) tally->open.insert(node);
+  }
+  site.agenda.watch_reports([tally](const FactSource& source, const Fact& fact) {
+    const auto* const logged = std::get_if<fact::Logged>(&fact);
+    if (logged != nullptr) tally->on_logged(source.node, *logged);
+  });
   Injection out = signal_targets(site, kPromoteSignal);
   out.did = [tally] { return tally->promotions; };
+  out.open_orders = [tally] { return std::vector(tally->open.begin(), tally->open.end()); };
   return out;
 }
 

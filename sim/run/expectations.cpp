@@ -114,6 +114,22 @@ void check_expectations(const Schedule& schedule, End end, RunRecord& record) {
   check_steps(schedule, end, record);
 }
 
+void note_unfinished_steps(const Schedule& schedule, RunRecord& record) {
+  const Expectation& expect = schedule.expect;
+  for (const FaultRecord& fault : record.faults) {
+    if (fault.unfinished.empty()) continue;
+    const bool is_allowed =
+        fault.may_miss || expect.nothing || std::ranges::count(expect.vacuous, fault.fault) != 0;
+    if (!is_allowed)
+      record.scope.undecided["step " + fault.label] = {"step-unfinished", fault.unfinished};
+    // A failure takes the verdict line, and often follows from this.
+    if (is_allowed || !record.unmet.empty() || !record.violations.empty()) {
+      record.warn(
+          {"step-unfinished", fault.label + ": " + fault.unfinished, {{"step", fault.label}}});
+    }
+  }
+}
+
 std::vector<std::string> reasons_for_vacuity(const Schedule& schedule, const RunRecord& record) {
   std::vector<std::string> out;
   const auto allowed = [&](const std::string& name) {
@@ -134,6 +150,7 @@ std::vector<std::string> reasons_for_vacuity(const Schedule& schedule, const Run
   }
   std::map<std::string, std::vector<std::string>> idle;  // labels of steps, by reason
   for (const FaultRecord& fault : record.faults) {
+    if (!fault.unfinished.empty()) continue;
     if (fault.may_miss || (fault.touched != 0 && fault.did != 0) || allowed(fault.fault)) continue;
     const char* const reason = fault.touched == 0 ? " found nothing to act on" : " had no effect";
     idle[fault.fault + reason].push_back(fault.label);

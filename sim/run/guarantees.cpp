@@ -4,6 +4,7 @@
 #include <initializer_list>
 
 #include "model/text/listing.hpp"
+#include "protocols/membership/detector.hpp"
 #include "protocols/replication/replication.hpp"
 #include "sim/run/verdict.hpp"
 
@@ -84,6 +85,13 @@ bool can_lead(const Schedule& schedule, const World& world, PartitionId partitio
   // Without the cluster's leader, no replica is appointed, admitted or told to repair.
   if (!world.voters().has_majority(is_up)) return false;
   if (rule == nullptr) return true;
+  // Without a failure detector, the controller waits for a dead replica, or appoints it.
+  const DetectorSpec& detector = *Detectors::find(schedule.node.membership.detector);
+  const auto is_dead = [&world](NodeId id) { return world.node(id).member && !world.node(id).up; };
+  if (detector.make == nullptr && detector.run == nullptr &&
+      !replication_of(schedule.node).has_groups && !world.is_led(partition) &&
+      std::ranges::any_of(world.map().owners_of(partition), is_dead))
+    return false;
   const Voters* const voters = world.logs().voters_of(partition);
   Candidates nodes{.is_led = world.is_led(partition),
                    .has_voters = voters == nullptr || voters->has_majority(is_up),

@@ -163,6 +163,7 @@ void judge(const Schedule& schedule, End end, bool expectations, RunRecord& reco
   apply_late_excuses(schedule, end, record);
   if (input_error_of(record) == nullptr) {
     if (expectations) check_expectations(schedule, end, record);
+    if (has_finished(end)) note_unfinished_steps(schedule, record);
     for (std::string& doubt : system_of(schedule)->doubts())
       record.warn({"doubtful-setting", std::move(doubt)});
     warn_of_rebalancing(schedule, record);

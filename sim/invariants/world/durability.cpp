@@ -10,6 +10,8 @@ namespace rejoin::sim {
 namespace {
 
 bool may_return(const World& world, const ShadowNode& node) {
+  // The cluster that has replaced its own would turn it away.
+  if (!node.up && world.clusters().is_foreign(node.node)) return false;
   return !world.ledger().is_gone(node.node) || (node.up && node.member);
 }
 
@@ -29,6 +31,15 @@ bool has_value_to_hide(const World& world, const KeyHistory& history) {
            return each.record && !each.record->deleted && each.node->up &&
                   world.map().owns(each.node->node, history.partition);
          });
+}
+
+// Whether two deletes remove the same values, because no value was written between them.
+bool are_equal_deletes(const World& world, const Operation& first, const Operation& second) {
+  if (first.kind != OperationKind::remove || second.kind != OperationKind::remove) return false;
+  return std::ranges::all_of(world.history_of(first.key)->writes, [&](const Operation& each) {
+    return each.kind == OperationKind::remove || world.older(each.id, first.id) ||
+           world.older(second.id, each.id);
+  });
 }
 
 const KeyHistory* history_of_write(const World& world, RequestId id) {
@@ -55,7 +66,8 @@ bool Durability::covers(const World& world, RequestId version, const Missing& mi
       version.client == missing.write.client && version.n > missing.write.n)
     return true;
   return other != nullptr && world.invocation(*other) < missing.since &&
-         !precedes(world, version, missing.write);
+         (!precedes(world, version, missing.write) ||
+          are_equal_deletes(world, *other, *world.find_write(missing.write)));
 }
 
 // A delete may leave no record, so one that is newer or concurrent explains an absence, provided

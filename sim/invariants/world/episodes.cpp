@@ -15,6 +15,18 @@ bool is_being_copied(const World& world, PartitionId partition) {
   });
 }
 
+// Former owners that have not heard of the newest map may still acknowledge writes on their own.
+bool has_former_quorum(const World& world, const Episode& episode, PartitionId partition) {
+  std::set<NodeId> former;
+  for (const Setback& each : episode.setbacks) {
+    const ShadowNode& node = world.node(each.node);
+    if (node.up && node.map != nullptr && node.map->owns(each.node, partition) &&
+        !world.map().takes_writes(each.node, partition))
+      former.insert(each.node);
+  }
+  return former.size() > world.copies_wanted() / 2;
+}
+
 bool disks_agree(const World& world, PartitionId partition) {
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
   const auto is_everywhere = [&](ShadowNode::Place place) {
@@ -48,7 +60,9 @@ void Episodes::absorb(const World& world, FactTime now, NodeId node, const Fact&
     const auto* const halted = std::get_if<fact::ProcessHalted>(&fact);
     if (halted != nullptr && halted->code == HaltCode::corrupt)
       absorb_rejection(node, world.node(node).started);
-    add(world, {Kind::crash, node, now});
+    // A node that has handed over its data and left is not coming back with less of it.
+    if (halted == nullptr || halted->code != HaltCode::departed || !world.ledger().drains(node))
+      add(world, {Kind::crash, node, now});
   } else if (is_any<fact::ProcessStarted>(fact)) {
     starting_.insert(node);
     if (damaged_.erase(node) != 0) add(world, {Kind::disk_lied, node, now});
@@ -75,7 +89,34 @@ void Episodes::absorb(const World& world, FactTime now, NodeId node, const Fact&
   } else if (const auto* changed = std::get_if<fact::InSyncChanged>(&fact)) {
     end_if_repaired(world, now.at, changed->partition);
   } else if (std::exchange(epoch_, world.map().epoch) != world.map().epoch) {
+    if (const auto* applied = std::get_if<fact::MapApplied>(&fact))
+      absorb_map(world, now, *applied);
     for (auto next = open_.begin(); next != open_.end();) end_if_repaired(world, now.at, *next++);
+  }
+  if (!is_any<fact::ProcessCrashed, fact::ProcessHalted, fact::MapApplied>(fact)) return;
+  // The episode may have waited only for this former owner.
+  for (auto next = open_.begin(); next != open_.end();) {
+    const PartitionId partition = *next++;
+    if (!world.map().takes_writes(node, partition) &&
+        std::ranges::count(all_.at(partition).back().setbacks, node, &Setback::node) != 0)
+      end_if_repaired(world, now.at, partition);
+  }
+}
+
+// Immediate rebalancing can leave a write only on former owners, which a new owner no longer asks
+// once it has restarted.
+void Episodes::absorb_map(const World& world, FactTime now, const fact::MapApplied& applied) {
+  const std::shared_ptr<const PartitionMap> before = std::exchange(map_, applied.map);
+  if (before == nullptr || !map_->changed.empty()) return;
+  const std::size_t partitions = std::min(before->partition_count(), map_->partition_count());
+  for (PartitionId p(0); p.value < partitions; p = p.next()) {
+    std::vector<NodeId> former = before->owners_of(p);
+    std::erase_if(former, [&](NodeId node) { return map_->owns(node, p); });
+    if (former.size() <= world.copies_wanted() / 2) continue;
+    for (const NodeId node : former) add(world, p, {Setback::Kind::eviction, node, now});
+    for (const NodeId node : map_->owners_of(p)) {
+      if (!before->owns(node, p)) all_.at(p).back().repaired.erase(node);
+    }
   }
 }
 
@@ -154,9 +195,7 @@ void Episodes::add(const World& world, PartitionId partition, const Setback& set
 void Episodes::end_if_agreed(const World& world, MonotonicTime at, PartitionId partition) {
   if (!open_.contains(partition) || world.has_primaries()) return;
   Episode& episode = all_.at(partition).back();
-  if (at < episode.next_comparison ||
-      std::ranges::count(episode.setbacks, Setback::Kind::rollback, &Setback::kind) != 0)
-    return;
+  if (at < episode.next_comparison) return;
   episode.next_comparison = at + 100ms;  // A comparison visits every key.
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
   const auto is_known = [&](NodeId owner) {
@@ -172,6 +211,8 @@ void Episodes::end_if_repaired(const World& world, MonotonicTime at, PartitionId
   if (!open_.contains(partition)) return;
   Episode& episode = all_.at(partition).back();
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
+  // After a rollback, logs may differ at one index and term, which no repair notices.
+  if (std::ranges::count(episode.setbacks, Setback::Kind::rollback, &Setback::kind) != 0) return;
   const fact::InSyncChanged* const leadership = world.leadership_of(partition);
   const auto is_whole = [&](NodeId owner) {
     const ShadowNode& node = world.node(owner);
@@ -180,6 +221,7 @@ void Episodes::end_if_repaired(const World& world, MonotonicTime at, PartitionId
            (leadership == nullptr || std::ranges::count(leadership->in_sync, owner) != 0);
   };
   const Voters* const voters = world.logs().voters_of(partition);
+  if (has_former_quorum(world, episode, partition)) return;
   if (owners.size() < episode.replicas || !std::ranges::all_of(owners, is_whole) ||
       (voters != nullptr && !voters->lost_majority().empty()))
     return;

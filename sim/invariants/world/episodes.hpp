@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <vector>
 
@@ -26,7 +27,7 @@ struct Setback {
     unsynced_lost,
     disk_lost,  // wiped, or removed for good with its node
     disk_lied,  // the node has started on damaged data, and may not have noticed
-    eviction,
+    eviction,   // or replaced at once, together with the rest of a write quorum
     logs_lost,  // by a majority of the partition's Raft group
     twin,       // a second process has followed or led in its name
     promotion,
@@ -67,14 +68,16 @@ class Episodes {
  private:
   void add(const World& world, PartitionId partition, const Setback& setback);
   void absorb_harm(const World& world, FactTime now, NodeId node, fact::DiskHarmed::Kind harm);
+  void absorb_map(const World& world, FactTime now, const fact::MapApplied& applied);
   void absorb_rejection(NodeId node, MonotonicTime started);
   void end_if_repaired(const World& world, MonotonicTime at, PartitionId partition);
 
   std::map<PartitionId, std::vector<Episode>> all_;
   std::set<PartitionId> open_;
-  std::set<NodeId> damaged_;   // on disks that they have not read since
-  std::set<NodeId> starting_;  // that have not said yet what they recovered
-  Epoch epoch_;                // of the map
+  std::set<NodeId> damaged_;                 // on disks that they have not read since
+  std::set<NodeId> starting_;                // that have not said yet what they recovered
+  Epoch epoch_;                              // of the map
+  std::shared_ptr<const PartitionMap> map_;  // the newest
 };
 
 }  // namespace rejoin::sim

@@ -24,7 +24,7 @@ NodeId FaultLedger::absorb(MonotonicTime at, const FactSource& source, const Fac
     absorb_harm(at, node, *harmed);
   } else if (is_any<fact::DiskWiped, fact::DiskRestored>(fact)) {
     node.lost_data = at;
-    node.is_gone = false;
+    if (std::exchange(node.is_gone, false)) node.drains = node.is_removed = false;
   } else if (is_any<fact::ProcessStarted>(fact)) {
     node.has_failed_io = false;
     for (auto& [file, harm] : node.harm) {
@@ -33,9 +33,11 @@ NodeId FaultLedger::absorb(MonotonicTime at, const FactSource& source, const Fac
   } else if (const auto* halted = std::get_if<fact::ProcessHalted>(&fact)) {
     return absorb_halt(source.node, halted->code);
   } else if (const auto* logged = std::get_if<fact::Logged>(&fact)) {
-    if (logged->code != kMemberDeparted) return {};
-    for (const auto& [id, each] : nodes_) {
-      if (to_name(id) == logged->details.at("node")) return absorb_halt(id, HaltCode::departed);
+    if (logged->code != kMemberDeparted && logged->code != kOrderRejected) return {};
+    for (auto& [id, each] : nodes_) {
+      if (to_name(id) != logged->details.at("node")) continue;
+      if (logged->code == kMemberDeparted) return absorb_halt(id, HaltCode::departed);
+      each.drains = each.is_removed = false;
     }
   }
   return {};
@@ -49,7 +51,9 @@ void FaultLedger::absorb_fault(const fact::FaultInjected& fault) {
   if (!fault.traits.removes_member) return;
   for (const NodeId node : fault.nodes) {
     nodes_[node].is_ordered_out = true;
-    nodes_[node].drains = fault.traits.drains;
+    // `remove` cuts a drain short, in whichever order they are given.
+    nodes_[node].is_removed |= !fault.traits.drains;
+    nodes_[node].drains = !nodes_[node].is_removed;
   }
 }
 

@@ -56,6 +56,7 @@ class FaultLedger {
     bool has_failed_io = false;  // in this process
     bool is_ordered_out = false;
     bool drains = false;
+    bool is_removed = false;  // this disk, by an order that does not drain it
     bool is_gone = false;
   };
 

@@ -76,6 +76,10 @@ void ShadowMembership::absorb_role(MonotonicTime at, std::uint64_t order, Shadow
   } else if (const auto* changed = std::get_if<fact::InSyncChanged>(&fact)) {
     fact::InSyncChanged& known = leaderships_[changed->partition];
     if (changed->version >= known.version) known = *changed;
+    // A primary steps down when it learns of a successor, even of one that never takes over.
+    const auto led = led_.find(changed->partition);
+    if (led != led_.end() && led->second.node == node.node && changed->primary != node.node)
+      led_.erase(led);
   } else if (const auto* log = std::get_if<fact::LogRecovered>(&fact)) {
     if (log->group == kClusterGroup) node.applied = std::max(node.applied, log->snapshot);
   } else if (const auto* snapshot = std::get_if<fact::SnapshotInstalled>(&fact)) {

@@ -46,8 +46,14 @@ std::vector<const Operation*> Durability::unmerged_updates(const World& world,
 bool Durability::is_served(const World& world, PartitionId partition) const {
   if (world.has_primaries()) return world.is_led(partition);
   const std::vector<NodeId>& owners = world.map().owners_of(partition);
-  const auto running = static_cast<std::size_t>(std::ranges::count_if(
-      owners, [&world](NodeId id) { return world.node(id).up && world.node(id).member; }));
+  const auto serves = [&world](NodeId id) {
+    const ShadowNode& node = world.node(id);
+    // The cluster lists a node with an empty disk under its old identity until it admits it again.
+    const bool awaits_admission = !world.is_fixed() && node.applied == LogIndex() &&
+                                  world.ledger().lost_data_since(id, node.member_since);
+    return node.up && node.member && !awaits_admission;
+  };
+  const auto running = static_cast<std::size_t>(std::ranges::count_if(owners, serves));
   return running >= read_quorum_ && 2 * running >= owners.size();
 }
 
@@ -72,7 +78,11 @@ bool Durability::is_held(const World& world, const KeyHistory& history,
     if (has_it && !is_blank) return true;
     (has_it ? is_absent : is_older) = true;
   }
-  return is_absent && !is_older;
+  if (is_absent || is_older || write.kind != OperationKind::remove) return is_absent && !is_older;
+  // No owner runs. A deleted key needs no copy if no node can bring anything of it back.
+  return std::ranges::all_of(history.stored->holders, [&](const ShadowKey::Holder& each) {
+    return !each.record || world.ledger().is_gone(each.node->node);
+  });
 }
 
 std::vector<WriteFate> Durability::fates_of(const World& world, const KeyHistory& history,

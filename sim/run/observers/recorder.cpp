@@ -34,6 +34,18 @@ bool may_start_nodes(const Step& step) {
   return std::ranges::count(Faults::find(inject->fault)->claims, Hold::renews, &Claim::hold) != 0;
 }
 
+void warn_of_absent_peers(const Step& repair, const World& world, RunRecord& record) {
+  std::vector<NodeId> down;
+  for (const auto& [id, node] : world.nodes()) {
+    if (!node.up && node.member && world.map().names(id)) down.push_back(id);
+  }
+  if (down.empty()) return;
+  record.warn({"repair-without-peers",
+               repair.label + ": the repair cannot compare with " + list_text(down) +
+                   (down.size() == 1 ? " while it is down" : " while they are down"),
+               {{"step", repair.label}}});
+}
+
 // `began` describes the fault, as in `node-3 crashes`.
 std::string fault_end_words(const std::string& began) {
   constexpr std::pair<std::string_view, const char*> kOpposites[] = {
@@ -151,6 +163,8 @@ void Recorder::on_injected(const Step& step, const std::string& says, const Inje
                             .of = std::string(momentary ? spec.touches : spec.does)});
   if (injection.touched != 0) ++record_.injected[inject.fault];
   if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(step);
+  if (spec.traits.orders_repair && injection.touched != 0)
+    warn_of_absent_peers(step, world_, record_);
   // A fault that may miss makes no entry by missing.
   if (injection.touched != 0 || inject.may_miss) return;
   record_.injected.try_emplace(inject.fault, 0);
@@ -165,6 +179,8 @@ void Recorder::add_effects(const Timeline& timeline) {
   for (const auto& [step, index] : fault_of_step_) {
     FaultRecord& fault = record_.faults[index];
     fault.did = timeline.done_by(step);
+    fault.unfinished = timeline.why_unfinished(step);
+    if (!fault.unfinished.empty()) continue;
     if (fault.touched == 0 || fault.did != 0 || fault.may_miss || timeline.is_unmet(step)) continue;
     record_.warn({"fault-without-effect",
                   fault.label + ": " + record_.transitions[row_of_step_.at(step)].what +

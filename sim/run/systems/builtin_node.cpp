@@ -64,7 +64,10 @@ class BuiltinNode final : public System {
       : schedule_(schedule),
         options_(schedule.node),
         may_found_cluster_(may_found_cluster(schedule)),
-        retires_members_(any_fault(schedule, &FaultTraits::removes_member)) {
+        retires_members_(any_fault(schedule, &FaultTraits::removes_member)),
+        moves_nodes_(any_fault(schedule, &FaultTraits::changes_address)),
+        seeds_are_all_(retires_members_ || moves_nodes_ ||
+                       any_fault(schedule, &FaultTraits::founds_cluster)) {
     if (schedule.client.timestamps == Timestamps::first_try)
       options_.coordinator.client_try = schedule.client.try_timeout;
   }
@@ -203,6 +206,7 @@ class BuiltinNode final : public System {
   [[nodiscard]] std::vector<std::string> always_checked() const override {
     std::vector<std::string> out{"no-unexplained-halt"};
     if (may_found_cluster_) out.emplace_back("one-cluster");
+    if (retires_members_) out.emplace_back("departures-are-final");
     if (has_program()) out.emplace_back("programs-behave");
     return out;
   }
@@ -323,11 +327,11 @@ class BuiltinNode final : public System {
     return has_mechanism(options_.sync, &MechanismSpec::is_outside);
   }
 
-  // Whom it asks to join: the founders. Where members retire, the other nodes follow, because no
-  // founder may be left.
+  // Whom it asks to join: the founders. Where members retire, move or found a new cluster, the
+  // other nodes follow, because no founder may be left, or know where the others are.
   [[nodiscard]] std::vector<Address> seeds_of(NodeId node) const {
     std::uint32_t count = founder_count(schedule_);
-    if (retires_members_) count = schedule_.cluster.nodes;
+    if (seeds_are_all_) count = schedule_.cluster.nodes;
     if (options_.membership.join_through_founder) count = 1;
     std::vector<Address> seeds;
     for (std::uint32_t n = 1; n <= count && seeds.size() < kSeedsMax; ++n) {
@@ -346,6 +350,14 @@ class BuiltinNode final : public System {
                       .layout = layout,
                       .first_cluster = may_found_cluster_ ? cluster : ClusterId{},
                       .is_first_seed = node == NodeId(1)};
+    if (moves_nodes_) {
+      // A seed is a host name, and its first address is the number of its node.
+      config.resolve_seeds = [&kernel, names = config.seeds] {
+        std::vector<Address> seeds = names;
+        for (Address& seed : seeds) seed = kernel.address_of(NodeId(seed.value));
+        return seeds;
+      };
+    }
     config.options.store.is_preloaded = !schedule_.preload.empty();
     return {.address = node_address(node),
             .name = to_name(node),
@@ -357,11 +369,10 @@ class BuiltinNode final : public System {
                   const std::string_view component = file.substr(0, file.find('.'));
                   return component == "store" || component == "sync";
                 },
-            .make = [config, &kernel](Env& env, Observer& observer,
-                                      const Installed& installed) -> std::unique_ptr<Process> {
+            .make = [config](Env& env, Observer& observer,
+                             const Installed& installed) -> std::unique_ptr<Process> {
               NodeConfig running = config;
-              // Seeds are host names, which a process resolves when it starts.
-              for (Address& seed : running.seeds) seed = kernel.address_of(NodeId(seed.value));
+              if (running.resolve_seeds) running.seeds = running.resolve_seeds();
               // Software of version v reads and speaks wire formats 1 to v.
               running.reads = static_cast<WireFormat>(
                   std::min<std::uint32_t>(installed.version, kNewestFormat));
@@ -395,6 +406,8 @@ class BuiltinNode final : public System {
   NodeOptions options_;
   bool may_found_cluster_;
   bool retires_members_;
+  bool moves_nodes_;
+  bool seeds_are_all_;
   mutable std::shared_ptr<Commons> commons_;  // of the nodes that add_nodes made
 };
 

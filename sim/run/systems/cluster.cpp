@@ -2,6 +2,7 @@
 
 #include "model/check.hpp"
 #include "model/roles.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/run/systems/driven_client.hpp"
 #include "sim/run/systems/layout.hpp"
 
@@ -10,14 +11,17 @@ namespace rejoin::sim {
 namespace {
 
 HostSpec client_host(ClientId client, const ClientOptions& options,
-                     const std::vector<NodeAddress>& nodes) {
+                     const std::vector<NodeAddress>& nodes,
+                     const std::function<Address(NodeId)>& resolve_name) {
   return {.address = client_address(client),
           .name = to_name(client),
           .node = {},
           .client = client,
-          .make = [client, nodes, options](Env& env, Observer& observer,
-                                           const Installed&) -> std::unique_ptr<Process> {
-            return std::make_unique<Client>(env, observer, client, options, nodes);
+          .make = [client, nodes, options, resolve_name](
+                      Env& env, Observer& observer, const Installed&) -> std::unique_ptr<Process> {
+            auto program = std::make_unique<Client>(env, observer, client, options, nodes);
+            program->resolve_names_with(resolve_name);
+            return program;
           },
           .diskless = true};
 }
@@ -65,9 +69,12 @@ void build_cluster(Kernel& kernel, const System& system, const Schedule& schedul
   }
   const ClientOptions options = system.client_options();
   std::vector<NodeAddress> nodes = targets_of_clients(schedule);
+  std::function<Address(NodeId)> resolve_name;
+  if (any_fault(schedule, &FaultTraits::changes_address))
+    resolve_name = [&kernel](NodeId node) { return kernel.address_of(node); };
   for (std::uint32_t c = 1; c <= schedule.cluster.clients; ++c) {
     mark_remote_nodes(schedule, ClientId(c), nodes);
-    HostSpec host = client_host(ClientId(c), options, nodes);
+    HostSpec host = client_host(ClientId(c), options, nodes, resolve_name);
     system.equip_client(host, dispatching);
     kernel.add_host(std::move(host));
     kernel.start(client_address(ClientId(c)));

@@ -6,6 +6,7 @@
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
 #include "sim/kernel/network/network.hpp"
+#include "sim/run/timeline/open_orders.hpp"
 #include "sim/run/timeline/targets.hpp"
 
 namespace rejoin::sim {
@@ -66,6 +67,8 @@ std::optional<End> LastPhase::look(MonotonicTime awaited) {
   looked_ = now;
   pending_ = work_.at(now, deadline_, core_);
   if (now < deadline_ && revive()) pending_.emplace_back("a restart");
+  if (schedule_.limits.heal && timeline_.has_due_order())
+    pending_.emplace_back("an operator's order");
   if (schedule_.limits.heal && awaited > now) {
     pending_.emplace_back("a time bound");
     deadline_ = std::max(deadline_, now + std::max<Duration>(schedule_.limits.settle, 1ms));
@@ -127,9 +130,11 @@ void LastPhase::warn_of_outsiders(RunRecord& record, bool must_recover) const {
     if (node.up && !node.member && !fails_anyway) outside.push_back(id);
   }
   if (outside.empty()) return;
+  const std::string why = why_no_leader({schedule_, kernel_, world_});
   record.warn({"outside-cluster",
                list_text(outside) + (outside.size() == 1 ? " is" : " are") +
-                   " up, but not in the cluster at the end of the run",
+                   " up, but not in the cluster at the end of the run" +
+                   (why.empty() ? "" : ": " + why),
                {{"nodes", list_text(outside)}}});
 }
 
@@ -143,6 +148,15 @@ void LastPhase::finish(RunRecord& record, const WriteTally& writes) const {
   const bool must_recover = schedule_.limits.promises && lost.empty();
   warn_of_outsiders(record, must_recover);
   for (const auto& [node, past] : past_) {
+    if (const std::vector<PartitionId> stopped = work_.diverged_partitions(node);
+        !stopped.empty()) {
+      record.warn({"follower-diverged",
+                   to_name(node) + " has stopped following " +
+                       (stopped.size() == 1 ? to_name(stopped.front())
+                                            : count_text(stopped.size(), "partition")) +
+                       ", because its log has diverged; only an operator can rebuild it",
+                   {{"node", to_name(node)}}});
+    }
     if (world_.is_fixed() && has_halted(node, HaltCode::corrupt))
       record.warn({"stopped-after-damage",
                    to_name(node) + " is down: " + past.halt->reason,

@@ -15,10 +15,14 @@ void PendingWork::absorb(MonotonicTime at, NodeId node, const Fact& fact) {
   } else if (const auto* started = std::get_if<fact::RepairStarted>(&fact)) {
     repairs.active[started->partition] =
         started->claims && started->mechanism != fact::kCopyForMove;
+    repairs.diverged.erase(started->partition);
   } else if (const auto* failed = std::get_if<fact::RepairFailed>(&fact)) {
     const auto repair = repairs.active.extract(failed->partition);
     if (repair && !repair.mapped()) {
       repairs.pass_failed = at;
+    } else if (failed->code == fact::RepairFailed::Code::diverged) {
+      repairs.failed.erase(failed->partition);
+      repairs.diverged.insert(failed->partition);
     } else {
       repairs.failed.insert(failed->partition);
     }
@@ -88,6 +92,15 @@ bool PendingWork::is_unrepaired(NodeId node) const {
   };
   return std::ranges::any_of(world.node(node).repairing, can_proceed) ||
          (repairs_.contains(node) && std::ranges::any_of(repairs_.at(node).failed, is_owned));
+}
+
+std::vector<PartitionId> PendingWork::diverged_partitions(NodeId node) const {
+  std::vector<PartitionId> out;
+  if (!repairs_.contains(node) || !run_.world.node(node).up) return out;
+  for (const PartitionId partition : repairs_.at(node).diverged) {
+    if (run_.world.map().takes_writes(node, partition)) out.push_back(partition);
+  }
+  return out;
 }
 
 std::optional<MonotonicTime> PendingWork::next_pass() const {

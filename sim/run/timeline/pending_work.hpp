@@ -32,6 +32,8 @@ class PendingWork {
   // Whether the node repairs a partition that it owns, or has to try that again. A repair that
   // has no leader to wait for does not count.
   [[nodiscard]] bool is_unrepaired(NodeId node) const;
+  // Those of its partitions that it has stopped following, as `diverged: stop` tells it to.
+  [[nodiscard]] std::vector<PartitionId> diverged_partitions(NodeId node) const;
   // On any running node. None if no mechanism has scheduled one.
   [[nodiscard]] std::optional<MonotonicTime> next_pass() const;
 
@@ -40,6 +42,7 @@ class PendingWork {
   struct Repairs {
     std::map<PartitionId, bool> active{};  // true: it is tried again if it fails
     std::set<PartitionId> failed{};
+    std::set<PartitionId> diverged{};
     std::optional<MonotonicTime> pass_failed{};
     std::set<MonotonicTime> passes{};            // that are scheduled
     std::map<PartitionId, std::size_t> in_vain;  // passes completed since `unchanged_since`

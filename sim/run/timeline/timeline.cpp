@@ -11,9 +11,24 @@
 #include "sim/faults/fault.hpp"
 #include "sim/run/systems/cluster.hpp"
 #include "sim/run/systems/system.hpp"
+#include "sim/run/timeline/open_orders.hpp"
 #include "sim/run/timeline/targets.hpp"
 
 namespace rejoin::sim {
+
+namespace {
+
+bool needs_running_target(const Step& step) {
+  const auto* const inject = std::get_if<action::Inject>(&step.action);
+  if (inject == nullptr) return false;
+  const FaultSpec& fault = *Faults::find(inject->fault);
+  return fault.kind == FaultClass::member || fault.kind == FaultClass::operation ||
+         std::ranges::any_of(fault.claims, [](const Claim& claim) {
+           return claim.hold == Hold::stills || claim.hold == Hold::cycles;
+         });
+}
+
+}  // namespace
 
 Timeline::Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
                    const Observers& observers)
@@ -34,8 +49,7 @@ void Timeline::begin(Duration setup_time) {
   setup_time_ = setup_time;
   for (std::size_t s = 0; s < steps_.size(); ++s) {
     if (const auto* at = std::get_if<trigger::At>(&schedule_.timeline[s].trigger)) {
-      steps_[s].phase = Phase::scheduled;
-      control_at(at->time + std::min(setup_time, kForever - at->time), s, 0, 0);
+      schedule(s, at->time + std::min(setup_time, kForever - at->time));
     }
   }
   if (!steps_.empty()) reach(0);
@@ -100,6 +114,8 @@ void Timeline::dismiss() {
 void Timeline::schedule(std::size_t step, MonotonicTime at) {
   if (steps_[step].phase == Phase::waiting && is_spare(step)) --spare_;
   steps_[step].phase = Phase::scheduled;
+  steps_[step].due = at;
+  steps_[step].has_yielded = false;
   control_at(at, step, 0, 0);
 }
 
@@ -112,8 +128,7 @@ void Timeline::control_at(MonotonicTime at, std::size_t step, std::size_t act, s
 void Timeline::check_quiet(std::size_t step, Duration length) {
   const MonotonicTime since = std::max(steps_[step].reached, world_.last_change());
   const bool open = world_.open_operations() != 0;
-  steps_[step].phase = Phase::scheduled;
-  control_at(open ? kernel_.now() + length : since + length, step, 0, 0);
+  schedule(step, open ? kernel_.now() + length : since + length);
 }
 
 void Timeline::on_control(std::uint64_t id) {
@@ -136,7 +151,28 @@ void Timeline::on_control(std::uint64_t id) {
       return check_quiet(step, quiet->length);
     }
   }
-  fire(step);
+  if (steps_[step].has_yielded || !must_yield(step)) return fire(step);
+  steps_[step].has_yielded = true;
+  kernel_.control_last(id, static_cast<std::uint32_t>(step));
+}
+
+// Invariant 5. The events of one instant come in a random order.
+bool Timeline::must_yield(std::size_t step) const {
+  const MonotonicTime now = kernel_.now();
+  for (std::size_t s = 0; s < steps_.size(); ++s) {
+    const State& other = steps_[s];
+    if (other.lasts && other.expires <= now) return true;
+    if (s < step && other.phase == Phase::scheduled && other.due <= now) return true;
+  }
+  // A machine starts a program again in an event of its own.
+  const auto* const inject = std::get_if<action::Inject>(&schedule_.timeline[step].action);
+  if (last_end_ == now && inject != nullptr &&
+      Faults::find(inject->fault)->kind == FaultClass::operation)
+    return true;
+  // The cluster's first start is not a step. Most steps need not wait for it, and a fault of the
+  // network should also hit the first messages.
+  return (has_injected_ || needs_running_target(schedule_.timeline[step])) &&
+         kernel_.has_pending_start();
 }
 
 void Timeline::fire(std::size_t step) {
@@ -200,6 +236,12 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   acting_ = step;
   State& state = steps_[step];
   state.injection = fault->inject(site);
+  has_injected_ = has_injected_ || fault->of_nodes || !fault->claims.empty();
+  if (state.injection.open_orders) {
+    for (const NodeId node : state.injection.open_orders())
+      state.obstacles[node] =
+          obstacle_to_order(injected.traits, node, {schedule_, kernel_, world_});
+  }
   if (!state.injection.places.empty()) says += ": " + state.injection.places;
   observers_.notify(&RunObserver::on_injected, schedule_.timeline[step], says, state.injection);
   if (injected.traits.heals) take_back_cuts();
@@ -212,8 +254,8 @@ void Timeline::strike(std::size_t step, const action::Inject& inject) {
   state.lasts = true;
   ++awaited_;
   const MonotonicTime now = kernel_.now();
-  const MonotonicTime over = *inject.lasts > kForever - now ? kForever : now + *inject.lasts;
-  plan(step, over, {.run = [this, step] { expire(step); }}, state.acts_planned + 1);
+  state.expires = *inject.lasts > kForever - now ? kForever : now + *inject.lasts;
+  plan(step, state.expires, {.run = [this, step] { expire(step); }}, state.acts_planned + 1);
 }
 
 void Timeline::expire(std::size_t step) {
@@ -228,6 +270,7 @@ void Timeline::take_back(std::size_t step) {
   acting_ = step;
   std::exchange(state.injection.end, {})();
   state.taken_back = true;
+  last_end_ = kernel_.now();
   if (std::exchange(state.lasts, false)) --awaited_;
   const auto& inject = std::get<action::Inject>(schedule_.timeline[step].action);
   kernel_.publish({},
@@ -424,6 +467,39 @@ bool Timeline::has_faults() const {
 
 std::uint64_t Timeline::done_by(std::size_t step) const {
   return sim::done_by(steps_[step].injection, kernel_);
+}
+
+std::string Timeline::why_unfinished(std::size_t step) const {
+  const State& state = steps_[step];
+  if (state.obstacles.empty() || !state.injection.open_orders) return {};
+  const Step& what = schedule_.timeline[step];
+  const FaultTraits order = traits_of(what);
+  for (const NodeId node : state.injection.open_orders()) {
+    const std::optional<std::string>& first = state.obstacles.at(node);
+    if (!first) continue;
+    std::string why = obstacle_to_order(order, node, {schedule_, kernel_, world_}).value_or("");
+    if (why.empty()) {
+      why =
+          "nothing stands in its way now, but " + how_order_lapses(order, node, state.due, world_);
+      if (!first->empty()) why += "; when it was given, " + *first;
+    }
+    return name_of_order(order, node) + " has begun but not finished: " + why;
+  }
+  return {};
+}
+
+bool Timeline::has_due_order() const {
+  for (std::size_t step = 0; step < steps_.size(); ++step) {
+    const auto* const inject = std::get_if<action::Inject>(&schedule_.timeline[step].action);
+    if (!steps_[step].injection.open_orders || inject == nullptr || inject->may_miss) continue;
+    const FaultTraits order = traits_of(*inject);
+    for (const NodeId node : steps_[step].injection.open_orders()) {
+      if (order.removes_member &&
+          obstacle_to_order(order, node, {schedule_, kernel_, world_}) == "")
+        return true;
+    }
+  }
+  return false;
 }
 
 bool Timeline::stuck(MonotonicTime now, Duration patience) const {

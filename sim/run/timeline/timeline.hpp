@@ -17,6 +17,8 @@
 //    whichever is first. Only a fault that touched something is in force.
 // 4. Nobody waits for the `when` of a fault that may miss, unless the next step does. Its end comes
 //    for it, too, while it waits: then it has missed.
+// 5. A step sees all that the timeline does at its instant before it: the earlier steps, the ends
+//    of faults, and the processes that those start.
 #pragma once
 
 #include <cstdint>
@@ -79,6 +81,11 @@ class Timeline final : public Agenda {
   void read_replica(const std::string& label, NodeId node, const Key& key, Duration pause);
   // What the fault of that step has done so far; 0 of one that touched nothing.
   [[nodiscard]] std::uint64_t done_by(std::size_t step) const;
+  // For a step whose order the cluster has not carried out: what it waits for, as a clause. Empty
+  // for any other step.
+  [[nodiscard]] std::string why_unfinished(std::size_t step) const;
+  // Whether the cluster could carry out a `leave` or `remove` that must not miss, and has not yet.
+  [[nodiscard]] bool has_due_order() const;
   // Steps that have not fired, in order.
   [[nodiscard]] std::vector<std::size_t> unfired() const;
   // The chain has waited for a fact for longer than `patience`, and nothing else is to come.
@@ -95,6 +102,9 @@ class Timeline final : public Agenda {
   struct State {
     Phase phase = Phase::unreached;
     MonotonicTime reached{};
+    MonotonicTime due{};       // when it fires, or has fired
+    MonotonicTime expires{};   // while it lasts
+    bool has_yielded = false;  // to the other events of the instant at which it is due
     Events::Wait wait{};
     std::size_t operations_left = 0;  // of a workload, one for each that is yet to begin, too
     std::optional<Load> load{};       // of a workload, once it has fired
@@ -110,6 +120,8 @@ class Timeline final : public Agenda {
     std::deque<Act> acts{};
     std::size_t acts_planned = 0;
     MonotonicTime last_invoked{};  // of its operations that have ended
+    // For each node that its order is about: obstacle_to_order, when the order was given.
+    std::map<NodeId, std::optional<std::string>> obstacles{};
   };
 
   void reach(std::size_t step);
@@ -117,6 +129,7 @@ class Timeline final : public Agenda {
   [[nodiscard]] bool is_spare(std::size_t step) const;
   void schedule(std::size_t step, MonotonicTime at);
   void check_quiet(std::size_t step, Duration length);
+  [[nodiscard]] bool must_yield(std::size_t step) const;
   void fire(std::size_t step);
   void operate(std::size_t step, const action::Operate& operate);
   void begin_load(std::size_t step, const action::Workload& workload);
@@ -153,8 +166,10 @@ class Timeline final : public Agenda {
   // What a fault that ends does again and again while it lasts is not waited for.
   std::uint64_t awaited_ = 0;
   std::size_t completed_ = 0;
-  std::size_t spare_ = 0;  // steps that wait, and that nobody waits for
+  std::size_t spare_ = 0;                  // steps that wait, and that nobody waits for
+  std::optional<MonotonicTime> last_end_;  // of a fault
   bool has_given_up_ = false;
+  bool has_injected_ = false;  // a fault that may start processes
   std::uint64_t operations_open_ = 0;
   std::vector<Diagnosis> unmet_;
   Diagnosis first_excused_;

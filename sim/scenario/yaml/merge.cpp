@@ -205,7 +205,14 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
                                 problems);
     return;
   }
-  problems.add(mark, "no step has the label `" + path[1] + "`", known_hint(path[1], known));
+  // Only a whole step is appended, so that a misspelled label does not become a new step.
+  if (path.size() > 2 || !value.is_map() || std::ranges::none_of(value.entries, is_action)) {
+    problems.add(mark, "no step has the label `" + path[1] + "`", known_hint(path[1], known));
+    return;
+  }
+  value.set("label", make_scalar(path[1], mark));
+  file = merge(file, make_map("timeline", mark, make_list({std::move(value)}, mark)), vocabulary,
+               problems);
 }
 
 // Names and maps of one name each, as maps of one name each.

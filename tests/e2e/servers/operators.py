@@ -97,6 +97,13 @@ class Signals(Deployed):
                 f"at: 1s, signal: {{ target: node-1, signal: {first} }}, for: 2s", "at: 2s, signal: node-1, for: 4s", LATER))
             self.assertEqual([round(each) for each in seconds(report, "started a")], [0, 6])
 
+    def test_a_step_finds_the_program_that_the_step_before_has_started(self):
+        for before, trigger in (("restart: node-1", ""), ("stop: node-1, for: 1s", "when: { ended: first }, "),
+                                ("signal: node-1, for: 1s", "when: { ended: first }, ")):
+            for second in "signal: { target: node-1, signal: STOP }, for: 1s", "stop: node-1, for: 1s":
+                for seed in range(1, 4):
+                    self.passing(f"seed: {seed}\n" + one() + steps(f"label: first, at: 1s, {before}", trigger + second, LATER))
+
     def test_an_ignored_signal_does_not_excuse_a_later_failure(self):
         for delay, broken in (3, set()), (10, {"programs-behave"}):
             self.files = {"script.sh": f"mkdir /tmp/once || exec sleep 999; trap '' INT; sleep {delay}; exit 1"}

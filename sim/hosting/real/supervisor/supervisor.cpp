@@ -144,6 +144,13 @@ void Supervisor::start_services() {
     if (!start(name)) return;
   }
   launched_(false);
+  for (const EarlySignal& each : std::exchange(early_signals_, {}))
+    (void)signal(each.process, each.signal, each.step);
+}
+
+bool Supervisor::is_about_to_start(const std::string& process) const {
+  return services_.empty() && stops_ == 0 && !commands().empty() &&
+         (process.empty() || commands().contains(process));
 }
 
 bool Supervisor::start(const std::string& name) {
@@ -162,6 +169,7 @@ void Supervisor::forget() {
     errand->is_over = true;
   }
   services_.clear();
+  early_signals_.clear();
   setup_problem_.clear();
   leading_group_ = stops_ = 0;
 }
@@ -322,12 +330,17 @@ void Supervisor::abort(const std::shared_ptr<Errand>& errand) {
 }
 
 bool Supervisor::is_running(const std::string& process) const {
+  if (is_about_to_start(process)) return true;
   return std::ranges::any_of(services_, [&process](const auto& each) {
     return each.second.pid != 0 && (process.empty() || each.first == process);
   });
 }
 
 bool Supervisor::signal(const std::string& process, const std::string& signal, std::uint64_t step) {
+  if (is_about_to_start(process)) {
+    early_signals_.push_back({process, signal, step});
+    return true;
+  }
   const int number = supervising::signal_named(signal);
   bool is_sent = false;
   for (auto& [name, service] : services_) {
@@ -346,6 +359,7 @@ bool Supervisor::signal(const std::string& process, const std::string& signal, s
 }
 
 void Supervisor::revive(std::uint64_t step) {
+  std::erase_if(early_signals_, [step](const EarlySignal& each) { return each.step == step; });
   node_.after(0ns, [this, step] {
     for (auto& [name, service] : services_) {
       const auto sent = std::ranges::find(service.signals, step, &Signal::step);

@@ -73,6 +73,12 @@ class Supervisor final : public Operable {
 
     [[nodiscard]] bool is_suspended() const;
   };
+  // It was sent while the machine was starting, and waits for the processes.
+  struct EarlySignal {
+    std::string process;
+    std::string signal;
+    std::uint64_t step = 0;
+  };
   struct Running {
     std::shared_ptr<Errand> errand;
     std::function<void()> done;
@@ -81,6 +87,7 @@ class Supervisor final : public Operable {
   void prepare_disk(std::size_t command);
   void finish_preparing();
   void start_services();
+  [[nodiscard]] bool is_about_to_start(const std::string& process) const;
   [[nodiscard]] bool start(const std::string& name);
   [[nodiscard]] std::map<std::string, std::string> commands() const;
   void on_service_exit(const std::string& name, int status);
@@ -94,6 +101,7 @@ class Supervisor final : public Operable {
   const std::function<Stage()> readiness_;
   std::function<void(bool)> launched_;
   std::map<std::string, Service> services_;
+  std::vector<EarlySignal> early_signals_;
   std::map<int, Running> errands_;               // by process id
   std::vector<std::shared_ptr<Errand>> queued_;  // not started yet
   Nanoseconds preparing_since_ = 0;

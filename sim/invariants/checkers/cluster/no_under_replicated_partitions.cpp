@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <utility>
 
 #include "sim/invariants/evidence.hpp"
 
@@ -13,9 +14,10 @@ constexpr Duration kMoveTime = 10min;
 
 class NoUnderReplicatedPartitions final : public Invariant {
  public:
-  NoUnderReplicatedPartitions()
+  explicit NoUnderReplicatedPartitions(const Params& params)
       : Invariant(fact_set<fact::MembersApplied, fact::MapApplied, fact::BecameLeader,
-                           fact::Committed, fact::RebalanceRefused>()) {}
+                           fact::Committed, fact::RebalanceRefused>()),
+        skips_stranded_(params.get<bool>("skip_stranded")) {}
 
   void after(const FactEvent& event, const World& world) override {
     if (std::holds_alternative<fact::RebalanceRefused>(event.fact)) {
@@ -52,6 +54,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
     PartitionId worst;
     std::size_t fewest = wanted;
     for (std::uint32_t p = 0; p < world.partition_count(); ++p) {
+      if (skips_stranded_ && is_stranded(world, PartitionId(p))) continue;
       count_judgement();
       const std::size_t owners = member_owners(world, PartitionId(p)).size();
       if (owners >= wanted) continue;
@@ -60,6 +63,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
       fewest = owners;
       worst = PartitionId(p);
     }
+    lacked_ = "every partition was waiting for its owners";
     if (lacking != 0) tell(world, at, event, {lacking, wanted}, worst);
   }
 
@@ -84,6 +88,19 @@ class NoUnderReplicatedPartitions final : public Invariant {
       if (world.node(owner).member) out.push_back(owner);
     }
     return out;
+  }
+
+  static bool is_stranded(const World& world, PartitionId partition) {
+    const auto is_out = [&world](NodeId id) {
+      return !world.node(id).member && !world.node(id).up;
+    };
+    auto out = std::ranges::count_if(world.map().owners_of(partition), is_out);
+    // Without a leader, writes still need a quorum of the owners from before the move.
+    const Move* const move = world.map().move_of(partition);
+    if (move != nullptr && move->is_switched && !move->from.is_none() && !world.has_primaries())
+      out += is_out(move->from) ? 1 : 0;
+    return std::cmp_greater_equal(2 * out, world.copies_wanted()) ||
+           (out != 0 && world.has_primaries() && !world.is_led(partition));
   }
 
   // Why nobody could be asked for a map, or may still be making one; empty when nothing is.
@@ -138,6 +155,7 @@ class NoUnderReplicatedPartitions final : public Invariant {
                           .take()});
   }
 
+  bool skips_stranded_;
   std::vector<fact::MemberInfo> members_;  // the newest
   Epoch epoch_;
   Term settled_;          // the last in which a leader has committed: only then may it make a map
@@ -160,7 +178,10 @@ class NoUnderReplicatedPartitions final : public Invariant {
                 "  - { crash: node-3 }\n"
                 "check: [no-under-replicated-partitions]",
      .blind_spot = "whether the owners are up or hold any data; durable-copies checks the data"},
-    true);
+    true,
+    {param_spec("skip_stranded", ParamType::flag, "false",
+                "skip a partition that may have to wait for owners that are down and out of the "
+                "cluster: they are half of its owners or more, or it has no leader")});
 
 }  // namespace
 

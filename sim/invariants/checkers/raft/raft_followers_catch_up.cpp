@@ -38,6 +38,11 @@ class RaftFollowersCatchUp final : public Invariant {
         count_judgement();
         continue;
       }
+      // The leader sends nothing to a member whose removal it has appended.
+      if (!world.voters().has_majority([&world](NodeId id) { return world.node(id).up; })) {
+        lacked_ = "no majority of the leader's voters was up at the end";
+        continue;
+      }
       // It may still be on its way.
       const MonotonicTime since = std::max({behind_since(node.applied), node.started, disturbed_});
       if (at - since < kCatchUpTime) {

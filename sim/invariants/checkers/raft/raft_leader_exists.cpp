@@ -34,6 +34,9 @@ class RaftLeaderExists final : public Invariant {
       if (world.node(member.node).up) up.push_back({member.node, server});
     }
     if (up.size() * 2 <= world.members().size()) return;
+    // A voter may have died just as the leader appended a configuration that needs it.
+    const auto is_up = [&world](NodeId node) { return world.node(node).up; };
+    if (!world.leader().is_none() && !world.voters().has_majority(is_up)) return;
     count_judgement();
     const Peer* leader = nullptr;
     const Peer* newest = nullptr;  // who has seen the highest term
@@ -58,7 +61,7 @@ class RaftLeaderExists final : public Invariant {
 
   [[nodiscard]] bool needs_leader() const override { return true; }
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no majority of the members was up at the end";
+    return "no majority of the members, or of the leader's voters, was up at the end";
   }
 
  private:
