@@ -97,7 +97,7 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
-    write_fates)
+    procedures write_fates fault_ends)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin
     COMMAND python3 -B ${here}/e2e/cluster/${subject}.py ${rejoin})
 endforeach()
@@ -113,6 +113,12 @@ rejoin_test("e2e/cluster: the causes of random failures" TIER extended TARGETS r
   COMMAND python3 -B ${here}/e2e/cluster/random_causes.py ${rejoin})
 rejoin_test("oracles/metamorphic: commands and their outputs agree" TIER default TARGETS rejoin
   COMMAND python3 -B ${here}/oracles/metamorphic/commands.py ${rejoin})
+rejoin_test("oracles/procedures: the oracle tells good histories from bad ones" TIER default
+  COMMAND python3 -B ${here}/oracles/procedures/self_test.py)
+rejoin_test("oracles/procedures: reports on generated timelines agree with the oracle" TIER default
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 1..400)
+rejoin_test("oracles/procedures: reports on thousands of timelines agree with it" TIER nightly
+  TARGETS rejoin COMMAND python3 -B ${here}/oracles/procedures/run.py ${rejoin} --seeds 401..6000)
 rejoin_test("e2e/released: files of the last release still open, and its failures still fail" TIER default
   TARGETS rejoin PACKAGES git COMMAND python3 -B ${here}/e2e/released/released.py ${rejoin})
 foreach(subject racing whole_cost)

@@ -95,9 +95,9 @@ class Remove(Case):
         steps = scenario("at: 5s, crash: node-3", "when: { removed: node-3 }, remove: node-3", "at: 35s, restart: node-3", END)
         self.assertEqual(states(self.passing(steps, COPIES, "membership.remove-after=0s"))["node-3"], "offline")
 
-    def test_without_a_majority_it_has_no_effect(self):
+    def test_without_a_majority_it_cannot_finish(self):
         steps = scenario("at: 5s, crash: [node-2, node-3]", "after: 2s, remove: { target: node-3, timeout: 5s }")
-        self.assertEqual(self.report(steps, "check=[raft-election-safety]")["verdict"], "vacuous")
+        self.assertEqual(self.report(steps, "check=[raft-election-safety]")["verdict"], "unknown")
 
     def test_remove_true_still_drops_an_inherited_step(self):
         base = self.file(scenario("label: out, at: 5s, remove: node-3", "label: also, at: 6s, remove: node-2", END))

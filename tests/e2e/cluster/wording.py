@@ -129,7 +129,7 @@ class Words(Case):
 cluster: { nodes: 3, partitions: 1 }
 membership: { remove-after: never }
 replicate: primary
-timeline: [{ at: 1s, write: key-1..key-5 }, { at: 5s, restart: nodes }, { promote: node-1 }]
+timeline: [{ at: 1s, write: key-1..key-5 }, { at: 5s, crash: node-1 }, { promote: node-1 }]
 """)
         text = said("run", file)
         self.assertIn("found nothing to act on", text)
