@@ -15,6 +15,7 @@ timeline:
   - { label: direct, at: 10s, wait: true }
   - { label: grow, at: 10s, wait: true }
   - { label: tidy, after: 10s, wait: true }
+  - { label: undo, wait: true }
   - { label: look, at: 50s, read: { keys: key-1..key-20, clients: 3 } }
   - { label: later, wait: true }
 nemesis: { mode: bounded, from: 4s, until: 40s, preset: all }
@@ -23,7 +24,7 @@ check:
   - applied-exactly-once
   - membership-agrees
   - no-duplicate-nodes
-  - no-under-replicated-partitions
+  - no-under-replicated-partitions: { skip-stranded: true }
   - one-map-an-epoch
   - raft-acknowledged-entries-survive
   - raft-election-safety
@@ -67,8 +68,8 @@ features:
       raft.trailing-entries: { pick: [0, 2] }
       raft.snapshot-chunk: { pick: [200B, 1KiB] }
       store.snapshot-log: 2KiB
-  cluster.nodes: [3, 4, 5, 6]
-  cluster.replication: [3, 3, 3, 3, 2, 5]
+  cluster.nodes: [3, 4, 5, 6, 3, 4, 5, 6, 1, 2]
+  cluster.replication: [3, 3, 3, 3, 3, 3, 2, 2, 5, 1]
   cluster.placement: any
   cluster.rebalance: [immediate, staged]
   zones:
@@ -128,15 +129,36 @@ features:
     none: {}
     grow:
       cluster.initial-members: 3
-      timeline.grow: { at: { pick: 2s..20s }, join: node-4 }
+      timeline.grow: { at: { pick: 2s..20s }, join: node-4, may-miss: true }
       timeline.tidy: { after: { pick: 1s..20s }, cleanup: nodes }
     shrink: { nemesis.faults.leave: {}, nemesis.faults.join: {} }
     replace: { nemesis.faults.remove: {} }
-    # A node stays dead. A partition with a leader may then have to wait for an operator.
+    # Partitions move back to former owners, which may still have their old copies.
+    grow-and-shrink:
+      cluster.initial-members: 3
+      timeline.grow: { at: { pick: 2s..15s }, join: node-4, may-miss: true }
+      timeline.tidy: { after: { pick: 1s..15s }, cleanup: { pick: [nodes, node-1, node-4] }, may-miss: true }
+      timeline.undo: { after: { pick: 1ms..10s }, leave: { target: node-4, timeout: 20s }, may-miss: true }
+    # Nodes stay dead. Partitions that need them are then unavailable, and are not expected to recover.
     abandon:
-      replicate: quorum
-      cluster.replication: 3
+      timeline.grow: { at: { pick: 20s..40s }, crash: node-2, may-miss: true, if-tolerated: true }
+      limits.must-recover: none
+    abandon-two:
       timeline.grow: { at: { pick: 20s..40s }, crash: node-3, may-miss: true, if-tolerated: true }
+      timeline.tidy: { after: { pick: 0s..10s }, crash: node-5, may-miss: true, if-tolerated: true }
+      limits.must-recover: none
+    # An operator takes the dead node out of the cluster.
+    bury:
+      timeline.grow: { at: { pick: 20s..40s }, crash: node-3, may-miss: true, if-tolerated: true }
+      timeline.tidy: { after: { pick: 1s..10s }, remove: { target: node-3, timeout: 1m }, may-miss: true }
+      limits.must-recover: none
+    switch-over:
+      timeline.grow: { at: { pick: 4s..20s }, promote: random, may-miss: true }
+      timeline.tidy: { after: { pick: 1ms..10s }, promote: random, may-miss: true }
+      timeline.undo: { after: { pick: 1ms..10s }, promote: node-1, may-miss: true }
+    fail-over:
+      timeline.grow: { at: { pick: 20s..40s }, crash: node-1, may-miss: true, if-tolerated: true }
+      timeline.tidy: { after: { pick: 1s..10s }, promote: node-2, may-miss: true }
       limits.must-recover: none
     upgrade: { nemesis.faults.upgrade: { every: 3s..10s } }
 
@@ -148,6 +170,7 @@ knobs:
   membership.interval: [1s]
   membership.concurrent-checks: [true]
   membership.every-member-checks: [true]
+  raft.check-quorum: [false]
   raft.learners: [false]
   raft.entries-per-append: [1]
   raft.bytes-in-flight: [256B]
@@ -186,9 +209,6 @@ knobs:
     build-rate: [20]
     push-pull: [3s]
     min-in-sync: [2]
-    # With `diverged: stop` or `failover: none`, only an operator could make the cluster recover.
-    diverged: [truncate, copy]
-    failover: [auto, in-sync, longest-log]
     lag: [3s]
     poll: [500ms, 5s]
     node-timeout: [1s]
