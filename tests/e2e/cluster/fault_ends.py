@@ -4,7 +4,6 @@ Each fault that can end is injected with severe parameters under a load of large
 kind of replication, and is ended in each way. The run is compared with the same run without it.
 """
 
-import json
 import os
 import re
 import unittest
@@ -136,7 +135,7 @@ class FaultEnds(Case):
     def run_all(self, texts):
         texts = sorted(set(texts))
         with ThreadPoolExecutor(os.cpu_count()) as pool:
-            return dict(zip(texts, pool.map(self.report, texts)))
+            return dict(zip(texts, pool.map(self.report, texts), strict=True))
 
     def test_a_probe_soon_after_a_fault_is_as_fast_as_without_it(self):
         cases = {}
