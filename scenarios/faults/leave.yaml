@@ -9,6 +9,6 @@ timeline:
   - { label: leave, at: 5s, leave: leader }
   - { label: exited, when: { halted: any } }
   - { label: kept, when: { quiet: 2s }, read: { keys: key-1..key-10 }, expect: value }
-check: [acknowledged-writes-survive, one-map-an-epoch, raft-election-safety, rebalance-finishes]
+check: [departures-are-final, acknowledged-writes-survive, one-map-an-epoch, raft-election-safety, rebalance-finishes]
 expect:
   metrics: { members-removed: { equals: 1 }, lost-writes: { equals: 0 } }
