@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "sim/faults/fault.hpp"
@@ -134,6 +135,13 @@ class Future {
  public:
   Future(const Touched& touched, const std::vector<const Log*>& runs) {
     for (const Address host : touched.hosts) known_[host] = kStrike;
+    // A host that sends to a new address has heard of it, if only by resolving a host name.
+    for (const Log* const run : runs) {
+      for (const Sent& message : run->sent) {
+        if (is_new(message.to) && message.at >= kStrike && message.at < known_at(message.from))
+          known_[message.from] = message.at;
+      }
+    }
     for (bool grown = true; grown;) {
       grown = false;
       for (const Log* const run : runs) {
@@ -235,13 +243,14 @@ constexpr std::string_view kLossySea = R"(
 )";
 
 // What else goes wrong, in both runs: on all links, on the mainland, and on the island, where a
-// crash shows what a disk has kept.
+// crash shows what a disk has kept. No step shares the instant of the strike, because it would wait
+// for a process that the strike starts.
 constexpr std::string_view kHostile = R"(
   - { label: rain, at: 4s, for: 20s, loss: { from: node-1, share: 5% } }
   - { label: echo, at: 5s, for: 18s, duplicate: { share: 10% } }
   - { label: noise, at: 7s, for: 19s, corrupt: { from: node-2, share: 3% } }
   - { label: storm, at: 9s, for: 14s, weather: { from: client-3, share: 40%, slot: 500ms } }
-  - { label: late, at: 12s, for: 6s, slow-link: { from: node-2, extra: 1ms..30ms } }
+  - { label: late, at: 12001ms, for: 6s, slow-link: { from: node-2, extra: 1ms..30ms } }
   - { label: shuffle, at: 13s, for: 12s, reorder: { from: node-3, share: 30% } }
   - { label: more-rain, at: 14s, for: 4s, loss: { from: node-2, share: 20% } }
   - { label: slow, at: 15s, for: 9s, slow-disk: { target: node-1, factor: 3 } }
@@ -380,26 +389,30 @@ const std::vector<Case>& cases() {
 }
 
 void check_class(FaultClass of) {
-  std::map<bool, std::unique_ptr<Log>> calm;  // by sea: without the fault it is one run
+  std::map<std::pair<bool, bool>, std::unique_ptr<Log>> calm;  // by sea and by try timeout
   for (const Case& each : cases()) {
     const FaultSpec* const spec = Faults::find(each.fault);
     REQUIRE(spec != nullptr);
     if (spec->kind != of) continue;
     CAPTURE(each.fault);
-    const Schedule with =
+    Schedule with =
         read(std::string(kWorld) + std::string(each.lossy_sea ? kLossySea : kSea) +
              "  - { label: it, at: 12s, " + std::string(each.step) + " }" + std::string(kHostile));
+    // A client whose tries time out resolves host names, and so hears of a move at once. Without
+    // such timeouts there are fewer messages to compare.
+    const bool moves = each.fault == "move";
+    if (moves) with.client.try_timeout = 2 * with.client.timeout;
     Log log;
     const RunRecord record = run_into(log, with);
     CHECK(record.injected.at(std::string(each.fault)) >= 1);
-    std::unique_ptr<Log>& log_without = calm[each.lossy_sea];
+    std::unique_ptr<Log>& log_without = calm[{each.lossy_sea, moves}];
     if (log_without == nullptr) {
       log_without = std::make_unique<Log>();
       (void)run_into(*log_without, without(with, "it"));
     }
     const Outside compared = check_outside(log, *log_without, each.touched);
-    CHECK(compared.before > 5'000);
-    CHECK(compared.after > 2'500);
+    CHECK(compared.before > (moves ? 4'000 : 5'000));
+    CHECK(compared.after > (moves ? 500 : 2'500));
   }
 }
 
