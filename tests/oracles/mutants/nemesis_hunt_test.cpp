@@ -87,6 +87,7 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   // weakens the search by more than that is told.
   const std::map<std::string, std::uint64_t> budgets = {
       {"cluster-apply-twice", 10},
+      {"cluster-drained-node-returns", 10},
       {"cluster-rebalance-lost", 10},
       {"delta-gap-ignored", 3},
       {"delta-id-survives-restart", 60},
