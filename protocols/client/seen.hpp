@@ -10,15 +10,15 @@
 
 namespace rejoin::client_detail {
 
-// What the last read of a key has shown.
+// The result of a client's last read of a key.
 struct Seen {
   VersionVector context;
   std::vector<RequestId> observed;
   Value state;  // of a replicated data type, as it was sent
 };
 
-// Whose writes an answer shows. Its values tell; of deletions, and of values that name nobody, its
-// node does.
+// Returns the writes that a reply shows. Each value names its write. For deletions, and for values
+// that name no write, this relies on the list that the node sent.
 [[nodiscard]] inline std::vector<RequestId> shown_by(const ClientReply& reply) {
   if (reply.result != ResultKind::value) return reply.observed;
   std::vector<RequestId> writers;
