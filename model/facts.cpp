@@ -35,7 +35,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Fact>> kFactNames = {
     "BecamePrimary",     "RecordRemoved",      "Asserted",
     "InSyncChanged",     "StateReached",       "LeaseHeld",
     "HintsRecovered",    "FullCopyBegun",      "PassScheduled",
-    "DiskHarmed",        "ClockChanged"};
+    "DiskHarmed",        "ClockChanged",       "HybridClockSet",
+    "EvictionProposed"};
 static_assert(!kFactNames.back().empty());
 
 // Whole, where a Describer shows the beginning of a text: it says whom a fault hit, and half a list

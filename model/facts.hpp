@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/audit_facts.hpp"
 #include "model/bit_set.hpp"
 #include "model/diagnosis.hpp"
 #include "model/fault_facts.hpp"
@@ -145,6 +146,9 @@ struct EntryAppended {
   std::uint64_t digest = 0;
   // Of a configuration that a leader appends; else empty. In no digest: it follows from the entry.
   std::vector<RaftServer> voters{};
+  // The two halves of `voters`, if that configuration is joint.
+  std::vector<NodeId> outgoing{};
+  std::vector<NodeId> incoming{};
   REJOIN_FIELDS(group, index, term, digest)
 };
 // `from` and all after it are gone.
@@ -367,6 +371,9 @@ struct RecordWritten {
   // Of what is stored now, the writes besides `origin`: siblings, or other parts of a merged value.
   std::vector<RequestId> others;
   std::uint32_t actors = 0;  // in its version vector; 0 where there is none
+  // Of the stored record, in the built-in store. In no digest, because they follow from the disk.
+  Version version{};
+  std::uint64_t size_bytes = 0;  // encoded; only in an audit
   REJOIN_FIELDS(partition, key, origin, deleted, erased, stored, replaced, cause, seq, others,
                 actors)
 };
@@ -486,34 +493,6 @@ struct Asserted {
   REJOIN_FIELDS(kind, message, must_be_hit, is_hit, holds)
 };
 
-// ---- Audits: see kAuditFacts -----------------------------------------------------------------
-// A replica's state, as of the entry of that term (or epoch) and index.
-struct StateReached {
-  enum class Of : std::uint8_t { cluster, configuration, partition };
-  Of of{};
-  std::uint32_t id = 0;  // of the group, or the partition
-  std::uint64_t term = 0;
-  std::uint64_t index = 0;
-  std::uint64_t digest = 0;  // of a partition: without its records, which other facts show
-  REJOIN_FIELDS(of, id, term, index, digest)
-};
-// The leader of that term would now answer a read without asking another server.
-struct LeaseHeld {
-  GroupId group;
-  Term term;
-  REJOIN_FIELDS(group, term)
-};
-struct HintsRecovered {
-  std::vector<std::uint64_t> seqs;  // ascending
-  REJOIN_FIELDS(seqs)
-};
-
-// A mechanism has set the timer of its next periodic pass.
-struct PassScheduled {
-  Duration after{};
-  REJOIN_FIELDS(after)
-};
-
 [[nodiscard]] std::uint64_t content_hash(const Key& key, RequestId origin);
 
 }  // namespace fact
@@ -535,7 +514,7 @@ using Fact = std::variant<
     fact::ClusterFounded, fact::DiskBackedUp, fact::DiskRestored, fact::BecamePrimary,
     fact::RecordRemoved, fact::Asserted, fact::InSyncChanged, fact::StateReached, fact::LeaseHeld,
     fact::HintsRecovered, fact::FullCopyBegun, fact::PassScheduled, fact::DiskHarmed,
-    fact::ClockChanged>;
+    fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>
@@ -562,11 +541,11 @@ template <class... T>
   return kKinds.contains(fact.index());
 }
 
-// Only checkers see these: no digest, trace or observer does. Nodes publish the first three only if
+// Only checkers see these: no digest, trace or observer does. Nodes publish most of them only if
 // a checker needs them.
 inline constexpr FactSet kAuditFacts =
     fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered, fact::PassScheduled,
-             fact::DiskHarmed, fact::ClockChanged>();
+             fact::DiskHarmed, fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed>();
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

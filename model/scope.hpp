@@ -27,7 +27,26 @@ struct VerdictScope {
   Gaps uncovered{};
   Gaps excused{};  // by the code of the excuse
 
+  // By invariant: the number of runs that tested it, that did so after a fault had taken effect,
+  // and that listed it in `check`.
+  using Runs = std::map<std::string, std::uint64_t>;
+  Runs checked{};
+  Runs checked_after_fault{};
+  Runs listed{};
+  std::uint64_t counted_runs = 0;    // those that older versions stored are not among them
+  std::uint64_t faulted_runs = 0;    // a fault took effect
+  std::uint64_t periodic_runs = 0;   // a periodic pass was scheduled
+  std::uint64_t runs_with_pass = 0;  // a periodic pass ran
+
   void add(const VerdictScope& later) {
+    for (const auto runs :
+         {&VerdictScope::checked, &VerdictScope::checked_after_fault, &VerdictScope::listed}) {
+      for (const auto& [name, count] : later.*runs) (this->*runs)[name] += count;
+    }
+    counted_runs += later.counted_runs;
+    faulted_runs += later.faulted_runs;
+    periodic_runs += later.periodic_runs;
+    runs_with_pass += later.runs_with_pass;
     for (const auto gaps : {&VerdictScope::withdrawn, &VerdictScope::undecided,
                             &VerdictScope::uncovered, &VerdictScope::excused}) {
       for (const auto& [name, gap] : later.*gaps) {
@@ -39,7 +58,8 @@ struct VerdictScope {
     }
   }
   friend bool operator==(const VerdictScope&, const VerdictScope&) = default;
-  REJOIN_FIELDS(withdrawn, undecided, uncovered, excused)
+  REJOIN_FIELDS(withdrawn, undecided, uncovered, excused, checked, checked_after_fault, listed,
+                counted_runs, faulted_runs, periodic_runs, runs_with_pass)
 };
 
 }  // namespace rejoin

@@ -168,7 +168,9 @@ struct Store::Impl {
                                 .cause = cause,
                                 .seq = seq,
                                 .others = origins_of(rules, record),
-                                .actors = actors_of(record)};
+                                .actors = actors_of(record),
+                                .version = record.version,
+                                .size_bytes = bus.is_audited() ? full_size(encode(record)) : 0};
     if (before) {
       // The newest that is there no more.
       for (const RequestId origin : origins_of(rules, *before)) {

@@ -2,6 +2,11 @@
 
 namespace rejoin::sim {
 
+bool Aftermath::is_requested(std::string_view invariant) const {
+  return schedule == nullptr || std::ranges::count(schedule->check, invariant) != 0 ||
+         std::ranges::count(schedule->expect.violates, invariant) != 0;
+}
+
 void Invariant::finish(const World& world, FactTime end, const Excuse* excuse) {
   final_event_ = end.event;
   final_excuse_ = excuse;

@@ -29,6 +29,7 @@
 #include "model/params.hpp"
 #include "model/registry.hpp"
 #include "model/run_record.hpp"
+#include "model/schedule.hpp"
 #include "sim/invariants/codes.hpp"
 #include "sim/invariants/excuses.hpp"
 #include "sim/invariants/world.hpp"
@@ -80,6 +81,7 @@ struct Finding {
   const Excuse* excuse = nullptr;  // one that the checker has verified
 };
 
+class Machines;       // sim/invariants/machines.hpp
 struct ReplicaReads;  // sim/invariants/replica_reads.hpp
 
 // What invariants must know of a run, mostly of its end, and no fact tells.
@@ -102,6 +104,11 @@ struct Aftermath {
   Duration election{};      // the longest election timeout
   std::function<bool()> has_faults{};  // whether any that lasts is in force, apart from crashes
   const ReplicaReads* replica_reads = nullptr;  // null unless the replicas were read at the end
+  const Schedule* schedule = nullptr;           // null without a run, as for an imported history
+  const Machines* machines = nullptr;           // likewise
+
+  // Whether the user asked for the invariant. Otherwise it runs as a guarantee or an audit.
+  [[nodiscard]] bool is_requested(std::string_view invariant) const;
 
   // With a periodic sync: when the node's unsynced changes have to be on its disk.
   [[nodiscard]] MonotonicTime sync_deadline(const ShadowNode& node) const {
@@ -230,6 +237,7 @@ struct InvariantTraits {
   bool needs_no_recovery = false;  // its violations at the end count even in an unsettled run
   bool survives_twin = false;      // as a guarantee, although a twin takes writes
   bool is_implicit = false;  // reports name it only if it is violated, or if the file names it
+  bool is_main = false;  // users choose a system for it, so the report of a search has a row for it
 };
 
 struct InvariantSpec {

@@ -99,6 +99,7 @@ class Runner final : public KernelListener {
         last_phase_(view_, kernel_, timeline_, aftermath_) {
     observers_.add(last_phase_);
     aftermath_.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); };
+    aftermath_.schedule = &schedule;
     aftermath_.rebalance_delay = schedule.node.partitioning.rebalance_delay;
     for (const auto& [node, capacity] : schedule.cluster.capacities) {
       if (capacity == 0) aftermath_.without_data.push_back(node);

@@ -384,13 +384,16 @@ const std::vector<Field>& fields() {
             "Also check the internal promises of the built-in protocols, each at the moment when "
             "it is made",
             {.traits = Field::kBuiltinNode | Field::kOfWorkload | Field::kNeverReset}),
+      FIELD("limits.spot-reads", limits.spot_reads,
+            "The last client reads at a replica just after each repair that it reports, and reads "
+            "deleted keys after their tombstones are collected",
+            {.traits = Field::kOfWorkload | Field::kNeverReset}),
       FIELD("limits.virtual-time", limits.virtual_time, "Maximum simulated time", kPositive),
       FIELD("limits.events", limits.events, "Maximum number of events", kPositive),
       FIELD("limits.settle", limits.settle,
             "Maximum wait after the last step for the cluster to become quiet", kPositive),
       FIELD("limits.settle-quiet", limits.settle_quiet,
-            "Time without changes or pending work after which the recovery phase ends",
-            kPositive),
+            "Time without changes or pending work after which the recovery phase ends", kPositive),
       FIELD("limits.patience", limits.patience, "Maximum wait of a step for its `when` event",
             kPositive),
   };

@@ -1,0 +1,54 @@
+// The facts that nodes publish only for checkers. See kAuditFacts in facts.hpp.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "model/fields.hpp"
+#include "model/ids.hpp"
+#include "model/record.hpp"
+#include "model/time.hpp"
+
+namespace rejoin::fact {
+
+// A replica's state, as of the entry of that term (or epoch) and index.
+struct StateReached {
+  enum class Of : std::uint8_t { cluster, configuration, partition };
+  Of of{};
+  std::uint32_t id = 0;  // of the group, or the partition
+  std::uint64_t term = 0;
+  std::uint64_t index = 0;
+  std::uint64_t digest = 0;  // of a partition: without its records, which other facts show
+  REJOIN_FIELDS(of, id, term, index, digest)
+};
+// The leader of that term would now answer a read without asking another server.
+struct LeaseHeld {
+  GroupId group;
+  Term term;
+  REJOIN_FIELDS(group, term)
+};
+struct HintsRecovered {
+  std::vector<std::uint64_t> seqs;  // ascending
+  REJOIN_FIELDS(seqs)
+};
+
+// A mechanism has set the timer of its next periodic pass.
+struct PassScheduled {
+  Duration after{};
+  REJOIN_FIELDS(after)
+};
+
+// The node has stamped a write with this version, or has restored its hybrid clock to it.
+struct HybridClockSet {
+  Version version;
+  bool is_restored = false;
+  REJOIN_FIELDS(version, is_restored)
+};
+
+// The publishing leader proposes to remove a member that its failure detector considers down.
+struct EvictionProposed {
+  NodeId node;
+  REJOIN_FIELDS(node)
+};
+
+}  // namespace rejoin::fact
