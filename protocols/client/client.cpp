@@ -45,9 +45,10 @@ struct Open {
   std::uint64_t unavailable = 0;  // refusals since then
   bool refused_ever = false;
   std::optional<Address> asked;  // by the latest try
-  WallTime issued{};             // of the first try
-  bool is_backing_off = false;   // the timer of the try starts the next one
-  VersionVector context;         // of a change
+  std::vector<Address> tried{};
+  WallTime issued{};            // of the first try
+  bool is_backing_off = false;  // the timer of the try starts the next one
+  VersionVector context;        // of a change
 };
 
 }  // namespace
@@ -281,6 +282,7 @@ void Client::Impl::send_try(std::optional<Address> target) {
   open->is_backing_off = false;
   env.arm(kTry, env.now() + options.try_timeout);
   if (!target) return;
+  open->tried.push_back(*target);
   const Operation& operation = open->operation;
   const bool is_dated =
       changes_key(sends()) && (options.timestamps == Timestamps::client ||
@@ -534,6 +536,10 @@ void Client::expect_leaders() {
 
 void Client::resolve_names_with(std::function<Address(NodeId)> resolve) {
   impl_->resolve_name = std::move(resolve);
+}
+
+std::vector<Address> Client::tried() const {
+  return impl_->open ? impl_->open->tried : std::vector<Address>();
 }
 
 void Client::submit(OperationRequest request) {

@@ -63,6 +63,8 @@ class Client final : public Process {
   // another node.
   void resolve_names_with(std::function<Address(NodeId)> resolve);
   void submit(OperationRequest request);
+  // The target of each try of the open operation, also while the client reports its end.
+  [[nodiscard]] std::vector<Address> tried() const;
 
   void start() override;
   void on_message(Address from, ByteView frame) override;

@@ -203,6 +203,7 @@ Version Coordinator::Impl::next_version(const ClientRequest& request) {
       next.timestamp = known.timestamp;
       next.logical = known.logical + 1;
     }
+    if (bus.is_audited()) bus.publish(fact::HybridClockSet{.version = next});
     bus.audit(next > seen && next > store.newest(),
               "a hybrid clock is ahead of all that it has seen");
   }

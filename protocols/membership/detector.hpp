@@ -90,6 +90,11 @@ struct DetectorSpec {
   std::uint64_t pair_bytes = 0;  // memory that each member needs for each other one
   // Every member finds each dead one, and their views come to agree. `limits.audit` checks this.
   bool has_converging_views = false;
+  // The longest time in which a healthy leader finds all silent members of a cluster of that size,
+  // apart from very unlikely draws. Null means that there is no bound.
+  Duration (*detection_time)(const MembershipOptions& options, const Params& params,
+                             std::uint32_t nodes) = nullptr;
+  bool counts_failures = false;  // a member is down exactly after `failures` failed checks in a row
 };
 
 using Detectors = Registry<DetectorSpec>;

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "model/mutant.hpp"
 #include "protocols/membership/internal.hpp"
 #include "protocols/membership/membership.hpp"
 #include "protocols/node/sending.hpp"
@@ -83,7 +84,9 @@ void Membership::review_health(NodeId node, bool healthy) {
   std::uint32_t failures = 0;
   if (cluster_.state().find(node) != nullptr) {  // else it was removed while it was checked
     Watched& member = watched(node);
-    failures = member.failures = healthy ? 0 : member.failures + 1;
+    if (!healthy || !MUTANT("cluster-failures-never-reset"))
+      member.failures = healthy ? 0 : member.failures + 1;
+    failures = healthy ? 0 : member.failures;
     member.detector->on_check({.at = env_.now(), .healthy = healthy, .failures = failures});
     set_down(node, member.detector->suspects());
   }

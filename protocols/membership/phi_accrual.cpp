@@ -228,6 +228,15 @@ std::string refuses(const MembershipOptions& /*options*/, const Params& params) 
   return {};
 }
 
+// The mean gap is at most two intervals, and phi reaches the threshold after threshold * ln 10 of
+// them. A normal distribution has no such limit on its gaps.
+Duration detection_time(const MembershipOptions& options, const Params& params,
+                        std::uint32_t nodes) {
+  if (params.get<std::string>("distribution") == "normal") return kNoCap;
+  return (5 * params.get<std::int64_t>("threshold") + nodes) * options.interval +
+         params.get<Duration>("acceptable_pause");
+}
+
 [[maybe_unused]] const bool registered = Detectors::add(
     {.name = "phi-accrual",
      .help = "each member learns how far apart the heartbeats of the others arrive, and declares "
@@ -257,7 +266,8 @@ std::string refuses(const MembershipOptions& /*options*/, const Params& params) 
                 "ready-needs-map-members"},
      .refuses = &refuses,
      .pair_bytes = 512,
-     .has_converging_views = true});
+     .has_converging_views = true,
+     .detection_time = &detection_time});
 
 }  // namespace
 

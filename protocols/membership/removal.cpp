@@ -76,6 +76,7 @@ void Membership::remove_suspects() {
     const Duration wait = std::max(options_.remove_after, is_old ? kRecheckWindow : 0s);
     const Duration left = wait - (now - std::max(since, elected_));
     if (left <= Duration::zero()) {
+      if (bus_.is_audited()) bus_.publish(fact::EvictionProposed{node});
       propose_removal(node);
       // Without a protocol, the next health check tries again.
       if (protocol_ != nullptr) next = std::min(next, now + kRemovalRetry);

@@ -100,10 +100,25 @@ std::unique_ptr<DetectorProtocol> run(DetectorHost host, const Params& params) {
   return make_protocol(std::move(host), options);
 }
 
+// A member probes each other one within two rounds (Das et al. 2002, 4.3). The suspicion then has
+// to run out, which takes longest if nobody confirms it.
+Duration detection_time(const MembershipOptions& options, const Params& given,
+                        std::uint32_t nodes) {
+  const auto with_lifeguard = [&given](const char* factor) {
+    return given.get<bool>("lifeguard") ? given.get<std::int64_t>(factor) : 1;
+  };
+  std::int64_t log10 = 1;
+  for (std::uint64_t power = 10; power < nodes; power *= 10) ++log10;
+  return options.interval *
+         (2 * nodes * with_lifeguard("awareness_max") +
+          given.get<std::int64_t>("suspicion_mult") * log10 * with_lifeguard("suspicion_max_mult"));
+}
+
 bool add(DetectorSpec spec) {
   spec.run = &run;
   spec.unused = {"failures", "every-member-checks", "concurrent-checks", "ready-needs-map-members"};
   spec.refuses = &refuses;
+  spec.detection_time = &detection_time;
   spec.has_converging_views = true;
   return Detectors::add(std::move(spec));
 }

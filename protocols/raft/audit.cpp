@@ -1,5 +1,5 @@
 // Shows the state of a group to the checkers, and asserts the invariants of core.hpp, entry_log.hpp
-// and quiescence.cpp from outside the core.
+// and quiescence.cpp.
 #include <algorithm>
 
 #include "model/hash.hpp"
@@ -19,6 +19,25 @@ void Raft::report_configuration(const Core& core) {
                                   hash64(ByteView(encode(core.configuration())))});
 }
 
+const char* Core::broken_rule() const {
+  // Raft 5.2.
+  if (election_timeout_ < options_.election.min || election_timeout_ > options_.election.max)
+    return "an election timeout lies within `raft.election`";
+  if (role_ != Role::leader)
+    return is_transferring() ? "only a leader transfers leadership" : nullptr;
+  if (quiescent_) return nullptr;
+  if (next_beat_ > now_ + options_.heartbeat) return "a heartbeat is due within `raft.heartbeat`";
+  // Dissertation 3.10. The leader looks at the deadline with each heartbeat.
+  if (is_transferring() && next_beat_ > transfer_until_ + options_.heartbeat)
+    return "a transfer of leadership ends within an election timeout";
+  for (const auto& [node, peer] : peers_) {
+    // Raft, figure 2.
+    if (peer.match >= peer.next || peer.next > log_.last_index().next())
+      return "a follower's next index is after its match index, and within the leader's log";
+  }
+  return nullptr;
+}
+
 // After each input, when its entries have been applied.
 void Raft::audit(const Group& group) {
   Core& core = *group.core;
@@ -31,6 +50,7 @@ void Raft::audit(const Group& group) {
                                     group.applied.value,
                                     hash64(ByteView(group.machine->snapshot()))});
   }
+  if (const char* const rule = core.broken_rule()) bus_.audit(false, rule);
   if (!out.has_only_messages()) {
     bus_.audit(log.start_index() <= core.snapshot_index(), "a snapshot covers the compacted log");
     bus_.audit(core.commit() <= log.last_index() && core.durable() <= log.last_index(),

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/mutant.hpp"
 
 namespace rejoin::raft {
 
@@ -185,6 +186,8 @@ void Core::on_persisted(MonotonicTime now, PersistSeq up_to) {
 void Core::supply_draw(std::uint64_t bits) {
   draw_wanted_.reset();
   election_timeout_ = uniform(bits, options_.election);
+  if (MUTANT("raft-election-backoff"))
+    election_timeout_ *= 1U << std::min<std::uint64_t>(draw_attempt_, 5);
 }
 
 void Output::clear() {

@@ -171,8 +171,11 @@ LogIndex Core::syncing() const {
 
 void Core::append_to_log(Entry entry) {
   fact::EntryAppended appended{group_, entry.index, entry.term, digest(entry)};
-  if (entry.configuration && role_ == Role::leader)
+  if (entry.configuration && role_ == Role::leader) {
     appended.voters = voters_of(*entry.configuration);
+    appended.outgoing = entry.configuration->outgoing;
+    appended.incoming = entry.configuration->incoming;
+  }
   output_.facts.emplace_back(std::move(appended));
   if (entry.configuration) {
     put_in_force(entry.index, *entry.configuration);
@@ -522,6 +525,9 @@ bool Core::quorum_is_heard(Duration within) const {
 
 void Core::advance_commit() {
   const LogIndex held = reached_by_quorum(configuration(), voters(), [this](NodeId node) {
+    if (MUTANT("raft-joint-commit-incoming") && configuration().is_joint() &&
+        std::ranges::count(configuration().incoming, node) == 0)
+      return log_.last_index();
     const Progress* const peer = peers_.find(node);
     // Invariant 3: the leader's own copy counts once it is durable, and only if it is a voter
     // (a leader that removes itself does not count: dissertation 4.2.2).

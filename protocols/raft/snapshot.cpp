@@ -112,7 +112,10 @@ void Core::finish_compaction(Saving saved) {
          std::max(hard_state_seq_, seq_covering(snapshot_.index)));
   }
   const std::uint64_t kept = std::min(options_.trailing_entries, snapshot_.index.value);
-  const LogIndex start(snapshot_.index.value - kept);
+  LogIndex start(snapshot_.index.value - kept);
+  if (MUTANT("raft-log-never-cut")) {
+    for (const auto& [node, peer] : peers_) start = std::min(start, peer.match);
+  }
   if (start <= log_.start_index()) return;
   log_.compact(start);
   // The snapshot's configuration stands for all before it.
@@ -202,6 +205,7 @@ bool Core::install_snapshot_response(Address /*from*/, const InstallSnapshotResp
   // All sent: it is being written. A lost answer is asked for again after a heartbeat.
   if (m.next_offset == peer->snapshot->size()) return true;
   if (!std::exchange(peer->is_probed, false) && m.next_offset == peer->offset) return true;
+  if (MUTANT("raft-snapshot-never-resumes") && m.next_offset < peer->offset) return true;
   // Chunks were lost, or the follower has restarted.
   if (m.next_offset <= peer->offset || m.next_offset > peer->sent_offset) {
     output_.probes.add("raft: snapshot resumed at an earlier chunk");

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/check.hpp"
+#include "model/mutant.hpp"
 #include "protocols/node/node_list.hpp"
 #include "protocols/raft/core.hpp"
 
@@ -39,7 +40,7 @@ bool Core::is_current(NodeId node) const {
 // Called whenever the target may have the whole log, and at each heartbeat in case of a loss.
 void Core::continue_transfer() {
   const Progress* const peer = peers_.find(transfer_to_);
-  if (peer == nullptr || now_ >= transfer_until_) {
+  if (peer == nullptr || (now_ >= transfer_until_ && !MUTANT("raft-transfer-never-ends"))) {
     output_.probes.add("raft: leadership transfer abandoned");
     transfer_to_ = {};
     return;

@@ -65,6 +65,16 @@ bool can_lead(const NodeOptions& options, const Params& params, const Candidates
   return nodes.safe == 0 ? nodes.is_last_running : nodes.safe_running != 0;
 }
 
+ServiceNeeds needs_of(const NodeOptions& options, const Params& params) {
+  const Settings settings = settings_of(options, params);
+  const bool counts_votes = settings.acks == Acks::majority;
+  return {.delay = settings.lease + settings.copy_delay + 2 * settings.poll,
+          .owners = counts_votes ? options.partitioning.replication / 2 + 1 : settings.min_in_sync,
+          .detector = true,
+          .may_need_operator = settings.diverged == Diverged::stop,
+          .log_bytes = std::max(settings.backlog_bytes, settings.buffer_bytes)};
+}
+
 std::string refuses(const NodeOptions& options, const Params& params) {
   const std::int64_t least = params.get<std::int64_t>("min_in_sync");
   const std::uint32_t copies = options.partitioning.replication;
@@ -241,7 +251,8 @@ std::vector<Condition> conditions() {
      .replica_bytes = 2'000,
      .lease = &lease_of,
      .allows_promotion = &allows_promotion,
-     .can_lead = &can_lead});
+     .can_lead = &can_lead,
+     .needs = &needs_of});
 
 }  // namespace
 

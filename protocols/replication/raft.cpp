@@ -151,9 +151,14 @@ std::vector<Condition> conditions() {
      .preload = &preload,
      .has_groups = true,
      .replica_bytes = 6'000,
-     .can_lead = [](const NodeOptions&, const Params&, const Candidates& nodes) {
-       return nodes.has_voters;
-     }});
+     .can_lead = [](const NodeOptions&, const Params&,
+                    const Candidates& nodes) { return nodes.has_voters; },
+     .needs =
+         [](const NodeOptions& options, const Params& params) {
+           // Idle groups have to wake first.
+           return ServiceNeeds{.delay = 2 * std::max(params.get<Duration>("node_timeout"),
+                                                     13 * options.raft.heartbeat)};
+         }});
 
 }  // namespace
 

@@ -55,6 +55,15 @@ struct Candidates {
   std::uint32_t safe_running = 0;
 };
 
+// The needs of a partition with a leader, beyond the election of that leader.
+struct ServiceNeeds {
+  Duration delay{};        // until it stops waiting for a silent replica
+  std::size_t owners = 1;  // that must be healthy
+  bool detector = false;   // the failure detector has to find the silent replicas first
+  bool may_need_operator = false;
+  std::uint64_t log_bytes = 0;  // of its log that each replica may keep in its store
+};
+
 struct ReplicationSpec {
   std::string_view name;
   std::string_view help;     // one line
@@ -86,6 +95,7 @@ struct ReplicationSpec {
   // majority of the cluster is running.
   bool (*can_lead)(const NodeOptions& options, const Params& params,
                    const Candidates& candidates) = nullptr;
+  ServiceNeeds (*needs)(const NodeOptions& options, const Params& params) = nullptr;  // may be null
 };
 
 using Replications = Registry<ReplicationSpec>;

@@ -75,7 +75,7 @@ struct Store::Impl {
     Partition& partition = partitions[entry.partition.value];
     switch (entry.kind) {
       case EntryKind::put:
-        newest = std::max(newest, entry.record.version);
+        if (!MUTANT("store-clock-not-restored")) newest = std::max(newest, entry.record.version);
         partition.records.put(entry.record, entry.seq);
         return true;
       case EntryKind::erase:
@@ -203,6 +203,7 @@ struct Store::Impl {
   void snapshot_if_due() {
     if (!snapshot_due) return;
     snapshot_due = false;
+    if (MUTANT("store-one-snapshot") && std::exchange(has_taken_snapshot, true)) return;
     Writer image;
     const auto add = [&image](const LogEntry& entry) {
       wal::write_frame(image, wal::FileKind::snapshot, image.size(), entry);
@@ -300,7 +301,8 @@ struct Store::Impl {
   wal::DurableQueue<Erasure> erasures;
   bool ready = false;
   bool snapshot_due = false;
-  bool is_announced = false;  // with periodic syncs: a local::StoreDurable is on its way
+  bool has_taken_snapshot = false;  // only for a planted bug
+  bool is_announced = false;        // with periodic syncs: a local::StoreDurable is on its way
   Journal journal;
 };
 
@@ -498,6 +500,8 @@ void Store::on_io(const IoDone& done) {
                                               .up_to = last_sequence(),
                                               .life = actor_life(),
                                               .contents = impl_->audited_contents()});
+      if (impl_->bus.is_audited())
+        impl_->bus.publish(fact::HybridClockSet{.version = newest(), .is_restored = true});
       impl_->bus.post(local::StoreRecovered{.records = records});
       return;
     }

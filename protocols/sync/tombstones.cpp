@@ -92,7 +92,8 @@ void TombstoneKeeper::on_met(PartitionId partition, NodeId owner, MonotonicTime 
   const auto held = held_.find(partition);
   if (held == held_.end()) return;
   for (auto& [key, tombstone] : held->second) {
-    if (tombstone.since && *tombstone.since <= began) tombstone.met.try_emplace(owner, began);
+    if (tombstone.since && (*tombstone.since <= began || MUTANT("sync-repair-before-delete")))
+      tombstone.met.try_emplace(owner, began);
   }
 }
 

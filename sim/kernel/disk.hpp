@@ -195,6 +195,8 @@ class Disk {
                                           std::uint64_t draw_key);
 
   [[nodiscard]] std::uint64_t bytes_written() const { return bytes_written_; }
+  // Of the files whose names begin with `prefix`, as completed operations have left them.
+  [[nodiscard]] std::uint64_t size_of_files(std::string_view prefix) const;
   [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }
   // What a machine that lost power now would find at least: durable files and their bytes.
   [[nodiscard]] std::map<std::string, Bytes> durable_files() const;

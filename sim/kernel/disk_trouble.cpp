@@ -124,6 +124,14 @@ std::uint64_t Disk::used() const {
   return bytes;
 }
 
+std::uint64_t Disk::size_of_files(std::string_view prefix) const {
+  std::uint64_t bytes = 0;
+  for (const File& file : files_) {
+    if (file.name->starts_with(prefix)) bytes += size_of(file.generations[file.current].content);
+  }
+  return bytes;
+}
+
 bool Disk::has_room(std::string_view name, std::uint64_t bytes) const {
   if (is_honest()) return true;
   const auto known = names_.find(name);

@@ -508,6 +508,11 @@ std::uint64_t Kernel::disk_bytes_written() const {
   return bytes;
 }
 
+std::uint64_t Kernel::disk_space(Address host, std::string_view prefix) const {
+  const Host* const found = impl_->find(host);
+  return found == nullptr ? 0 : found->disk().size_of_files(prefix);
+}
+
 std::uint64_t Kernel::disk_bytes_read() const {
   std::uint64_t bytes = 0;
   for (const auto& host : impl_->hosts) bytes += host->disk().bytes_read();

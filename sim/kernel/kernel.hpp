@@ -296,6 +296,8 @@ class Kernel {
   [[nodiscard]] const Traffic& traffic() const;
   [[nodiscard]] std::uint64_t disk_bytes_written() const;
   [[nodiscard]] std::uint64_t disk_bytes_read() const;
+  // Of the host's files whose names begin with `prefix`.
+  [[nodiscard]] std::uint64_t disk_space(Address host, std::string_view prefix = {}) const;
   [[nodiscard]] Hash128 digest() const;
 
  private:

@@ -5,6 +5,7 @@
 // write that it concerns and the violation itself. No later fault has a say in it.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -18,6 +19,9 @@ namespace rejoin::sim {
 // Whether the cluster and the partition have the leaders that they need, or can get them from the
 // nodes that are running.
 [[nodiscard]] bool can_lead(const Schedule& schedule, const World& world, PartitionId partition);
+// The same, from the nodes for which `is_up` holds.
+[[nodiscard]] bool can_lead(const Schedule& schedule, const World& world, PartitionId partition,
+                            const std::function<bool(NodeId)>& is_up);
 
 class GuaranteeScope {
  public:

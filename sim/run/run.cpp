@@ -16,6 +16,7 @@
 #include "sim/kernel/resident.hpp"
 #include "sim/run/anomalies.hpp"
 #include "sim/run/guarantees.hpp"
+#include "sim/run/machine_view.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
 #include "sim/run/metrics/costs.hpp"
 #include "sim/run/observers/activity.hpp"
@@ -94,12 +95,15 @@ class Runner final : public KernelListener {
                  .has_sized_values = !schedule.preload.empty(),
                  .weigh = full_size == nullptr ? nullptr : message_weigher(*full_size)},
                 *this, add_observers()),
+        machines_(view_, kernel_),
         setup_(schedule, kernel_, judges_.world()),
         timeline_(schedule, kernel_, judges_.world(), observers_),
         last_phase_(view_, kernel_, timeline_, aftermath_) {
     observers_.add(last_phase_);
     aftermath_.reach = [this](NodeId a, NodeId b) { return last_phase_.can_talk(a, b); };
     aftermath_.schedule = &schedule;
+    aftermath_.machines = &machines_;
+    observers_.add(machines_);
     aftermath_.rebalance_delay = schedule.node.partitioning.rebalance_delay;
     for (const auto& [node, capacity] : schedule.cluster.capacities) {
       if (capacity == 0) aftermath_.without_data.push_back(node);
@@ -443,6 +447,7 @@ class Runner final : public KernelListener {
   std::optional<Sampler> sampler_;
   Observers observers_;
   Kernel kernel_;
+  MachineView machines_;
   Setup setup_;
   Timeline timeline_;
   LastPhase last_phase_;

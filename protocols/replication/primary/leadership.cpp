@@ -33,6 +33,11 @@ class Decision {
       }
     } else if (in_.change != nullptr) {
       next_.in_sync = in_.change->in_sync;
+      if (MUTANT("primary-stale-in-sync-request")) {
+        for (Holder& each : next_.in_sync) {
+          if (find_holder(before_.in_sync, each.node) == nullptr) each = latest(each);
+        }
+      }
       const Holder* const successor = find_holder(next_.in_sync, in_.change->successor);
       if (successor != nullptr) appoint(*successor);
     }

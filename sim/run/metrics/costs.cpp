@@ -186,6 +186,17 @@ void Costs::add_to(RunRecord& record) {
   }
   set("disk_read_bytes", kernel.disk_bytes_read() + storage.read_bytes);
   set("retained_peak_bytes", storage.retained_bytes_max);
+  std::uint64_t space = 0;
+  std::uint64_t tombstones = 0;
+  for (const auto& [id, node] : run_.world.nodes()) {
+    space += kernel.disk_space(kernel.address_of(id));
+    for (const KeyHistory* const history : run_.world.histories()) {
+      const ShadowRecord* const held = history->stored->remembered_by(node);
+      tombstones += held != nullptr && held->deleted && !held->erased ? 1U : 0U;
+    }
+  }
+  set("disk_space_bytes", space);
+  set("tombstones_kept", tombstones);
 
   const Duration end = kernel.now().time_since_epoch();
   if (is_steady_) end_steady_state();

@@ -11,6 +11,7 @@
 #include "sim/run/metrics/missed_rate.hpp"
 #include "sim/run/observers/event_recorder.hpp"
 #include "sim/run/observers/why.hpp"
+#include "sim/run/timeline/spot_reader.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/run/timeline/timeline.hpp"
 
@@ -391,6 +392,7 @@ void Recorder::count(const FactSource& source, const Fact& fact) {
 
 void Recorder::on_read(const Operation& read) {
   ReadRecord out{.operation = read, .stale = false, .expected_value = {}, .why = {}};
+  const bool is_spot = read.label == SpotReader::kLabel;
   if (read.result == ResultKind::unavailable) {
     ++counts_["unavailable_reads"];
   } else if (const Operation* missed = world_.missed_by(read)) {
@@ -402,7 +404,7 @@ void Recorder::on_read(const Operation& read) {
         down != absences_.end() && !down->second.empty())
       out.why = why_without_log(schedule_, world_, down->second.back(), read);
     if (events_ != nullptr) events_->on_stale(read, *missed, out.why);
-    const bool shown = events_ != nullptr || read_steps_.contains(read.label);
+    const bool shown = events_ != nullptr || is_spot || read_steps_.contains(read.label);
     if (out.why.empty() && shown && unexplained_ != nullptr && !streamed_.contains(read.label)) {
       unexplained_->push_back({.read = read.id, .missed = missed->id, .key = read.key});
     }
@@ -424,7 +426,8 @@ void Recorder::on_read(const Operation& read) {
     raise("staleness_versions_max", behind.versions);
     raise("staleness_max_ns", static_cast<std::uint64_t>(behind.time.count()));
   }
-  if (read_steps_.contains(read.label)) record_.reads.push_back(std::move(out));
+  if (read_steps_.contains(read.label) || (is_spot && out.stale))
+    record_.reads.push_back(std::move(out));
 }
 
 void Recorder::note_unanswered(const Operation& operation) {

@@ -18,8 +18,8 @@ class AuditList {
       : schedule_(schedule), terms_(terms), node_(terms.node), out_(out) {}
 
   void add_all() {
-    for (const char* name :
-         {"assertions-hold", "raft-leader-waits", "recovery-complete", "replica-states-match"})
+    for (const char* name : {"assertions-hold", "evictions-justified", "raft-leader-waits",
+                             "raft-quorums-decide", "recovery-complete", "replica-states-match"})
       add(name);
     if (node_.raft.pre_vote && node_.raft.check_quorum) add("raft-isolated-servers-yield");
     if (Detectors::find(node_.membership.detector)->has_converging_views) {
@@ -29,7 +29,10 @@ class AuditList {
     }
     if (has_slack()) add("healthy-cluster-serves", {close_clocks_, intact_disks_});
     const ReplicationSpec& replication = replication_of(node_);
-    if (replication.has_groups) return add("leases-disjoint", {true_timers_});
+    if (replication.has_groups) {
+      add_like("linearizable", "no-resurrection");
+      return add("leases-disjoint", {true_timers_});
+    }
     add("acknowledgements-durable");
     replication.has_leader ? add_of_primary() : add_of_quorums();
   }
@@ -68,19 +71,32 @@ class AuditList {
            terms_.client.timeout >= usual.timeout && terms_.client.tries == 0;
   }
 
-  // An in-sync set is complete under the same conditions under which no write is lost.
+  // Under the conditions of another guarantee.
+  void add_like(const char* guarantee, const char* invariant) {
+    const auto model = std::ranges::find(out_, guarantee, &Promise::invariant);
+    if (model != out_.end()) out_.emplace_back(Promise(*model)).invariant = invariant;
+  }
+
   void add_of_primary() {
-    const auto durable =
-        std::ranges::find(out_, "acknowledged-writes-survive", &Promise::invariant);
-    if (durable != out_.end())
-      out_.emplace_back(Promise(*durable)).invariant = "in-sync-replicas-complete";
+    add_like("acknowledged-writes-survive", "in-sync-replicas-complete");
+    add("admissions-justified", {honest_disks_});
+  }
+
+  // Overlapping quorums show a delete for as long as its tombstone is kept.
+  void add_of_deletes() {
+    const bool overlaps = condition::quorum_writes().met(terms_, {}) && !node_.coordinator.sloppy &&
+                          (is_staged(node_.partitioning) || !terms_.owners_change);
+    if (overlaps && condition::latest_shown().met(terms_, {}))
+      add("no-resurrection",
+          {condition::tombstones(), true_clocks_, condition::synced_writes(), intact_disks_});
   }
 
   void add_of_quorums() {
     const StoreOptions& store = node_.store;
     if (tracks_causality(store.versions)) add("version-vectors-bounded");
-    if (store.versions == VersionScheme::none || store.tombstones != TombstoneRule::keep ||
-        terms_.client.timestamps == Timestamps::each_try ||
+    add("collections-justified");
+    add("hybrid-clocks-advance", {honest_disks_});
+    if (store.versions == VersionScheme::none || terms_.client.timestamps == Timestamps::each_try ||
         has_mechanism(node_.sync, &MechanismSpec::overwrites))
       return;
     const bool wipes =
@@ -88,6 +104,8 @@ class AuditList {
           return each.params.has("mode") && each.params.get<std::string>("mode") == "wipe";
         });
     if (wipes) return;
+    add_of_deletes();
+    if (store.tombstones != TombstoneRule::keep) return;
     add("repairs-complete", {true_clocks_});
     const bool has_majorities =
         condition::quorum_writes().met(terms_, {}) && !node_.coordinator.sloppy;
@@ -96,7 +114,7 @@ class AuditList {
     add("rebalance-keeps-copies", intact);
     if (store.conflict == "counter") return add("counters-add-up", intact);
     if (store.conflict == "set") return add("sets-keep-elements", intact);
-    if (!terms_.direct_reads && condition::latest_shown().met(terms_, {}) &&
+    if (condition::latest_shown().met(terms_, {}) &&
         2 * replicas_needed(terms_.client.read, node_.partitioning.replication) >
             node_.partitioning.replication)
       add("no-stale-read", intact);
@@ -118,6 +136,10 @@ class AuditList {
       .name = "agreeing-clocks",
       .says = "the rates of clocks differ by less than 10%",
       .met = [](const Terms& terms, const Params&) { return terms.timers_agree; }};
+  const Condition honest_disks_{
+      .name = "honest-disks",
+      .says = "no node overlooks damage to its disk",
+      .met = [](const Terms& terms, const Params&) { return !terms.disks_lie; }};
   const Condition intact_disks_{
       .name = "intact-disks",
       .says = "no node loses synced data",

@@ -44,6 +44,7 @@ Levels levels_of(const Step& step, const ClientOptions& client) {
 }
 
 bool reads_directly(const Schedule& schedule) {
+  if (schedule.limits.spot_reads) return true;
   return std::any_of(schedule.timeline.begin(), schedule.timeline.end(), [](const Step& step) {
     const auto* const operate = std::get_if<action::Operate>(&step.action);
     return operate != nullptr && operate->kind == OperationKind::read && operate->direct;

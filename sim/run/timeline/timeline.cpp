@@ -47,6 +47,7 @@ Timeline::Timeline(const Schedule& schedule, Kernel& kernel, const World& world,
 
 void Timeline::begin(Duration setup_time) {
   setup_time_ = setup_time;
+  if (schedule_.limits.spot_reads && !steps_.empty()) spots_.emplace(schedule_, world_);
   for (std::size_t s = 0; s < steps_.size(); ++s) {
     if (const auto* at = std::get_if<trigger::At>(&schedule_.timeline[s].trigger)) {
       schedule(s, at->time + std::min(setup_time, kForever - at->time));
@@ -351,6 +352,21 @@ void Timeline::read_replica(const std::string& label, NodeId node, const Key& ke
     submit(client, requests.front());
 }
 
+// A repair promises nothing to a read of its own instant. The event belongs to no step, and borrows
+// the number of the first.
+void Timeline::plan_spot_read() {
+  is_spot_open_ = true;
+  const auto read = [this] {
+    const std::optional<action::Operate> next = spots_->next();
+    is_spot_open_ = next.has_value();
+    if (!next) return;
+    const Step step{.label = SpotReader::kLabel, .trigger = {}, .action = {}, .where = {}};
+    for (const auto& [client, requests] : workload_.begin(step, *next))
+      submit(client, requests.front());
+  };
+  plan(0, kernel_.now() + 1us, {.run = read}, hash64(SpotReader::kLabel));
+}
+
 void Timeline::plan(std::size_t step, MonotonicTime at, Act act, std::uint64_t key) {
   steps_[step].acts.push_back(std::move(act));
   control_at(at, step, ++steps_[step].acts_planned, key);
@@ -415,6 +431,10 @@ void Timeline::complete(std::size_t step) {
 }
 
 void Timeline::count_down(const Operation& operation) {
+  if (operation.label == SpotReader::kLabel) {
+    is_spot_open_ = false;
+    return;
+  }
   const auto at = by_label_.find(operation.label);
   CHECK_THAT(at != by_label_.end());
   State& state = steps_[at->second];

@@ -36,6 +36,7 @@
 #include "sim/kernel/kernel.hpp"
 #include "sim/run/observers/observer.hpp"
 #include "sim/run/timeline/events.hpp"
+#include "sim/run/timeline/spot_reader.hpp"
 #include "sim/run/timeline/workload.hpp"
 
 namespace rejoin::sim {
@@ -51,6 +52,9 @@ class Timeline final : public Agenda {
     const bool is_followed = is_any<fact::Committed, fact::ProcessStarted, fact::OperationReturned,
                                     fact::OperationAbandoned>(fact);
     if (is_followed || !watching_.empty() || !watchers_.empty()) watch(at, source, fact);
+    if (!spots_) return;
+    spots_->absorb(source, fact);
+    if (!is_spot_open_ && spots_->has_waiting()) plan_spot_read();
   }
   void on_control(std::uint64_t id);
   // Agenda: in a control event, that much later.
@@ -146,6 +150,7 @@ class Timeline final : public Agenda {
   void complete(std::size_t step);
   [[nodiscard]] std::vector<NodeId> absent_nodes() const;
   void submit(ClientId client, OperationRequest request);
+  void plan_spot_read();
   void count_down(const Operation& operation);
   void count_down(std::size_t step);
   void watch(MonotonicTime at, const FactSource& source, const Fact& fact);
@@ -173,6 +178,8 @@ class Timeline final : public Agenda {
   std::uint64_t operations_open_ = 0;
   std::vector<Diagnosis> unmet_;
   Diagnosis first_excused_;
+  std::optional<SpotReader> spots_;
+  bool is_spot_open_ = false;        // planned, or waiting for its answer
   std::optional<KeySample> sample_;  // of a scaled run
 };
 

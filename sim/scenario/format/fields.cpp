@@ -387,7 +387,7 @@ const std::vector<Field>& fields() {
       FIELD("limits.spot-reads", limits.spot_reads,
             "The last client reads at a replica just after each repair that it reports, and reads "
             "deleted keys after their tombstones are collected",
-            {.traits = Field::kOfWorkload | Field::kNeverReset}),
+            {.traits = Field::kBuiltinNode | Field::kOfWorkload | Field::kNeverReset}),
       FIELD("limits.virtual-time", limits.virtual_time, "Maximum simulated time", kPositive),
       FIELD("limits.events", limits.events, "Maximum number of events", kPositive),
       FIELD("limits.settle", limits.settle,

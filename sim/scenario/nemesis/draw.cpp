@@ -82,6 +82,7 @@ class Drawer {
     if (nemesis_.mode == Nemesis::Mode::bounded) make_epochs();
     for (const NemesisFault* fault : faults_) strike_again_and_again(*fault);
     for (const Epoch& epoch : epochs_) strike_alone(epoch);
+    if (below(random("lasting"), 1'000'000) < nemesis_.lasting.ppm) make_one_last();
     if (too_many_) return std::nullopt;
     std::stable_sort(out_.begin(), out_.end(), [](const auto& a, const auto& b) {
       return std::tie(a.at, a.label) < std::tie(b.at, b.label);
@@ -96,6 +97,7 @@ class Drawer {
     MonotonicTime at{};
     std::string label;
     Tree step;
+    bool may_stay = false;
   };
   struct Strike {
     const NemesisFault& fault;
@@ -378,6 +380,30 @@ class Drawer {
     return plugin.nemesis.destroys(params_of(plugin, values));
   }
 
+  // Invariant 7. The last outage stays, or a new one hits the cluster while it recovers.
+  void make_one_last() {
+    constexpr std::uint64_t kTriesMax = 64;
+    for (Drawn& each : out_) {
+      if (each.may_stay && each.at == last_outage_ && below(random("lasting.old"), 2) == 0)
+        return each.step.erase("for");
+    }
+    std::vector<const NemesisFault*> faults;
+    for (const NemesisFault& each : nemesis_.faults) {
+      if (may_last(each)) faults.push_back(&each);
+    }
+    const std::vector<NodeId> outsiders =
+        draw_nodes(founders(), expendable(schedule_), dice_.key("lasting.who", 0));
+    const std::size_t steps = out_.size();
+    for (std::uint64_t n = kStrikesMax; n < kStrikesMax + kTriesMax && out_.size() == steps; ++n) {
+      const NemesisFault& fault =
+          *faults[static_cast<std::size_t>(below(random("lasting.fault", n), faults.size()))];
+      const Duration delay = rounded_draw(uniform(random("lasting.at"), {1ms, 500ms}));
+      emit({fault, "lasting", n, nemesis_.until + delay, kShortestStrike}, values_of(fault, n),
+           fault.is_of_minority ? minority_ : outsiders, kForever, false);
+    }
+    if (out_.size() != steps) out_.back().step.erase("for");
+  }
+
   // The step, and those that follow from it. `pool`: from whom it draws whom it takes out of
   // action; nothing comes of it when it would hit anyone else (unless `anyone`).
   void emit(const Strike& strike, const Values& values, const std::vector<NodeId>& pool,
@@ -410,6 +436,8 @@ class Drawer {
       if (nemesis_.mode != Nemesis::Mode::unbounded) lasts = std::min(*lasts, room);
       if (*lasts < kShortestStrike) return;
     }
+    if (!spec.out.empty() || spec.alone || followed)
+      last_outage_ = std::max(last_outage_, strike.at);
     const std::string label = "nemesis-" + fault.name + "-" + strike.number;
     Tree step = step_of(label, fault.mark, strike.at, fault.plugin->name, std::move(params), lasts);
     // Epochs count the founding voters; only the run knows whether one was removed since. A fault
@@ -420,6 +448,7 @@ class Drawer {
     }
     if (!fault.when) {
       put(label, strike.at, std::move(step));
+      out_.back().may_stay = may_last(fault) && hit.least <= expendable(schedule_);
     } else {
       // It waits from its time on: a step follows the one before it.
       put(label, strike.at, plain_step(label, fault.mark, strike.at));
@@ -493,6 +522,7 @@ class Drawer {
   std::vector<const NemesisFault*> faults_;
   std::vector<Epoch> epochs_;
   std::vector<Drawn> out_;
+  MonotonicTime last_outage_{};  // its beginning
   bool too_many_ = false;
 };
 
@@ -502,6 +532,12 @@ std::optional<std::vector<Tree>> draw_steps(const Nemesis& nemesis, const Vocabu
                                             const Schedule& schedule, const Variation& variation,
                                             std::vector<StrikeWindow>* windows) {
   return Drawer(nemesis, vocabulary, schedule, variation, windows).run();
+}
+
+bool may_last(const NemesisFault& fault) {
+  const NemesisSpec& spec = fault.plugin->nemesis;
+  return fault.plugin->traits.is_outage && fault.lasts && !fault.when && !spec.out.empty() &&
+         spec.after == NemesisSpec::After::nothing && !may_destroy(*fault.plugin);
 }
 
 std::vector<Tree> steps_to_check(const Nemesis& nemesis) {

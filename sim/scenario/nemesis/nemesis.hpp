@@ -17,6 +17,8 @@
 //    disk loses what it has synced, except those of one minority with `then: restart`.
 // 6. Bounded: `join` and `leave` take nobody out of action, and need no epoch: a member leaves only
 //    while as many stay as a partition has replicas. `remove` counts as the loss of a disk.
+// 7. In a share of the seeds, an outage of an expendable minority outlasts all other faults, as in
+//    the liveness mode of TigerBeetle. Only the recovery phase ends it.
 //
 // Not here: what a fault's parameters may be (ScheduleReader reads the steps like written ones).
 #pragma once
@@ -66,12 +68,16 @@ struct Nemesis {
   Duration repair = 10s;       // instead, after an epoch in which a disk was lost
   std::vector<NemesisFault> faults{};
   bool is_dense = false;  // every second swarm has five faults in eight, and not one in four
+  Share lasting{};        // of the seeds
 };
 
 inline Choices choices_of(Nemesis::Mode /*any*/) {
   return {"bounded", "outages", "unbounded"};
 }
 extern const std::vector<std::string> kNemesisPresets;
+
+// Whether the fault can be the lasting one: a plain outage of the nodes that it names.
+[[nodiscard]] bool may_last(const NemesisFault& fault);
 
 // The most steps that it draws: as many as a file may have, so that what it drew can be written and
 // read.

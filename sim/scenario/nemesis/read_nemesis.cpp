@@ -26,6 +26,9 @@ const Form<Nemesis> ScheduleReader::kNemesis = {
     member<&Nemesis::epoch>("epoch", "range", "How long one set of nodes is the target of faults"),
     member<&Nemesis::rest>("rest", "range", "Pause between fault windows"),
     member<&Nemesis::repair>("repair", "duration", "Pause after a window in which a disk was lost"),
+    member<&Nemesis::lasting>("lasting", "share",
+                              "Share of the seeds in which a minority stays down, paused or cut "
+                              "off after `until`, up to the recovery phase"),
     {"faults", "drawn-faults", "Faults to inject, with their frequency and parameters"},
 };
 
@@ -49,6 +52,14 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
   read_entries(*section, "`nemesis`", kNemesis, scalars, "nemesis");
   nemesis_ = read_nemesis(*section, std::move(scalars), vocabulary_, schedule_, problems_);
   if (!nemesis_) return;
+  if (nemesis_->lasting != Share{} &&
+      (expendable(schedule_) == 0 || std::ranges::none_of(nemesis_->faults, may_last))) {
+    problems_.add(mark_of(*section, "lasting", section->mark),
+                  expendable(schedule_) == 0 ? "`lasting` needs a node that the cluster can spare"
+                                             : "`lasting` needs a fault that can last",
+                  "use at least three nodes and copies, and one of `crash`, `pause`, `isolate`, "
+                  "`cut` and `partition` with a `random` or `minority` target");
+  }
   const Tree* const limits = file.find("limits");
   const auto given = [&](std::string_view key) {
     return limits != nullptr && limits->find(key) != nullptr;

@@ -88,6 +88,7 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
   const std::map<std::string, std::uint64_t> budgets = {
       {"cluster-apply-twice", 10},
       {"cluster-drained-node-returns", 10},
+      {"cluster-failures-never-reset", 30},
       {"cluster-rebalance-lost", 10},
       {"delta-gap-ignored", 3},
       {"delta-id-survives-restart", 60},
@@ -97,13 +98,17 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
       {"primary-join-by-watermark", 140},
       {"primary-last-replica-standing", 5},
       {"primary-no-epochs", 5},
+      {"primary-stale-in-sync-request", 30},
       {"primary-truncate-to-watermark", 10},
       {"raft-commit-old-term", 15},
       {"raft-config-before-commit", 15},
       {"raft-config-overlap", 5},
+      {"raft-election-backoff", 30},
       {"raft-entry-not-synced", 5},
       {"raft-follower-never-wakes", 5},
+      {"raft-joint-commit-incoming", 30},
       {"raft-lease-after-transfer", 20},
+      {"raft-log-never-cut", 30},
       {"raft-no-check-quorum", 3},
       {"raft-no-log-check", 90},
       {"raft-no-pre-vote", 35},
@@ -114,13 +119,17 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
       {"raft-restless", 5},
       {"raft-retry-applied-twice", 5},
       {"raft-snapshot-behind", 20},
+      {"raft-snapshot-never-resumes", 30},
       {"raft-torn-tail-corrupt", 5},
+      {"raft-transfer-never-ends", 30},
       {"raft-vote-not-synced", 10},
       {"rebalance-no-fence", 55},
       {"rebalance-old-quorum", 10},
       {"rebalance-one-source", 25},
+      {"store-clock-not-restored", 30},
       {"store-drops-write", 3},
       {"store-keeps-value", 1},
+      {"store-one-snapshot", 30},
       {"swim-no-reconnect", 50},
       {"swim-no-refutation", 10},
       {"swim-stale-alive", 20},
@@ -128,6 +137,7 @@ TEST_CASE("every bug is found in its own scenario within its budget of seeds") {
       {"sync-blind-merge", 10},
       {"sync-hint-not-durable", 10},
       {"sync-no-tombstones", 5},
+      {"sync-repair-before-delete", 30},
       {"sync-repair-not-awaited", 20},
       {"sync-stale-tree", 8},
       {"sync-tombstone-early", 6},
@@ -179,6 +189,14 @@ TEST_CASE("without a bug the scenarios of Raft groups break nothing") {
   for (const char* const file :
        {"groups", "groups-idle", "groups-last-entries", "groups-registers", "groups-transfers"}) {
     check_survives(file, 100);
+  }
+}
+
+TEST_CASE("without a bug the scenarios of decisions, availability and growth break nothing") {
+  for (const char* const file : {"groups-broken-snapshot", "groups-dead-successor", "groups-joint",
+                                 "groups-late-majority", "groups-long-outage", "light-loss",
+                                 "primary-admissions", "store-restarts", "sync-collections"}) {
+    check_survives(file, 20);
   }
 }
 

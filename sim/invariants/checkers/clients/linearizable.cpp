@@ -262,7 +262,7 @@ class Linearizable final : public Invariant {
                    "never read again"},
     false,
     {param_spec("memory", ParamType::size, "128MiB", "memory limit of the search for each key")},
-    {.keeps_history = true});
+    {.keeps_history = true, .is_main = true});
 
 }  // namespace
 

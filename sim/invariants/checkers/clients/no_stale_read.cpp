@@ -11,6 +11,8 @@ class NoStaleRead final : public Invariant {
   void after(const FactEvent& event, const World& world) override {
     const Operation& read = std::get<fact::OperationReturned>(event.fact).operation;
     if (!is_answered_read(read)) return;
+    // No strategy guarantees that a single replica is current.
+    if (read.direct && !aftermath().is_requested("no-stale-read")) return;
     has_answer_ = true;
     if (!world.promises_freshness(read)) return;
     count_judgement();
@@ -58,7 +60,8 @@ class NoStaleRead final : public Invariant {
                 "client: { write: quorum, read: quorum }\n"
                 "check: [no-stale-read]",
      .blind_spot = "stale reads through a coordinator at levels that do not overlap, such as one "
-                   "and one; bounded-staleness checks those"});
+                   "and one; bounded-staleness checks those"},
+    false, {}, {.is_main = true});
 
 }  // namespace
 

@@ -92,7 +92,7 @@ class AcknowledgedWritesSurvive final : public ReplicaInvariant {
      .blind_spot = "a write that loses to a concurrent one. Nor does it see stale reads or missing "
                    "copies: one live owner with the write is enough. Add no-stale-read and "
                    "durable-copies for those"},
-    true, {}, {.finds_lost_writes = true, .reads_replicas = true});
+    true, {}, {.finds_lost_writes = true, .reads_replicas = true, .is_main = true});
 
 }  // namespace
 

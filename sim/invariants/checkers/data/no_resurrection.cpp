@@ -19,6 +19,8 @@ class NoResurrection final : public Invariant {
     count_judgement();
     if (!written->stored || !world.older(written->origin, known->origin)) return;
     if (!is_new(node, written->key)) return;
+    // With version vectors, the store rightly keeps a value that the deleter had not read.
+    if (is_audit() && written->actors != 0) return;
     const std::string cause = write_cause_text(*written);
     Evidence evidence;
     evidence.add(*world.find_write(written->origin))
@@ -38,7 +40,8 @@ class NoResurrection final : public Invariant {
             .fields = Details()
                           .write("delete", *world.find_write(known->origin))
                           .write("write", *world.find_write(written->origin))
-                          .take()});
+                          .take(),
+            .subject = {.write = known->origin}});
   }
 
   void after(const FactEvent& event, const World& world) override {
@@ -46,6 +49,7 @@ class NoResurrection final : public Invariant {
     if (returned == nullptr) return;
     const Operation& read = returned->operation;
     if (!is_answered_read(read)) return;
+    if (is_audit() && !is_promised(read, world)) return;
     const Operation* deleted = nullptr;
     bool judged = false;
     for (const Operation* newest : world.newest_acknowledged_before(read)) {
@@ -70,11 +74,23 @@ class NoResurrection final : public Invariant {
                            ", before the read was invoked at " + world.time_text(read.invoked),
                    .evidence = evidence.lines(world.time_digits()),
                    .code = read.direct ? "direct-read" : "read",
-                   .fields = Details().read(read).write("delete", *deleted).take()});
+                   .fields = Details().read(read).write("delete", *deleted).take(),
+                   .subject = {.write = deleted->id}});
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
     return "no key was read or written after its deletion";
+  }
+
+ private:
+  [[nodiscard]] bool is_audit() const { return !aftermath().is_requested("no-resurrection"); }
+
+  // Any other read may come from a replica that the delete has yet to reach.
+  [[nodiscard]] static bool is_promised(const Operation& read, const World& world) {
+    if (read.direct) return false;
+    return world.has_primaries() ||
+           (read.level != Consistency::local_quorum &&
+            2 * replicas_needed(read.level, world.copies_wanted()) > world.copies_wanted());
   }
 };
 
@@ -84,7 +100,7 @@ class NoResurrection final : public Invariant {
     "read must not return a value written before the delete. Also checked in each store that has "
     "applied a delete, even after the tombstone is collected: the store must not accept an older "
     "version again, unless its disk was wiped, or it truncates or replays the log of a partition's "
-    "leader.",
+    "leader. As part of `limits.audit`, it checks only reads of a majority or through a leader.",
     {.example = "versions: hlc\n"
                 "client: { write: quorum, read: quorum }\n"
                 "timeline:\n"
@@ -93,7 +109,8 @@ class NoResurrection final : public Invariant {
                 "  - { read: key-1 }\n"
                 "check: [no-resurrection]",
      .blind_spot = "an old value on a replica that missed the delete, until a read returns it or "
-                   "it reaches a store that applied the delete"});
+                   "it reaches a store that applied the delete"},
+    false, {}, {.is_main = true});
 
 }  // namespace
 

@@ -342,7 +342,7 @@ class ReplicasConverge final : public ReplicaInvariant {
                 "sync: merkle\n"
                 "check: [replicas-converge]",
      .blind_spot = "replicas that differed only during the run, or that are down at its end"},
-    true, {}, {.reads_replicas = true});
+    true, {}, {.reads_replicas = true, .is_main = true});
 
 }  // namespace
 

@@ -1,0 +1,120 @@
+// Checks that a healthy majority elects its leaders, and finds its silent members, within a bound.
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/health_views.hpp"
+#include "sim/invariants/machines.hpp"
+
+namespace rejoin::sim::invariants::failover_is_timely {
+
+namespace {
+
+class FailoverIsTimely final : public Invariant {
+ public:
+  FailoverIsTimely()
+      : Invariant(fact_set<fact::BecameLeader, fact::LostLeadership, fact::BecamePrimary,
+                           fact::HealthChecked, fact::HealthChanged, fact::OperationInvoked,
+                           fact::OperationAbandoned, fact::ProcessCrashed, fact::ProcessHalted>()) {
+  }
+
+  void before(const FactEvent& event, const World& world) override {
+    // A leader that stops has already left the core, which does not show that yet.
+    if (!is_any<fact::ProcessCrashed, fact::ProcessHalted>(event.fact))
+      review({event.at, event.event}, world);
+    (void)views_.absorb(event.at, event.source.node, event.fact, world);
+    if (const auto* const primary = std::get_if<fact::BecamePrimary>(&event.fact))
+      leaderless_.erase(primary->partition);
+    const auto* const won = std::get_if<fact::BecameLeader>(&event.fact);
+    if (won != nullptr && won->group == kClusterGroup) elected_ = event.at;
+  }
+
+  void at_end(const World& world, MonotonicTime at, std::uint64_t event) override {
+    review({at, event}, world);
+  }
+
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "no majority was undisturbed for long enough";
+  }
+
+ private:
+  void review(FactTime now, const World& world) {
+    const Machines* const machines = aftermath().machines;
+    if (machines == nullptr || machines->core().nodes.empty()) return;
+    const HealthyCore& core = machines->core();
+    const auto is_healthy = [&core](NodeId node) {
+      return std::ranges::binary_search(core.nodes, node);
+    };
+    const auto require = [&](MonotonicTime since, std::optional<Duration> bound, const char* code,
+                             const std::string& lack) {
+      since = std::max(since, core.since);
+      if (!bound || now.at - since <= *bound) return;
+      report(now.at, now.event,
+             {.says = lack + " from " + to_seconds_text(since) + " to " + to_seconds_text(now.at) +
+                      ", although " + list_text(core.nodes) +
+                      " stayed healthy, and the timeouts allow " + rejoin::to_text(*bound),
+              .evidence = Evidence()
+                              .add(core.since, list_text(core.nodes),
+                                   "run and reach each other from now on")
+                              .lines(),
+              .code = code,
+              .fields = Details()
+                            .add("healthy", core.nodes)
+                            .add("since", since)
+                            .add("within", MonotonicTime(*bound))
+                            .take()});
+    };
+    count_judgement();
+    const NodeId leader = world.leader();
+    if (!is_healthy(leader))
+      return require(led_, machines->time_to_lead(std::nullopt), "no-leader",
+                     "the cluster had no leader");
+    led_ = now.at;
+    // The other bounds are long, and a review of all partitions is not cheap.
+    if (now.at < next_review_) return;
+    next_review_ = now.at + 500ms;
+    for (const fact::MemberInfo& member : world.members()) {
+      if (is_healthy(member.node) || views_.entry_of(leader, member).health == fact::Health::down)
+        continue;
+      require(std::max(elected_, world.node(member.node).member_since), machines->time_to_detect(),
+              "undetected", "the leader did not declare " + to_name(member.node) + " down");
+    }
+    for (PartitionId p(0); world.has_primaries() && p.value < world.partition_count();
+         p = p.next()) {
+      const bool is_led = world.is_led(p) && is_healthy(world.primary_of(p));
+      const std::optional<Duration> bound = is_led ? std::nullopt : machines->time_to_lead(p);
+      if (!bound) {
+        leaderless_.erase(p);
+        continue;
+      }
+      require(leaderless_.try_emplace(p, now.at).first->second, bound, "no-primary",
+              to_name(p) + " had no leader");
+    }
+  }
+
+  HealthViews views_;
+  MonotonicTime led_{};  // when the cluster was last seen with a healthy leader
+  MonotonicTime elected_{};
+  MonotonicTime next_review_{};
+  std::map<PartitionId, MonotonicTime> leaderless_;  // since when
+};
+
+[[maybe_unused]] const bool registered = register_invariant<FailoverIsTimely>(
+    "failover-is-timely",
+    "a healthy majority elects its leaders, and declares silent members down, within their "
+    "timeouts",
+    "Checked while a majority is healthy, as for majority-serves. The cluster needs a leader among "
+    "those nodes within 12 rounds of election. That leader must declare the other members down "
+    "within the time that the failure detector's settings imply. Each partition that can elect a "
+    "leader among those nodes must do so within the sum of the timeouts that this takes.",
+    {.example = "timeline:\n"
+                "  - { at: 2s, crash: leader, for: 1m }\n"
+                "check: [failover-is-timely]",
+     .blind_spot =
+         "a failover that is slower than usual but within the bound, or one under a gray failure"},
+    true);
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::failover_is_timely

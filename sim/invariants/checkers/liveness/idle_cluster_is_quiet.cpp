@@ -1,0 +1,141 @@
+// Checks that a cluster without faults and writes comes to rest.
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <set>
+#include <tuple>
+
+#include "sim/invariants/evidence.hpp"
+#include "sim/invariants/machines.hpp"
+
+namespace rejoin::sim::invariants::idle_cluster_is_quiet {
+
+namespace {
+
+class IdleClusterIsQuiet final : public Invariant {
+ public:
+  explicit IdleClusterIsQuiet(const Params& params)
+      : Invariant(fact_set<fact::OperationInvoked, fact::OperationAbandoned, fact::RecordWritten,
+                           fact::RepairCompleted, fact::FullCopyBegun, fact::SnapshotInstalled,
+                           fact::BecameLeader, fact::BecamePrimary, fact::MemberRemoved,
+                           fact::MapApplied, fact::InSyncChanged>()),
+        after_(params.get<Duration>("after")),
+        watch_(params.get<Duration>("for")) {}
+
+  void before(const FactEvent& event, const World& world) override {
+    if (aftermath().machines == nullptr) return;
+    if (is_work(event, world)) worked_ = event.at;
+    const std::optional<MonotonicTime> since = idle_since();
+    if (!since || event.at - *since < after_) return;
+    const auto [code, did] = unrest(event.fact, world);
+    if (code == nullptr) return;
+    count_judgement();
+    fail({event.at, event.event}, code, to_name(event.source.node), did);
+  }
+
+  [[nodiscard]] MonotonicTime waits_until(const World& /*world*/) const override {
+    const std::optional<MonotonicTime> since = idle_since();
+    return since && violations().empty() ? *since + after_ + watch_ : MonotonicTime{};
+  }
+
+  void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t /*event*/) override {
+    const std::optional<MonotonicTime> since = idle_since();
+    if (!since || at - *since < after_) return;
+    count_judgement();
+  }
+
+  [[nodiscard]] std::string why_vacuous() const override {
+    return "a fault was left, or no majority was running";
+  }
+
+ private:
+  [[nodiscard]] std::optional<MonotonicTime> idle_since() const {
+    const Machines* const machines = aftermath().machines;
+    if (machines == nullptr || machines->core().nodes.empty() || aftermath().has_faults())
+      return std::nullopt;
+    return std::max(worked_, machines->core().disturbed);
+  }
+
+  // Recovery may take any time, as long as it does not repeat itself.
+  bool is_work(const FactEvent& event, const World& world) {
+    if (const auto* invoked = std::get_if<fact::OperationInvoked>(&event.fact))
+      return !invoked->operation.direct;
+    if (const auto* removed = std::get_if<fact::MemberRemoved>(&event.fact))
+      return !world.node(removed->node).up || world.ledger().drains(removed->node);
+    const MonotonicTime disturbed = aftermath().machines->core().disturbed;
+    if (std::exchange(disturbed_, disturbed) != disturbed) done_.clear();
+    const NodeId node = event.source.node;
+    if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact))
+      return written->stored && written->cause == fact::WriteCause::repair &&
+             done_.emplace(node, written->partition, written->origin).second;
+    if (const auto* repaired = std::get_if<fact::RepairCompleted>(&event.fact))
+      return repaired->claims && done_.emplace(node, repaired->partition, RequestId()).second;
+    return is_any<fact::OperationAbandoned>(event.fact);
+  }
+
+  static std::pair<const char*, std::string> unrest(const Fact& what, const World& world) {
+    if (const auto* repaired = std::get_if<fact::RepairCompleted>(&what)) {
+      if (repaired->claims) return {"copy", "repaired " + to_name(repaired->partition) + " again"};
+    } else if (const auto* written = std::get_if<fact::RecordWritten>(&what)) {
+      if (written->stored && !written->deleted)
+        return {"copy", "stored a version of " + written->key + " again"};
+    } else if (const auto* copy = std::get_if<fact::FullCopyBegun>(&what)) {
+      return {"copy", "began a full copy of " + to_name(copy->partition)};
+    } else if (const auto* removed = std::get_if<fact::MemberRemoved>(&what)) {
+      return {"eviction", "evicted " + to_name(removed->node) + ", which was running"};
+    } else if (const auto* applied = std::get_if<fact::MapApplied>(&what)) {
+      if (applied->map != nullptr && applied->map->epoch > world.map().epoch)
+        return {"map-change", "applied a new partition map"};
+    } else if (is_any<fact::InSyncChanged>(what)) {
+      return {"map-change", "applied a new in-sync set"};
+    } else if (is_any<fact::SnapshotInstalled>(what)) {
+      return {"copy", "installed a snapshot"};
+    } else if (is_any<fact::BecameLeader, fact::BecamePrimary>(what)) {
+      return {"election", "became a leader"};
+    }
+    return {};
+  }
+
+  void fail(FactTime now, const char* code, const std::string& who, const std::string& did) {
+    const MonotonicTime since = *idle_since();
+    report(now.at, now.event,
+           {.says = who + " " + did + " at " + to_seconds_text(now.at) +
+                    ", although the cluster had been idle since " + to_seconds_text(since),
+            .evidence = Evidence()
+                            .add(since, "cluster", "has its last fault, operation or new data")
+                            .add(now.at, who, did)
+                            .lines(),
+            .code = code,
+            .fields = Details().add("idle_since", since).take()});
+  }
+
+  Duration after_;
+  Duration watch_;
+  MonotonicTime worked_{};
+  MonotonicTime disturbed_{};
+  std::set<std::tuple<NodeId, PartitionId, RequestId>>
+      done_;  // since then; no write for a whole repair
+};
+
+[[maybe_unused]] const bool registered = register_invariant<IdleClusterIsQuiet>(
+    "idle-cluster-is-quiet",
+    "after recovery, an idle cluster makes no copies, elections, evictions or map changes",
+    "Checked once the cluster has been idle for `after`: no fault is in force, no process has "
+    "started or stopped, no client has used it, and no repair has brought a node anything new. The "
+    "recovery phase then continues for `for`. Periodic passes and the eviction of a dead node are "
+    "allowed, but no node may store the same value again.",
+    {.example = "timeline:\n"
+                "  - { write: key-1 }\n"
+                "  - { crash: node-3, for: 30s }\n"
+                "check: [idle-cluster-is-quiet]",
+     .blind_spot = "needless work while clients are active, or messages that change nothing"},
+    true,
+    {param_spec("after", ParamType::duration, "1m",
+                "how long the cluster may take to come to rest"),
+     param_spec("for", ParamType::duration, "1m",
+                "how long the recovery phase watches it after that")},
+    {.is_main = true});
+
+}  // namespace
+
+}  // namespace rejoin::sim::invariants::idle_cluster_is_quiet

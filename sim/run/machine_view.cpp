@@ -1,0 +1,237 @@
+#include "sim/run/machine_view.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "model/roles.hpp"
+#include "protocols/membership/detector.hpp"
+#include "protocols/node/node_list.hpp"
+#include "sim/kernel/network/network.hpp"
+#include "sim/run/guarantees.hpp"
+#include "sim/run/systems/cluster.hpp"
+
+namespace rejoin::sim {
+
+MachineView::MachineView(const RunView& run, Kernel& kernel)
+    : schedule_(run.schedule), world_(run.world), kernel_(kernel) {
+  if (const auto needs = replication_of(schedule_.node).needs)
+    needs_ = needs(schedule_.node, replication_params(schedule_.node));
+}
+
+FactSet MachineView::interests() const {
+  return fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted, fact::ProcessCrashed,
+                  fact::ProcessHalted, fact::MembersApplied>();
+}
+
+void MachineView::after_fact(MonotonicTime at, const FactSource& /*source*/, const Fact& fact) {
+  core_.reset();
+  if (const auto* injected = std::get_if<fact::FaultInjected>(&fact)) {
+    announced_ = *injected;
+  } else if (!is_any<fact::MembersApplied>(fact)) {
+    disturbed_ = at;
+  }
+  if (const auto* ended = std::get_if<fact::FaultEnded>(&fact))
+    std::erase_if(in_force_, [ended](const auto& each) { return each.label == ended->label; });
+}
+
+void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
+                              const Injection& injection) {
+  if (injection.touched == 0) return;
+  core_.reset();
+  disturbed_ = kernel_.now();
+  const FaultTraits& traits = announced_.traits;
+  is_rolled_back_ |= traits.rolls_back;
+  if (injection.end && !traits.is_harmless && !traits.ended_by_start)
+    in_force_.push_back(announced_);
+}
+
+bool MachineView::are_connected(Address a, Address b) const {
+  return a == b || (!kernel_.network().is_cut(a, b) && !kernel_.network().is_cut(b, a));
+}
+
+// Empty under a gray failure, such as loss or a slow disk, for which no timeout gives a bound.
+std::vector<NodeId> MachineView::unimpaired_nodes() const {
+  std::vector<NodeId> out;
+  for (const auto& [id, node] : world_.nodes()) {
+    if (world_.ledger().had_twin_since(id, {})) return {};
+    if (node.up) out.push_back(id);
+  }
+  for (const fact::FaultInjected& fault : in_force_) {
+    if (!fault.traits.is_outage) return {};
+    if (fault.traits.ended_by_heal) continue;
+    if (fault.nodes.empty()) return {};  // It holds up clients.
+    for (const NodeId paused : fault.nodes) std::erase(out, paused);
+  }
+  return out;
+}
+
+// An external system needs a majority of each of its roles.
+bool MachineView::is_majority(const std::vector<NodeId>& nodes) const {
+  if (!world_.is_fixed())
+    return world_.voters().has_majority([&nodes](NodeId node) { return contains(nodes, node); });
+  std::vector<std::uint32_t> sizes;
+  for (const Role& role : schedule_.cluster.roles) sizes.push_back(role.nodes);
+  if (sizes.empty()) sizes.push_back(schedule_.cluster.nodes);
+  NodeId node;
+  return std::ranges::all_of(sizes, [&](std::uint32_t size) {
+    int lead = 0;
+    for (std::uint32_t i = 0; i < size; ++i) {
+      node = node.next();
+      if (!kernel_.is_spare(kernel_.address_of(node))) lead += contains(nodes, node) ? 1 : -1;
+    }
+    return lead > 0;
+  });
+}
+
+HealthyCore MachineView::find_core() const {
+  if (is_rolled_back_) return {};
+  const std::vector<NodeId> running = unimpaired_nodes();
+  const auto neighbors_of = [&](NodeId node) {
+    std::vector<NodeId> out = running;
+    std::erase_if(out, [&](NodeId other) {
+      return !are_connected(kernel_.address_of(node), kernel_.address_of(other));
+    });
+    return out;
+  };
+  for (const NodeId first : running) {
+    const std::vector<NodeId> side = neighbors_of(first);
+    HealthyCore out{.nodes = side, .disturbed = disturbed_, .since = disturbed_};
+    std::erase_if(out.nodes, [this](NodeId node) { return !world_.node(node).member; });
+    if (!is_majority(out.nodes)) continue;
+    for (const NodeId node : out.nodes) {
+      if (!in_force_.empty() && neighbors_of(node) != side) return {};  // a partial partition
+      out.since = std::max(out.since, world_.node(node).member_since);
+      out.hears_outsider |= std::ranges::any_of(running, [&](NodeId other) {
+        return !std::ranges::binary_search(side, other) &&
+               !kernel_.network().is_cut(kernel_.address_of(other), kernel_.address_of(node));
+      });
+    }
+    for (const auto& [id, node] : world_.nodes())
+      out.has_outsider |= (node.starts != 0 || node.member) && !contains(out.nodes, id);
+    return out;
+  }
+  return {};
+}
+
+const HealthyCore& MachineView::core() const {
+  if (!core_) core_ = find_core();
+  return *core_;
+}
+
+bool MachineView::is_in_core(NodeId node) const {
+  return std::ranges::binary_search(core().nodes, node);
+}
+
+std::size_t MachineView::healthy_owners(PartitionId partition) const {
+  if (partition.value >= world_.map().partition_count()) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(
+      world_.map().owners_of(partition), std::bind_front(&MachineView::is_in_core, this)));
+}
+
+std::optional<Duration> MachineView::time_to_detect() const {
+  const MembershipOptions& options = schedule_.node.membership;
+  const DetectorSpec& detector = *Detectors::find(options.detector);
+  const std::optional<Duration> election = time_to_lead(std::nullopt);
+  // A detector that only listens, or takes rumors, rightly believes a node that it still hears.
+  if (!election || detector.detection_time == nullptr ||
+      (core().hears_outsider && detector.make == nullptr))
+    return std::nullopt;
+  return *election +
+         detector.detection_time(options, with_defaults(options.detector_params, detector.params),
+                                 schedule_.cluster.nodes);
+}
+
+std::optional<Duration> MachineView::time_to_lead(std::optional<PartitionId> partition) const {
+  // Votes split again and again only with a vanishing probability (Raft dissertation, 9.2).
+  constexpr int kElectionRounds = 12;
+  const RaftOptions& raft = schedule_.node.raft;
+  if (core().nodes.empty()) return std::nullopt;
+  // Otherwise a server that cannot hear stays the leader, or deposes each new one (6.2 and 9.6).
+  if (core().hears_outsider && !(raft.pre_vote && raft.check_quorum)) return std::nullopt;
+  const Duration election = kElectionRounds * (raft.election.max + 2 * schedule_.disk.sync.max);
+  if (!partition) return election;
+  if (!can_lead(schedule_, world_, *partition, std::bind_front(&MachineView::is_in_core, this)))
+    return std::nullopt;
+  // A leader takes office by an entry, which may wait for a stream that an earlier fault stalled.
+  const Duration handover =
+      needs_.delay + schedule_.network.stream.rto_max +
+      (raft.append_backoff == Duration::zero() ? Duration() : raft.append_backoff_max);
+  if (!needs_.detector) return election + handover;
+  const std::optional<Duration> detection = time_to_detect();
+  return detection ? std::optional(*detection + handover) : std::nullopt;
+}
+
+bool MachineView::has_quorum_for(const Operation& operation) const {
+  const PartitionId partition = world_.partition_of_key(operation.key);
+  const std::size_t healthy = healthy_owners(partition);
+  const std::uint32_t copies = world_.copies_wanted();
+  const auto reaches = [&](Consistency level) {
+    return healthy >=
+           (level == Consistency::local_quorum ? copies : replicas_needed(level, copies));
+  };
+  const bool reads = operation.kind == OperationKind::read;
+  const bool reads_first = !reads && schedule_.client.read_first;
+  if (!reaches(operation.level) || (reads_first && !reaches(schedule_.client.read))) return false;
+  // During a move, an operation needs its level among both the old and the new owners.
+  if (const Move* const move = world_.map().move_of(partition)) {
+    for (const NodeId end : {move->from, move->to}) {
+      if (!end.is_none() && !is_in_core(end)) return false;
+    }
+  }
+  // A fenced replica may wait for a source that is outside the core.
+  return !(reads || reads_first) || schedule_.node.sync.gate == GateMode::open ||
+         !core().has_outsider;
+}
+
+std::optional<Duration> MachineView::time_to_serve(const Operation& operation) const {
+  constexpr Duration kOfExternalSystems = 30s;
+  const Address client = kernel_.address_of(operation.id.client);
+  const auto is_reached = [&](NodeId node) {
+    return are_connected(client, kernel_.address_of(node));
+  };
+  if (core().nodes.empty() || !std::ranges::all_of(core().nodes, is_reached)) return std::nullopt;
+  if (world_.is_fixed()) return kOfExternalSystems;
+  // A coordinator drops a request that its own clock shows as expired.
+  const ClockLedger::Errors clocks = world_.clocks().errors(
+      {schedule_.cluster.nodes, schedule_.cluster.clients}, {operation.invoked, kernel_.now()});
+  if (!world_.clocks().are_true() && clocks.most - clocks.least >= schedule_.client.try_timeout / 2)
+    return std::nullopt;
+  const PartitionId partition = world_.partition_of_key(operation.key);
+  std::optional<Duration> wait;
+  if (operation.kind == OperationKind::configure) {
+    wait = time_to_lead(std::nullopt);
+  } else if (!replication_of(schedule_.node).has_leader) {
+    if (has_quorum_for(operation)) wait = time_to_lead(std::nullopt);
+  } else if (!needs_.may_need_operator && healthy_owners(partition) >= needs_.owners) {
+    wait = time_to_lead(partition);
+  }
+  const Duration retry = schedule_.network.stream.rto_max + schedule_.node.sync.retry_backoff;
+  return wait ? std::optional(*wait + std::max(retry, schedule_.node.sync.fetch_timeout))
+              : std::nullopt;
+}
+
+std::size_t MachineView::tries_at_core(ClientId client) const {
+  const std::vector<Address> tried = client_program(kernel_, client).tried();
+  std::ptrdiff_t tries = 0;
+  for (const NodeId node : core().nodes)
+    tries += std::ranges::count(tried, kernel_.address_of(node));
+  return static_cast<std::size_t>(tries);
+}
+
+std::uint32_t MachineView::failure_limit() const {
+  const MembershipOptions& options = schedule_.node.membership;
+  return Detectors::find(options.detector)->counts_failures ? options.failures : 0;
+}
+
+const Params* MachineView::hint_params() const {
+  for (const SyncOptions::Mechanism& each : schedule_.node.sync.mechanisms) {
+    if (Mechanisms::find(each.name)->keeps_hints) return &each.params;
+  }
+  return nullptr;
+}
+
+std::uint64_t MachineView::disk_space(NodeId node, std::string_view prefix) const {
+  return kernel_.disk_space(kernel_.address_of(node), prefix);
+}
+
+}  // namespace rejoin::sim
