@@ -383,6 +383,30 @@ std::string json_line_of_model(const Operation& operation, std::size_t index,
 
 }  // namespace
 
+RunRecord with_preloaded_writes(RunRecord record, const Preload& preload) {
+  std::set<std::uint32_t> used;
+  for (const Operation& operation : record.history) {
+    const auto index = preload.keys.index_of(operation.key);
+    if (index && function_of(operation)) used.insert(*index);
+  }
+  std::vector<Operation> writes;
+  MonotonicTime at(-2ns * std::ssize(used));
+  for (const std::uint32_t index : used) {
+    Operation& write = writes.emplace_back();
+    write.id = preload_origin(index);
+    write.kind = OperationKind::write;
+    write.key = preload.keys.at(index);
+    write.value = preload.value();
+    write.level = Consistency::all;
+    write.invoked = at;
+    write.returned = at + 1ns;
+    write.result = ResultKind::ok;
+    at += 2ns;
+  }
+  record.history.insert(record.history.begin(), writes.begin(), writes.end());
+  return record;
+}
+
 std::string history_edn(const RunRecord& record, EdnTerms terms, CheckerParams params) {
   return EdnWriter(record, terms, std::move(params)).write();
 }

@@ -17,6 +17,7 @@
 #include <map>
 #include <string>
 
+#include "model/preload.hpp"
 #include "model/run_record.hpp"
 #include "sim/history/datum.hpp"
 
@@ -39,6 +40,10 @@ enum class EdnTerms : std::uint8_t {
 
 // By model: the parameters with which the run checked it. See sim/history/formats/export.hpp.
 using CheckerParams = std::map<std::string, sim::history::Datum>;
+
+// Checkers assume that every key starts out absent. So the history gets a write by client 0, before
+// time 0, for each preloaded key that it uses.
+[[nodiscard]] RunRecord with_preloaded_writes(RunRecord record, const Preload& preload);
 
 // A map a line: {:index 0, :time 12000000, :process 0, :type :invoke, :f :write,
 // :value ["key-1" "v"]}. Times are ns. [key value] is a tuple of jepsen.independent, written as

@@ -39,6 +39,10 @@ std::string page_of_run(const SingleRun& run) {
                            : reports::live_page(title, run.setup, data);
 }
 
+RunRecord exported_record(const SingleRun& run) {
+  return reports::with_preloaded_writes(run.record, run.job.schedule(run.record.seed).preload);
+}
+
 }  // namespace
 
 std::string json_of(const FinishedFiles& all) {
@@ -70,18 +74,22 @@ const Formats<SingleRun>& history_formats() {
        [](auto& run) { return sim::to_yaml(run.job.schedule(run.record.seed)); }},
       {{"edn", "history.edn", "The client history, for Knossos"},
        [](auto& run) {
-         return reports::history_edn(run.record, EdnTerms::registers, checker_params_of(run));
+         return reports::history_edn(exported_record(run), EdnTerms::registers,
+                                     checker_params_of(run));
        }},
       {{"edn-elle", "history-elle.edn", "The client history, for Elle"},
        [](auto& run) {
-         return reports::history_edn(run.record, EdnTerms::transactions, checker_params_of(run));
+         return reports::history_edn(exported_record(run), EdnTerms::transactions,
+                                     checker_params_of(run));
        }},
       {{"edn-all", "history-all.edn", "The client history with every kind of operation"},
        [](auto& run) {
-         return reports::history_edn(run.record, EdnTerms::all, checker_params_of(run));
+         return reports::history_edn(exported_record(run), EdnTerms::all, checker_params_of(run));
        }},
       {{"jsonl", "history.jsonl", "The client history, one operation on each line"},
-       [](auto& run) { return reports::history_jsonl(run.record, checker_params_of(run)); }},
+       [](auto& run) {
+         return reports::history_jsonl(exported_record(run), checker_params_of(run));
+       }},
       {{"pcap", "packets.pcap", "The packets of unmodified programs, for Wireshark", true},
        [](auto& run) { return std::string(run.packets); }}};
   return rows;

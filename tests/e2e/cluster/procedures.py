@@ -385,4 +385,16 @@ timeline:
         self.assertEqual((report["verdict"], report["metrics"]["lost_writes"]), ("fail", 1))
 
 
+class ExportedHistories(Case):
+    def test_preloaded_keys_are_part_of_the_history(self):
+        text = "cluster: { nodes: 1, replication: 1 }\npreload: { keys: key-1..key-9, value-size: 1KiB }\ncheck: [linearizable]\n"
+        wipe = "{ at: 1s, restart: { target: node-1, wipe: data } }, { after: 5s }, "
+        for steps, verdict in (("", "PASS"), (wipe, "FAIL")):
+            scenario = self.file(f"{text}timeline: [{steps}{{ read: key-2..key-3 }}]\n")
+            for form in ("jsonl", "edn", "edn-all"):
+                history = scenario.with_name(f"{form}.{form.partition('-')[0]}")
+                self.assertEqual(rejoin("run", scenario, "--out", f"{form}={history}").stdout[:4], verdict)
+                self.assertEqual(rejoin("check", history).stdout[:4], verdict, form)
+
+
 unittest.main()

@@ -82,7 +82,8 @@ void write(const Composition& composition, std::uint64_t seed, bool edn) {
   schedule->check = {"linearizable"};
   schedule->check_params.clear();
   schedule->limits.promises = false;
-  const RunRecord record = sim::run(*schedule, {.expectations = false});
+  const RunRecord record = reports::with_preloaded_writes(
+      sim::run(*schedule, {.expectations = false}), schedule->preload);
   nlohmann::ordered_json head = {{"run", composition.name + ", seed " + std::to_string(seed)},
                                  {"refuted", nlohmann::json::array()},
                                  {"undecided", nlohmann::json::array()}};
