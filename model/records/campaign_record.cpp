@@ -28,6 +28,12 @@ std::string FailureHistory::text() const {
   return out;
 }
 
+std::vector<FailureGroup> all_groups(const CampaignRecord& record) {
+  std::vector<FailureGroup> out = record.groups;
+  out.insert(out.end(), record.undecided.begin(), record.undecided.end());
+  return out;
+}
+
 FailureHistory history_in(const CampaignRecord& record, const std::string& slug) {
   const auto known = record.history.find(slug);
   return known == record.history.end() ? FailureHistory{} : known->second;
@@ -61,17 +67,20 @@ std::string why_inconclusive(const CampaignRecord& record) {
 
 namespace {
 
+bool stays_undecided(const ReplayedFailure& saved) {
+  using enum ReplayedFailure::Outcome;
+  return saved.outcome == unknown || (saved.was_undecided && saved.outcome == no_longer_fits);
+}
+
 bool is_undecided(const CampaignRecord& record) {
-  return record.unknown != 0 ||
-         std::ranges::count(record.replayed, ReplayedFailure::Outcome::unknown,
-                            &ReplayedFailure::outcome) != 0;
+  return record.unknown != 0 || !record.undecided.empty() ||
+         std::ranges::any_of(record.replayed, stays_undecided);
 }
 
 bool found_failure(const CampaignRecord& record) {
   const bool still =
       std::any_of(record.replayed.begin(), record.replayed.end(), [](const ReplayedFailure& each) {
-        return each.outcome != ReplayedFailure::Outcome::mended &&
-               each.outcome != ReplayedFailure::Outcome::unknown;
+        return each.outcome != ReplayedFailure::Outcome::mended && !stays_undecided(each);
       });
   return record.failed != 0 || record.left_failed != 0 || !record.groups.empty() || still;
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 #include "model/records/feature_coverage.hpp"
@@ -11,7 +12,10 @@
 
 namespace rejoin {
 
-// Failures with one signature.
+// Takes the place of an invariant's name in the signature of a run whose verdict is UNKNOWN.
+inline constexpr const char* kUnknownFinding = "unknown";
+
+// Failures, or undecided seeds, with one signature.
 struct FailureGroup {
   std::string slug;  // of the signature, and of the folder
   std::string what;  // the invariant, or `crash`, `hang`, `unbounded`, ...
@@ -43,6 +47,7 @@ struct ReplayedFailure {
   std::string reproduce;  // the command that shows it; empty: it no longer fails
   // It was saved under another simulation version, so a pass does not show a fix.
   bool is_outdated = false;
+  bool was_undecided = false;  // it was saved for the verdict UNKNOWN
 };
 
 // A saved failure that was not run, because it was found under other settings.
@@ -50,6 +55,7 @@ struct SkippedFailure {
   std::string slug;
   std::string folder;
   std::string why;  // "another `sync` (none, now rejoin-sync)"
+  bool was_undecided = false;
 };
 
 // A campaign in which a failure came or went.
@@ -144,8 +150,12 @@ struct CampaignRecord {
   std::uint64_t first_unknown = 0;
   bool is_nemesis_idle = false;  // the scenario has a nemesis, and it injected no fault in any seed
   FeatureCoverage features{};
+  std::vector<FailureGroup> undecided{};  // like `groups`, for the seeds that are UNKNOWN
+  std::set<std::string> main_checks{};    // the main guarantees and workload checkers in `scope`
 };
 
+// The failures, and then the groups of undecided seeds.
+[[nodiscard]] std::vector<FailureGroup> all_groups(const CampaignRecord& record);
 // Without turns if the failure is new.
 [[nodiscard]] FailureHistory history_in(const CampaignRecord& record, const std::string& slug);
 // Invariants that no seed of a whole campaign gave anything to judge. Empty for one that was

@@ -38,6 +38,7 @@ struct PastFailure {
   FailureHistory history{};
   // By campaign in which it failed: how many seeds did. 0: only its saved file did.
   std::map<std::uint64_t, std::uint64_t> seeds{};
+  bool is_undecided = false;  // its verdict is UNKNOWN
 };
 
 struct ProjectHistory {

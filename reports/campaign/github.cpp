@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include "reports/campaign/campaign.hpp"
+#include "reports/campaign/checked.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
-#include "reports/scope.hpp"
 #include "reports/terminal/page.hpp"
 #include "reports/values.hpp"
 
@@ -30,26 +30,55 @@ std::string annotation(const Problem& problem) {
                      percent_encoded(join(problem.block, "\n"), kInMessage));
 }
 
+std::string markdown_groups(const std::string& title, const std::vector<FailureGroup>& groups) {
+  if (groups.empty()) return "";
+  std::string out =
+      "| " + title + " | seeds | first seed | shrunk to | reproduce |\n|---|--:|--:|---|---|\n";
+  for (const FailureGroup& group : groups) {
+    out += fmt::format("| {} | {} | {} | {} | {} |\n",
+                       markdown_cell(group.what == kUnknownFinding ? group.says : group.what),
+                       grouped(group.count), group.first_seed, markdown_cell(group.shrunk_to),
+                       markdown_code(group.reproduce));
+  }
+  return out + '\n';
+}
+
+std::string markdown_checked(const CheckedReport& checked) {
+  const Table& table = checked.table;
+  if (table.rows.empty()) return checked.line.empty() ? "" : markdown_cell(checked.line) + "\n\n";
+  const auto rule = [](const Table::Column& each) {
+    return each.align == Align::left ? "---" : "--:";
+  };
+  const auto text = [](const Cell& cell) { return markdown_cell(cell.text); };
+  std::string out = fmt::format("{}:\n\n| {} |\n|{}|\n", checked.caption,
+                                join(table.columns, " | ", &Table::Column::title),
+                                join(table.columns, "|", rule));
+  for (const auto& row : table.rows) out += "| " + join(row, " | ", text) + " |\n";
+  return out + '\n';
+}
+
+std::string_view markdown_sign(const CampaignRecord& record) {
+  const std::string verdict = verdict_of(record);
+  if (verdict == "unknown") return "⚠️ Unknown:";
+  if (failed(record)) return "❌";
+  return verdict == "pass" ? "✅" : "⚠️ Interrupted:";
+}
+
 std::string markdown_of(const CampaignRecord& record) {
-  const std::string_view not_failed = verdict_of(record) == "pass" ? "✅" : "⚠️ Interrupted:";
-  std::string out = fmt::format("### {} {} with {}\n\n{}.\n\n", failed(record) ? "❌" : not_failed,
+  std::string out = fmt::format("### {} {} with {}\n\n{}.\n\n", markdown_sign(record),
                                 markdown_cell(record.scenario), markdown_cell(what_ran(record)),
                                 result_text(record));
   Texts important = regression_texts(record);
   if (std::string why = why_inconclusive(record); !why.empty()) important.push_back(why);
+  for (const std::string& each : coverage_warnings(record)) important.push_back("Warning: " + each);
   for (const std::string& each : important) out += fmt::format("**{}**\n\n", markdown_cell(each));
-  if (!record.groups.empty()) {
-    out += "| failure | seeds | first seed | shrunk to | reproduce |\n|---|--:|--:|---|---|\n";
-    for (const FailureGroup& group : record.groups) {
-      out += fmt::format("| {} | {} | {} | {} | {} |\n", markdown_cell(group.what),
-                         grouped(group.count), group.first_seed, markdown_cell(group.shrunk_to),
-                         markdown_code(group.reproduce));
-    }
-    out += '\n';
-  }
-  Texts items = ScopeReport{record.judged, record.scope, record.ran}.sentences();
+  out += markdown_groups("failure", record.groups) + markdown_groups("undecided", record.undecided);
+  const CheckedReport checked = checked_report(record, true);
+  out += markdown_checked(checked);
+  Texts items = checked.notes;
   for (const ReplayedFailure& each : record.replayed) {
-    items.push_back("saved failure " + problem_of(record, each).title + ": " + each.file);
+    items.push_back(saved_noun(each.was_undecided) + " " + problem_of(record, each).title + ": " +
+                    each.file);
   }
   if (!record.not_replayed.empty()) items.push_back(not_replayed_text(record, true));
   for (const auto& name : never_judged(record)) items.push_back(never_judged_text(record, name));

@@ -4,6 +4,7 @@
 #include "model/release.hpp"
 #include "reports/campaign/campaign.hpp"
 #include "reports/campaign/campaign_page.hpp"
+#include "reports/campaign/checked.hpp"
 #include "reports/campaign/project_history.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
@@ -58,6 +59,8 @@ Json record_json(const CampaignRecord& record) {
   for (const PhaseRow& row : phase_rows(record)) {
     if (!row.never.empty()) never_hit[row.phase] = row.never;
   }
+  Texts warnings = record.warnings;
+  for (const std::string& each : coverage_warnings(record)) warnings.push_back(each);
   return {{"scenario", record.scenario},
           {"file", record.file},
           {record.system.empty() ? "sync" : "system", what_ran(record)},
@@ -80,13 +83,20 @@ Json record_json(const CampaignRecord& record) {
           {"wall_seconds", record.seconds},
           {"stopped", record.stopped},
           {"failures", array_of(record.groups, group_json)},
+          {"undecided", array_of(record.undecided, group_json)},
           {"replayed", array_of(record.replayed, replayed_json)},
           {"not_replayed", array_of(record.not_replayed, skipped_json)},
           {"judged", record.judged},
+          {"checked_in", checked_in(record)},
+          {"seeds_with",
+           {{"counts", record.scope.counted_runs},
+            {"fault", record.scope.faulted_runs},
+            {"periodic_repair", record.scope.periodic_runs},
+            {"periodic_pass", record.scope.runs_with_pass}}},
           {"injected", record.injected},
           {"missed", record.missed},
           {"served", record.served},
-          {"warnings", record.warnings},
+          {"warnings", warnings},
           {"struck_in", record.struck_in},
           {"phases_entered", record.phases_entered},
           {"never_hit", never_hit},
@@ -109,6 +119,14 @@ Json page_failure_json(const FailureGroup& group) {
           {"file", group.saved},
           {"command", group.reproduce},
           {"shrunk", or_null(group.shrunk_to)}};
+}
+
+Json checked_json(const CheckedReport& checked) {
+  const auto row_json = [](const std::vector<Cell>& row) { return array_of(row, &Cell::text); };
+  return {{"caption", checked.table.rows.empty() ? checked.line : checked.caption},
+          {"columns", array_of(checked.table.columns, &Table::Column::title)},
+          {"rows", array_of(checked.table.rows, row_json)},
+          {"notes", checked.notes}};
 }
 
 Json planted_json(const PlantedBug& bug) {
@@ -162,7 +180,11 @@ Json page_json(const CampaignRecord& record, std::string_view version) {
           {"inconclusive", failed(record) || verdict_of(record) == "interrupted"},
           {"why_inconclusive", record.broke_off ? "" : why_inconclusive(record)},
           {"regressions", regressions},
-          {"scope", ScopeReport{record.judged, record.scope, record.ran}.sentences()},
+          {"unknown", record.unknown},
+          {"checked", checked_json(checked_report(record, true))},
+          {"all_checked", checked_json(checked_report(record, false))},
+          {"warnings", coverage_warnings(record)},
+          {"undecided", array_of(record.undecided, page_failure_json)},
           {"failures", array_of(record.groups, page_failure_json)},
           {"rate", rate_json(record)},
           {"coverage", coverage},
@@ -202,6 +224,7 @@ Json past_failure_json(const PastFailure& each) {
   for (const auto& [id, seeds] : each.seeds) seen.push_back({{"campaign", id}, {"seeds", seeds}});
   return {{"signature", each.slug},
           {"state", state_of(each)},
+          {"verdict", each.is_undecided ? "unknown" : "fail"},
           {"says", each.says},
           {"smallest", each.file},
           {"reproduce", command_for("run", each.file)},

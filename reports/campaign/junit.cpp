@@ -6,9 +6,9 @@
 
 #include "model/release.hpp"
 #include "reports/campaign/campaign.hpp"
+#include "reports/campaign/checked.hpp"
 #include "reports/campaign/wording.hpp"
 #include "reports/markup.hpp"
-#include "reports/scope.hpp"
 
 namespace rejoin::reports {
 namespace campaign_report {
@@ -67,11 +67,14 @@ void add_cases(Suite& suite, const CampaignRecord& record) {
     skip("reached: " + each.what, unreached_text(each));
   const std::uint64_t passed = record.is_nemesis_idle ? 0 : record.passed - record.vacuous;
   suite.add(fmt::format("{} seeds that passed", passed), record.file);
-  suite.xml += fmt::format(
-      "    <system-out>{}\nSimulation version {}.</system-out>\n",
-      xml_text(fmt::format(
-          "{}", fmt::join(ScopeReport{record.judged, record.scope, record.ran}.sentences(), "\n"))),
-      kSimulationVersion);
+  constexpr std::size_t kWidth = 100;
+  Page page(kWidth, false);
+  const CheckedReport checked = checked_report(record, false);
+  add_checked_table(page, checked);
+  for (const std::string& each : checked.notes) page.verbatim(each, 0);
+  for (const std::string& each : coverage_warnings(record)) page.verbatim("Warning: " + each, 0);
+  suite.xml += fmt::format("    <system-out>{}Simulation version {}.</system-out>\n",
+                           xml_text(page.take()), kSimulationVersion);
 }
 
 }  // namespace

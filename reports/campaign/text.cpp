@@ -5,8 +5,8 @@
 
 #include "model/run_record.hpp"
 #include "reports/campaign/campaign.hpp"
+#include "reports/campaign/checked.hpp"
 #include "reports/campaign/wording.hpp"
-#include "reports/scope.hpp"
 #include "reports/terminal/screen.hpp"
 #include "reports/values.hpp"
 
@@ -29,7 +29,7 @@ void add_block(Page& page, const Problem& problem) {
   for (const std::string& line : problem.block) page.verbatim(line, 2);
 }
 
-void add_failures(Page& page, const CampaignRecord& record) {
+void add_saved(Page& page, const CampaignRecord& record) {
   using enum ReplayedFailure::Outcome;
   Table saved{{{"result"}, {"file"}}};
   for (const ReplayedFailure& each : record.replayed) {
@@ -38,20 +38,26 @@ void add_failures(Page& page, const CampaignRecord& record) {
          {each.file}});
   }
   if (!saved.rows.empty()) {
-    page.section("Saved failures");
+    const bool has_undecided =
+        std::ranges::any_of(record.replayed, &ReplayedFailure::was_undecided);
+    page.section(has_undecided ? "Saved runs" : "Saved failures");
     page.table(saved);
   }
   for (const ReplayedFailure& each : record.replayed) {
     if (each.outcome != mended) add_block(page, problem_of(record, each));
   }
-  if (record.groups.empty()) return;
-  page.section("Failures");
+}
+
+void add_groups(Page& page, const CampaignRecord& record, std::string_view title,
+                const std::vector<FailureGroup>& groups) {
+  if (groups.empty()) return;
+  page.section(title);
   Table found{{{"seeds", Align::right}, {"first", Align::right}, {"signature"}}};
-  for (const FailureGroup& each : record.groups) {
+  for (const FailureGroup& each : groups) {
     found.rows.push_back({{grouped(each.count)}, {std::to_string(each.first_seed)}, {each.slug}});
   }
   page.table(found);
-  for (const FailureGroup& each : record.groups) add_block(page, problem_of(record, each));
+  for (const FailureGroup& each : groups) add_block(page, problem_of(record, each));
 }
 
 std::string pairs_text(const FeatureCoverage& coverage) {
@@ -97,6 +103,13 @@ void add_coverage(Page& page, const CampaignRecord& record) {
   Table checks{{{"invariant"}, {"checks", Align::right}}};
   for (const auto& [name, count] : record.judged) checks.rows.push_back({{name}, cell(count)});
   page.table(checks);
+  // The brief table follows the verdict.
+  const CheckedReport all = checked_report(record, false);
+  if (all.table.rows.size() > checked_report(record, true).table.rows.size()) {
+    page.blank();
+    page.paragraph(all.caption + ":", 2);
+    page.table(all.table);
+  }
   add_features(page, record.features);
 
   Table faults{{{"fault"}, {"injected", Align::right}}};
@@ -156,14 +169,18 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   add(reasons, failed(record) ? Paint::bad : Paint::plain);
   add(regression_texts(record), Paint::bad);
   // A failure needs the room for its cause, and several files share the screen.
-  if (!brief || record.groups.empty()) {
+  if (!brief || all_groups(record).empty()) {
     if (!record.features.pairs.empty()) add({pairs_text(record.features)}, Paint::plain);
-    const ScopeReport scope{record.judged, record.scope, record.ran};
-    const std::string checked = scope.checked();
-    const bool has_room = !brief || options.files <= 2 || checked.size() <= options.width;
-    if (!checked.empty() && has_room) add({checked}, Paint::plain);
-    add(scope.gaps(), Paint::warn);
+    const CheckedReport checked = checked_report(record, true);
+    const bool has_room = options.files <= 2 || checked.line.size() <= options.width;
+    if (options.files == 1) {
+      add_checked_table(page, checked);
+    } else if (!checked.line.empty() && has_room) {
+      add({checked.line}, Paint::plain);
+    }
+    add(checked_report(record, brief).notes, Paint::warn);
   }
+  for (const std::string& each : coverage_warnings(record)) add({"Warning: " + each}, Paint::warn);
   if (brief && record.not_replayed.size() > 1) {
     add({not_replayed_text(record, false)}, Paint::warn);
   } else if (!record.not_replayed.empty()) {
@@ -194,15 +211,18 @@ struct Entry {
 // A saved failure that a seed found again has its block under that seed.
 std::vector<Entry> entries_of(const CampaignRecord& record) {
   std::vector<Entry> out;
-  for (const FailureGroup& each : record.groups) {
+  const std::vector<FailureGroup> groups = all_groups(record);
+  for (const FailureGroup& each : groups) {
+    const char* const result = each.what == kUnknownFinding ? "is undecided" : "failed";
     out.push_back({problem_of(record, each),
-                   fmt::format("{} failed in {}", each.slug, counted(each.count, "seed"))});
+                   fmt::format("{} {} in {}", each.slug, result, counted(each.count, "seed"))});
   }
   for (const ReplayedFailure& each : record.replayed) {
     const Problem problem = problem_of(record, each);
-    out.push_back({problem, fmt::format("saved failure {} {}", each.slug, problem.title),
-                   each.outcome != ReplayedFailure::Outcome::mended &&
-                       std::ranges::count(record.groups, each.slug, &FailureGroup::slug) == 0});
+    out.push_back(
+        {problem, fmt::format("{} {} {}", saved_noun(each.was_undecided), each.slug, problem.title),
+         each.outcome != ReplayedFailure::Outcome::mended &&
+             std::ranges::count(groups, each.slug, &FailureGroup::slug) == 0});
   }
   std::ranges::stable_partition(out, &Entry::needs_block);
   return out;
@@ -250,7 +270,9 @@ std::string next_text(const CampaignRecord& record, const CampaignTextOptions& o
 
 std::string campaign_text(const CampaignRecord& record, const CampaignTextOptions& options) {
   Page page(options.width, options.colour);
-  campaign_report::add_failures(page, record);
+  campaign_report::add_saved(page, record);
+  campaign_report::add_groups(page, record, "Failures", record.groups);
+  campaign_report::add_groups(page, record, "Undecided seeds", record.undecided);
   campaign_report::add_coverage(page, record);
   if (!record.warnings.empty()) page.section("Warnings (the first of each kind)");
   for (const std::string& each : record.warnings) page.paragraph("- " + each, 2, 4, Paint::warn);
@@ -266,6 +288,7 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   const std::size_t lines = campaign_report::kSummaryLines / options.files;
   const std::string verdict = campaign_verdict(record, options);
   const std::string next = campaign_report::next_text(record, options);
+  const std::vector<FailureGroup> groups = all_groups(record);
   const auto entries = campaign_report::entries_of(record);
   const auto wanted = static_cast<std::size_t>(
       std::ranges::count(entries, true, &campaign_report::Entry::needs_block));
@@ -276,12 +299,11 @@ std::string campaign_summary(const CampaignRecord& record, const CampaignTextOpt
   // Give up the second block first, then the lines of fixed failures, and then the next command.
   return most_detailed(most, lines, options.width, [&](std::size_t detail) {
     // Among several files, the causes and one command stand in for the blocks.
-    if (detail == 0 && options.files > 1 && !record.groups.empty() &&
-        !record.groups.front().reproduce.empty()) {
+    if (detail == 0 && options.files > 1 && !groups.empty() && !groups.front().reproduce.empty()) {
       Page causes(options.width, options.colour);
       for (std::size_t i = 0; i < wanted; ++i)
         campaign_report::put_cause(causes, entries[i].problem, options);
-      return verdict + causes.take() + "  reproduce  " + record.groups.front().reproduce + "\n";
+      return verdict + causes.take() + "  reproduce  " + groups.front().reproduce + "\n";
     }
     const std::size_t whole = detail == most ? blocks : std::min<std::size_t>(blocks, 1);
     const std::size_t count = std::min(std::max(least + detail - 1, least), shown);

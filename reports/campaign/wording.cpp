@@ -72,10 +72,10 @@ Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
   // "Still fails" would be wrong for a failure that was fixed in between.
   const bool is_back =
       saved.outcome == Replay::fails && history_in(record, saved.slug).has_returned();
-  const std::string title = is_back ? "fails again"
-                            : saved.is_outdated
-                                ? "passes, but under another simulation version: search again"
-                                : outcome_name(saved.outcome);
+  std::string title = is_back ? "fails again" : outcome_name(saved.outcome);
+  if (saved.was_undecided && saved.outcome == Replay::mended) title = "is no longer undecided";
+  if (saved.was_undecided && saved.outcome == Replay::differs) title = "now fails";
+  if (saved.is_outdated) title = "passes, but under another simulation version: search again";
   return with_block(
       {"saved: " + saved.slug, saved.file, title, title, saved.says, {}}, record, saved.slug,
       {{"shrunk to", saved.shrunk_to}, {"saved", saved.file}, {"reproduce", saved.reproduce}});
@@ -83,7 +83,7 @@ Problem problem_of(const CampaignRecord& record, const ReplayedFailure& saved) {
 
 std::vector<Problem> problems_of(const CampaignRecord& record) {
   std::vector<Problem> out;
-  for (const FailureGroup& group : record.groups) out.push_back(problem_of(record, group));
+  for (const FailureGroup& group : all_groups(record)) out.push_back(problem_of(record, group));
   for (const ReplayedFailure& saved : record.replayed) {
     if (saved.outcome == Replay::mended) continue;
     out.push_back(problem_of(record, saved));
@@ -93,11 +93,19 @@ std::vector<Problem> problems_of(const CampaignRecord& record) {
     const std::string why = never_judged_text(record, name);
     out.push_back({"judged: " + name, record.file, "never judged", "never checked", why, {why}});
   }
-  if (const std::string why = why_inconclusive(record); !why.empty()) {
+  if (const std::string why = why_inconclusive(record); has_own_reason(record)) {
     const std::string type = verdict_of(record) == "unknown" ? "unknown" : "inconclusive";
     out.push_back({"the search", record.file, type, type, why, {why}});
   }
   return out;
+}
+
+bool has_own_reason(const CampaignRecord& record) {
+  return record.broke_off || (record.undecided.empty() && !why_inconclusive(record).empty());
+}
+
+std::string saved_noun(bool was_undecided) {
+  return was_undecided ? "saved run" : "saved failure";
 }
 
 std::string outcome_name(ReplayedFailure::Outcome outcome) {
@@ -161,7 +169,9 @@ std::string not_replayed_text(const CampaignRecord& record, bool with_command) {
     reasons.back() = "other differences";
   }
   const std::size_t count = record.not_replayed.size();
-  return fmt::format("Not replayed: {} {} {}.", counted(count, "saved failure"),
+  const bool has_undecided =
+      std::ranges::any_of(record.not_replayed, &SkippedFailure::was_undecided);
+  return fmt::format("Not replayed: {} {} {}.", counted(count, saved_noun(has_undecided)),
                      count == 1 ? "has" : "have", fmt::join(reasons, " or ")) +
          (with_command ? fmt::format(" To delete {}: rm -r{}", count == 1 ? "it" : "them", folders)
                        : "");
@@ -206,6 +216,7 @@ std::vector<PhaseRow> phase_rows(const CampaignRecord& record) {
 
 std::string state_of(const PastFailure& failure) {
   if (failure.history.is(FailureTurn::Kind::fixed)) return "fixed";
+  if (failure.is_undecided) return "undecided";
   return failure.history.has_returned() ? "returned" : "open";
 }
 

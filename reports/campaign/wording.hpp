@@ -25,6 +25,11 @@ struct Problem {
 // New failures, saved ones that are not fixed, unchecked invariants, and an inconclusive search.
 [[nodiscard]] std::vector<Problem> problems_of(const CampaignRecord& record);
 
+// Whether why_inconclusive has a reason that no group of undecided seeds gives already.
+[[nodiscard]] bool has_own_reason(const CampaignRecord& record);
+// `saved failure`, or `saved run` if it was only undecided.
+[[nodiscard]] std::string saved_noun(bool was_undecided);
+
 // The value of `outcome` in JSON.
 [[nodiscard]] std::string outcome_name(ReplayedFailure::Outcome outcome);
 // `seeds 1..2000: 4 of 2,000 seeds failed, 1,050 proved nothing, 250 seeds/s`.
@@ -46,7 +51,7 @@ struct PhaseRow {
 // A row for each phase that any run entered. Empty for a search without faults.
 [[nodiscard]] std::vector<PhaseRow> phase_rows(const CampaignRecord& record);
 
-// `open`, `fixed` or `returned`.
+// `open`, `fixed`, `returned` or `undecided`.
 [[nodiscard]] std::string state_of(const PastFailure& failure);
 // `rejoin VERB FILE`, or nothing without a file.
 [[nodiscard]] std::string command_for(const std::string& verb, const std::string& file);

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "reports/campaign/campaign.hpp"
+#include "reports/campaign/wording.hpp"
 #include "reports/json.hpp"
 
 namespace rejoin::reports {
@@ -149,8 +150,10 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
   for (const ReplayedFailure& each : record.replayed) {
     if (each.outcome == ReplayedFailure::Outcome::mended) continue;
     // Seeds that showed it again have told of it.
-    const bool told = std::ranges::count(record.groups, each.slug, &FailureGroup::slug) != 0;
-    if (told && each.outcome == ReplayedFailure::Outcome::fails) continue;
+    const bool told = std::ranges::count(all_groups(record), each.slug, &FailureGroup::slug) != 0;
+    const auto as_saved =
+        each.was_undecided ? ReplayedFailure::Outcome::unknown : ReplayedFailure::Outcome::fails;
+    if (told && each.outcome == as_saved) continue;
     out.push_back({rule_of(each.slug, tool), each.slug, each.says});
     SarifFailure& failure = out.back();
     if (each.outcome == ReplayedFailure::Outcome::differs) {
@@ -158,7 +161,7 @@ void add_replayed(const CampaignRecord& record, const SarifTool& tool,
       failure.says = "a saved failure fails in another way: " + each.says;
     } else if (each.outcome == ReplayedFailure::Outcome::unknown) {
       failure.rule = "unknown";
-      failure.signature = "unknown-" + each.slug;
+      if (!each.was_undecided) failure.signature = "unknown-" + each.slug;
     } else if (each.outcome == ReplayedFailure::Outcome::no_longer_fits) {
       failure.rule = "no-longer-fits";
       failure.signature = "no-longer-fits-" + each.slug;
@@ -193,7 +196,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
   std::vector<SarifFailure> all;
   for (const CampaignRecord& record : records) {
     const std::size_t first = all.size();
-    for (const FailureGroup& group : record.groups) {
+    for (const FailureGroup& group : all_groups(record)) {
       SarifFailure& failure = all.emplace_back(SarifFailure{group.what, group.slug, group.says});
       if (!group.mutant) failure.seed = group.first_seed;
       failure.count = group.count;
@@ -205,7 +208,7 @@ std::string campaign_sarif(const std::vector<CampaignRecord>& records, const Sar
     for (const std::string& name : never_judged(record)) {
       all.push_back({"never-judged", "never-judged-" + name, never_judged_text(record, name)});
     }
-    if (const std::string why = why_inconclusive(record); !why.empty()) {
+    if (const std::string why = why_inconclusive(record); campaign_report::has_own_reason(record)) {
       all.push_back({"inconclusive", "inconclusive", why});
     }
     for (std::size_t i = first; i < all.size(); ++i) {

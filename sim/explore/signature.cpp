@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/hash.hpp"
+#include "model/records/campaign_record.hpp"
 #include "model/unmet.hpp"
 #include "sim/invariants/codes.hpp"
 
@@ -91,6 +92,14 @@ void add_once(std::vector<Signature>& all, Signature one) {
 
 }  // namespace
 
+bool is_unknown(const Signature& signature) {
+  return signature.what == kUnknownFinding;
+}
+
+const std::string& check_name(const Signature& signature) {
+  return is_unknown(signature) ? signature.shape : signature.what;
+}
+
 Signature signature_of_unmet(const Diagnosis& missed) {
   if (missed.code == unmet::kNeverFired.code) return {.what = missed.code, .role = {}, .shape = {}};
   return {.what = "unmet",
@@ -154,6 +163,7 @@ std::string to_slug(const Signature& signature) {
 }
 
 bool waits_for_program(const Signature& signature) {
+  if (is_unknown(signature)) return signature.shape == "judged-by";
   return signature.what == "programs-behave" && signature.code == kCodeNoAnswer;
 }
 

@@ -21,7 +21,8 @@ namespace rejoin::sim {
 
 struct Signature {
   // The registered name of the invariant that broke; or `unbounded` (the run did not end within its
-  // bounds), `step-never-fired`, `crash` (of the code that was run), `hang`.
+  // bounds), `step-never-fired`, `crash` (of the code that was run), `hang`; or `unknown` for a
+  // run that did not fail, whose `shape` then names the check without a result.
   std::string what;
   // What the node concerned had been through (Violation::role); empty when there is none.
   std::string role;
@@ -35,6 +36,10 @@ struct Signature {
   friend bool operator==(const Signature&, const Signature&) = default;
   REJOIN_FIELDS(what, role, shape, code)
 };
+
+[[nodiscard]] bool is_unknown(const Signature& signature);
+// The name of the check that failed or has no result.
+[[nodiscard]] const std::string& check_name(const Signature& signature);
 
 // One line: `no-stale-read, restarted node: direct-not-found`.
 [[nodiscard]] std::string to_text(const Signature& signature);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "model/records/campaign_record.hpp"
 #include "model/text/utf8.hpp"
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
@@ -193,8 +194,14 @@ bool Trial::may_differ() const {
   return std::ranges::count(warning_codes, kReplayMayDiffer) != 0;
 }
 
+std::vector<Signature> Trial::findings() const {
+  if (verdict != Verdict::unknown || scope.undecided.empty()) return signatures;
+  const auto& [name, gap] = *scope.undecided.begin();  // the one that `says` names
+  return {{.what = kUnknownFinding, .role = {}, .shape = shape_of(name), .code = gap.code}};
+}
+
 bool Trial::shows(const Signature& signature) const {
-  return std::find(signatures.begin(), signatures.end(), signature) != signatures.end();
+  return std::ranges::count(findings(), signature) != 0;
 }
 
 bool Trial::breaks(std::string_view what) const {
@@ -266,6 +273,7 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
 }
 
 std::string Trial::says_of(const Signature& signature) const {
+  if (verdict == Verdict::unknown) return says;
   for (std::size_t i = 0; i < signatures.size(); ++i) {
     if (signatures[i] == signature) return broke[i];
   }

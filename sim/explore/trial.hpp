@@ -78,12 +78,14 @@ struct Trial {
   DrawnFeatures features{};
 
   [[nodiscard]] bool failed() const { return !signatures.empty(); }
+  // What a search saves it for: `signatures`, or the one signature of an UNKNOWN run.
+  [[nodiscard]] std::vector<Signature> findings() const;
   // Whether it has warned that a replay may differ.
   [[nodiscard]] bool may_differ() const;
   [[nodiscard]] bool shows(const Signature& signature) const;
   // Whether it violates that invariant, or fails in that way: `crash`, `unbounded`.
   [[nodiscard]] bool breaks(std::string_view what) const;
-  // What it says of that signature, or of the first that it has; empty when it did not fail.
+  // What it says of that signature, or of the first that it has; empty without findings.
   [[nodiscard]] std::string says_of(const Signature& signature) const;
   friend bool operator==(const Trial&, const Trial&) = default;
   REJOIN_FIELDS(seed, verdict, says, digest, events, messages, virtual_end, signatures, broke,

@@ -15,6 +15,7 @@
 #include "sim/kernel/network/network.hpp"
 #include "sim/kernel/resident.hpp"
 #include "sim/run/anomalies.hpp"
+#include "sim/run/check_counts.hpp"
 #include "sim/run/guarantees.hpp"
 #include "sim/run/machine_view.hpp"
 #include "sim/run/metrics/cluster_metrics.hpp"
@@ -149,9 +150,13 @@ class Runner final : public KernelListener {
 
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
                const Fact& told) override {
+    check_counts_.before_checks(timeline_);
     if (kAuditFacts.contains(told.index())) {
       judges_.on_fact(at, event, source, told);
-      if (is_any<fact::PassScheduled>(told)) last_phase_.after_fact(at, source, told);
+      if (is_any<fact::PassScheduled>(told)) {
+        last_phase_.after_fact(at, source, told);
+        check_counts_.on_pass_scheduled(at, source);
+      }
       return;
     }
     if (replica_reader_ && replica_reader_->takes(told)) return;
@@ -181,6 +186,7 @@ class Runner final : public KernelListener {
     if (events_) observers_.add(*events_);
     observers_.add(recorder_);
     observers_.add(anomalies_);
+    observers_.add(check_counts_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
       observers_.add(cluster_metrics_.emplace(view_));
       if (options_.incidents) observers_.add(incidents_.emplace(view_, record_));
@@ -324,6 +330,7 @@ class Runner final : public KernelListener {
     // A run that was cut short has not given the system its time to recover.
     if (!has_finished(end)) aftermath_.is_healed = false;
     guarantees_.on_end();
+    check_counts_.before_checks(timeline_);
     judges_.at_end(kernel_.now(), kernel_.events(), aftermath_);
     recorder_.finish(timeline_, writes);
     if (cluster_metrics_) cluster_metrics_->add_to(record_);
@@ -369,6 +376,7 @@ class Runner final : public KernelListener {
     record_.digest = kernel_.digest();
     record_.events = kernel_.events();
     judge(schedule_, end, options_.expectations, record_);
+    check_counts_.add_to(record_);
     observers_.notify(&RunObserver::on_end, record_);
   }
 
@@ -437,6 +445,7 @@ class Runner final : public KernelListener {
   Activity activity_;
   GuaranteeScope guarantees_;
   Anomalies anomalies_;
+  CheckCounts check_counts_{schedule_, judges_};
   std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;
   std::unique_ptr<PhaseTracker> phases_;   // likewise

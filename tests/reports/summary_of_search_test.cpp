@@ -53,6 +53,18 @@ void add_warnings(CampaignRecord& record) {
   }
 }
 
+CampaignRecord counted_search() {
+  CampaignRecord out = passing_search();
+  out.main_checks = {"durable", "fresh"};
+  out.judged = {{"durable", 5'000}, {"audit", 70}};
+  out.scope.counted_runs = out.scope.faulted_runs = 1'000;
+  out.scope.checked = {{"durable", 1'000}, {"audit", 60}};
+  out.scope.checked_after_fault = {{"durable", 999}, {"audit", 50}};
+  out.scope.withdrawn = {{"durable", {.why = "a wipe", .runs = 120}},
+                         {"fresh", {.why = "no quorum", .runs = 1'000}}};
+  return out;
+}
+
 }  // namespace
 
 TEST_CASE("abridged text keeps its start, and never needs more lines than it was given") {
@@ -135,6 +147,35 @@ TEST_CASE("the summary of a passing search keeps the warnings that qualify it") 
   CHECK(campaign_summary(record, {}).starts_with("INTERRUPTED store, none, seeds 1..950 of"));
   record.ran = 0;
   CHECK(campaign_summary(record, {}).starts_with("INTERRUPTED store, none, no seed of 1.."));
+}
+
+TEST_CASE("the summary of a search has the main guarantees, and the full report has the rest") {
+  const CampaignRecord record = counted_search();
+  const std::string text = campaign_summary(record, {});
+  check_summary(text, {"showing 2 of 3", "999    99%", "12%", "no quorum"});
+  for (const char* const detail : {"audit", "a wipe"}) {
+    CHECK(text.find(detail) == std::string::npos);
+    CHECK(campaign_text(record, {}).find(detail) != std::string::npos);
+  }
+  check_summary(campaign_summary(record, {.files = 2}), {"durable 99%, fresh 0%."});
+  CHECK(campaign_markdown({record}).find("| durable | 999 | 99% | 12% |") != std::string::npos);
+}
+
+TEST_CASE("a search warns of a listed invariant that under 5% of its seeds checked") {
+  CampaignRecord record = counted_search();
+  record.scope.listed = {{"audit", 1'000}};
+  CHECK(campaign_summary(record, {}).find("Warning") == std::string::npos);
+  record.scope.checked_after_fault["audit"] = 49;
+  check_summary(campaign_summary(record, {}), {"under 5% of the seeds checked audit (49 seeds)"});
+}
+
+TEST_CASE("seeds that were stored without counts lower no share") {
+  CampaignRecord record = counted_search();
+  record.ran = 2'000;
+  check_summary(campaign_summary(record, {}), {"in the 1,000 seeds with counts", "999    99%"});
+  record.scope = {.withdrawn = record.scope.withdrawn};
+  check_summary(campaign_summary(record, {}), {"Checked: audit, durable."});
+  CHECK(campaign_summary(record, {}).find('%') == std::string::npos);
 }
 
 TEST_CASE("the summary of an explanation fits on a screen, however long its parts are") {

@@ -466,6 +466,14 @@ export interface Summary {
 }
 
 /** A search through many seeds. */
+/** The share of seeds that checked each invariant. Without rows, the caption is a sentence. */
+export interface Checked {
+  caption: string;
+  columns: string[];
+  rows: string[][];
+  notes: string[];
+}
+
 export interface CampaignData {
   kind: 'campaign';
   rejoin: string;
@@ -486,7 +494,12 @@ export interface CampaignData {
   /** It did not pass, even if no seed failed. */
   inconclusive?: boolean;
   why_inconclusive?: string;
-  scope?: string[];
+  /** Seeds with the verdict UNKNOWN, and their groups. */
+  unknown?: number;
+  undecided?: CampaignData['failures'];
+  checked?: Checked;
+  all_checked?: Checked;
+  warnings?: string[];
   /** Failures that were fixed and have returned. */
   regressions?: { signature: string; story: string }[];
   failures: {

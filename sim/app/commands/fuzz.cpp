@@ -436,7 +436,8 @@ const bool kRegistered = Commands::add(
          "Each seed draws the values that the file leaves open: its picks and the faults of its "
          "`nemesis`. Every violation is a failure, whatever the file expects. Each distinct "
          "failure is saved once, as the smallest scenario that still shows it, and the next search "
-         "runs the saved failures first. With --guide coverage, most seeds run a mutation of an "
+         "runs the saved failures first. UNKNOWN seeds are saved and shrunk too, and they "
+         "count for -x and --max-failures. With --guide coverage, most seeds run a mutation of an "
          "earlier run, which only the saved file reproduces, not `run --seed`.",
      .examples = {{"fuzz partition-rejoin --sync none", "Run seeds 1 to 1000 without repair."},
                   {"fuzz everything --set replicate=raft",
@@ -445,7 +446,7 @@ const bool kRegistered = Commands::add(
                    "Search for ten minutes, or until the first failure."}},
      .exits = {{ExitStatus::as_expected, "No seed failed."},
                {ExitStatus::not_as_expected,
-                "A seed failed, or an invariant had nothing to check in any seed."},
+                "A seed failed or is UNKNOWN, or an invariant had nothing to check in any seed."},
                {ExitStatus::interrupted, "Interrupted; the results so far are saved."}},
      .paths = {{"results/fuzz/SCENARIO/",
                 "Saved failures: `shrunk.yaml`, `schedule.yaml` and `trace.txt`."}},

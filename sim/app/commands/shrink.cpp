@@ -34,6 +34,7 @@ bool is_missed(const sim::Signature& signature) {
 tl::expected<sim::Signature, std::string> signature_to_keep(const sim::Trial& trial, const Job& job,
                                                             bool expectations) {
   const std::string& file = job.file;
+  if (trial.verdict == Verdict::unknown) return trial.findings().at(0);
   if (!trial.failed()) {
     return tl::unexpected(error_text(file + " does not fail, so there is nothing to shrink",
                                      expectations
@@ -60,20 +61,22 @@ std::string folder_of(const std::string& file) {
 
 std::string file_of(const sim::Shrunk& shrunk, const sim::Signature& signature,
                     const sim::Portrait& portrait, const ShrinkCommand& command, const Job& job) {
-  return sim::failure_file(shrunk.schedule,
-                           {.signature = signature,
-                            .says = shrunk.trial.says_of(signature),
-                            .file = job.file,
-                            .seed = job.first_seed,
-                            .flags = flags_of(command.selection),
-                            .version = std::string(kVersion),
-                            .commit = build_commit(),
-                            .minimal = shrunk.minimal,
-                            .folder = command.save.empty() ? "" : folder_of(command.save),
-                            .hashes = shrunk.trial.hashes},
-                           {"Shrunk to " + to_text(shrunk) + ".",
-                            "From " + job.file + ", seed " + std::to_string(job.first_seed) + "."},
-                           portrait.notes, &vocabulary());
+  return sim::failure_file(
+      shrunk.schedule,
+      {.signature = signature,
+       .says = shrunk.trial.says_of(signature),
+       .file = job.file,
+       .seed = job.first_seed,
+       .flags = flags_of(command.selection),
+       .version = std::string(kVersion),
+       .commit = build_commit(),
+       .minimal = shrunk.minimal,
+       .folder = command.save.empty() ? "" : folder_of(command.save),
+       .hashes = shrunk.trial.hashes,
+       .keeps_expectations = sim::is_unknown(signature) && command.selection.expectations},
+      {"Shrunk to " + to_text(shrunk) + ".",
+       "From " + job.file + ", seed " + std::to_string(job.first_seed) + "."},
+      portrait.notes, &vocabulary());
 }
 
 ExitStatus execute(const ShrinkCommand& command) {
@@ -99,11 +102,6 @@ ExitStatus execute(const ShrinkCommand& command) {
   }
   if (!answer) {
     return fail_with(error_text("cannot start a process for the runs"), ExitStatus::own_failure);
-  }
-  if (const sim::Trial trial = sim::trial_of(schedule.seed, *answer);
-      trial.verdict == Verdict::unknown) {
-    print(escape_line("UNKNOWN " + job.file + ": " + trial.says) + "\n");
-    return ExitStatus::not_as_expected;
   }
   const auto signature =
       signature_to_keep(sim::trial_of(schedule.seed, *answer), job, command.selection.expectations);
@@ -162,11 +160,13 @@ const bool kRegistered = Commands::add(
      .usage = "FILE",
      .summary = "Find the smallest scenario that still fails in the same way",
      .details = "Steps, faults, nodes, keys and operations are removed for as long as the same "
-                "invariant is violated in the same way.",
+                "invariant is violated in the same way. If the verdict is UNKNOWN, the same check "
+                "has to stay undecided, with no lower limit.",
      .examples = {{"shrink t0-t5 --no-expect", "Print the smallest scenario."},
                   {"shrink t0-t5 --no-expect --save small.yaml", "Save it to a file."}},
      .exits = {{ExitStatus::as_expected, "The smallest scenario was printed or saved."},
-               {ExitStatus::bad_input, "Invalid input, or the scenario does not fail."},
+               {ExitStatus::bad_input,
+                "Invalid input, or the scenario neither fails nor is UNKNOWN."},
                {ExitStatus::interrupted, "Interrupted; the smallest so far was printed or saved."}},
      .flags = declare_flags,
      .read = read_flags});

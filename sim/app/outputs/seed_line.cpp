@@ -20,6 +20,9 @@ std::string json_line(const std::string& scenario, const sim::Trial& trial) {
     auto all = nlohmann::ordered_json::array();
     for (const sim::Signature& signature : trial.signatures) all.push_back(sim::to_slug(signature));
     out["signatures"] = all;
+  } else if (const auto undecided = trial.findings(); !undecided.empty()) {
+    out["signature"] = sim::to_slug(undecided.front());
+    out["says"] = trial.says;
   }
   return out.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
 }

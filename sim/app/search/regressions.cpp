@@ -43,16 +43,17 @@ CampaignRecord run_regression(const Job& job) {
   }
   tally.fill(record);
   for (const auto& [signature, count, trial] : tally.failures) {
-    record.groups.push_back({.slug = sim::to_slug(signature),
-                             .what = signature.what,
-                             .role = signature.role,
-                             .says = trial.says_of(signature),
-                             .first_seed = trial.seed,
-                             .count = count,
-                             .saved = {},
-                             .shrunk_to = {},
-                             .reproduce = program_words() + " run " + shell_word(job.file),
-                             .code = signature.code});
+    auto& groups = sim::is_unknown(signature) ? record.undecided : record.groups;
+    groups.push_back({.slug = sim::to_slug(signature),
+                      .what = signature.what,
+                      .role = signature.role,
+                      .says = trial.says_of(signature),
+                      .first_seed = trial.seed,
+                      .count = count,
+                      .saved = {},
+                      .shrunk_to = {},
+                      .reproduce = program_words() + " run " + shell_word(job.file),
+                      .code = signature.code});
   }
   return record;
 }

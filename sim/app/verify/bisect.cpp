@@ -28,7 +28,7 @@ bool is_inconclusive(const sim::Trial& trial) {
 // `found`: the signature's name, `broke`: its first part, as the file says.
 Judged judged_by_found(const sim::Trial& trial, const std::string& found,
                        const std::string& broke) {
-  if (std::ranges::count(trial.signatures, found, sim::to_slug) != 0) {
+  if (std::ranges::count(trial.findings(), found, sim::to_slug) != 0) {
     return {ExitStatus::not_as_expected, "reproduces " + found};
   }
   if (is_inconclusive(trial)) return {ExitStatus::not_judged, trial.says};

@@ -45,6 +45,10 @@ bool is_key(const std::string& text) {
   return !text.empty() && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
+bool is_slug_of_unknown(const std::string& slug) {
+  return is_slug(without_settings(slug)) && slug.substr(0, slug.rfind('-')) == kUnknownFinding;
+}
+
 }  // namespace
 
 std::string chunk_folder(const std::string& folder, const std::string& key) {
@@ -250,7 +254,7 @@ void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project)
   using enum FailureTurn::Kind;
   std::map<std::string, bool> fails;  // by signature; absent: this campaign cannot tell
   std::set<std::string> file_passes;
-  for (const FailureGroup& group : record.groups) {
+  for (const FailureGroup& group : all_groups(record)) {
     fails[group.slug] = true;
     // Chunks do not know whether the slug needs a suffix for its settings.
     database_.run(
@@ -259,7 +263,8 @@ void CampaignLedger::enter_turns(CampaignRecord& record, const Project& project)
     sight(group.slug, group.says, engine_.empty() ? group.count : 0);  // chunks have counted theirs
   }
   for (const ReplayedFailure& each : record.replayed) {
-    if (each.outcome == ReplayedFailure::Outcome::fails) {
+    if (each.outcome == ReplayedFailure::Outcome::fails ||
+        (each.was_undecided && each.outcome == ReplayedFailure::Outcome::unknown)) {
       fails[each.slug] = true;
       sight(each.slug, each.says, 0);
     } else if (each.outcome == ReplayedFailure::Outcome::mended && !each.is_outdated) {
@@ -328,7 +333,10 @@ ProjectHistory CampaignLedger::read() {
   for (const Database::Row& row : database_.run("SELECT * FROM failures ORDER BY 1, 2")) {
     const std::string& slug = row[0].text;
     if (out.failures.empty() || out.failures.back().slug != slug) {
-      out.failures.push_back({.slug = slug, .file = files[slug], .history = history_of(slug)});
+      out.failures.push_back({.slug = slug,
+                              .file = files[slug],
+                              .history = history_of(slug),
+                              .is_undecided = is_slug_of_unknown(slug)});
     }
     out.failures.back().says = row[2].text;
     out.failures.back().seeds[row[1].number] = row[3].number;

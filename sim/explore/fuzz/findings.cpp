@@ -131,7 +131,7 @@ std::string failure_file(const Schedule& schedule, const Provenance& from,
   name_folders_from(from.folder, plain);
   plain.about.clear();
   // Unless it is an expectation that was missed.
-  const bool expects = from.signature.what == "unmet";
+  const bool expects = from.signature.what == "unmet" || from.keeps_expectations;
   if (!expects) plain.expect = {};
   for (Step& step : plain.timeline) {
     auto* operate = std::get_if<action::Operate>(&step.action);
@@ -145,6 +145,7 @@ std::string failure_file(const Schedule& schedule, const Provenance& from,
   std::string found = "found:\n";
   found += "  signature: " + to_slug(from.signature) + "\n";
   found += "  broke: " + from.signature.what + "\n";
+  if (is_unknown(from.signature)) found += "  undecided: " + in_quotes(from.signature.shape) + "\n";
   if (!from.signature.code.empty()) found += "  code: " + in_quotes(from.signature.code) + "\n";
   if (!from.signature.role.empty()) found += "  role: " + from.signature.role + "\n";
   found += "  says: " + in_quotes(from.says) + "\n";
@@ -173,7 +174,10 @@ std::optional<Signature> found_failure(const std::string& yaml) {
   if (auto migrated = migrated_found(yaml)) return migrated;
   const std::optional<std::string> broke = found_broke(yaml);
   if (!broke) return std::nullopt;
-  return Signature{.what = *broke, .role = {}, .shape = {}, .code = found_text(yaml, "code")};
+  return Signature{.what = *broke,
+                   .role = {},
+                   .shape = found_text(yaml, "undecided"),
+                   .code = found_text(yaml, "code")};
 }
 bool names_its_scenario(const std::string& yaml) {
   return found_value(yaml, "scenario").has_value();

@@ -41,12 +41,13 @@ struct Provenance {
   std::string says;  // what broke, as a sentence
   std::string file;  // the scenario that it was drawn from
   std::uint64_t seed = 0;
-  std::string flags;        // that it was run with: `--sync none`; may be empty
-  std::string version;      // of rejoin
-  std::string commit;       // that it was built from; may be empty
-  bool minimal = false;     // nothing can be left out of it
-  std::string folder{};     // that it is saved in; may be empty
-  os::CodeHashes hashes{};  // see saved_code.hpp
+  std::string flags;                // that it was run with: `--sync none`; may be empty
+  std::string version;              // of rejoin
+  std::string commit;               // that it was built from; may be empty
+  bool minimal = false;             // nothing can be left out of it
+  std::string folder{};             // that it is saved in; may be empty
+  os::CodeHashes hashes{};          // see saved_code.hpp
+  bool keeps_expectations = false;  // the verdict may depend on them
 };
 
 // The scenario file of a failure: opening comment, `found:`, and the schedule without expectations.

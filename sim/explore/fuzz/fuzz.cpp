@@ -70,7 +70,10 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     // What it did not finish, it did not want; unless it could not.
     if (!no_process()) journal_.close(options_.file);
     throw_setup_error();
-    for (Group& group : groups_) result_.record.groups.push_back(std::move(group.report));
+    for (Group& group : groups_) {
+      auto& list = is_unknown(group.signature) ? result_.record.undecided : result_.record.groups;
+      list.push_back(std::move(group.report));
+    }
     std::vector<std::string>& warnings = result_.record.warnings;
     warnings.insert(warnings.begin(), file_warnings_.begin(), file_warnings_.end());
     warnings.insert(warnings.begin(), saved_.warnings().begin(), saved_.warnings().end());
@@ -95,15 +98,19 @@ class Fuzz final : public CampaignListener, public ChunkListener {
       result_.record.stopped = "the setup failed in every seed";
       return false;
     }
-    if (options_.failures_max == 0 || tally_.failing.size() < options_.failures_max) return true;
-    result_.record.stopped = "reached the limit of " + count_text(options_.failures_max, "failure");
+    if (options_.failures_max == 0 || tally_.failed_or_unknown() < options_.failures_max)
+      return true;
+    const char* const noun = tally_.unknown == 0      ? "failure"
+                             : tally_.failing.empty() ? "undecided seed"
+                                                      : "failed or undecided seed";
+    result_.record.stopped = "reached the limit of " + count_text(options_.failures_max, noun);
     return false;
   }
 
   bool on_chunk(const SeedChunk& chunk) override {
     result_.record.skipped = chunk.first - options_.seeds.first - tally_.ran;
-    const std::uint64_t failed = tally_.failing.size() + chunk.tally.failing.size();
-    if (options_.failures_max != 0 && failed >= options_.failures_max) {
+    const std::uint64_t found = tally_.failed_or_unknown() + chunk.tally.failed_or_unknown();
+    if (options_.failures_max != 0 && found >= options_.failures_max) {
       last_chunk_ = chunk;
       return false;
     }
@@ -121,7 +128,10 @@ class Fuzz final : public CampaignListener, public ChunkListener {
                             .seconds = seconds_since(started_),
                             .seconds_max = seconds_max(),
                             .failed = tally_.failing.size()};
-      for (const Group& group : groups_) progress.failures[group.report.what] += group.report.count;
+      for (const Group& group : groups_) {
+        if (!is_unknown(group.signature))
+          progress.failures[group.report.what] += group.report.count;
+      }
       options_.on_progress(progress);
     }
     if (options_.interrupted()) {
@@ -176,9 +186,11 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     const auto error = std::ranges::find_if(
         tally_.warning_codes, [](const auto& each) { return each.second == kSetupFailed; });
     const auto fails = [](const Saved& saved) {
-      return saved.report.outcome != ReplayedFailure::Outcome::mended;
+      return saved.report.outcome != ReplayedFailure::Outcome::mended &&
+             saved.report.outcome != ReplayedFailure::Outcome::unknown;
     };
-    if (error == tally_.warning_codes.end() || !groups_.empty() ||
+    if (error == tally_.warning_codes.end() ||
+        !std::ranges::all_of(groups_, is_unknown, &Group::signature) ||
         std::ranges::any_of(saved_.replayed(), fails))
       return;
     throw InputError(options_.file + ": " + tally_.warnings.at(error->first));
@@ -259,7 +271,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     journal_.end(options_.file, trial);
     tally_.add(trial);
     if (options_.on_trial) options_.on_trial(trial);
-    if (trial.failed()) take_failures();
+    if (!trial.findings().empty()) take_failures();
   }
 
   void take(const SeedChunk& chunk) {

@@ -1,5 +1,5 @@
 // `rejoin fuzz`: a campaign over seeds of one scenario, whose failures are grouped, saved and
-// shrunk.
+// shrunk. So are its UNKNOWN seeds, which the record keeps apart.
 //
 // Order: what earlier campaigns saved; seeds that an earlier campaign was running when it was
 // killed; the range. Each new way of failing is saved when it shows, and shrunk when the seeds are
@@ -40,7 +40,7 @@ struct FuzzOptions {
   SeedRange seeds;
   std::uint32_t jobs = 1;
   Guide guide = Guide::random;
-  std::uint64_t failures_max = 0;  // 0: no bound
+  std::uint64_t failures_max = 0;  // of failed and UNKNOWN seeds; 0: no bound
   // Real, for the seeds; and as much again for shrinking what they showed.
   std::optional<std::chrono::milliseconds> time_max{};
   std::chrono::milliseconds patience{60'000};  // real, for one run

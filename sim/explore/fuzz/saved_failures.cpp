@@ -52,14 +52,18 @@ SavedFailures::Loaded SavedFailures::load(const Findings::Saved& saved) const {
 void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
   using Outcome = ReplayedFailure::Outcome;
   Loaded loaded = load(saved);
+  const bool was_undecided = found_broke(loaded.yaml) == kUnknownFinding;
   if (!loaded.mismatch.empty()) {
-    skipped_.push_back(
-        {.slug = saved.slug, .folder = folder_of_saved(saved.file), .why = loaded.mismatch});
+    skipped_.push_back({.slug = saved.slug,
+                        .folder = folder_of_saved(saved.file),
+                        .why = loaded.mismatch,
+                        .was_undecided = was_undecided});
     return;
   }
   Replay& out = replayed_.emplace_back();
   out.report.slug = saved.slug;
   out.report.file = saved.file;
+  out.report.was_undecided = was_undecided;
   out.report.outcome = Outcome::no_longer_fits;
   if (!loaded.schedule) {
     out.report.says = loaded.schedule.error();
@@ -79,8 +83,9 @@ void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
   }
   // By hand, a file may be saved without what it showed: then any failure is what it is for.
   const std::optional<std::string> found = found_signature(loaded.yaml);
+  const std::vector<Signature> shown = was_undecided ? trial.findings() : trial.signatures;
   const auto own = std::ranges::find_if(
-      trial.signatures, [&](const Signature& each) { return !found || to_slug(each) == *found; });
+      shown, [&](const Signature& each) { return !found || to_slug(each) == *found; });
   // The file may also break an invariant that is no longer checked, for example. But a run that
   // was cut short must not pass for one that shows a fix.
   const auto other = std::ranges::find_if(trial.signatures, [&](const Signature& each) {
@@ -88,8 +93,8 @@ void SavedFailures::replay(const Findings::Saved& saved, Workers& workers) {
            each.what == "hang" || waits_for_program(each) ||
            settings_.mismatch(each, schedule, loaded.as_found).empty();
   });
-  if (own != trial.signatures.end()) {
-    out.report.outcome = Outcome::fails;
+  if (own != shown.end()) {
+    out.report.outcome = is_unknown(*own) ? Outcome::unknown : Outcome::fails;
     out.report.says = trial.says_of(*own);
     out.shows = *own;
     out.seed = found_seed(loaded.yaml).value_or(schedule.seed);

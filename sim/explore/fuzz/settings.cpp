@@ -103,7 +103,7 @@ Values values_of(const Schedule& schedule) {
 
 // Whether a bound on time, events or memory ended the run or its check.
 bool is_out_of_bounds(const Signature& failure) {
-  return is_below(failure.what, {"unbounded", "hang", "step-never-fired"}) ||
+  return is_unknown(failure) || is_below(failure.what, {"unbounded", "hang", "step-never-fired"}) ||
          is_below(failure.code, {kCodeNoAnswer, "no-verdict", "undecided", "busy-loop"});
 }
 
@@ -115,7 +115,7 @@ bool depends_on_timing(const Signature& failure) {
 
 bool matters(const std::string& path, const Signature& failure) {
   if (is_below(path, {"check"})) {
-    if (!is_below(path, {"check." + failure.what})) return false;
+    if (!is_below(path, {"check." + check_name(failure)})) return false;
     if (path.ends_with(".memory")) return is_out_of_bounds(failure);
   }
   if (is_below(path, {"limits.settle", "limits.settle-quiet", "network", "topology.links", "disk",
@@ -214,7 +214,7 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
     for (const auto& [path, value] : *each) paths.push_back(path);
   }
   const auto shown = [](const std::string& value) { return value.empty() ? "not set" : value; };
-  const bool is_checked_now = features_ != nullptr || is_checked(failure.what, saved);
+  const bool is_checked_now = features_ != nullptr || is_checked(check_name(failure), saved);
   for (const std::string& path : paths) {
     if (!settings::matters(path, failure)) continue;
 
@@ -228,7 +228,8 @@ std::string SearchSettings::mismatch(const Signature& failure, const Schedule& s
     for (const Values& variant : variants_) now.insert(shown(settings::value_at(variant, path)));
     return fmt::format("another `{}` ({}, now {})", path, shown(was), fmt::join(now, " or "));
   }
-  return is_checked_now ? "" : fmt::format("another `check` ({}, now not checked)", failure.what);
+  return is_checked_now ? ""
+                        : fmt::format("another `check` ({}, now not checked)", check_name(failure));
 }
 
 std::string SearchSettings::fingerprint() const {

@@ -4,6 +4,8 @@
 
 #include "model/system.hpp"
 #include "sim/explore/fuzz/guide.hpp"
+#include "sim/history/workload.hpp"
+#include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim {
 
@@ -46,6 +48,19 @@ SeedTally::Failure& tallied_failure(SeedTally& tally, const Signature& signature
   if (known != tally.failures.end()) return *known;
   tally.failures.push_back({.signature = signature, .count = 0, .first = first});
   return tally.failures.back();
+}
+
+std::set<std::string> main_checks_in(const VerdictScope& scope) {
+  std::set<std::string> out;
+  for (const InvariantSpec& spec : Invariants::all()) {
+    if (spec.traits.is_main) out.emplace(spec.name);
+  }
+  for (const history::Workload& each : history::Workloads::all()) out.emplace(each.invariant);
+  std::erase_if(out, [&scope](const std::string& name) {
+    return !scope.checked.contains(name) && !scope.listed.contains(name) &&
+           !scope.withdrawn.contains(name);
+  });
+  return out;
 }
 
 }  // namespace
@@ -92,7 +107,7 @@ void SeedTally::add(const SeedTally& later) {
 
 // Each way in which it failed counts: one that is frequent hides none that is rare.
 void SeedTally::add_failures(const Trial& trial) {
-  for (const Signature& each : trial.signatures) ++tallied_failure(*this, each, trial).count;
+  for (const Signature& each : trial.findings()) ++tallied_failure(*this, each, trial).count;
 }
 
 void SeedTally::fill(CampaignRecord& record) const {
@@ -102,6 +117,7 @@ void SeedTally::fill(CampaignRecord& record) const {
   record.unknown = unknown;
   record.first_unknown = first_unknown;
   record.scope = scope;
+  record.main_checks = main_checks_in(scope);
   record.features = features;
   record.vacuous = vacuous;
   record.events = events;

@@ -29,7 +29,7 @@ struct SeedTally {
   std::uint64_t vacuous = 0;
   std::uint64_t events = 0;
   std::vector<std::uint64_t> failing;
-  std::vector<Failure> failures;  // in the order in which they first showed
+  std::vector<Failure> failures;  // Trial::findings, in the order in which they first showed
   Counts judged;
   std::map<std::string, std::string> unjudged;
   Counts injected;
@@ -48,6 +48,8 @@ struct SeedTally {
   std::uint64_t first_unknown = 0;
   std::uint64_t drawn_faults = 0;
   FeatureCoverage features;
+
+  [[nodiscard]] std::uint64_t failed_or_unknown() const { return failing.size() + unknown; }
 
   // Each takes what comes after all that was added so far.
   void add(const Trial& trial);

@@ -32,16 +32,20 @@ constexpr std::size_t kFewFaults = 3;
 // the time that repairs take and have after the last one.
 class Ground {
  public:
-  Ground(const Schedule& schedule, const std::string& what)
+  Ground(const Schedule& schedule, const Signature& signature)
       : promised_(promised(schedule)),
         endless_(endless(schedule)),
         dead_(dead(schedule)),
         longest_(longest(schedule)),
         settle_(schedule.limits.settle),
         settle_quiet_(schedule.limits.settle_quiet) {
+    const std::string& what = signature.what;
+    if (is_unknown(signature) && std::ranges::count(schedule.check, check_name(signature)) != 0)
+      undecided_ = check_name(signature);
     const InvariantSpec* const spec = Invariants::find(what);
     // An expectation that was missed: a node that was not whole again.
-    judged_last_ = what == "unmet" || (spec != nullptr && spec->liveness) ||
+    judged_last_ = what == "unmet" || is_unknown(signature) ||
+                   (spec != nullptr && spec->liveness) ||
                    std::ranges::any_of(schedule.timeline, [](const Step& step) {
                      const auto* const workload = std::get_if<action::Workload>(&step.action);
                      return workload != nullptr && workload->is_final;
@@ -56,6 +60,7 @@ class Ground {
 
   // Whether a candidate that fails would show the same.
   [[nodiscard]] bool holds(const Schedule& candidate) const {
+    if (!undecided_.empty() && std::ranges::count(candidate.check, undecided_) == 0) return false;
     const auto& limits = candidate.limits;
     const bool settles = limits.settle >= settle_ && limits.settle_quiet >= settle_quiet_;
     if (judged_last_ && (!settles || !ends_as_much(candidate) || !is_as_fast(candidate))) {
@@ -129,6 +134,7 @@ class Ground {
   }
 
   bool judged_last_ = false;
+  std::string undecided_;  // stays in `check`, where it may have a larger budget than by default
   std::set<std::pair<std::string, std::string>> promised_;
   bool needs_all_ = true;
   std::set<std::string> endless_;
@@ -191,7 +197,7 @@ class Shrinker {
            Workers& workers, const ShrinkOptions& options)
       : schedule_(std::move(schedule)),
         signature_(signature),
-        ground_(schedule_, signature.what),
+        ground_(schedule_, signature),
         vocabulary_(vocabulary),
         workers_(workers),
         options_(options) {}
@@ -215,7 +221,7 @@ class Shrinker {
     take_if_it_shows(timed(schedule_, confirmed_->trial.began));
     take_if_it_shows(unfolded(schedule_));
     bool minimal = false;
-    if (options_.features != nullptr) ground_.keep_only(signature_.what);
+    if (options_.features != nullptr) ground_.keep_only(check_name(signature_));
     bool stable = true;
     while (stable && !minimal && !is_over()) {
       bool changed = false;
@@ -319,7 +325,9 @@ class Shrinker {
 
   [[nodiscard]] bool fails_soundly(const Schedule& schedule) const {
     const auto answer = ask(*options_.sound, task_of_candidate(schedule));
-    return answer && trial_of(schedule.seed, *answer).failed();
+    if (!answer) return false;
+    const Trial trial = trial_of(schedule.seed, *answer);
+    return is_unknown(signature_) ? !trial.findings().empty() : trial.failed();
   }
   [[nodiscard]] bool shows_without_faults(const Schedule& schedule) {
     const auto answer = ask(workers_, task_of_candidate(bounded(without_faults(schedule))));
@@ -329,8 +337,9 @@ class Shrinker {
   // blame themselves.
   [[nodiscard]] bool is_fair(const Schedule& candidate) {
     if (options_.sound != nullptr) return !fails_soundly(candidate);
-    if (std::ranges::none_of(schedule_.timeline, is_fault) || is_same_world(candidate, schedule_))
-      return true;
+    if (std::ranges::none_of(schedule_.timeline, is_fault)) return true;
+    // With a short limit, even the start of the cluster leaves a shortened timeline undecided.
+    if (!is_unknown(signature_) && is_same_world(candidate, schedule_)) return true;
     return shows_without_faults(schedule_) || !shows_without_faults(candidate);
   }
 

@@ -10,6 +10,7 @@
 //    It rests on no less, so that a sound program passes: what mechanisms promised they promise
 //    still; where the invariant is judged after the last fault, no more faults go on to the end,
 //    and nothing takes longer than it did; no other setting makes it fail without any fault.
+//    An UNKNOWN run is shrunk in the same way, and no limit that it has reached is lowered.
 // 2. 1-minimal, unless the bound on runs was reached: without any one element of it (removals()),
 //    the failure is gone, or rests on less, or the schedule can not be run.
 // 3. The result does not depend on how many workers there are.

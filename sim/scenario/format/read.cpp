@@ -193,7 +193,11 @@ Schedule ScheduleReader::read(const Tree& file) {
   read_section(file, "", kFile);
   if (const Tree* const membership = file.find("membership")) follow_detector(*membership);
   read_nemesis_section(file);
-  schedule_.expect.nothing = file.find("found") != nullptr;
+  if (const Tree* const found = file.find("found")) {
+    // Expecting nothing allows unfinished steps, which would hide what such a file was saved for.
+    const Tree* const code = found->is_map() ? found->find("code") : nullptr;
+    schedule_.expect.nothing = code == nullptr || code->text != "step-unfinished";
+  }
   if (schedule_.topology.sites.empty() && schedule_.cluster.system.name.empty())
     widen_local_quorums(schedule_);
   check_whole(file);

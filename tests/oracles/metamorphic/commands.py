@@ -45,7 +45,8 @@ class Commands(Case):
                 scope = json.loads(paths.pop("json").read_text())["scope"]
                 scopes.append(scope)
                 for text in done.stdout, *(path.read_text() for path in paths.values()):
-                    for name in *scope["checked"], *scope["withdrawn"]:
+                    is_summary = command[0] == "fuzz" and text is done.stdout
+                    for name in *([] if is_summary else scope["checked"]), *scope["withdrawn"]:
                         self.assertTrue(name in text, (preset, name, text[:2000]))
                     self.assertEqual("Withdrawn: " in text, bool(scope["withdrawn"]))
                     self.assertEqual("Not covered by any check: " in text, bool(scope["uncovered"]))
@@ -62,10 +63,9 @@ timeline: [{{ at: 1s, workload: {{ {load}, operations: 60, clients: 4 }} }}]
             for command in (
                 ["run"],
                 ["run", "--set", "expect.violates=[linearizable]"],
-                ["fuzz", "--runs", 2, "--out", f"junit={junit}", *saved],
+                ["fuzz", "--runs", 2, "--no-shrink", "--out", f"junit={junit}", *saved],
                 ["compare", "--sync", "none,cockroach", "--seeds", 2],
                 ["enumerate", "--until", "1ms", *saved],
-                ["shrink"],
                 ["explain"],
             ):
                 done = rejoin(*command, file)

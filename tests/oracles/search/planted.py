@@ -29,10 +29,11 @@ def hunt(program: Path, bug: str, folder: str, seconds: int = 30) -> int | None:
     before = processor_seconds()
     report = json.loads(run(*f"fuzz everything -j 2 --runs 1000000 --max-time {seconds}s --max-failures 1 --no-shrink --out json=-".split()))
     searched = processor_seconds() - before
-    if not report["failures"]:
+    found = report["failures"] + report["undecided"]
+    if not found:
         print(f"| `{bug}` | not found | {searched:.0f} | | |", flush=True)
         return None
-    failure = report["failures"][0]
+    failure = found[0]
     began = time.monotonic()
     faults = int(re.findall(r"(\d+) faults?", run("shrink", failure["saved"], "-j", "2"))[0])
     print(f"| `{bug}` | {failure['broke']} | {searched:.1f} | {faults} | {time.monotonic() - began:.1f} |", flush=True)

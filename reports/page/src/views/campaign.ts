@@ -7,6 +7,7 @@ import type { Make } from '../view';
 import { command, h, s } from '../dom';
 import { count } from '../format';
 import { heatmap } from '../table';
+import { checked } from './checked';
 import { regressions } from './history';
 import { searches, strikes } from './guidance';
 
@@ -116,27 +117,28 @@ export const campaign: Make<CampaignData> = (data) => {
     faults.map((fault) => [fault, phases.map((phase) => times(fault, phase))]),
   );
 
-  const failures = [...data.failures]
-    .sort((a, b) => b.seeds - a.seeds)
-    .map((f) =>
-      h(
-        'article',
-        { class: 'failure' },
-        h('div', { class: 'big' }, h('b', {}, count(f.seeds)), f.seeds === 1 ? 'seed' : 'seeds'),
+  const articles = (groups: CampaignData['failures'] = []) =>
+    [...groups]
+      .sort((a, b) => b.seeds - a.seeds)
+      .map((f) =>
         h(
-          'div',
-          {},
-          h('h3', {}, f.invariant),
-          h('p', {}, f.says),
+          'article',
+          { class: 'failure' },
+          h('div', { class: 'big' }, h('b', {}, count(f.seeds)), f.seeds === 1 ? 'seed' : 'seeds'),
           h(
-            'p',
-            { class: 'sub' },
-            `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutated input)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
+            'div',
+            {},
+            h('h3', {}, f.invariant),
+            h('p', {}, f.says),
+            h(
+              'p',
+              { class: 'sub' },
+              `first seen with seed ${count(f.first)}${f.mutant ? ' (a mutated input)' : ''}; ${f.shrunk ? `shrunk to ${f.shrunk}` : 'not shrunk'}${f.command.includes(f.file) ? '' : `; saved as ${f.file}`}`,
+            ),
+            command(f.command),
           ),
-          command(f.command),
         ),
-      ),
-    );
+      );
 
   const unreached = data.unreached ?? [];
   const fact = (n: string, what: string, bad = false): HTMLElement =>
@@ -153,6 +155,7 @@ export const campaign: Make<CampaignData> = (data) => {
         { class: 'facts' },
         fact(count(data.seeds), data.seeds === 1 ? 'seed' : 'seeds'),
         fact(count(data.failed), 'failed', data.failed > 0),
+        data.unknown ? fact(count(data.unknown), 'undecided') : null,
         fact(
           count(data.failures.length),
           data.failures.length === 1 ? 'distinct failure' : 'distinct failures',
@@ -168,8 +171,13 @@ export const campaign: Make<CampaignData> = (data) => {
         data.failures.length ? 'Failures' : data.inconclusive ? 'No verdict' : 'No failures',
       ),
       data.why_inconclusive ? h('p', {}, `No verdict, because ${data.why_inconclusive}.`) : null,
-      ...(data.scope ?? []).map((line) => h('p', { class: 'scope' }, line)),
-      ...failures,
+      ...(data.warnings ?? []).map((line) =>
+        h('p', {}, h('b', {}, 'Warning: '), ...with_code(line)),
+      ),
+      ...articles(data.failures),
+      data.undecided?.length ? h('h2', {}, 'Undecided seeds') : null,
+      ...articles(data.undecided),
+      ...checked(data),
       data.rate.length ? h('h2', {}, 'Failures by seed') : null,
       data.rate.length ? rate : null,
       data.coverage.length ? h('h2', {}, 'Faults by phase') : null,

@@ -25,7 +25,8 @@ interface Campaign {
 
 interface Failure {
   signature: string;
-  state: 'open' | 'fixed' | 'returned';
+  state: 'open' | 'fixed' | 'returned' | 'undecided';
+  verdict?: 'fail' | 'unknown';
   says: string;
   /** Runs its smallest file; empty: none is saved. */
   reproduce: string;
@@ -48,7 +49,8 @@ const MARKS_MAX = 60;
 function mark(failure: Failure, { id, commit }: Campaign): HTMLElement {
   const fails = failure.seen.some((each) => each.campaign === id);
   const fixed = failure.history.filter((turn) => turn.campaign <= id).at(-1)?.kind === 'fixed';
-  const [state, sign] = fails ? ['fails', '✕'] : fixed ? ['fixed', '✓'] : ['not seen', '·'];
+  const seen = failure.verdict === 'unknown' ? ['undecided', '?'] : ['fails', '✕'];
+  const [state, sign] = fails ? seen : fixed ? ['fixed', '✓'] : ['not seen', '·'];
   const title = `campaign ${id}${commit && ` at ${commit}`}: ${state}`;
   return h('span', { 'data-state': state, role: 'img', 'aria-label': title, title }, sign);
 }
@@ -109,6 +111,7 @@ function table_of(campaigns: Campaign[]): HTMLElement {
 export function history_headline(data: HistoryData): HTMLElement {
   const failures = data.folders.flatMap((each) => each.failures);
   const campaigns = plural(data.folders.flatMap((each) => each.campaigns).length, 'campaign');
+  const undecided = failures.filter((each) => each.state === 'undecided').length;
   const states = ['returned', 'open', 'fixed'].map(
     (state) => `${count(failures.filter((each) => each.state === state).length)} ${state}`,
   );
@@ -117,7 +120,11 @@ export function history_headline(data: HistoryData): HTMLElement {
     { class: 'headline' },
     h('span', { class: 'verdict' }, 'history'),
     h('h1', {}, data.file),
-    h('p', {}, `${campaigns}; failures: ${states.join(', ')}`),
+    h(
+      'p',
+      {},
+      `${campaigns}; failures: ${states.join(', ')}${undecided ? `; ${count(undecided)} undecided` : ''}`,
+    ),
   );
 }
 
@@ -128,7 +135,7 @@ export const project_history: Make<HistoryData> = (data) => ({
     h(
       'p',
       { class: 'note' },
-      'Each failure has one mark per campaign, oldest first: ✕ fails, ✓ fixed, · not seen.',
+      'Each failure has one mark per campaign, oldest first: ✕ fails, ? undecided, ✓ fixed, · not seen.',
     ),
     ...data.folders.flatMap(({ folder, campaigns, failures }) => [
       h('h2', {}, folder),
