@@ -3,7 +3,7 @@
 # A run checks whatever its configuration guarantees under those faults, and that the cluster recovers.
 format: 1
 name: everything
-cluster: { clients: 3, partitions: 4 }
+cluster: { clients: 4, partitions: 4 }
 timeline:
   - label: load
     at: 1s
@@ -19,7 +19,7 @@ timeline:
   - { label: look, at: 50s, read: { keys: key-1..key-20, clients: 3 } }
   - { label: later, wait: true }
 nemesis: { mode: bounded, from: 4s, until: 40s, preset: all }
-limits: { settle: 5m, settle-quiet: 6s, audit: true }
+limits: { settle: 5m, settle-quiet: 6s, audit: true, spot-reads: true }
 check:
   - applied-exactly-once
   - membership-agrees
@@ -37,6 +37,108 @@ expect: { vacuous: [applied-exactly-once, raft-leader-completeness] }
 
 # `any` stands for all registered plugins, or all choices. Repeated values are drawn more often.
 features:
+  # Most seeds get settings that guarantee durability, and faults that those tolerate.
+  aim:
+    repair:
+      weight: 41
+      with:
+        replicate: quorum
+        sync: [delta-log, digest-list, merkle, range, rateless-iblt, rejoin-sync, versioned-merge]
+        client.write: [quorum, quorum, quorum, quorum, all]
+        conflict: [natural, natural, natural, natural, natural, natural, lww, lww, siblings]
+        parameters.source: [quorum, quorum, all]
+        parameters.period: [1s, 3s, 3s, 10s]
+      without:
+        preset: any
+        versions: none
+        sync: [none, hook-copy]
+        store.fsync: 1s
+        cluster.nodes: [1, 2]
+        cluster.replication: [1, 2]
+        tombstones: any
+        coordinator.sloppy: true
+        parameters.on-return: false
+        parameters.direction: push
+        parameters.mode: wipe
+    collection:
+      weight: 12
+      with:
+        replicate: quorum
+        sync: [digest-list, merkle, range, rateless-iblt, versioned-merge]
+        client.write: quorum
+        conflict: natural
+        cluster.nodes: 3
+        cluster.replication: 3
+        tombstones: [all-ack, after-repair]
+        parameters.period: [1s, 3s]
+      without:
+        preset: any
+        versions: none
+        sync: [none, hook-copy, hinted-handoff]
+        operator: shrink
+        store.fsync: 1s
+        coordinator.sloppy: true
+        parameters.source: one
+        parameters.on-return: false
+        parameters.direction: [pull, push]
+        parameters.mode: wipe
+    consensus:
+      weight: 21
+      with: { replicate: raft, conflict: natural }
+      without:
+        preset: [cassandra, garage, kafka, mongodb, postgres, redis, riak]
+        versions: &causal [version-vector, dvv]
+        sync: any
+        cluster.nodes: [1, 2]
+        cluster.replication: 1
+        store.fsync: 1s
+        cluster.rebalance: immediate
+        tombstones: &collected [grace, all-ack, early-all-ack, after-repair, early-after-repair]
+        membership.found-after: any
+        coordinator.sloppy: true
+        client.read-first: true
+    # With two replicas in sync, one may lose its data.
+    in-sync:
+      weight: 14
+      with:
+        replicate: primary
+        conflict: natural
+        outages: [wipes, wipes, wipes, wipes, wipes, wipes, any]
+        parameters.min-in-sync: 2
+      without:
+        preset: [cassandra, cockroach, garage, mongodb, postgres, redis, riak]
+        versions: *causal
+        sync: &leaderless [none, digest-list, hinted-handoff, hook-copy, merkle, range, rateless-iblt, read-repair, rejoin-sync, versioned-merge]
+        cluster.nodes: [1, 2]
+        cluster.replication: [1, 2]
+        cluster.rebalance: immediate
+        tombstones: *collected
+        coordinator.sloppy: true
+        client.read-first: true
+        parameters.period: any
+        parameters.acks: [primary, majority]
+        parameters.eligible: false
+        parameters.failover: none
+        parameters.resume: true
+        parameters.unclean: true
+    failover:
+      weight: 6
+      with: { replicate: primary, conflict: natural, store.fsync: always, parameters.acks: [in-sync, majority] }
+      without:
+        preset: [cassandra, cockroach, garage, redis, riak]
+        versions: *causal
+        sync: *leaderless
+        cluster.rebalance: immediate
+        outages: wipes
+        tombstones: *collected
+        coordinator.sloppy: true
+        client.read-first: true
+        parameters.period: any
+        parameters.min-in-sync: any
+        parameters.durable-log: false
+        parameters.unclean: true
+    # Also taken by the seeds that start from a pair of features which fits none of the above.
+    anything: { weight: 4 }
   preset: any
   replicate: [any, quorum]
   versions: any
@@ -75,10 +177,12 @@ features:
   zones:
     none: {}
     three-of-one:
-      topology: { sites: { a: [node-1, client-1], b: [node-2, client-2], c: [node-3, client-3] }, links: &links [
+      with: { cluster.nodes: 3 }
+      topology: { sites: { a: [node-1, client-1, client-4], b: [node-2, client-2], c: [node-3, client-3] }, links: &links [
         { between: [a, b], latency: 2ms }, { between: [b, c], latency: 5ms }, { between: [a, c], latency: 10ms }] }
     three-of-two:
-      topology: { sites: { a: [node-1, node-4, client-1], b: [node-2, node-5, client-2], c: [node-3, node-6, client-3] }, links: *links }
+      with: { cluster.nodes: 6 }
+      topology: { sites: { a: [node-1, node-4, client-1, client-4], b: [node-2, node-5, client-2], c: [node-3, node-6, client-3] }, links: *links }
   workload:
     mixed: {}
     contended: { timeline.load.workload.keys: key-1..key-2, timeline.look.read.keys: key-1..key-2 }
@@ -94,6 +198,7 @@ features:
       timeline.later: { workload: { keys: key-1..key-20, for: 2s, clients: 1, think: 100ms, mix: { read: 40%, write: 60% } } }
     preloaded: { preload: { keys: key-11..key-30, value-size: 1KiB }, nemesis.preset: [hosts, network] }
     registers:
+      without: { replicate: [quorum, primary] }
       timeline.load: { at: 1s, wait: true }
       timeline.direct: { at: 10s, background: true, workload: { model: cas-register, for: 30s, clients: 3, think: 100ms..900ms } }
       timeline.look: { at: 50s, wait: true }
@@ -103,6 +208,7 @@ features:
     short: {}
     long: { nemesis.fault-window: 36s, nemesis.faults.crash: { every: 1s..4s, for: 15s..35s }, nemesis.faults.isolate: { every: 1s..4s, for: 15s..35s } }
     frequent: { nemesis.faults.crash: { every: 500ms..3s, for: 200ms..3s }, nemesis.faults.restart: { every: 500ms..3s } }
+    wipes: { nemesis.faults.restart: { every: 500ms..4s, wipe: { pick: [true, data] } } }
     total: { nemesis.mode: outages }
     blackouts: { nemesis.mode: outages, nemesis.faults.crash: { every: 2s..10s, for: 100ms..2s, target: nodes } }
     # A node is back before the messages for its last process arrive.
@@ -128,13 +234,15 @@ features:
   operator:
     none: {}
     grow:
+      without: { cluster.nodes: [1, 2, 3] }
       cluster.initial-members: 3
       timeline.grow: { at: { pick: 2s..20s }, join: node-4, may-miss: true }
       timeline.tidy: { after: { pick: 1s..20s }, cleanup: nodes }
     shrink: { nemesis.faults.leave: {}, nemesis.faults.join: {} }
-    replace: { nemesis.faults.remove: {} }
+    replace: { nemesis.faults.remove: {}, without: { outages: [total, blackouts, splits, failovers, lost-replies] } }
     # Partitions move back to former owners, which may still have their old copies.
     grow-and-shrink:
+      without: { cluster.nodes: [1, 2, 3] }
       cluster.initial-members: 3
       timeline.grow: { at: { pick: 2s..15s }, join: node-4, may-miss: true }
       timeline.tidy: { after: { pick: 1s..15s }, cleanup: { pick: [nodes, node-1, node-4] }, may-miss: true }
@@ -144,6 +252,7 @@ features:
       timeline.grow: { at: { pick: 20s..40s }, crash: node-2, may-miss: true, if-tolerated: true }
       limits.must-recover: none
     abandon-two:
+      without: { cluster.nodes: [1, 2, 3, 4] }
       timeline.grow: { at: { pick: 20s..40s }, crash: node-3, may-miss: true, if-tolerated: true }
       timeline.tidy: { after: { pick: 0s..10s }, crash: node-5, may-miss: true, if-tolerated: true }
       limits.must-recover: none
@@ -153,10 +262,12 @@ features:
       timeline.tidy: { after: { pick: 1s..10s }, remove: { target: node-3, timeout: 1m }, may-miss: true }
       limits.must-recover: none
     switch-over:
+      without: { replicate: [quorum, raft], parameters.acks: majority }
       timeline.grow: { at: { pick: 4s..20s }, promote: random, may-miss: true }
       timeline.tidy: { after: { pick: 1ms..10s }, promote: random, may-miss: true }
       timeline.undo: { after: { pick: 1ms..10s }, promote: node-1, may-miss: true }
     fail-over:
+      without: { replicate: [quorum, raft], parameters.acks: majority }
       timeline.grow: { at: { pick: 20s..40s }, crash: node-1, may-miss: true, if-tolerated: true }
       timeline.tidy: { after: { pick: 1s..10s }, promote: node-2, may-miss: true }
       limits.must-recover: none
@@ -179,10 +290,13 @@ knobs:
   raft.sync-blocks: [appends, everything]
   membership.found-after: [1h]
   tombstones:
-    - { rule: none }
-    - { rule: grace, grace: 2s }
-    - { rule: all-ack, ack-delay: { pick: [1s, 20s] } }
-    - { rule: after-repair, repair-delay: { pick: [1s, 20s] } }
+    none: { tombstones.rule: none }
+    grace: { tombstones: { rule: grace, grace: 2s } }
+    # A delay is safe if it exceeds network.stream.reset-after.
+    all-ack: { tombstones: { rule: all-ack, ack-delay: 16s } }
+    after-repair: { tombstones: { rule: after-repair, repair-delay: 16s } }
+    early-all-ack: { tombstones: { rule: all-ack, ack-delay: 1s } }
+    early-after-repair: { tombstones: { rule: after-repair, repair-delay: 1s } }
   coordinator.sloppy: [true]
   coordinator.digests: [true]
   fetch.in-flight: [1]
@@ -196,7 +310,7 @@ knobs:
   host: [{ service: 1ms, queue: 1 }]
   # Flags and choices of every plugin are drawn without being listed.
   parameters:
-    period: [1s]
+    period: [1s, 3s, 10s]
     backlog: [200B]
     compact-after: [100B]
     fanout: [2]

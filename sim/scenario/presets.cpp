@@ -20,6 +20,16 @@ const Vocabulary::Preset* preset_of(const Tree& item, const Vocabulary& vocabula
   return find_named(vocabulary.presets, item.entries[0].key);
 }
 
+std::optional<Tree> preset_settings(const Vocabulary::Preset& preset, const Vocabulary& vocabulary,
+                                    Problems& problems) {
+  const std::pair key(kPresetSource + preset.name, preset.settings);
+  if (const auto known = vocabulary.parsed.find(key); known != vocabulary.parsed.end())
+    return *known->second;
+  std::optional<Tree> tree = parse_yaml(key.first, key.second, problems);
+  if (tree && problems.empty()) vocabulary.parsed.emplace(key, std::make_shared<const Tree>(*tree));
+  return tree;
+}
+
 // What the file says stays. Reading before a write is for versions that track causality: where the
 // file has others, it would be refused.
 void drop_read_first(const Tree& file, Tree& settings) {
@@ -180,8 +190,7 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
           entry.mark, "the preset `" + preset->name + "` takes no parameters",
           "set them on its mechanisms: [" + preset->name + ", MECHANISM: { PARAMETER: VALUE }]");
     }
-    std::optional<Tree> settings =
-        parse_yaml(kPresetSource + preset->name, preset->settings, problems);
+    std::optional<Tree> settings = preset_settings(*preset, vocabulary, problems);
     if (!settings) continue;
     for (Tree& mechanism : normal_sync(*settings->find("sync")).items) {
       mechanism.entries[0].mark = entry.mark;

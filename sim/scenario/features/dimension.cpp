@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/hash.hpp"
 #include "model/text/listing.hpp"
 #include "sim/scenario/format/aliases.hpp"
 #include "sim/scenario/format/fields.hpp"
@@ -16,22 +17,7 @@ constexpr std::uint32_t kPresetPercent = 20;
 constexpr std::uint32_t kMechanismPercent = 25;
 constexpr std::uint32_t kKnobPercent = 15;
 constexpr std::uint32_t kParameterPercent = 25;
-
-// Without aliases, and with a dot after each key.
-std::string stored_path(const std::string& path) {
-  std::vector<std::string> keys(1);
-  for (const char c : path) {
-    if (c == '.') {
-      keys.emplace_back();
-    } else {
-      keys.back() += c;
-    }
-  }
-  Tree no_value;
-  Problems none;
-  use_stored_names(keys, no_value, none);
-  return normal_name(join(keys, ".")) + ".";
-}
+constexpr std::int64_t kWeightMax = 1000;
 
 // The values that can be listed without knowing what the setting means.
 std::vector<std::string> all_values(ParamType type, const std::vector<std::string_view>& choices) {
@@ -59,6 +45,8 @@ class DimensionReader {
   std::vector<Dimension> read(const Tree& file) {
     read_section(file, "features", {.is_feature = true});
     read_section(file, "knobs", {.percent = kKnobPercent});
+    for (Dimension& each : out_)
+      each.hash = each.options.empty() ? 0 : hash64(each.options.front().name);
     return std::move(out_);
   }
 
@@ -82,6 +70,7 @@ class DimensionReader {
 
   void read_entry(const Entry& entry, Dimension dimension) {
     const Tree& value = entry.value;
+    dimension.key = entry.key;
     if (entry.key == "sync" && value.text == "any") return add_mechanisms(dimension);
     if (entry.key == "preset" && value.text == "any") return add_presets(dimension);
     for (const Entry& named : value.entries) {
@@ -90,8 +79,7 @@ class DimensionReader {
             named.value.mark,
             "`" + named.key + "` takes a map of paths as for --set, not " + found(named.value));
       Dimension::Option option{.name = entry.key + "=" + named.key, .mark = named.mark};
-      for (const Entry& each : named.value.entries)
-        option.overrides.push_back({each.key, print_flow(each.value)});
+      for (const Entry& each : named.value.entries) read_setting(each, option);
       dimension.options.push_back(std::move(option));
     }
     for (const Tree& item : value.is_map() ? std::span<const Tree>() : one_or_many(value)) {
@@ -107,6 +95,26 @@ class DimensionReader {
           "a list, a map of named alternatives, or `any` for a flag, a choice or a plugin");
     }
     out_.push_back(std::move(dimension));
+  }
+
+  void read_setting(const Entry& entry, Dimension::Option& option) {
+    const Tree& value = entry.value;
+    if (entry.key == "weight") {
+      const std::int64_t weight = parse_integer(value.text).value_or(0);
+      if (weight < 1 || weight > kWeightMax)
+        return problems_.add(value.mark, "`weight` takes a whole number from 1 to " +
+                                             std::to_string(kWeightMax) + ", not " + found(value));
+      option.weight = static_cast<std::uint32_t>(weight);
+    } else if (entry.key == "with" || entry.key == "without") {
+      if (!value.is_map())
+        problems_.add(value.mark,
+                      "`" + entry.key +
+                          "` takes a map from features and knobs to their values, not " +
+                          found(value));
+      (entry.key == "with" ? option.with : option.without) = value;
+    } else {
+      option.overrides.push_back({entry.key, print_flow(value)});
+    }
   }
 
   void add_any(const Entry& entry, Dimension& dimension) const {
@@ -167,7 +175,8 @@ class DimensionReader {
   }
 
   void add_parameter(const std::string& plugin, const ParamSpec& param, const Tree* listed) {
-    Dimension dimension{.percent = listed == nullptr ? kParameterPercent : 2 * kParameterPercent,
+    Dimension dimension{.key = "parameters." + written_name(param.name),
+                        .percent = listed == nullptr ? kParameterPercent : 2 * kParameterPercent,
                         .plugin = plugin};
     const std::string path = plugin + "." + written_name(param.name);
     if (listed == nullptr) {
@@ -193,6 +202,31 @@ class DimensionReader {
 std::vector<Dimension> read_dimensions(const Tree& file, const Vocabulary& vocabulary,
                                        Problems& problems) {
   return DimensionReader(vocabulary, problems).read(file);
+}
+
+std::vector<OptionId> option_ids(const std::vector<Dimension>& dimensions) {
+  std::vector<OptionId> out;
+  for (std::size_t d = 0; d < dimensions.size(); ++d) {
+    for (std::size_t o = 0; o < dimensions[d].options.size(); ++o) {
+      if (dimensions[d].options[o].weight != 0) out.emplace_back(d, o);
+    }
+  }
+  return out;
+}
+
+std::string stored_path(const std::string& path) {
+  std::vector<std::string> keys(1);
+  for (const char c : path) {
+    if (c == '.') {
+      keys.emplace_back();
+    } else {
+      keys.back() += c;
+    }
+  }
+  Tree no_value;
+  Problems none;
+  use_stored_names(keys, no_value, none);
+  return normal_name(join(keys, ".")) + ".";
 }
 
 std::vector<std::string> leaf_paths(const Tree& tree, const std::string& prefix) {

@@ -1,7 +1,9 @@
 // Reads the sections `features` and `knobs`: the settings that each seed draws, and their values.
 #pragma once
 
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
@@ -9,15 +11,24 @@
 
 namespace rejoin::sim {
 
+using OptionId = std::pair<std::size_t, std::size_t>;  // a dimension, and one of its options
+
 // At most one of its options is part of a configuration.
 struct Dimension {
   struct Option {
     std::string name;  // such as `versions=dvv`
     std::vector<Override> overrides{};
     std::vector<std::string> implied{};  // of a preset: the paths that it sets
-    std::uint32_t weight = 1;
-    Mark mark{};  // without a source if it comes from a registry
+    std::uint32_t weight = 1;            // 0 if a pin rules it out
+    Mark mark{};                         // without a source if it comes from a registry
+    Tree with{};
+    Tree without{};
+    std::vector<std::vector<OptionId>> needs{};  // one option of each list is drawn with it
+    std::set<OptionId> excluded{};               // never drawn with it; this is symmetric
+    std::set<OptionId> shadowed{};  // of a preset: drawn with it only if a pair or `with` asks
   };
+  std::string key{};       // by which `with` and `without` name it
+  std::uint64_t hash = 0;  // keys its draws
   std::vector<Option> options{};
   bool is_feature = false;      // the search covers its pairs; otherwise it is a knob
   std::uint32_t percent = 100;  // of the seeds that draw it
@@ -28,6 +39,11 @@ struct Dimension {
 [[nodiscard]] std::vector<Dimension> read_dimensions(const Tree& file, const Vocabulary& vocabulary,
                                                      Problems& problems);
 
+// Of the options that can be drawn, in order.
+[[nodiscard]] std::vector<OptionId> option_ids(const std::vector<Dimension>& dimensions);
+
+// Without aliases, and with a dot after each key.
+[[nodiscard]] std::string stored_path(const std::string& path);
 // The paths of all values in a map, below `prefix`.
 [[nodiscard]] std::vector<std::string> leaf_paths(const Tree& tree, const std::string& prefix = {});
 // Whether `path` is `parent`, or lies below it.

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
-#include "model/hash.hpp"
+#include "model/random.hpp"
 #include "model/records/feature_coverage.hpp"
 #include "sim/scenario/format/fields.hpp"
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/presets.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 #include "sim/scenario/yaml/pick.hpp"
+#include "sim/scenario/yaml/text.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
 namespace rejoin::sim {
@@ -23,14 +24,29 @@ bool overlaps(const std::vector<std::string>& paths, const Dimension::Option& op
   });
 }
 
-bool uses_plugin(const Schedule& schedule, const std::string& path) {
-  const std::string name = path.substr(path.rfind('.') + 1);
-  if (path.starts_with("sync."))
-    return std::ranges::count(schedule.node.sync.mechanisms, name, &SyncOptions::Mechanism::name) !=
-           0;
-  return std::ranges::any_of(fields(), [&](const Field& field) {
-    return field.rules.params != nullptr && field.get(schedule, field) == ParamValue(name);
-  });
+// Their paths, such as `sync.merkle`.
+std::set<std::string> plugins_in(const Schedule& schedule) {
+  std::set<std::string> out;
+  for (const auto& each : schedule.node.sync.mechanisms) out.insert("sync." + each.name);
+  for (const Field& field : fields()) {
+    if (field.rules.params != nullptr)
+      out.insert(path_of(field) + "." + std::get<std::string>(field.get(schedule, field)));
+  }
+  return out;
+}
+
+// Unless no fault would be left; returns whether it did.
+bool drop_fault_presets(Tree& file) {
+  Tree* const nemesis = file.find("nemesis");
+  const Tree* const faults = nemesis == nullptr ? nullptr : nemesis->find("faults");
+  const auto adds_fault = [](const Entry& each) {
+    return each.value.is_map() && !is_ignored(each.key);
+  };
+  if (faults == nullptr || nemesis->find("tolerates") != nullptr ||
+      std::ranges::none_of(faults->entries, adds_fault))
+    return false;
+  nemesis->erase("preset");
+  return true;
 }
 
 // Counters and sets have operations of their own, which take the place of writes and deletes.
@@ -62,16 +78,16 @@ FeatureSpace::FeatureSpace(const Tree& file, const std::vector<Override>& pins,
       apply_override(file_, pin, vocabulary, problems);
   }
   dimensions_ = read_dimensions(file_, vocabulary, problems);
+  link_options(dimensions_, file_.mark, problems);
   file_.erase("features");
   file_.erase("knobs");
   drop_pinned();
-  for (std::size_t d = 0; d < dimensions_.size(); ++d) {
-    for (std::size_t o = 0; dimensions_[d].is_feature && o < dimensions_[d].options.size(); ++o) {
-      for (const Feature& earlier : features_) {
-        if (earlier.first != d) pairs_.emplace_back(earlier, Feature(d, o));
-      }
-      features_.emplace_back(d, o);
+  for (const Feature& feature : option_ids(dimensions_)) {
+    if (!dimensions_[feature.first].is_feature) break;
+    for (const Feature& earlier : features_) {
+      if (earlier.first != feature.first) pairs_.emplace_back(earlier, feature);
     }
+    features_.push_back(feature);
   }
   for (std::size_t i = 1; i < pairs_.size(); ++i)
     std::swap(pairs_[i], pairs_[static_cast<std::size_t>(below(rejoin::draw({.what = i}), i + 1))]);
@@ -98,22 +114,64 @@ void FeatureSpace::drop_pinned() {
           dimension.plugin.empty() && normal_name(path).starts_with("sync.");
       if (is_of_mechanism || is_within_path(dimension.plugin, path)) std::erase(paths, path);
     }
-    std::erase_if(dimension.options, [&paths](const auto& each) { return overlaps(paths, each); });
+    for (Dimension::Option& each : dimension.options) {
+      if (overlaps(paths, each)) each.weight = 0;
+    }
   }
-  std::erase_if(dimensions_, [](const Dimension& each) { return each.options.empty(); });
+  constrain_by_pins();
+}
+
+// For `with` and `without`, a pinned value counts as drawn.
+void FeatureSpace::constrain_by_pins() {
+  std::vector<std::string> values;  // such as `replicate.raft.`
+  values.reserve(pinned_.size());
+  for (const std::string& path : pinned_) values.push_back(stored_path(path));
+  for (const Override& pin : pins_) {
+    for (const std::string& part : split_at(pin.value, "+"))
+      values.push_back(stored_path(pin.path + "." + part));
+  }
+  const auto is_dropped = [this](Feature each) { return option(each).weight == 0; };
+  const auto is_pinned = [&](Feature each) {
+    const std::vector<Override>& sets = option(each).overrides;
+    if (!is_dropped(each) || sets.size() != 1) return false;
+    const std::string own = stored_path(sets.front().path + "." + sets.front().value);
+    return std::ranges::any_of(values,
+                               [&own](const auto& value) { return value.starts_with(own); });
+  };
+  // A parameter may also be pinned to a value that the file does not list.
+  const auto is_settled = [&](Feature each) {
+    return dimensions_[each.first].plugin.empty() ? is_pinned(each) : is_dropped(each);
+  };
+  for (const auto& [d, o] : option_ids(dimensions_)) {
+    Dimension::Option& each = dimensions_[d].options[o];
+    std::erase_if(each.needs,
+                  [&](const auto& need) { return std::ranges::any_of(need, is_settled); });
+    if (std::ranges::any_of(each.excluded, is_pinned) ||
+        std::ranges::any_of(
+            each.needs, [&](const auto& need) { return std::ranges::all_of(need, is_dropped); }))
+      each.weight = 0;
+  }
 }
 
 // A misspelled value would otherwise just never be drawn.
 void FeatureSpace::check_values(Problems& problems) const {
-  for (std::size_t d = 0; d < dimensions_.size(); ++d) {
-    for (std::size_t o = 0; o < dimensions_[d].options.size(); ++o) {
-      const Dimension::Option& each = option({d, o});
-      if (each.mark.source == nullptr || validate({{d, o}}, overlaps({"nemesis"}, each)) ||
-          completed({{d, o}}))
-        continue;
-      problems.add(each.mark,
-                   "`" + each.name + "` is never valid: " + validate({{d, o}}, true).error());
+  for (const Feature& feature : option_ids(dimensions_)) {
+    const Dimension::Option& each = option(feature);
+    if (const auto base = each.needs.empty() ? std::nullopt : completed({feature})) {
+      constexpr std::uint64_t kTries = 64;  // other draws can be in the way
+      std::uint64_t seed = 0;
+      while (seed < kTries && !fill(*base, {feature}, seed)) ++seed;
+      if (seed == kTries && each.with.mark.source == file_.mark.source)
+        problems.add(each.with.mark, "`" + each.name + "` is never valid with these values");
+      continue;
     }
+    if (each.mark.source == nullptr ||
+        validate(with_prerequisites(feature, feature),
+                 overlaps({"nemesis"}, each) ? Depth::all : Depth::settings) ||
+        completed({feature}))
+      continue;
+    problems.add(each.mark,
+                 "`" + each.name + "` is never valid: " + validate({feature}, Depth::all).error());
   }
 }
 
@@ -136,27 +194,27 @@ std::vector<Override> FeatureSpace::overrides_of(const Choice& choice) const {
   return out;
 }
 
-Tree FeatureSpace::tree_of(const Choice& choice, bool with_nemesis, Problems& problems) const {
+Tree FeatureSpace::tree_of(const Choice& choice, Depth depth, Problems& problems) const {
   Tree tree = file_;
   (void)apply_layers(tree, overrides_of(choice), vocabulary_, problems);
   fit_workloads(tree, vocabulary_);
-  if (!with_nemesis) tree.erase("nemesis");
+  if (depth != Depth::all && !drop_fault_presets(tree) && depth == Depth::settings)
+    tree.erase("nemesis");
   return tree;
 }
 
 tl::expected<Schedule, std::string> FeatureSpace::validate(const Choice& choice,
-                                                           bool with_nemesis) const {
-  // The later one would win, and the report would count a feature that the run does not have.
-  std::map<std::string_view, std::string_view> values;
+                                                           Depth depth) const {
   for (const auto& feature : choice) {
-    if (!dimensions_[feature.first].is_feature) break;
-    for (const auto& [path, value] : option(feature).overrides) {
-      if (path != "sync" && values.try_emplace(path, value).first->second != value)
-        return tl::unexpected("two features give different values to " + path);
+    for (const Feature& other : option(feature).excluded) {
+      if (other.first > feature.first) break;
+      if (const auto drawn = choice.find(other.first);
+          drawn != choice.end() && drawn->second == other.second)
+        return tl::unexpected(option(other).name + " excludes " + option(feature).name);
     }
   }
   Problems problems;
-  Tree tree = tree_of(choice, with_nemesis, problems);
+  Tree tree = tree_of(choice, depth, problems);
   resolve_picks_of_round(tree, 0, problems);
   Schedule schedule =
       problems.empty() ? ScheduleReader(vocabulary_, problems).read(tree) : Schedule{};
@@ -173,118 +231,115 @@ std::optional<FeatureSpace::Choice> FeatureSpace::completed(const Choice& choice
   for (const bool is_preset : {false, true}) {
     for (const Feature& feature : features_) {
       Choice more = choice;
-      if (option(feature).implied.empty() != is_preset && more.insert(feature).second &&
-          is_valid(more))
+      if (!option(feature).overrides.empty() && option(feature).implied.empty() != is_preset &&
+          more.insert(feature).second && is_valid(more))
         return more;
     }
   }
   return std::nullopt;
 }
 
+// Each of the two may need a feature of its own, and so may the pins.
+FeatureSpace::Choice FeatureSpace::with_prerequisites(Feature a, Feature b) const {
+  Choice out{a, b};
+  for (const Feature& each : {a, b}) {
+    const auto [known, is_new] = prerequisites_.try_emplace(each);
+    Choice alone{each};
+    alone.merge(start_.value_or(Choice{}));
+    if (is_new)
+      known->second = validate(alone, Depth::settings) ? alone : completed({each}).value_or(alone);
+    out.insert(known->second.begin(), known->second.end());
+  }
+  return out;
+}
+
 std::optional<FeatureSpace::Choice> FeatureSpace::completed(Feature a, Feature b) const {
-  Choice both{a, b};
-  if (auto choice = completed(both)) return choice;
-  // Each of the two may need a feature of its own, and so may the pins.
-  for (const Feature& each : {a, b}) both.merge(completed({each}).value_or(Choice{}));
-  both.merge(start_.value_or(Choice{}));
-  return both != Choice{a, b} ? completed(both) : std::nullopt;
+  if (option(a).excluded.contains(b)) return std::nullopt;
+  if (auto choice = completed(Choice{a, b})) return choice;
+  const Choice more = with_prerequisites(a, b);
+  return more != Choice{a, b} ? completed(more) : std::nullopt;
 }
 
-bool FeatureSpace::is_set_by_preset(const Choice& choice, const Dimension::Option& wanted) const {
-  return std::ranges::any_of(
-      choice, [&](const auto& each) { return overlaps(option(each).implied, wanted); });
-}
-
-template <class IsValid>
-void FeatureSpace::draw_option(std::size_t d, std::uint64_t key, Choice& choice,
-                               IsValid is_valid) const {
-  const Dimension& dimension = dimensions_[d];
-  // Keyed by name, so that a new plugin changes few other draws.
-  DrawKey dice{.seed = key, .domain = Domain::pick, .who = hash64(dimension.options.front().name)};
-  if (below(rejoin::draw(dice), 100) >= dimension.percent) return;
-  std::vector<std::size_t> lots;
-  for (std::size_t o = 0; o < dimension.options.size(); ++o)
-    lots.insert(lots.end(), dimension.options[o].weight, o);
-  while (!lots.empty()) {
-    ++dice.attempt;
+tl::expected<Schedule, FeatureSpace::Feature> FeatureSpace::advance(
+    Choice& choice, const std::vector<Feature>& steps, Depth depth) const {
+  std::size_t good = 0;
+  std::size_t bad = steps.size();
+  for (std::size_t count = bad;; count = (good + bad) / 2) {
     Choice next = choice;
-    const std::size_t lot = next[d] =
-        lots[static_cast<std::size_t>(below(rejoin::draw(dice), lots.size()))];
-    std::erase(lots, lot);
-    if (is_set_by_preset(choice, dimension.options[lot]) || !is_valid(next, dimension.options[lot]))
-      continue;
-    choice = std::move(next);
-    return;
+    for (std::size_t i = good; i < count; ++i) next[steps[i].first] = steps[i].second;
+    if (auto schedule = validate(next, depth)) {
+      choice = std::move(next);
+      if (count == steps.size()) return *std::move(schedule);
+      good = count;
+    } else {
+      bad = count;
+    }
+    if (bad <= good + 1) return tl::unexpected(steps.empty() ? Feature() : steps[good]);
   }
 }
 
-// Most options are valid, and validation is slow. So it draws several dimensions at once, and goes
-// through them one by one only if the result is invalid.
-FeatureSpace::Choice FeatureSpace::walk(Choice choice, const Choice& fixed,
-                                        std::uint64_t key) const {
-  constexpr std::size_t kAtOnce = 4;
-  Schedule schedule = validate(choice, false).value_or(Schedule{});
-  const auto is_open = [&](std::size_t d) {
-    return !fixed.contains(d) &&
-           (dimensions_[d].plugin.empty() || uses_plugin(schedule, dimensions_[d].plugin));
-  };
-  const auto accepts = [&](const Choice& next, bool with_nemesis) {
-    auto valid = validate(next, with_nemesis);
-    if (valid) schedule = std::move(valid.value());
-    return valid.has_value();
-  };
-  for (std::size_t d = 0, end = 0; d < dimensions_.size(); d = end) {
-    Choice hoped = choice;
-    bool with_nemesis = false;
-    // The parameters of plugins wait until the plugins are known.
-    for (; end < dimensions_.size() && hoped.size() < choice.size() + kAtOnce &&
-           dimensions_[end].plugin.empty() == dimensions_[d].plugin.empty();
-         ++end) {
-      if (!is_open(end)) continue;
-      draw_option(end, key, hoped, [&](const Choice&, const Dimension::Option& drawn) {
-        with_nemesis = with_nemesis || overlaps({"nemesis"}, drawn);
-        return true;
-      });
-    }
-    if (accepts(hoped, with_nemesis)) {
-      choice = std::move(hoped);
+// Each round bans another option, so the loop ends.
+std::optional<FeatureSpace::Choice> FeatureSpace::fill(const Choice& base, const Choice& fixed,
+                                                       std::uint64_t seed) const {
+  std::set<Feature> unmet;
+  std::set<Feature> banned;
+  std::vector<Feature> settings;                 // the last proposal, without parameters
+  Choice settled;                                // `base` with those
+  std::optional<std::set<std::string>> plugins;  // of `settled`, if that is valid
+  while (true) {
+    const auto proposal = propose_options(dimensions_, fixed, banned, seed);
+    if (!proposal) {
+      if (fixed.contains(proposal.error().first)) return std::nullopt;
+      unmet.insert(proposal.error());
+      banned = unmet;  // the other bans may have been due to this option
       continue;
     }
-    for (; d < end; ++d) {
-      if (!is_open(d)) continue;
-      draw_option(d, key, choice, [&](const Choice& next, const Dimension::Option& drawn) {
-        return accepts(next, overlaps({"nemesis"}, drawn));
-      });
+    const auto steps_of = [&](const std::set<std::string>& owners) {
+      std::vector<Feature> out;
+      for (const auto& [d, o] : *proposal) {
+        if (!fixed.contains(d) && owners.contains(dimensions_[d].plugin)) out.emplace_back(d, o);
+      }
+      return out;
+    };
+    // Parameters wait until the plugins are known.
+    if (std::vector<Feature> steps = steps_of({""}); !plugins || steps != settings) {
+      settings = std::move(steps);
+      settled = base;
+      plugins.reset();
+      const auto schedule = advance(settled, settings, Depth::settings);
+      if (!schedule) {
+        banned.insert(schedule.error());
+        continue;
+      }
+      plugins = plugins_in(*schedule);
     }
+    Choice choice = settled;
+    auto schedule = advance(choice, steps_of(*plugins), Depth::faults);
+    if (schedule) return choice;
+    if (choice == settled && !validate(settled, Depth::faults)) {
+      choice = base;
+      schedule = advance(choice, settings, Depth::faults);
+      if (choice == base && !validate(base, Depth::faults)) return std::nullopt;
+    }
+    banned.insert(schedule.error());
   }
-  return choice;
 }
 
 Tree FeatureSpace::draw(std::uint64_t seed, DrawnFeatures& drawn) const {
-  Choice choice = start_.value_or(Choice{});
-  Choice fixed;
+  std::optional<Choice> aimed;
   if (seed % 2 == 1 && !pairs_.empty()) {
     const auto [a, b] = pairs_[static_cast<std::size_t>(seed / 2 % pairs_.size())];
-    if (const auto aimed = completed(a, b)) {
-      choice = *aimed;
-      fixed = {a, b};
-    } else {
-      drawn.contradiction = pair_name(option(a).name, option(b).name);
-    }
+    if (const Choice base = with_prerequisites(a, b); validate(base, Depth::settings))
+      aimed = fill(base, {a, b}, seed);
+    if (const auto base = aimed ? std::nullopt : completed(a, b)) aimed = fill(*base, {a, b}, seed);
+    if (!aimed) drawn.contradiction = pair_name(option(a).name, option(b).name);
   }
-  // The walk seldom reads the nemesis, so it can end where that is invalid.
-  constexpr std::uint64_t kWalksMax = 8;
-  for (std::uint64_t attempt = 0; attempt < kWalksMax; ++attempt) {
-    Choice next = walk(choice, fixed, mix(seed, attempt));
-    if (!validate(next, true)) continue;
-    choice = std::move(next);
-    break;
-  }
+  const Choice choice = aimed ? *aimed : fill(start_.value(), {}, seed).value();
   for (const auto& each : choice) {
     if (dimensions_[each.first].is_feature) drawn.names.push_back(option(each).name);
   }
   Problems none;
-  return tree_of(choice, true, none);
+  return tree_of(choice, Depth::all, none);
 }
 
 std::vector<std::string> FeatureSpace::pair_names() const {
@@ -297,11 +352,9 @@ std::vector<std::string> FeatureSpace::pair_names() const {
 
 std::vector<Schedule> FeatureSpace::examples() const {
   std::vector<Schedule> out;
-  for (std::size_t d = 0; d < dimensions_.size(); ++d) {
-    for (std::size_t o = 0; o < dimensions_[d].options.size(); ++o) {
-      if (const auto choice = completed({d, o}, {d, o}))
-        out.push_back(validate(*choice, true).value());
-    }
+  for (const Feature& each : option_ids(dimensions_)) {
+    if (const auto choice = completed(each, each))
+      out.push_back(validate(*choice, Depth::all).value());
   }
   return out;
 }
@@ -309,12 +362,11 @@ std::vector<Schedule> FeatureSpace::examples() const {
 bool FeatureSpace::draws(const std::string& path) const {
   const Dimension::Option wanted{.name = {}, .overrides = {{path, {}}}};
   const bool is_pinned = overlaps(pinned_, wanted);
-  return std::ranges::any_of(dimensions_, [&](const Dimension& dimension) {
-    if (!dimension.plugin.empty())
-      return same_name(dimension.options.front().overrides.front().path, path);
-    return !is_pinned && std::ranges::any_of(dimension.options, [&](const auto& each) {
-      return overlaps({path}, each) || overlaps(each.implied, wanted);
-    });
+  return std::ranges::any_of(option_ids(dimensions_), [&](const Feature& feature) {
+    const Dimension::Option& each = option(feature);
+    if (!dimensions_[feature.first].plugin.empty())
+      return same_name(each.overrides.front().path, path);
+    return !is_pinned && (overlaps({path}, each) || overlaps(each.implied, wanted));
   });
 }
 

@@ -1,8 +1,9 @@
 // Draws a valid configuration for each seed from the `features` and `knobs` of a file.
 //
-// No rule about which settings go together is repeated here. A seed takes the dimensions in order,
-// and keeps a value only if the scenario is still valid. That alone would rarely reach some pairs,
-// so each odd seed starts from one pair of features, and consecutive odd seeds visit all pairs.
+// No rule about which settings go together is repeated here. A seed draws all dimensions at once.
+// While the scenario is invalid, it finds a value that makes it so, and draws again without that.
+// This alone would rarely reach some pairs, so each odd seed starts from one pair of features, and
+// consecutive odd seeds visit all pairs.
 //
 // Invariants:
 // 1. A configuration depends only on the file, the overrides and the seed.
@@ -15,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/features/dimension.hpp"
+#include "sim/scenario/features/constraints.hpp"
 
 namespace rejoin::sim {
 
@@ -29,7 +30,7 @@ class FeatureSpace {
   [[nodiscard]] bool is_solvable() const { return start_.has_value(); }
   // The file with the pins, and as few drawn values as they need.
   [[nodiscard]] Tree plainest(Problems& problems) const {
-    return tree_of(start_.value_or(Choice{}), true, problems);
+    return tree_of(start_.value_or(Choice{}), Depth::all, problems);
   }
   // The file as the seed configures it. Only if is_solvable().
   [[nodiscard]] Tree draw(std::uint64_t seed, DrawnFeatures& drawn) const;
@@ -42,30 +43,43 @@ class FeatureSpace {
   [[nodiscard]] bool pins(const std::string& path) const;
 
  private:
-  using Choice = std::map<std::size_t, std::size_t>;  // from a dimension to its option
-  using Feature = std::pair<std::size_t, std::size_t>;
+  using Choice = FeatureChoice;
+  using Feature = OptionId;
+  // Validating the presets of the nemesis takes longer than all the rest. They leave out the faults
+  // that do not fit the cluster, so with correct names they can only fail by being empty.
+  enum class Depth : std::uint8_t {
+    settings,  // never reads them
+    faults,    // reads them if the nemesis names no fault
+    all
+  };
 
   [[nodiscard]] const Dimension::Option& option(Feature feature) const {
     return dimensions_[feature.first].options[feature.second];
   }
   void drop_pinned();
+  void constrain_by_pins();
   void check_values(Problems& problems) const;
   [[nodiscard]] std::vector<Override> overrides_of(const Choice& choice) const;
-  [[nodiscard]] Tree tree_of(const Choice& choice, bool with_nemesis, Problems& problems) const;
-  // The schedule, or why it is invalid. Reading the nemesis takes most of the time.
+  [[nodiscard]] Tree tree_of(const Choice& choice, Depth depth, Problems& problems) const;
+  // The schedule, or why it is invalid.
   [[nodiscard]] tl::expected<Schedule, std::string> validate(const Choice& choice,
-                                                             bool with_nemesis) const;
+                                                             Depth depth) const;
   [[nodiscard]] bool is_valid(const Choice& choice) const {
-    return validate(choice, false) && validate(choice, true);
+    return validate(choice, Depth::settings) && validate(choice, Depth::all);
   }
+  [[nodiscard]] Choice with_prerequisites(Feature a, Feature b) const;
   // Adds one feature if it needs that to be valid.
   [[nodiscard]] std::optional<Choice> completed(const Choice& choice) const;
   [[nodiscard]] std::optional<Choice> completed(Feature a, Feature b) const;
-  [[nodiscard]] bool is_set_by_preset(const Choice& choice, const Dimension::Option& wanted) const;
-  [[nodiscard]] Choice walk(Choice choice, const Choice& fixed, std::uint64_t key) const;
-  // The first valid option in this seed's order, if the seed draws the dimension at all.
-  template <class IsValid>
-  void draw_option(std::size_t d, std::uint64_t key, Choice& choice, IsValid is_valid) const;
+  // Draws the dimensions that are not fixed, over a `base` whose settings are valid. None if the
+  // nemesis of `base` or a `with` of `fixed` is in the way.
+  [[nodiscard]] std::optional<Choice> fill(const Choice& base, const Choice& fixed,
+                                           std::uint64_t seed) const;
+  // Changes a valid `choice` by `steps`. If the result is invalid, it takes only some of the first
+  // steps, and returns the next one, which would make the choice invalid.
+  [[nodiscard]] tl::expected<Schedule, Feature> advance(Choice& choice,
+                                                        const std::vector<Feature>& steps,
+                                                        Depth depth) const;
 
   Tree file_;
   std::vector<Override> pins_;
@@ -75,6 +89,7 @@ class FeatureSpace {
   std::vector<Feature> features_;
   std::vector<std::pair<Feature, Feature>> pairs_;  // shuffled
   std::optional<Choice> start_;
+  mutable std::map<Feature, Choice> prerequisites_;  // a cache
 };
 
 }  // namespace rejoin::sim

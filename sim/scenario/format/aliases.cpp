@@ -34,7 +34,9 @@ constexpr Alias kAliases[] = {
 // Replaces a standard name by the stored one, and records it in `value` for error messages.
 bool store_name(std::string_view where, std::string& name, Tree& value) {
   for (const Alias& alias : kAliases) {
-    if (!same_name(alias.where, where) || !same_name(alias.standard, name)) continue;
+    if (alias.standard.size() != name.size() || !same_name(alias.where, where) ||
+        !same_name(alias.standard, name))
+      continue;
     name = alias.stored;
     value.alias = alias.standard;
     return true;

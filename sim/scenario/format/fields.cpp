@@ -419,7 +419,8 @@ std::string path_of(const Field& field) {
 
 const Field* find_field(std::string_view section, std::string_view key) {
   for (const Field& each : fields()) {
-    if (each.section == section && same_name(each.key, key)) return &each;
+    if (each.key.size() == key.size() && each.section == section && same_name(each.key, key))
+      return &each;
   }
   return nullptr;
 }

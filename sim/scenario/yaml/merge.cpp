@@ -33,16 +33,16 @@ bool has_shape(const Tree& latency) {
   return named;
 }
 
-Tree merge_maps(const Tree& base, const Tree& over) {
+Tree merge_maps(Tree base, const Tree& over) {
   if (!base.is_map() || !over.is_map() || is_pick(base) || is_pick(over) || has_shape(over)) {
     return over;
   }
-  Tree out = base;
+  Tree out = std::move(base);
   out.mark = over.mark;
   for (const Entry& entry : over.entries) {
     Tree* const old = out.find(entry.key);
     if (old != nullptr) {
-      *old = merge_maps(*old, entry.value);
+      *old = merge_maps(std::move(*old), entry.value);
     } else {
       out.entries.push_back(entry);
     }
@@ -57,7 +57,7 @@ const Tree* label_of(const Tree& step) {
 
 bool has_label(const Tree& step, const std::string& normal_label) {
   const Tree* const label = label_of(step);
-  return label != nullptr && normal_name(label->text) == normal_label;
+  return label != nullptr && same_name(label->text, normal_label);
 }
 
 std::vector<std::string> labels_of(const Tree& timeline) {
@@ -103,13 +103,14 @@ Tree merge_step(const Tree& base, const Tree& over, const Vocabulary& vocabulary
     // The same action goes on with its parameters.
     return new_action && is_action(entry) && over.find(entry.key) == nullptr;
   });
-  return merge_maps(kept, over);
+  return merge_maps(std::move(kept), over);
 }
 
-Tree merge_timelines(const Tree& base, const Tree& over, const Vocabulary& vocabulary,
+Tree merge_timelines(Tree base, const Tree& over, const Vocabulary& vocabulary,
                      Problems& problems) {
   if (!base.is_list() || !over.is_list()) return over;
-  Tree out = base;
+  const std::vector<std::string> labels = labels_of(base);
+  Tree out = std::move(base);
   out.mark = over.mark;
   for (const Tree& step : over.items) {
     const Tree* const label = label_of(step);
@@ -131,7 +132,7 @@ Tree merge_timelines(const Tree& base, const Tree& over, const Vocabulary& vocab
       problems.add(remove->mark, "`remove` takes true or nodes, not " + found(*remove));
     } else if (old == out.items.end()) {
       problems.add(label->mark, "there is no step `" + label->text + "` to remove",
-                   known_hint(label->text, labels_of(base)));
+                   known_hint(label->text, labels));
     } else {
       out.items.erase(old);
     }
@@ -201,8 +202,9 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
       return;
     }
     step.set("label", make_scalar(known[i], mark));
-    *timeline = merge_timelines(*timeline, make_list({std::move(step)}, timeline->mark), vocabulary,
-                                problems);
+    Tree steps = make_list({}, timeline->mark);
+    steps.items.push_back(std::move(step));
+    *timeline = merge_timelines(std::move(*timeline), steps, vocabulary, problems);
     return;
   }
   // Only a whole step is appended, so that a misspelled label does not become a new step.
@@ -211,8 +213,8 @@ void override_step(Tree& file, const std::vector<std::string>& path, Tree value,
     return;
   }
   value.set("label", make_scalar(path[1], mark));
-  file = merge(file, make_map("timeline", mark, make_list({std::move(value)}, mark)), vocabulary,
-               problems);
+  file = merge(std::move(file), make_map("timeline", mark, make_list({std::move(value)}, mark)),
+               vocabulary, problems);
 }
 
 // Names and maps of one name each, as maps of one name each.
@@ -292,16 +294,16 @@ bool is_option(std::string_view key) {
          find_named(ScheduleReader::kRunOptions, key) != nullptr;
 }
 
-Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Problems& problems) {
+Tree merge(Tree base, const Tree& over, const Vocabulary& vocabulary, Problems& problems) {
   if (!base.is_map() || !over.is_map()) return over;
-  Tree out = base;
+  Tree out = std::move(base);
   out.mark = over.mark;
   for (const Entry& entry : over.entries) {
     Tree* const old = out.find(entry.key);
     if (old == nullptr) {
       out.entries.push_back(entry);
     } else if (is_one_of(entry.key, {"timeline"})) {
-      *old = merge_timelines(*old, entry.value, vocabulary, problems);
+      *old = merge_timelines(std::move(*old), entry.value, vocabulary, problems);
     } else if (is_one_of(entry.key, {"sync"})) {
       *old = entry.value;
     } else if (is_one_of(entry.key, {"cluster"})) {
@@ -313,7 +315,7 @@ Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary, Pro
     } else if (is_one_of(entry.key, {"membership"})) {
       *old = merge_with_plugin(*old, entry.value, "detector");
     } else {
-      *old = merge_maps(*old, entry.value);
+      *old = merge_maps(std::move(*old), entry.value);
     }
   }
   return out;
@@ -422,7 +424,7 @@ void apply_override(Tree& file, const Override& change, const Vocabulary& vocabu
                    "they are merged with those of the file by label");
       return;
     }
-    file = merge(file, changes, vocabulary, problems);
+    file = merge(std::move(file), changes, vocabulary, problems);
   }
 }
 

@@ -25,7 +25,7 @@ inline constexpr std::string_view kUnset = "(unset)";
 // another shape, and a step's trigger and action (with its `for`, `expect`, ...) are replaced as a
 // whole; parameters of the same action merge, and `crash: node-3` is `crash: { target: node-3 }`.
 // Steps of the timeline merge by label; new ones are appended, `remove: true` drops one.
-[[nodiscard]] Tree merge(const Tree& base, const Tree& over, const Vocabulary& vocabulary,
+[[nodiscard]] Tree merge(Tree base, const Tree& over, const Vocabulary& vocabulary,
                          Problems& problems);
 
 // Gives steps without a label `step-N`, by position, when `may_number`; complains about labels

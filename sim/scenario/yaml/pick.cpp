@@ -101,12 +101,13 @@ void resolve(Tree& tree, const std::string& path, const Choose& choose, Problems
     return path.empty() ? normal_name(name) : path + "." + normal_name(name);
   };
   for (Entry& entry : tree.entries) {
-    if (is_ignored(entry.key)) continue;
+    if (entry.value.is_scalar() || is_ignored(entry.key)) continue;
     const std::string inner = below_path(entry.key);
     if (inner != "nemesis.faults") resolve(entry.value, inner, choose, problems);
   }
   for (std::size_t i = 0; i < tree.items.size(); ++i) {
     Tree& item = tree.items[i];
+    if (item.is_scalar()) continue;
     const Tree* const label = item.find("label");
     if (label != nullptr && label->is_scalar()) {
       resolve(item, below_path(label->text), choose, problems);

@@ -22,7 +22,7 @@ std::string to_text(const Mark& mark) {
 
 const Tree* Tree::find(std::string_view key) const {
   for (const Entry& entry : entries) {
-    if (same_name(entry.key, key)) return &entry.value;
+    if (entry.key.size() == key.size() && same_name(entry.key, key)) return &entry.value;
   }
   return nullptr;
 }
@@ -85,7 +85,7 @@ std::span<const Tree> one_or_many(const Tree& tree) {
 }
 
 bool is_pick(const Tree& tree) {
-  return tree.is_map() && tree.entries.size() == 1 && normal_name(tree.entries[0].key) == "pick";
+  return tree.is_map() && tree.entries.size() == 1 && same_name(tree.entries[0].key, "pick");
 }
 
 bool is_ignored(std::string_view key) {

@@ -18,6 +18,13 @@ SPACE = {
 }
 PLAIN = "cluster: { partitions: 1 }\ntimeline: [{ at: 1s, write: a }]\ncheck: [one-map-an-epoch]\n"
 SMALL = f"{PLAIN}features: {json.dumps(SPACE)}\n"
+STEERED = f"""{PLAIN}features:
+  aim:
+    safe: {{ weight: 1000, with: {{ sync: [merkle, range] }}, without: {{ versions: none }} }}
+    other: {{}}
+  versions: [none, hlc]
+  sync: [none, merkle, range]
+"""
 
 
 class Everything(Case):
@@ -37,6 +44,36 @@ class Everything(Case):
             names = set(re.findall(r"^([\w-]+): ", rejoin("list", kind).stdout, re.MULTILINE))
             self.assertGreater(len(names), 3)
             self.assertLessEqual(names - {"handler"}, drawn)  # which needs a program
+        self.assertLess(report["features"]["aim=anything"], 50)
+
+    def test_an_alternative_has_a_weight_and_steers_other_draws(self):
+        report = self.search(self.file(STEERED), "--runs", 32)
+        never = {pair for pair, seeds in report["feature_pairs"].items() if not seeds}
+        self.assertEqual(never, {"aim=safe with versions=none", "aim=safe with sync=none"})
+        self.assertEqual(report["untried_pairs"], [])
+        # Five pairs name it, and four more rule out the other alternative.
+        self.assertEqual(report["features"]["aim=other"], 9)
+
+    def test_pins_rule_out_the_alternatives_that_contradict_them(self):
+        for pin, fits in (
+            ("sync=merkle", True),
+            ("sync=none", False),
+            ("versions=dvv", True),
+            ("versions=none", False),
+            ("features.sync=[none]", False),
+        ):
+            features = self.search(self.file(STEERED), "--runs", 4, "--set", pin)["features"]
+            self.assertEqual("aim=safe" in features, fits, pin)
+
+    def test_mistakes_in_an_alternative_are_rejected(self):
+        for reason, right, wrong in (
+            ("`weight` takes a whole number", "1000", "0"),
+            ("`sync` never draws `merkel`", "[merkle", "[merkel"),
+            ("no other feature or knob `version`", "{ versions:", "{ version:"),
+            ("`without` takes a map", "{ versions: none }", "none"),
+            ("`aim=safe` is never valid", "weight: 1000", "replicate: raft"),
+        ):
+            self.rejected(reason, STEERED.replace(right, wrong))
 
     def test_a_retry_may_replace_a_newer_version_for_lack_of_a_tombstone(self):
         path = "../tests/e2e/cluster/late_retry"
