@@ -7,6 +7,7 @@ import unittest
 from support import rejoin
 
 CHECKS = "check=[no-stale-read, acknowledged-writes-survive, replicas-converge, last-reads-answered]"
+UNSAFE = "features.aim.anything.weight=1000"  # the other configurations seldom fail
 NODE, TIME = r"(?P<node>node-\d+)", r"(?P<time>\d+\.\d{3})s"
 FACTS = {
     rf"{NODE} (?:became|had become|resumed as|had replaced it as) \w+ at {TIME}": "BecamePrimary",
@@ -19,7 +20,7 @@ class RandomCauses(unittest.TestCase):
     def test_causes(self):
         causes = []
         for seed in range(1, 301):
-            words = ("run", "everything", "--seed", seed, "--set", CHECKS)
+            words = ("run", "everything", "--seed", seed, "--set", CHECKS, "--set", UNSAFE)
             report = json.loads(rejoin(*words, "--format", "json").stdout)
             found = [report["causes"].get(name, "unknown") for name in {each["invariant"] for each in report["violations"]}]
             causes += found
