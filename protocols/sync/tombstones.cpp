@@ -223,6 +223,8 @@ void TombstoneKeeper::offer(PartitionId partition, const Partition& held) {
     const bool durable =
         context_.store.sequence_of(partition, key) <= context_.store.durable_sequence();
     if (!record || tombstone.acked || !durable) continue;
+    // The only owner has nobody to wait for.
+    if (owners.empty()) held_[partition][key].acked = context_.env.now();
     offered.records.push_back(*record);
     round.offered[key] = tombstone.print;
   }

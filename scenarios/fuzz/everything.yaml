@@ -18,10 +18,13 @@ timeline:
   - { label: undo, wait: true }
   - { label: look, at: 50s, read: { keys: key-1..key-20, clients: 3 } }
   - { label: later, wait: true }
+  - { label: go-on, wait: true }
 nemesis: { mode: bounded, from: 4s, until: 40s, preset: all }
 limits: { settle: 5m, settle-quiet: 6s, audit: true, spot-reads: true }
 check:
   - applied-exactly-once
+  - failover-is-timely
+  - majority-serves
   - membership-agrees
   - no-duplicate-nodes
   - no-under-replicated-partitions: { skip-stranded: true }
@@ -33,7 +36,8 @@ check:
   - raft-leader-exists
   - raft-log-matching
   - raft-state-machine-safety
-expect: { vacuous: [applied-exactly-once, raft-leader-completeness] }
+  - storage-is-bounded
+expect: { vacuous: [applied-exactly-once, failover-is-timely, majority-serves, raft-leader-completeness] }
 
 # `any` stands for all registered plugins, or all choices. Repeated values are drawn more often.
 features:
@@ -229,6 +233,11 @@ features:
       nemesis.mode: outages
       nemesis.faults.loss: { every: 500ms..3s, for: 1s..8s, share: 30%..100%, from: nodes, to: clients, one-way: true }
       nemesis.faults.crash: { every: 1s..5s, for: 200ms..5s }
+    # A node restarts while a request about it is held up.
+    delays:
+      nemesis.mode: outages
+      nemesis.faults.clog: { every: 100ms..500ms, for: 1s..4s, from: random, to: leader, one-way: true }
+      nemesis.faults.crash: { every: 100ms..2s, for: 200ms..1s, target: follower }
     lossy: { nemesis.faults.loss: { every: 100ms..500ms, for: 2s..8s, share: 5%..25% } }
   nemesis.swarm: [true, false]
   operator:
@@ -272,6 +281,32 @@ features:
       timeline.tidy: { after: { pick: 1s..10s }, promote: node-2, may-miss: true }
       limits.must-recover: none
     upgrade: { nemesis.faults.upgrade: { every: 3s..10s } }
+  ending:
+    recovery: { weight: 13 }
+    # The faults of a minority stay. A primary's failover has the longest bound.
+    lasting-fault:
+      weight: 8
+      without: { cluster.nodes: [1, 2], cluster.replication: [1, 2], workload: [registers, after-recovery] }
+      with: { nemesis.preset: [all, hosts, network] }
+      nemesis.lasting: 100%
+      timeline.look.background: true
+      timeline.go-on:
+        at: 45s
+        workload: { keys: key-1..key-20, for: { pick: [20s, 20s, 50s] }, clients: 3, think: 200ms..2s, mix: { read: 30%, write: 60%, delete: 10% } }
+    idle:
+      weight: 3
+      # With these, every pass stores the same values again, by design.
+      without: { versions: none, parameters.equal: conflict }
+      check: [
+        applied-exactly-once, failover-is-timely, { idle-cluster-is-quiet: { for: 20s } }, majority-serves, membership-agrees,
+        no-duplicate-nodes, { no-under-replicated-partitions: { skip-stranded: true } }, one-map-an-epoch,
+        raft-acknowledged-entries-survive, raft-election-safety, raft-followers-catch-up, raft-leader-completeness,
+        raft-leader-exists, raft-log-matching, raft-state-machine-safety, storage-is-bounded]
+    light-loss:
+      without: { workload: registers }
+      network.loss: { pick: [0.2%, 1%] }
+      timeline.go-on:
+        workload: { keys: key-1..key-20, for: 5m, clients: 2, think: 1s..3s, mix: { read: 30%, write: 60%, delete: 10% } }
 
 knobs:
   cluster.partitions: [1, 16]

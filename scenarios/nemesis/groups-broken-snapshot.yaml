@@ -10,6 +10,6 @@ timeline:
   - { at: 1s, crash: node-3, for: 5s }
   - { workload: { keys: key-1..key-50, operations: 80, mix: { write: 100% }, value-size: 500B } }
   - { at: 5s, crash-at: { target: node-3, boundary: after-receive, message: InstallSnapshot, nth: { pick: 10..20 } }, for: 5s }
-  - { at: 12s, crash: follower-of(key-1), for: 40s }
+  - { at: 12s, crash: follower(key-1), for: 40s }
   - { after: 20s, write: key-1 }
 check: [majority-serves]

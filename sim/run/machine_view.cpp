@@ -3,27 +3,68 @@
 #include <algorithm>
 #include <functional>
 
+#include "model/distribution.hpp"
 #include "model/roles.hpp"
+#include "model/sized_value.hpp"
 #include "protocols/membership/detector.hpp"
 #include "protocols/node/node_list.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/kernel/network/network.hpp"
 #include "sim/run/guarantees.hpp"
 #include "sim/run/systems/cluster.hpp"
 
 namespace rejoin::sim {
 
+namespace {
+
+// An estimate from above of a typical round trip. None if the network loses too much for any bound.
+std::optional<Duration> usual_round_trip(const Schedule& schedule) {
+  constexpr std::uint32_t kLightLossPpm = 20'000;
+  const NetworkOptions& network = schedule.network;
+  const auto mean = [](const LatencyOptions& latency) {
+    return make_distribution(latency)->mean().value_or(1s);
+  };
+  std::uint64_t loss = network.loss.ppm + network.corrupt.ppm + network.weather.loss.ppm;
+  Duration one_way =
+      mean(network.latency_by_purpose[static_cast<std::size_t>(Purpose::consensus)].value_or(
+          network.latency));
+  for (const auto& link : network.links) one_way = std::max(one_way, mean(link.latency));
+  for (const auto& link : schedule.topology.links) {
+    one_way += mean(link.latency);
+    loss += link.loss.ppm;
+  }
+  if (loss > kLightLossPpm) return std::nullopt;
+  return 2 * (one_way + network.weather.extra.max + schedule.host.service);
+}
+
+}  // namespace
+
 MachineView::MachineView(const RunView& run, Kernel& kernel)
-    : schedule_(run.schedule), world_(run.world), kernel_(kernel) {
+    : schedule_(run.schedule),
+      world_(run.world),
+      kernel_(kernel),
+      round_trip_(usual_round_trip(schedule_)) {
   if (const auto needs = replication_of(schedule_.node).needs)
     needs_ = needs(schedule_.node, replication_params(schedule_.node));
 }
 
 FactSet MachineView::interests() const {
   return fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted, fact::ProcessCrashed,
-                  fact::ProcessHalted, fact::MembersApplied>();
+                  fact::ProcessHalted, fact::MembersApplied, fact::RecordWritten,
+                  fact::OperationInvoked>();
 }
 
-void MachineView::after_fact(MonotonicTime at, const FactSource& /*source*/, const Fact& fact) {
+void MachineView::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  if (const auto* written = std::get_if<fact::RecordWritten>(&fact)) {
+    if (written->cause == fact::WriteCause::repair &&
+        world_.node(source.node).repairing.contains(written->partition))
+      copied_ = at;
+    return;
+  }
+  if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
+    written_bytes_ += value_size(invoked->operation.value);
+    return;
+  }
   core_.reset();
   if (const auto* injected = std::get_if<fact::FaultInjected>(&fact)) {
     announced_ = *injected;
@@ -41,7 +82,11 @@ void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
   disturbed_ = kernel_.now();
   const FaultTraits& traits = announced_.traits;
   is_rolled_back_ |= traits.rolls_back;
-  if (injection.end && !traits.is_harmless && !traits.ended_by_start)
+  // The shadow state already shows which processes such a fault has killed.
+  const bool only_kills =
+      traits.is_outage && !traits.ended_by_heal &&
+      std::ranges::count(Faults::find(announced_.fault)->claims, Hold::kills, &Claim::hold) != 0;
+  if (injection.end && !traits.is_harmless && !traits.ended_by_start && !only_kills)
     in_force_.push_back(announced_);
 }
 
@@ -128,6 +173,27 @@ std::size_t MachineView::healthy_owners(PartitionId partition) const {
       world_.map().owners_of(partition), std::bind_front(&MachineView::is_in_core, this)));
 }
 
+// A replica that is needed may first have to fetch all data, from each other one. A copy that is
+// slower than that counts for as long as it has brought records.
+Duration MachineView::time_to_copy() const {
+  constexpr std::uint64_t kRecordOverheadBytes = 128;
+  const NetworkOptions& network = schedule_.network;
+  std::uint64_t rate = UINT64_MAX;
+  for (const std::uint64_t limit :
+       {schedule_.node.sync.throttle_bytes_per_s, network.bandwidth_bytes_per_s,
+        network.receive_bandwidth_bytes_per_s, network.link_bandwidth_bytes_per_s,
+        schedule_.disk.bandwidth_bytes_per_s}) {
+    if (limit != 0) rate = std::min(rate, limit);
+  }
+  const std::uint64_t bytes =
+      written_bytes_ +
+      schedule_.preload.keys.count * (schedule_.preload.value_bytes + kRecordOverheadBytes);
+  const auto seconds = static_cast<std::int64_t>(
+      std::min<std::uint64_t>(2 * world_.copies_wanted() * bytes / rate, kNoCap / 4s));
+  return std::max<Duration>(seconds * 1s,
+                            std::chrono::ceil<std::chrono::seconds>(copied_ - core().since));
+}
+
 std::optional<Duration> MachineView::time_to_detect() const {
   const MembershipOptions& options = schedule_.node.membership;
   const DetectorSpec& detector = *Detectors::find(options.detector);
@@ -145,10 +211,11 @@ std::optional<Duration> MachineView::time_to_lead(std::optional<PartitionId> par
   // Votes split again and again only with a vanishing probability (Raft dissertation, 9.2).
   constexpr int kElectionRounds = 12;
   const RaftOptions& raft = schedule_.node.raft;
-  if (core().nodes.empty()) return std::nullopt;
+  if (core().nodes.empty() || !round_trip_) return std::nullopt;
   // Otherwise a server that cannot hear stays the leader, or deposes each new one (6.2 and 9.6).
   if (core().hears_outsider && !(raft.pre_vote && raft.check_quorum)) return std::nullopt;
-  const Duration election = kElectionRounds * (raft.election.max + 2 * schedule_.disk.sync.max);
+  const Duration election = std::chrono::ceil<std::chrono::milliseconds>(
+      kElectionRounds * (raft.election.max + 2 * (schedule_.disk.sync.max + *round_trip_)));
   if (!partition) return election;
   if (!can_lead(schedule_, world_, *partition, std::bind_front(&MachineView::is_in_core, this)))
     return std::nullopt;
@@ -156,9 +223,9 @@ std::optional<Duration> MachineView::time_to_lead(std::optional<PartitionId> par
   const Duration handover =
       needs_.delay + schedule_.network.stream.rto_max +
       (raft.append_backoff == Duration::zero() ? Duration() : raft.append_backoff_max);
-  if (!needs_.detector) return election + handover;
+  if (!needs_.detector) return election + handover + time_to_copy();
   const std::optional<Duration> detection = time_to_detect();
-  return detection ? std::optional(*detection + handover) : std::nullopt;
+  return detection ? std::optional(*detection + handover + time_to_copy()) : std::nullopt;
 }
 
 bool MachineView::has_quorum_for(const Operation& operation) const {
@@ -189,7 +256,8 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
   const auto is_reached = [&](NodeId node) {
     return are_connected(client, kernel_.address_of(node));
   };
-  if (core().nodes.empty() || !std::ranges::all_of(core().nodes, is_reached)) return std::nullopt;
+  if (core().nodes.empty() || !round_trip_ || !std::ranges::all_of(core().nodes, is_reached))
+    return std::nullopt;
   if (world_.is_fixed()) return kOfExternalSystems;
   // A coordinator drops a request that its own clock shows as expired.
   const ClockLedger::Errors clocks = world_.clocks().errors(
@@ -202,6 +270,7 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
     wait = time_to_lead(std::nullopt);
   } else if (!replication_of(schedule_.node).has_leader) {
     if (has_quorum_for(operation)) wait = time_to_lead(std::nullopt);
+    if (wait && schedule_.node.sync.gate != GateMode::open) *wait += time_to_copy();
   } else if (!needs_.may_need_operator && healthy_owners(partition) >= needs_.owners) {
     wait = time_to_lead(partition);
   }
@@ -224,8 +293,11 @@ std::uint32_t MachineView::failure_limit() const {
 }
 
 const Params* MachineView::hint_params() const {
+  constexpr const char* kLimits[] = {"cap", "compact_after", "retry", "throttle"};
   for (const SyncOptions::Mechanism& each : schedule_.node.sync.mechanisms) {
-    if (Mechanisms::find(each.name)->keeps_hints) return &each.params;
+    if (Mechanisms::find(each.name)->keeps_hints &&
+        std::ranges::all_of(kLimits, [&each](const char* name) { return each.params.has(name); }))
+      return &each.params;
   }
   return nullptr;
 }

@@ -35,13 +35,17 @@ class MachineView final : public Machines, public RunObserver {
   [[nodiscard]] bool is_majority(const std::vector<NodeId>& nodes) const;
   [[nodiscard]] bool is_in_core(NodeId node) const;
   [[nodiscard]] bool are_connected(Address a, Address b) const;
+  [[nodiscard]] Duration time_to_copy() const;
   [[nodiscard]] bool has_quorum_for(const Operation& operation) const;
   [[nodiscard]] std::size_t healthy_owners(PartitionId partition) const;
 
   const Schedule& schedule_;
   const World& world_;
   Kernel& kernel_;
+  std::optional<Duration> round_trip_;
   ServiceNeeds needs_;
+  std::uint64_t written_bytes_ = 0;
+  MonotonicTime copied_{};  // when a repair last brought a record
   fact::FaultInjected announced_;
   std::vector<fact::FaultInjected> in_force_;
   MonotonicTime disturbed_{};

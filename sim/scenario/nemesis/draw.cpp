@@ -389,7 +389,7 @@ class Drawer {
     }
     std::vector<const NemesisFault*> faults;
     for (const NemesisFault& each : nemesis_.faults) {
-      if (may_last(each)) faults.push_back(&each);
+      if (may_last(each, schedule_)) faults.push_back(&each);
     }
     const std::vector<NodeId> outsiders =
         draw_nodes(founders(), expendable(schedule_), dice_.key("lasting.who", 0));
@@ -399,7 +399,8 @@ class Drawer {
           *faults[static_cast<std::size_t>(below(random("lasting.fault", n), faults.size()))];
       const Duration delay = rounded_draw(uniform(random("lasting.at"), {1ms, 500ms}));
       emit({fault, "lasting", n, nemesis_.until + delay, kShortestStrike}, values_of(fault, n),
-           fault.is_of_minority ? minority_ : outsiders, kForever, false);
+           minority_.empty() ? outsiders : minority_, kForever, true);
+      if (out_.size() != steps && !out_.back().may_stay) out_.resize(steps);
     }
     if (out_.size() != steps) out_.back().step.erase("for");
   }
@@ -448,7 +449,8 @@ class Drawer {
     }
     if (!fault.when) {
       put(label, strike.at, std::move(step));
-      out_.back().may_stay = may_last(fault) && hit.least <= expendable(schedule_);
+      out_.back().may_stay = nemesis_.lasting != Share{} && may_last(fault, schedule_) &&
+                             hit.least != 0 && hit.least <= expendable(schedule_);
     } else {
       // It waits from its time on: a step follows the one before it.
       put(label, strike.at, plain_step(label, fault.mark, strike.at));
@@ -532,12 +534,6 @@ std::optional<std::vector<Tree>> draw_steps(const Nemesis& nemesis, const Vocabu
                                             const Schedule& schedule, const Variation& variation,
                                             std::vector<StrikeWindow>* windows) {
   return Drawer(nemesis, vocabulary, schedule, variation, windows).run();
-}
-
-bool may_last(const NemesisFault& fault) {
-  const NemesisSpec& spec = fault.plugin->nemesis;
-  return fault.plugin->traits.is_outage && fault.lasts && !fault.when && !spec.out.empty() &&
-         spec.after == NemesisSpec::After::nothing && !may_destroy(*fault.plugin);
 }
 
 std::vector<Tree> steps_to_check(const Nemesis& nemesis) {

@@ -76,8 +76,8 @@ inline Choices choices_of(Nemesis::Mode /*any*/) {
 }
 extern const std::vector<std::string> kNemesisPresets;
 
-// Whether the fault can be the lasting one: a plain outage of the nodes that it names.
-[[nodiscard]] bool may_last(const NemesisFault& fault);
+// Whether the fault can be the lasting one: a plain outage that can hit a minority.
+[[nodiscard]] bool may_last(const NemesisFault& fault, const Schedule& schedule);
 
 // The most steps that it draws: as many as a file may have, so that what it drew can be written and
 // read.

@@ -5,6 +5,7 @@
 
 #include "sim/scenario/format/read.hpp"
 #include "sim/scenario/nemesis/held.hpp"
+#include "sim/scenario/nemesis/hosts.hpp"
 #include "sim/scenario/nemesis/nemesis.hpp"
 
 namespace rejoin::sim {
@@ -32,6 +33,20 @@ const Form<Nemesis> ScheduleReader::kNemesis = {
     {"faults", "drawn-faults", "Faults to inject, with their frequency and parameters"},
 };
 
+bool may_last(const NemesisFault& fault, const Schedule& schedule) {
+  const NemesisSpec& spec = fault.plugin->nemesis;
+  const auto may_hit_minority = [&](const NemesisFault::Value& value) {
+    for (std::uint64_t i = 0; value.param == spec.out && i < value.draw.count; ++i) {
+      const auto least = nodes_hit(value.draw.at(i), schedule).least;
+      if (least != 0 && least <= expendable(schedule)) return true;
+    }
+    return false;
+  };
+  return fault.plugin->traits.is_outage && fault.lasts && !fault.when && !spec.out.empty() &&
+         spec.after == NemesisSpec::After::nothing && !may_destroy(*fault.plugin) &&
+         std::ranges::any_of(fault.values, may_hit_minority);
+}
+
 void ScheduleReader::read_nemesis_section(const Tree& file) {
   const Tree* const section = file.find("nemesis");
   // A wrong timeline or cluster would be blamed on the nemesis.
@@ -53,7 +68,8 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
   nemesis_ = read_nemesis(*section, std::move(scalars), vocabulary_, schedule_, problems_);
   if (!nemesis_) return;
   if (nemesis_->lasting != Share{} &&
-      (expendable(schedule_) == 0 || std::ranges::none_of(nemesis_->faults, may_last))) {
+      std::ranges::none_of(nemesis_->faults,
+                           [this](const auto& each) { return may_last(each, schedule_); })) {
     problems_.add(mark_of(*section, "lasting", section->mark),
                   expendable(schedule_) == 0 ? "`lasting` needs a node that the cluster can spare"
                                              : "`lasting` needs a fault that can last",

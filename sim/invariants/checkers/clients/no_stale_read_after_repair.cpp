@@ -12,9 +12,10 @@ namespace {
 class NoStaleReadAfterRepair final : public Invariant {
  public:
   NoStaleReadAfterRepair()
-      : Invariant(fact_set<fact::RepairStarted, fact::RepairCompleted, fact::GateOpened,
-                           fact::OperationReturned, fact::ProcessStarted, fact::ProcessCrashed,
-                           fact::ProcessHalted, fact::DiskWiped, fact::MapApplied>()) {}
+      : Invariant(
+            fact_set<fact::RepairStarted, fact::RepairCompleted, fact::GateOpened, fact::GateClosed,
+                     fact::OperationReturned, fact::ProcessStarted, fact::ProcessCrashed,
+                     fact::ProcessHalted, fact::DiskWiped, fact::MapApplied>()) {}
 
   void after(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
@@ -24,10 +25,14 @@ class NoStaleReadAfterRepair final : public Invariant {
       const MonotonicTime since = start_of_repair(event, repaired->partition);
       if (repaired->claims) claim(node, repaired->partition, {event.at, since, false});
     } else if (const auto* opened = std::get_if<fact::GateOpened>(&event.fact)) {
+      if (const auto fence = fenced_.find({node, opened->partition}); fence != fenced_.end())
+        fence->second = std::min(fence->second, event.at);
       // It may promise more than it has to, and not less.
       const ShadowNode& shadow = world.node(node);
       const MonotonicTime since = std::max({opened->since, shadow.started, shadow.member_since});
       if (opened->claims_repaired) claim(node, opened->partition, {event.at, since, true});
+    } else if (const auto* closed = std::get_if<fact::GateClosed>(&event.fact)) {
+      fenced_[{node, closed->partition}] = kForever;
     } else if (const auto* applied = std::get_if<fact::MapApplied>(&event.fact)) {
       // Who does not own a partition is free to forget it.
       if (applied->map == nullptr) return;
@@ -105,6 +110,9 @@ class NoStaleReadAfterRepair final : public Invariant {
     const std::optional<Claim> made = asks_all ? weakest_claim(partition, read.invoked, world)
                                                : claim_before(node, partition, read.invoked);
     if (!made) return;
+    // Until all its mechanisms have finished, a fenced coordinator asks another replica.
+    const auto fence = fenced_.find({node, partition});
+    if (!read.direct && !asks_all && fence != fenced_.end() && fence->second > read.invoked) return;
     count_judgement();
     const Operation* missed = world.missed_write(read.key, read.observed, made->since);
     if (missed == nullptr || !is_new(node, read.key)) return;
@@ -142,6 +150,7 @@ class NoStaleReadAfterRepair final : public Invariant {
   std::map<NodeId, std::map<PartitionId, std::vector<Claim>>> claims_;
   std::map<NodeId, std::map<PartitionId, MonotonicTime>> started_;  // repairs under way
   std::map<NodeId, MonotonicTime> stopped_;
+  std::map<std::pair<NodeId, PartitionId>, MonotonicTime> fenced_;  // until when
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoStaleReadAfterRepair>(

@@ -94,6 +94,11 @@ class NoUnderReplicatedPartitions final : public Invariant {
     const auto is_out = [&world](NodeId id) {
       return !world.node(id).member && !world.node(id).up;
     };
+    // A staged move waits for a dead member, which may be its source or its target.
+    const auto is_dead = [&world](const auto& member) { return !world.node(member.node).up; };
+    if (!world.map().changed.empty() && std::ranges::any_of(world.members(), is_dead) &&
+        member_owners(world, partition).size() < world.copies_wanted())
+      return true;
     auto out = std::ranges::count_if(world.map().owners_of(partition), is_out);
     // Without a leader, writes still need a quorum of the owners from before the move.
     const Move* const move = world.map().move_of(partition);

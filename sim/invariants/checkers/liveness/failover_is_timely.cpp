@@ -35,7 +35,7 @@ class FailoverIsTimely final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no majority was undisturbed for long enough";
+    return "no node was out of action while a majority was healthy";
   }
 
  private:
@@ -50,6 +50,7 @@ class FailoverIsTimely final : public Invariant {
                              const std::string& lack) {
       since = std::max(since, core.since);
       if (!bound || now.at - since <= *bound) return;
+      count_judgement();
       report(now.at, now.event,
              {.says = lack + " from " + to_seconds_text(since) + " to " + to_seconds_text(now.at) +
                       ", although " + list_text(core.nodes) +
@@ -65,7 +66,9 @@ class FailoverIsTimely final : public Invariant {
                             .add("within", MonotonicTime(*bound))
                             .take()});
     };
-    count_judgement();
+    if (core.has_outsider && core.since != MonotonicTime{} && is_healthy(world.leader()) &&
+        machines->time_to_lead(std::nullopt))
+      count_judgement();
     const NodeId leader = world.leader();
     if (!is_healthy(leader))
       return require(led_, machines->time_to_lead(std::nullopt), "no-leader",

@@ -7,6 +7,7 @@
 
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/machines.hpp"
+#include "sim/invariants/raft_shadow.hpp"
 
 namespace rejoin::sim::invariants::idle_cluster_is_quiet {
 
@@ -26,7 +27,7 @@ class IdleClusterIsQuiet final : public Invariant {
     if (aftermath().machines == nullptr) return;
     if (is_work(event, world)) worked_ = event.at;
     const std::optional<MonotonicTime> since = idle_since();
-    if (!since || event.at - *since < after_) return;
+    if (!since || event.at - *since < rest()) return;
     const auto [code, did] = unrest(event.fact, world);
     if (code == nullptr) return;
     count_judgement();
@@ -35,23 +36,25 @@ class IdleClusterIsQuiet final : public Invariant {
 
   [[nodiscard]] MonotonicTime waits_until(const World& /*world*/) const override {
     const std::optional<MonotonicTime> since = idle_since();
-    return since && violations().empty() ? *since + after_ + watch_ : MonotonicTime{};
+    return since && violations().empty() ? *since + rest() + watch_ : MonotonicTime{};
   }
 
   void at_end(const World& /*world*/, MonotonicTime at, std::uint64_t /*event*/) override {
     const std::optional<MonotonicTime> since = idle_since();
-    if (!since || at - *since < after_) return;
+    if (!since || at - *since < rest()) return;
     count_judgement();
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "a fault was left, or no majority was running";
+    return "a fault or heavy loss was left, or no majority was running";
   }
 
  private:
+  [[nodiscard]] Duration rest() const { return after_ + aftermath().rebalance_delay; }
+
   [[nodiscard]] std::optional<MonotonicTime> idle_since() const {
     const Machines* const machines = aftermath().machines;
-    if (machines == nullptr || machines->core().nodes.empty() || aftermath().has_faults())
+    if (machines == nullptr || !machines->time_to_lead(std::nullopt) || aftermath().has_faults())
       return std::nullopt;
     return std::max(worked_, machines->core().disturbed);
   }
@@ -63,13 +66,20 @@ class IdleClusterIsQuiet final : public Invariant {
     if (const auto* removed = std::get_if<fact::MemberRemoved>(&event.fact))
       return !world.node(removed->node).up || world.ledger().drains(removed->node);
     const MonotonicTime disturbed = aftermath().machines->core().disturbed;
-    if (std::exchange(disturbed_, disturbed) != disturbed) done_.clear();
+    if (std::exchange(disturbed_, disturbed) != disturbed) {
+      done_.clear();
+      copies_.clear();
+    }
     const NodeId node = event.source.node;
     if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact))
       return written->stored && written->cause == fact::WriteCause::repair &&
              done_.emplace(node, written->partition, written->origin).second;
     if (const auto* repaired = std::get_if<fact::RepairCompleted>(&event.fact))
       return repaired->claims && done_.emplace(node, repaired->partition, RequestId()).second;
+    if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&event.fact))
+      return copies_.emplace(node, installed->group).second;
+    if (const auto* copy = std::get_if<fact::FullCopyBegun>(&event.fact))
+      return copies_.emplace(copy->follower, group_of_partition(copy->partition)).second;
     return is_any<fact::OperationAbandoned>(event.fact);
   }
 
@@ -113,6 +123,7 @@ class IdleClusterIsQuiet final : public Invariant {
   Duration watch_;
   MonotonicTime worked_{};
   MonotonicTime disturbed_{};
+  std::set<std::pair<NodeId, GroupId>> copies_;  // since then
   std::set<std::tuple<NodeId, PartitionId, RequestId>>
       done_;  // since then; no write for a whole repair
 };

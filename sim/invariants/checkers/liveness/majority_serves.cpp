@@ -29,8 +29,8 @@ class MajorityServes final : public Invariant {
   }
 
   [[nodiscard]] std::string why_vacuous() const override {
-    return "no operation began after a majority that suffices for it had been undisturbed for the "
-           "bound (`within`)";
+    return "no operation began after a minority had been out of action for the bound (`within`), "
+           "while the other nodes sufficed for it";
   }
 
  private:
@@ -54,23 +54,33 @@ class MajorityServes final : public Invariant {
     return bound && operation.invoked - machines.core().since >= *bound ? bound : std::nullopt;
   }
 
+  static bool has_succeeded(const Operation& operation) {
+    return operation.returned && operation.result != ResultKind::unavailable;
+  }
+
+  // Returns whether the failures amount to an outage.
+  bool extend(Streak& streak, const Operation& operation) const {
+    const Machines& machines = *aftermath().machines;
+    if (has_succeeded(operation) || streak.began <= machines.core().since)
+      streak = {.began = operation.invoked};
+    if (has_succeeded(operation)) return false;
+    const bool is_rejected = operation.returned && operation.kind == OperationKind::transaction;
+    (is_rejected ? streak.rejections : streak.tries) += machines.tries_at_core(operation.id.client);
+    return streak.tries >= kTriesMax || streak.rejections >= kRejectedTransactionsMax;
+  }
+
   void check(const FactEvent& event, const Operation& operation, const World& world) {
     const std::optional<Duration> bound =
         was_owed_[operation.id.client] ? bound_for(operation) : std::nullopt;
     if (!bound) return;
     const HealthyCore& core = aftermath().machines->core();
-    const PartitionId partition =
-        world.is_fixed() ? PartitionId() : world.partition_of_key(operation.key);
-    Streak& streak = streaks_[{partition, operation.kind}];
-    if (operation.returned && operation.result != ResultKind::unavailable) {
-      streak = {};
-      return count_judgement();
-    }
-    if (streak.began <= core.since) streak = {.began = operation.invoked};
-    const bool is_rejected = operation.returned && operation.kind == OperationKind::transaction;
-    (is_rejected ? streak.rejections : streak.tries) +=
-        aftermath().machines->tries_at_core(operation.id.client);
-    if (streak.tries < kTriesMax && streak.rejections < kRejectedTransactionsMax) return;
+    // An external system's shards are unknown, so successes of other keys must not hide a failure.
+    const Key shard = world.is_fixed() ? Key() : to_name(world.partition_of_key(operation.key));
+    bool is_outage = extend(streaks_[{shard, operation.kind}], operation);
+    if (world.is_fixed() && !operation.key.empty())
+      is_outage |= extend(streaks_[{operation.key, operation.kind}], operation);
+    // Service proves nothing unless some node is out of action.
+    if (!is_outage) return count_judgement(has_succeeded(operation) && core.has_outsider ? 1 : 0);
     count_judgement();
     report(event, {.says = "the " + std::string(to_name(operation.kind)) +
                            (operation.key.empty() ? "" : " of " + operation.key) + " at " +
@@ -93,8 +103,8 @@ class MajorityServes final : public Invariant {
   }
 
   Duration within_;
-  std::map<ClientId, bool> was_owed_;  // when its open operation began
-  std::map<std::pair<PartitionId, OperationKind>, Streak> streaks_;  // of failures
+  std::map<ClientId, bool> was_owed_;                        // when its open operation began
+  std::map<std::pair<Key, OperationKind>, Streak> streaks_;  // of failures
 };
 
 [[maybe_unused]] const bool registered = register_invariant<MajorityServes>(

@@ -17,10 +17,11 @@ namespace {
 class StorageIsBounded final : public Invariant {
  public:
   StorageIsBounded()
-      : Invariant(
-            fact_set<fact::RecordWritten, fact::MapApplied, fact::Committed, fact::LogCompacted,
-                     fact::SnapshotInstalled, fact::LogRecovered, fact::HintStored, fact::HintEnded,
-                     fact::RepairCompleted, fact::ProcessStarted, fact::OperationInvoked>()) {}
+      : Invariant(fact_set<fact::RecordWritten, fact::MapApplied, fact::Committed,
+                           fact::LogCompacted, fact::SnapshotInstalled, fact::LogRecovered,
+                           fact::HintsRecovered, fact::HintStored, fact::HintEnded,
+                           fact::RepairCompleted, fact::ProcessStarted, fact::OperationInvoked>()) {
+  }
 
   void after(const FactEvent& event, const World& world) override {
     if (aftermath().machines == nullptr) return;
@@ -59,10 +60,15 @@ class StorageIsBounded final : public Invariant {
     MonotonicTime compared{};  // with the last of `peers`
     std::set<NodeId> peers{};
   };
-  // Of one process.
+  struct Hint {
+    MonotonicTime stored{};
+    std::uint64_t seq = 0;
+  };
+  using Hints = std::map<std::tuple<NodeId, Key, RequestId>, Hint>;  // by owner
   struct Node {
     std::map<GroupId, Log> logs;
-    std::map<std::tuple<NodeId, Key, RequestId>, MonotonicTime> hints;  // by owner; when stored
+    Hints hints;
+    Hints unrecovered;  // of the last process
     std::map<PartitionId, std::map<Key, Tombstone>> tombstones;
     MonotonicTime hint_ended{};
     MonotonicTime collected{};
@@ -90,7 +96,11 @@ class StorageIsBounded final : public Invariant {
     } else if (const auto* recovered = std::get_if<fact::LogRecovered>(&what)) {
       node.logs[recovered->group] = {recovered->snapshot, recovered->snapshot};
     } else if (const auto* hint = std::get_if<fact::HintStored>(&what)) {
-      node.hints[{hint->owner, hint->key, hint->origin}] = event.at;
+      node.hints[{hint->owner, hint->key, hint->origin}] = {event.at, hint->seq};
+    } else if (const auto* read = std::get_if<fact::HintsRecovered>(&what)) {
+      for (const auto& each : std::exchange(node.unrecovered, {})) {
+        if (std::ranges::binary_search(read->seqs, each.second.seq)) node.hints.insert(each);
+      }
     } else if (const auto* ended = std::get_if<fact::HintEnded>(&what)) {
       node.hints.erase({ended->owner, ended->key, ended->origin});
       node.hint_ended = event.at;
@@ -106,7 +116,11 @@ class StorageIsBounded final : public Invariant {
     } else if (is_any<fact::MapApplied>(what)) {
       remapped_ = event.at;
     } else {
-      node = {};
+      node.logs.clear();
+      node.unrecovered = std::exchange(node.hints, {});
+      for (auto& [partition, tombstones] : node.tombstones) {
+        for (auto& [key, tombstone] : tombstones) tombstone.peers.clear();
+      }
     }
   }
 
@@ -178,7 +192,8 @@ class StorageIsBounded final : public Invariant {
         rate == 0 ? 0 : world.nodes().size() * (record_bytes_ + kOverheadBytes) / rate);
     const Duration patience = 3 * params.get<Duration>("retry") +
                               aftermath().schedule->network.stream.reset_after + sending * 1s;
-    for (const auto& [hint, stored] : node.hints) {
+    for (const auto& [hint, kept] : node.hints) {
+      const MonotonicTime stored = kept.stored;
       const auto& [owner, key, write] = hint;
       if (now_.at - std::max({stored, node.hint_ended, core.since, remapped_}) <= patience)
         continue;
@@ -214,9 +229,10 @@ class StorageIsBounded final : public Invariant {
         };
         const MonotonicTime since =
             std::max({tombstone.stored, tombstone.compared, node.collected, core.since, remapped_});
-        if ((now_.at - since - aftermath().schedule->network.stream.reset_after) / 2 <= delay ||
-            world.stored(id, entry.first) == nullptr)
+        if ((now_.at - since - aftermath().schedule->network.stream.reset_after) / 2 <= delay)
           continue;
+        const ShadowRecord* const held = world.stored(id, entry.first);
+        if (held == nullptr || !held->deleted) continue;
         if ((by_acks || by_repair) && std::ranges::any_of(owners, holds_up)) continue;
         return fail(id, "tombstones",
                     "the tombstone of " + entry.first + " from " +

@@ -8,6 +8,7 @@ TEST_CASE("failover-is-timely bounds an election") {
   check_audit("failover-is-timely", "no-leader", [&](Story& story, bool is_right) {
     machines.attach(story).tell(3, fact::BecameLeader{kClusterGroup, Term(8)});
     story.at(is_right ? 9s : 11s).tell(1, fact::BecameLeader{kClusterGroup, Term(9)});
+    story.end(machines.aftermath());
   });
 }
 

@@ -8,7 +8,8 @@ namespace rejoin::sim::audits_test {
 
 struct FakeMachines final : Machines {
   Schedule schedule;
-  HealthyCore healthy{.nodes = {NodeId(1), NodeId(2)}};
+  HealthyCore healthy{
+      .nodes = {NodeId(1), NodeId(2)}, .since = MonotonicTime(1ms), .has_outsider = true};
   std::optional<Duration> bound = 10s;
   std::size_t tries = 3;
   std::optional<Params> hints;
