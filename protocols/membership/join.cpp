@@ -179,6 +179,8 @@ bool Membership::on_join_reply(Address from, const JoinReply& reply) {
     if (unanswered_) wait_and_ask();
     return true;
   }
+  // If most disks are empty, asking one node after each backoff is slow to find the cluster.
+  if (reply.cluster.is_none() && rotation_ > 1) ask_the_others();
   take_answer(from, reply);
   return true;
 }

@@ -337,7 +337,7 @@ void RepairQueue::end_round(Repair& repair) {
   }
   fail(repair.question.partition,
        repair.any_unrepaired    ? "no source but unrepaired ones; the next try accepts them"
-       : repair.any_incomplete  ? "who answered has lost data, and who may hold it was silent"
+       : repair.any_incomplete  ? "too few sources have a complete copy, and another one was silent"
        : repair.refused.empty() ? "no source answered"
                                 : "no source is able to answer");
 }
