@@ -164,9 +164,12 @@ void Durability::review(const World& world, FactTime now, const KeyHistory* hist
       const auto has_it = [&](NodeId owner) {
         return has(world, world.node(owner), *history, *world.find_write(each->write));
       };
+      const auto keeps_value = [&](NodeId owner) {
+        return may_return(world, world.node(owner)) && !has_it(owner);
+      };
       // A node that has lost its tombstone does not hold the delete by being empty.
       each->is_undone = each->was_on_disk && !world.has_primaries()
-                            ? !std::ranges::all_of(owners, has_it)
+                            ? std::ranges::any_of(owners, keeps_value)
                             : std::ranges::none_of(owners, has_it);
     }
     each->was_on_disk |= !copies.holders.empty();

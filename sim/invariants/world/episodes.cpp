@@ -15,16 +15,35 @@ bool is_being_copied(const World& world, PartitionId partition) {
   });
 }
 
+bool is_unaware_former_owner(const World& world, const ShadowNode& node, PartitionId partition) {
+  return node.up && node.map != nullptr && node.map->owns(node.node, partition) &&
+         !world.map().takes_writes(node.node, partition);
+}
+
 // Former owners that have not heard of the newest map may still acknowledge writes on their own.
 bool has_former_quorum(const World& world, const Episode& episode, PartitionId partition) {
   std::set<NodeId> former;
   for (const Setback& each : episode.setbacks) {
-    const ShadowNode& node = world.node(each.node);
-    if (node.up && node.map != nullptr && node.map->owns(each.node, partition) &&
-        !world.map().takes_writes(each.node, partition))
-      former.insert(each.node);
+    if (is_unaware_former_owner(world, world.node(each.node), partition)) former.insert(each.node);
   }
   return former.size() > world.copies_wanted() / 2;
+}
+
+// A node that restarts acts on its old map until it has caught up. Returns the former owners that
+// thereby form a write quorum again. A staged move fences them, unless an operator removed them.
+std::vector<NodeId> revived_quorum(const World& world, NodeId id, PartitionId partition) {
+  const auto is_unfenced = [&](const ShadowNode& node) {
+    const bool is_removed = world.ledger().is_gone(node.node) && !world.ledger().drains(node.node);
+    return is_unaware_former_owner(world, node, partition) &&
+           (is_removed || world.map().changed.empty());
+  };
+  std::vector<NodeId> former;
+  if (!is_unfenced(world.node(id))) return former;
+  for (const NodeId owner : world.node(id).map->owners_of(partition)) {
+    if (is_unfenced(world.node(owner))) former.push_back(owner);
+  }
+  if (former.size() <= world.copies_wanted() / 2) former.clear();
+  return former;
 }
 
 bool disks_agree(const World& world, PartitionId partition) {
@@ -92,6 +111,11 @@ void Episodes::absorb(const World& world, FactTime now, NodeId node, const Fact&
     if (const auto* applied = std::get_if<fact::MapApplied>(&fact))
       absorb_map(world, now, *applied);
     for (auto next = open_.begin(); next != open_.end();) end_if_repaired(world, now.at, *next++);
+  } else if (is_any<fact::MapApplied>(fact) && !world.has_primaries()) {
+    for (PartitionId p(0); p.value < world.partition_count(); p = p.next()) {
+      for (const NodeId former : revived_quorum(world, node, p))
+        add(world, p, {Kind::eviction, former, now});
+    }
   }
   if (!is_any<fact::ProcessCrashed, fact::ProcessHalted, fact::MapApplied>(fact)) return;
   // The episode may have waited only for this former owner.

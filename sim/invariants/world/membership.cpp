@@ -8,6 +8,23 @@
 
 namespace rejoin::sim {
 
+namespace {
+
+// Whether the newest members and map outlast a restore: a running node has applied them, or the
+// cluster cannot go on without a member that is down and has kept its disk.
+bool outlasts_restore(const ShadowMembership& cluster, LogIndex members_index) {
+  std::size_t awaited = 0;
+  for (const auto& [id, node] : cluster.nodes()) {
+    if (!node.member || node.map == nullptr) continue;
+    if (node.up && node.applied >= members_index && node.map->epoch >= cluster.map().epoch)
+      return true;
+    awaited += node.up ? 0 : 1;
+  }
+  return 2 * awaited >= cluster.members().size();
+}
+
+}  // namespace
+
 ShadowMembership::ShadowMembership(const ClusterShape& shape)
     : partitions_(shape.partitions), leading_(shape.leaders) {
   CHECK_THAT(shape.partitions >= 1);
@@ -51,6 +68,18 @@ bool ShadowMembership::absorb_identity(MonotonicTime at, ShadowNode& node, const
     return Clusters::kOfMachine.contains(fact.index()) || Clusters::kOfStore.contains(fact.index());
   }
   if (Voters::kInterests.contains(fact.index())) voters_.absorb(source, fact);
+  if (!std::holds_alternative<fact::DiskRestored>(fact)) return true;
+  node.map = nullptr;
+  if (outlasts_restore(*this, members_index_)) return true;
+  // Indexes and epochs go back with the log, so whatever the nodes apply next is the newest.
+  members_index_ = LogIndex();
+  auto map = std::make_shared<PartitionMap>(*map_);
+  map->epoch = Epoch();
+  set_map(std::move(map));
+  for (auto& [partition, primary] : primaries_) {
+    if (!is_led(partition)) primary.first = 0;
+  }
+  for (auto& [partition, leadership] : leaderships_) leadership.version = 0;
   return true;
 }
 

@@ -250,6 +250,62 @@ check: [one-cluster]
 """)
 
 
+class OldDisks(Case):
+    def test_a_restore_of_all_nodes_undoes_an_eviction(self):
+        report = self.report("""membership: { interval: 1s, timeout: 500ms }
+check: [replicas-converge]
+timeline: [{ at: 3s, isolate: node-1, for: 10s }, { write: { keys: a, via: node-2 } },
+  { backup: [node-1, node-2, node-3] }, { at: 13s, restore: [node-1, node-2, node-3] },
+  { after: 20s }]
+""")
+        self.assertEqual((report["verdict"], last_states(report)["node-1"]), ("fail", "alive"))
+
+    def test_a_restore_of_all_nodes_undoes_promotions(self):
+        report = self.passing(NEVER + """cluster: { partitions: 1 }
+replicate: primary
+check: [acknowledged-writes-survive]
+timeline: [{ at: 3s, backup: [node-1, node-2, node-3] }, { after: 5s, promote: node-1 },
+  { after: 5s, promote: node-2 }, { after: 5s, promote: node-1 },
+  { after: 5s, restore: [node-1, node-2, node-3] }, { after: 20s, write: a },
+  { crash: primary(a) }]
+""")
+        self.assertEqual(last_states(report)["node-3"], "dead")
+
+    def test_a_former_owner_that_restarts_on_its_old_map_withdraws_the_guarantee(self):
+        scenario = NEVER + """sync: rejoin-sync
+versions: timestamp
+cluster: { nodes: 4, initial-members: 3, replication: 1, partitions: 16, rebalance: immediate }
+client: { write: quorum, read: quorum, timeout: 500ms }
+timeline: [{ at: 3s, write: a }, CHANGE,
+  { after: 20s, partition: [[node-1], [node-2, node-3, node-4]], for: 20s }, { restart: node-1 },
+  { after: 100ms, write: { keys: key-1..key-30, via: node-1 } }, { after: 60s }]
+"""
+        for change in ("{ join: node-4 }", "{ crash: node-1 }, { remove: node-1 }"):
+            text = scenario.replace("CHANGE", change)
+            self.assertIn("lost_writes", self.passing(text)["scope"]["uncovered"])
+            self.assertTrue(self.broken(text, "check=[acknowledged-writes-survive]"))
+
+    def test_a_value_on_a_removed_node_does_not_undo_a_delete(self):
+        self.passing(NEVER + """versions: timestamp
+cluster: { partitions: 1, nodes: 5, replication: 5, rebalance: staged }
+client: { write: one }
+check: [acknowledged-writes-survive]
+timeline: [{ at: 3s, partition: [[node-1, node-2, node-3], [node-4], [node-5]] },
+  { write: { keys: a, via: node-5 } }, { delete: { keys: a, via: node-4 } }, { crash: node-4 },
+  { crash: node-5 }, { remove: node-5 }, { after: 9s, remove: node-4 }, { after: 9s }]
+""")
+
+    def test_many_empty_disks_soon_find_the_only_member(self):
+        lost = "[node-1, node-2, node-3, node-4, node-5, node-6]"
+        report = self.passing(f"""cluster: {{ nodes: 7, partitions: 1 }}
+check: [raft-election-safety]
+timeline: [{{ at: 3s, crash: {lost} }}, {{ force-new-cluster: node-7 }},
+  {{ after: 2s, restart: {{ target: {lost}, wipe: true }} }}, {{ label: later, after: 8s }}]
+""")
+        later = next(row for row in report["transitions"] if row["label"] == "later")
+        self.assertEqual({node["state"] for node in later["nodes"].values()}, {"alive"})
+
+
 class Addresses(Case):
     def test_a_late_request_from_the_old_address_does_not_strand_a_follower(self):
         self.passing("""
