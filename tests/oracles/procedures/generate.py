@@ -62,7 +62,8 @@ def draw_cluster(rng, catalog, seed):
         "raft": {"heartbeat": "250ms", "election": "750ms..1500ms"},
         "limits": {"step-timeout": "90s"},
     } | fields
-    scenario["client"] = fields.get("client", {}) | {"timeout": "3s", "try-timeout": "400ms"}
+    timeout = "3s" if nodes <= 5 else "6s"  # Enough to try every node, and then a new address.
+    scenario["client"] = fields.get("client", {}) | {"timeout": timeout, "try-timeout": "400ms"}
     if nodes <= 3 and rng.random() < 0.1:
         del scenario["raft"]
     if rng.random() < 0.5:

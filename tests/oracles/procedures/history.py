@@ -71,12 +71,20 @@ class Key:
             return YES
         if not self.store["causal"] or a["call"] >= b["return"]:
             return NO
-        # The history does not show the context of b. A preset may read before each write.
+        # The order is transitive, so a change between the two can link them.
+        links = [c for c in self.changes if c is b or a["call"] < c["call"] < b["call"]]
+        return MAYBE & known(any(self.may_know(c, a) for c in links))
+
+    def may_know(self, change, a):
+        """Whether version a may be in the change's context, which the history does not show."""
         showing = [read for read in self.reads if a["id"] in read["observed"]]
-        if a["client"] != b["client"] and any(b["id"] in read["observed"] for read in showing):
-            return NO  # They are siblings.
-        clients = [op["client"] for op in [a, *showing] if op["call"] < b["call"]]
-        return MAYBE if b["client"] in clients or self.store["preset"] else NO
+        if a["client"] != change["client"] and any(change["id"] in r["observed"] for r in showing):
+            return False  # They are siblings.
+        if a["op"] == "delete":
+            showing += [read for read in self.reads
+                        if self.may_hide_tombstone(read) and read["return"] > a["call"]]
+        clients = [op["client"] for op in [a, *showing] if op["call"] < change["call"]]
+        return change["client"] in clients or self.store["preset"]  # A preset may read first.
 
     def before(self, read):
         return [c for c in self.changes if acknowledged(c) and c["return"] <= read["call"]]

@@ -57,9 +57,6 @@ class Oracle:
         self.shows_tombstones = (self.plan.store["replicate"] == "quorum"
                                  and scenario.get("versions") != "none")
         self.crowded = len(self.plan.members | self.plan.gone) > self.plan.replication
-        # An evicted node acts on its old map until a majority informs it.
-        self.maps_may_differ = self.plan.evicts and (
-            2 * len(self.plan.up) <= len(self.plan.members) or self.plan.restored and self.crowded)
         self.found = Findings(owes_service=self.plan.owes_service, complete=bool(probes))
         self.found.steady = self.found.complete
         self.copies = defaultdict(dict)  # By key and node: the last direct read, if answered.
@@ -79,6 +76,12 @@ class Oracle:
                     self.responding.add(op["node"])
                 if answered(op):
                     self.copies[op["key"]][op["node"]] = op
+        # An evicted or removed node acts on its old map until a majority informs it. Evictions
+        # shrink the cluster, so one member that does not serve can cost the majority.
+        plan, serving = self.plan, set().union(*self.copies.values())
+        unsettled = plan.members - serving or (plan.restored and self.crowded)
+        self.maps_may_differ = not plan.owes_service and bool(
+            plan.gone & serving or (plan.evicts and unsettled))
 
     def probed(self, name):
         """Whether the partition of this key took a write at the end."""
@@ -100,11 +103,14 @@ class Oracle:
         if self.maps_may_differ:
             return MAYBE
         if node in self.holders(name):
-            return YES if len(self.holders(name)) <= plan.replication else MAYBE
+            # Both ends of a move take new writes while it waits for a dead owner.
+            copy = self.copies[name].get(node)
+            unseen = plan.down if not copy or self.keys[name].outdated(copy) != NO else set()
+            return YES if len(self.holders(name) | unseen) <= plan.replication else MAYBE
         if len(self.holders(name)) >= plan.replication:
             return NO
         if plan.owes_service and node in plan.up and len(plan.members) <= plan.replication:
-            return YES
+            return MAYBE if plan.vacant else YES
         return MAYBE
 
     def silent_owners(self, name):
@@ -135,7 +141,7 @@ class Oracle:
         if plan.store["replicate"] != "quorum" and name in self.served:
             return key.current(self.served[name])
         owners = {node: self.owns(node, name) for node in copies}
-        old_value = either(owners[node] & key.outdated(read)
+        old_value = either(owners[node] & ~key.current(read)
                            for node, read in copies.items() if values(read))
         held = NO
         for node, read in copies.items():
@@ -169,7 +175,7 @@ class Oracle:
             # So can a former owner.
             audits = [read for read in audits if self.owns(read["node"], name) == YES]
         # Without a tombstone, NOT FOUND does not show that a delete is still held.
-        return at_risk and all(key.outdated(read) == YES or self.is_blank(read) for read in audits)
+        return at_risk and all(key.current(read) != YES or self.is_blank(read) for read in audits)
 
     def is_blank(self, read):
         return self.shows_tombstones and not read["observed"] and not values(read)
@@ -189,8 +195,10 @@ class Oracle:
             lost &= ~elsewhere
         if any(self.may_hide_loss(name, *each) for each in key.replacements()):
             lost |= MAYBE
-        if plan.emptied and copies and all(map(self.is_blank, copies.values())):
-            lost |= MAYBE  # A deleted value may have come back, and then been destroyed.
+        traces = [read for node, read in copies.items()
+                  if not values(read) or self.owns(node, name) != NO]
+        if (plan.emptied or plan.down) and traces and all(map(self.is_blank, traces)):
+            lost |= MAYBE  # A deleted value may have come back, on an owner that is now gone.
         return lost if plan.at_risk else known(lost.low)
 
     def count_losses(self):
@@ -246,7 +254,7 @@ class Oracle:
         for name, key in self.keys.items():
             if plan.takes_writes() and not self.probed(name):
                 broken.append(("writes-fail", f"the partition of {name} takes no writes"))
-            elif self.probed(name) and len(self.holders(name)) < plan.copies - len(plan.down):
+            elif self.probed(name) and len(self.holders(name)) < plan.running_copies:
                 broken.append(("replica-stuck", f"a new write near {name} reached too few nodes"))
             elif len(self.holders(name) & plan.up) > plan.replication and not plan.down:
                 broken.append(("move-stuck", f"a new write near {name} reached too many nodes"))

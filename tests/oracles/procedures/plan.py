@@ -38,11 +38,12 @@ class Plan:
         self.members = set(self.nodes[:cluster["initial-members"]])
         self.down = set()  # Members that stay down until a step starts them.
         self.gone = set()  # Nodes that have left or were removed, and still have their old disk.
+        self.unreplaced = set()  # Removed nodes whose partitions may not have moved yet.
         self.repaired = set()  # Nodes whose repair no later write or fault has outdated.
         self.now = 0.0  # A lower bound, since operations take an unknown time.
         self.faults_end = 0.0
         self.intact = True  # No episode has gone beyond what the cluster tolerates.
-        self.emptied = False  # All copies of a key may have been destroyed after a loss.
+        self.emptied = False  # A copy may have been destroyed or disowned after a loss.
         self.at_risk = False  # A write may have been lost by now.
         self.rebalanced = self.evicts  # A partition may have changed its owners by now.
         self.restored = False
@@ -55,6 +56,7 @@ class Plan:
         self.leaving = set()
         self.joining = set()
         self.disturbed = set()
+        self.unreplaced = self.vacant
 
     @property
     def up(self):
@@ -64,11 +66,21 @@ class Plan:
     def copies(self):
         return min(self.replication, len(self.members))
 
+    @property
+    def vacant(self):
+        """Removed nodes that may stay owners, because a move waits for a member that is down."""
+        return self.unreplaced if self.down else set()
+
+    @property
+    def running_copies(self):
+        """The fewest running owners that a partition may have."""
+        return min(self.copies, self.replication - len(self.vacant)) - len(self.down)
+
     def tolerates(self, failed):
         """Whether the cluster carries on if these members never return with their disks."""
         size = min(self.size, VOTERS)
         if self.store["replicate"] != "quorum":
-            size = min(size, self.replication)
+            size, failed = min(size, self.replication), failed | self.vacant
         if not failed:
             return True
         if self.store["manual-failover"] or 2 * len(failed) >= size:
@@ -84,13 +96,13 @@ class Plan:
 
     def keeps_quorum(self):
         """Whether each partition has a majority of `cluster.replication` owners running."""
-        return self.copies - len(self.down) > self.replication // 2
+        return self.running_copies > self.replication // 2
 
     def takes_writes(self):
         """Whether a write at level one must succeed. A preset may read before it writes."""
         if self.store["replicate"] != "quorum":
             return not self.down or self.keeps_quorum()
-        return self.keeps_quorum() if self.store["preset"] else len(self.down) < self.copies
+        return self.keeps_quorum() if self.store["preset"] else self.running_copies > 0
 
     def targets(self, step):
         value = step[action(step)]
@@ -121,7 +133,7 @@ class Plan:
         if self.destroyed:
             self.intact &= self.tolerates(self.down | self.destroyed)
         self.at_risk |= not self.intact
-        self.emptied |= was_at_risk and (not self.intact or kind == "force-new-cluster")
+        self.emptied |= was_at_risk and (not self.intact or kind in RISKS or bool(self.destroyed))
 
     def endangers(self, kind, step):
         """Whether the step may cost an acknowledged write, although the cluster tolerates it."""
@@ -154,6 +166,7 @@ class Plan:
         elif kind == "remove":
             self.intact &= not nodes & self.joining  # An empty disk may join again.
             self.destroyed |= nodes  # The others need a majority to agree on the removal.
+            self.unreplaced |= nodes
             self.depart(nodes)
         elif kind == "restore":
             self.intact = False  # The node forgets its votes, which Raft does not tolerate.

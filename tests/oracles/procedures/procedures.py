@@ -4,6 +4,7 @@ from catalog import KEYS
 from plan import AUDITOR, CALM_S
 
 RIVAL = "client-5"  # It writes at the same time as another client.
+SPARE = "client-6"
 
 
 class Timeline:
@@ -13,6 +14,7 @@ class Timeline:
         self.steps = []
         self.written = set()
         self.deletes = False
+        self.queued = False  # A writer may still be busy.
         self.writers = [f"client-{n}" for n in range(1, rng.choice([1, 1, 2, 3]) + 1)]
         self.busy_until = {}  # By node: when its crash or pause is over at the latest.
 
@@ -45,7 +47,7 @@ class Timeline:
     def some(self, nodes=None):
         return self.rng.choice(sorted(self.plan.up if nodes is None else nodes))
 
-    def change(self, kind, keys, **options):
+    def change(self, kind, keys, client=None, **options):
         overwritten = sorted(self.written.intersection(keys))
         if overwritten and self.plan.at_risk:
             # A new version would hide the loss of the old one from the final reads.
@@ -54,7 +56,9 @@ class Timeline:
                 routes = [{"via": node, "direct": True} for node in sorted(self.plan.up)]
             for route in routes:
                 self.add(read={"keys": overwritten} | route, client=f"client-{AUDITOR}")
-        self.add(**{kind: {"keys": keys}}, client=self.rng.choice(self.writers), **options)
+        writer = self.rng.choice(self.writers)
+        self.add(**{kind: {"keys": keys}}, client=client or writer, **options)
+        self.queued |= options.get("background", False)
         self.written.update(keys)
         self.deletes |= kind == "delete"
 
@@ -73,7 +77,8 @@ class Timeline:
             elif kind == "new" and new:
                 self.change("write", new, background=self.rng.random() < 0.5)
             elif kind == "race" and new:
-                self.change("write", new, background=True)
+                # A client with a write in the background would begin only after its rival.
+                self.change("write", new, background=True, client=SPARE if self.queued else None)
                 self.add(write={"keys": new}, client=RIVAL)
             elif self.plan.owes_service and (not self.plan.at_risk or self.rng.random() < 0.5):
                 self.change("delete" if kind == "delete" else "write", old)
