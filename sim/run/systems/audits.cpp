@@ -6,6 +6,7 @@
 #include "protocols/partitioning/placement.hpp"
 #include "protocols/replication/replication.hpp"
 #include "protocols/sync/promises.hpp"
+#include "protocols/versions/merge.hpp"
 #include "sim/invariants/invariant.hpp"
 
 namespace rejoin::sim {
@@ -106,7 +107,10 @@ class AuditList {
     if (wipes) return;
     add_of_deletes();
     if (store.tombstones != TombstoneRule::keep) return;
-    add("repairs-complete", {true_clocks_});
+    // With last-write-wins, it compares the stored versions, whichever clocks they came from.
+    const bool is_by_version =
+        orders_totally(store.versions) && VersionRules(store).conflict->keeps_latest;
+    is_by_version ? add("repairs-complete") : add("repairs-complete", {true_clocks_});
     const bool has_majorities =
         condition::quorum_writes().met(terms_, {}) && !node_.coordinator.sloppy;
     if (!has_majorities || !is_staged(node_.partitioning)) return;
