@@ -3,6 +3,7 @@
 import json
 import os
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -30,6 +31,20 @@ client: { write: quorum }
 timeline: [{ at: 1s, crash: node-3 }, write: key-1..key-5, restart: node-3]
 check: [replicas-converge]
 """
+SKEW = """
+cluster: { partitions: 1 }
+versions: timestamp
+sync: { handler: { command: python3 sync.py, settings: { mistake: none } } }
+client: { write: quorum }
+timeline:
+  - { at: 1s, write: [missed, recent] }
+  - { at: 70s, write: recent }
+  - { at: 71s, crash: node-3, for: 3s }
+  - { at: 71s, clock-offset: { target: node-1, by: -1m }, for: 2s }
+  - { at: 72s, write: { keys: [missed, recent], via: node-1 } }
+limits: { audit: true }
+check: [raft-election-safety]
+"""
 
 
 class Strategies(Case):
@@ -41,8 +56,8 @@ class Strategies(Case):
         self.assertEqual(done.returncode, wanted, done.stdout + done.stderr)
         return " ".join((done.stdout + done.stderr).split())
 
-    def search(self, wanted, scenario, *flags):
-        return self.status(wanted, "fuzz", scenario, "--runs", 20, "-x", "--no-shrink", "--save-dir", self.folder / "found", *flags)
+    def search(self, wanted, scenario, *flags, runs=20):
+        return self.status(wanted, "fuzz", scenario, "--runs", runs, "-x", "--no-shrink", "--save-dir", self.folder / "found", *flags)
 
     def compared(self, *words):
         done = rejoin("compare", *words, "--seeds", 1, "--out", "json=-")
@@ -52,7 +67,7 @@ class Strategies(Case):
     def starter(self, language, file, bug, fix, build=("true",)):
         self.status(0, "init", "--strategy", "--lang", language, self.folder)
         subprocess.run(build, cwd=self.folder, check=True, env=os.environ | {"GOFLAGS": "-buildvcs=false"})
-        self.assertIn("no-stale-read-after-repair", self.search(1, self.folder / "scenario.yaml"))
+        self.assertIn("without bringing the delete", self.search(1, self.folder / "scenario.yaml"))
         self.status(1, "run", next(self.folder.glob("found/*/schedule.yaml")))
         (self.folder / file).write_text((self.folder / file).read_text().replace(bug, fix))
         subprocess.run(build, cwd=self.folder, check=True, env=os.environ | {"GOFLAGS": "-buildvcs=false"})
@@ -74,6 +89,24 @@ class Python(Strategies):
 
     def test_a_search_finds_the_bug_of_the_starter(self):
         self.starter("python", "sync.py", ' if not record["deleted"]', "")
+
+    def test_the_scenario_of_the_starter_finds_typical_mistakes(self):
+        self.status(0, "init", "--strategy", self.folder)
+        shutil.copy(Path(__file__).with_name("copy_with_mistake.py"), self.folder / "sync.py")
+        scenario, setting = self.folder / "scenario.yaml", "sync.handler.settings.mistake="
+        self.search(0, scenario, "--set", setting + "none")
+        self.search(0, scenario, "--sync", "merkle")
+        for mistake in "absent-keys-only", "first-page-only", "page-boundary", "skips-empty", "once-per-process", "high-water-mark":
+            with self.subTest(mistake):
+                self.assertIn("repairs-complete:", self.search(1, scenario, "--set", setting + mistake, runs=200))
+
+    def test_under_skew_a_missed_write_fails_and_one_that_lost_to_a_higher_timestamp_does_not(self):
+        shutil.copy(Path(__file__).with_name("copy_with_mistake.py"), self.folder / "sync.py")
+        (self.folder / "skew.yaml").write_text("format: 1" + SKEW)
+        run = "run", self.folder / "skew.yaml"
+        self.status(0, *run)
+        self.status(1, *run, "--set", "check=[acknowledged-writes-survive]")
+        self.assertIn("of missed from", self.status(1, *run, "--set", "sync.handler.settings.mistake=high-water-mark"))
 
     def test_bloom_filters_pass_despite_false_positives_unless_the_checksum_is_skipped(self):
         tiny = ("--set", "sync.handler.settings.bits=1")
