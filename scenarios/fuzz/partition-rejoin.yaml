@@ -3,7 +3,8 @@
 # serve stale data? For `rejoin fuzz`: each seed draws different faults.
 format: 1
 name: partition-rejoin
-cluster: { nodes: 3, clients: 3, partitions: 8, replication: 3 }
+# The last client makes the spot reads.
+cluster: { nodes: 3, clients: 4, partitions: 8, replication: 3 }
 membership: { interval: 1s, timeout: 400ms, failures: 2, join-timeout: 1s, join-backoff: 200ms, join-backoff-max: 1s }
 # Tiny batches and thresholds let a few keys take the paths that would otherwise need millions.
 raft:
@@ -31,6 +32,8 @@ timeline:
   - { label: read-1, at: 25s, read: { keys: key-1..key-50, via: node-1, direct: true, clients: 3 } }
   - { label: read-2, read: { keys: key-1..key-50, via: node-2, direct: true, clients: 3 } }
   - { label: read-3, read: { keys: key-1..key-50, via: node-3, direct: true, clients: 3 } }
+  # A majority must serve these, even if the third node is still down or cut off.
+  - { label: serve, at: 34s, workload: { keys: key-51..key-52, operations: 9, clients: 3 } }
 nemesis:
   from: 3s
   until: 20s
@@ -38,6 +41,7 @@ nemesis:
   epoch: 4s..6s
   rest: 3s..4s
   repair: 4s
+  lasting: 25%
   faults:
     crash: { every: 2s..6s, for: 1s..5s, target: { pick: [random, leader] } }
     isolate: { every: 2s..6s, for: 1s..5s, target: { pick: [random, leader] } }
@@ -50,6 +54,6 @@ nemesis:
     slow-disk: { every: 4s..9s, for: 500ms..3s, target: random, factor: 2..50 }
     blink: { fault: crash-loop, every: 3s..8s, for: 1s..3s, target: random, down: 1ms..20ms, up: 300ms..1s }
     lost-replies: { fault: loss, every: 3s..8s, for: 1s..4s, share: 30%, from: nodes, to: clients, one-way: true }
-limits: { settle: 20s, settle-quiet: 2s, audit: true }
-check: [no-stale-read-after-repair, acknowledged-writes-survive, merge-never-regresses, no-duplicate-nodes, one-map-an-epoch, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-leader-exists, applied-exactly-once, no-under-replicated-partitions, raft-acknowledged-entries-survive, raft-followers-catch-up]
-expect: { vacuous: [applied-exactly-once, raft-leader-completeness, merge-never-regresses, no-stale-read-after-repair] }
+limits: { settle: 20s, settle-quiet: 2s, audit: true, spot-reads: true }
+check: [no-stale-read-after-repair, acknowledged-writes-survive, merge-never-regresses, no-duplicate-nodes, one-map-an-epoch, raft-election-safety, raft-log-matching, raft-leader-completeness, raft-state-machine-safety, raft-leader-exists, applied-exactly-once, no-under-replicated-partitions, raft-acknowledged-entries-survive, raft-followers-catch-up, majority-serves, storage-is-bounded]
+expect: { vacuous: [applied-exactly-once, raft-leader-completeness, merge-never-regresses, no-stale-read-after-repair, majority-serves] }

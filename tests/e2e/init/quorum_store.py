@@ -31,7 +31,8 @@ class Store:
             return []
         operation["from"].add(sender)
         operation["best"] = self.newest(operation["best"], body["record"])
-        if len(operation["from"]) < (1 if self.mistake == "no-majority" else len(self.nodes) // 2 + 1):
+        wrong_quorums = {"no-majority": 1, "waits-for-all": len(self.nodes)}
+        if len(operation["from"]) < wrong_quorums.get(self.mistake, len(self.nodes) // 2 + 1):
             return []
         return self.advance(operation)
 

@@ -19,3 +19,4 @@ search none 10 '^PASS'
 for mistake in no-write-back no-sync no-majority no-tie-break; do
   search "$mistake" 100 '^  (linearizable|acknowledged-writes-survive): '
 done
+search waits-for-all 100 '^  majority-serves: '

@@ -12,11 +12,14 @@ timeline:
   - label: load
     workload: { keys: { pick: [key-1..key-2, key-1..key-2, key-1..key-2, key-1..key-200] }, for: 8s, clients: 4, think: 1ms..50ms, mix: { read: 70%, write: 30% } }
   - { label: read-only, read: { keys: key-1..key-2, clients: 2 } }
+  # A majority must serve these. They start more than `within` after the last fault.
+  - { label: serve, at: 13s, workload: { keys: key-201..key-202, operations: 12, clients: 4 } }
 # Each seed generates different faults.
 nemesis:
   from: 500ms
   until: 7s
   mode: outages
+  lasting: 25% # of the seeds leave one node down or isolated
   faults:
     crash: { every: 500ms..2s, for: 200ms..2s, target: { pick: [random, nodes] } }
     isolate: { every: 500ms..2s, for: 200ms..2s, target: random }
@@ -24,4 +27,4 @@ nemesis:
     loss: { every: 200ms..1s, for: 500ms..2s, share: 5%..30% }
     blink: { fault: crash-loop, every: 2s..6s, for: 200ms..600ms, target: random, down: 1ms..20ms, up: 300ms..1s }
     lost-replies: { fault: loss, every: 2s..6s, for: 200ms..1s, share: 50%..100%, from: nodes, to: clients, one-way: true }
-check: [linearizable, acknowledged-writes-survive]
+check: [linearizable, acknowledged-writes-survive, majority-serves: { within: 5s }]
