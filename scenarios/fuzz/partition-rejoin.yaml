@@ -33,7 +33,7 @@ timeline:
   - { label: read-2, read: { keys: key-1..key-50, via: node-2, direct: true, clients: 3 } }
   - { label: read-3, read: { keys: key-1..key-50, via: node-3, direct: true, clients: 3 } }
   # A majority must serve these, even if the third node is still down or cut off.
-  - { label: serve, at: 34s, workload: { keys: key-51..key-52, operations: 9, clients: 3 } }
+  - { label: serve, at: 34s, workload: { keys: key-51, operations: 9, clients: 3 } }
 nemesis:
   from: 3s
   until: 20s

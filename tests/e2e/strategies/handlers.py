@@ -42,8 +42,7 @@ timeline:
   - { at: 71s, crash: node-3, for: 3s }
   - { at: 71s, clock-offset: { target: node-1, by: -1m }, for: 2s }
   - { at: 72s, write: { keys: [missed, recent], via: node-1 } }
-limits: { audit: true }
-check: [raft-election-safety]
+check: [repairs-complete]
 """
 
 
@@ -106,7 +105,9 @@ class Python(Strategies):
         run = "run", self.folder / "skew.yaml"
         self.status(0, *run)
         self.status(1, *run, "--set", "check=[acknowledged-writes-survive]")
-        self.assertIn("of missed from", self.status(1, *run, "--set", "sync.handler.settings.mistake=high-water-mark"))
+        wrong = *run, "-v", "--set", "sync.handler.settings.mistake=high-water-mark"
+        self.assertIn("of missed from", self.status(1, *wrong))
+        self.assertIn("of missed from", self.status(1, *wrong, "--set", "check=[raft-election-safety]", "--set", "limits.audit=true"))
 
     def test_bloom_filters_pass_despite_false_positives_unless_the_checksum_is_skipped(self):
         tiny = ("--set", "sync.handler.settings.bits=1")

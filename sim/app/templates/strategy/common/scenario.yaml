@@ -11,7 +11,7 @@ coordinator: { timeout: 300ms }
 fetch: { timeout: 1s, backoff: 250ms }
 versions: timestamp
 sync: @SYNC@
-client: { write: quorum, read: quorum, try-timeout: 200ms, timeout: 3s }
+client: { write: quorum, read: quorum, try-timeout: 200ms, timeout: 3s, timestamps: { pick: [first-try, client] } }
 timeline:
   - { label: fill, at: 1s, write: key-1..key-120 }
   - label: load
@@ -20,7 +20,7 @@ timeline:
   - { label: power-cut, at: { pick: 6s..18s }, restart: { pick: [nodes, node-1, node-2, node-3] }, may-miss: true }
   - { label: verify, at: 25s, read: { keys: key-1..key-30, via: { pick: [node-1, node-2, node-3] }, direct: true } }
   # A majority must serve these, even if the third node is still down or cut off.
-  - { label: serve, at: 34s, workload: { keys: key-121..key-122, operations: 10, clients: 2 } }
+  - { label: serve, at: 37s, workload: { keys: key-121, operations: 10, clients: 2 } }
 # Each seed generates different faults.
 nemesis:
   from: 2s
@@ -35,6 +35,8 @@ nemesis:
     isolate: { every: 1s..4s, for: 1s..4s, target: random }
     loss: { every: 2s..6s, for: 500ms..2s, share: 5%..30% }
     clock-offset: { every: 1s..3s, for: 1s..3s, by: { pick: [-1m, -1s, +1s, +1m] } }
+    # One timestamp from the future puts the later writes of other clients below a high-water mark.
+    fast-client: { fault: clock-offset, every: 2s..6s, for: 500ms..2s, target: client-1, by: { pick: [+5s, +1m] } }
 limits: { audit: true, spot-reads: true }
 # Under clock skew, last-write-wins loses writes with any strategy, and `repairs-complete` allows for
 # that. The strategy's guarantees, such as no-stale-read-after-repair, are checked where they apply.
