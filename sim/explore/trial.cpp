@@ -10,6 +10,7 @@
 #include "model/wire.hpp"
 #include "sim/explore/checked_run.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/invariants/invariant.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/verdict.hpp"
 #include "sim/run/verify/canonical.hpp"
@@ -259,7 +260,12 @@ Trial run_trial(const Schedule& schedule, const RunOptions& options, bool setup_
         std::ranges::min(record.violations, {}, &Violation::at).at - record.setup_time;
   }
   // What is promised besides may have nothing to judge; what was asked for may not.
-  std::erase_if(out.judged, [asked = required_invariants(schedule)](const auto& each) {
+  std::vector<std::string> asked = required_invariants(schedule);
+  for (const std::string& name : schedule.expect.vacuous) {
+    const InvariantSpec* const spec = Invariants::find(name);
+    if (spec != nullptr && spec->traits.needs_lasting_fault) std::erase(asked, name);
+  }
+  std::erase_if(out.judged, [&asked](const auto& each) {
     return each.second == 0 && !is_search_goal(each.first) &&
            std::find(asked.begin(), asked.end(), each.first) == asked.end();
   });

@@ -237,7 +237,10 @@ struct InvariantTraits {
   bool needs_no_recovery = false;  // its violations at the end count even in an unsettled run
   bool survives_twin = false;      // as a guarantee, although a twin takes writes
   bool is_implicit = false;  // reports name it only if it is violated, or if the file names it
-  bool is_main = false;  // users choose a system for it, so the report of a search has a row for it
+  bool is_main = false;      // the report of a search has a row for it
+  // Only some seeds give it something to check. If `expect.vacuous` lists it, a search without such
+  // a seed warns, and does not fail.
+  bool needs_lasting_fault = false;
 };
 
 struct InvariantSpec {

@@ -70,11 +70,12 @@ void ScheduleReader::read_nemesis_section(const Tree& file) {
   if (nemesis_->lasting != Share{} &&
       std::ranges::none_of(nemesis_->faults,
                            [this](const auto& each) { return may_last(each, schedule_); })) {
-    problems_.add(mark_of(*section, "lasting", section->mark),
-                  expendable(schedule_) == 0 ? "`lasting` needs a node that the cluster can spare"
-                                             : "`lasting` needs a fault that can last",
-                  "use at least three nodes and copies, and one of `crash`, `pause`, `isolate`, "
-                  "`cut` and `partition` with a `random` or `minority` target");
+    // This is no error, because `--set` and `extends` may take a built-in search to such a cluster.
+    nemesis_->lasting = {};
+    warnings_.push_back(
+        {"nothing-lasts",
+         "`nemesis.lasting` has no effect: it needs at least three nodes and copies, and a "
+         "`crash`, `pause`, `isolate`, `cut` or `partition` that can hit a minority"});
   }
   const Tree* const limits = file.find("limits");
   const auto given = [&](std::string_view key) {

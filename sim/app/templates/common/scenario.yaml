@@ -28,3 +28,4 @@ nemesis:
     blink: { fault: crash-loop, every: 2s..6s, for: 200ms..600ms, target: random, down: 1ms..20ms, up: 300ms..1s }
     lost-replies: { fault: loss, every: 2s..6s, for: 200ms..1s, share: 50%..100%, from: nodes, to: clients, one-way: true }
 check: [linearizable, acknowledged-writes-survive, majority-serves: { within: 5s }]
+expect: { vacuous: [majority-serves] } # in the seeds without a lasting fault

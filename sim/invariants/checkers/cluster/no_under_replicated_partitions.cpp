@@ -186,7 +186,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
     true,
     {param_spec("skip_stranded", ParamType::flag, "false",
                 "skip a partition that may have to wait for owners that are down and out of the "
-                "cluster: they are half of its owners or more, or it has no leader")});
+                "cluster: they are half of its owners or more, or it has no leader. A staged move "
+                "may also wait for a member that is down")});
 
 }  // namespace
 

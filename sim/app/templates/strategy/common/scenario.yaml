@@ -41,3 +41,4 @@ limits: { audit: true, spot-reads: true }
 # Under clock skew, last-write-wins loses writes with any strategy, and `repairs-complete` allows for
 # that. The strategy's guarantees, such as no-stale-read-after-repair, are checked where they apply.
 check: [repairs-complete, majority-serves, storage-is-bounded]
+expect: { vacuous: [majority-serves] } # in the seeds without a lasting fault
