@@ -36,7 +36,7 @@ rejoin_suite(kernel FOLDERS sim/distributions sim/kernel sim/faults
   LINK rejoin_faults rejoin_kernel rejoin_distributions rejoin_model)
 rejoin_suite(invariants MERGE_INTO kernel FOLDERS sim/invariants sim/invariants/checkers
     sim/invariants/checkers/audits sim/invariants/checkers/clients sim/invariants/checkers/cluster
-    sim/invariants/checkers/data sim/invariants/checkers/programs sim/invariants/checkers/raft
+    sim/invariants/checkers/data sim/invariants/checkers/liveness sim/invariants/checkers/programs sim/invariants/checkers/raft
   LINK rejoin_invariants rejoin_history rejoin_model)
 rejoin_suite(history MERGE_INTO kernel FOLDERS sim/history sim/history/workloads
   LINK rejoin_history rejoin_model)

@@ -87,9 +87,9 @@ features:
         parameters.direction: [pull, push]
         parameters.mode: wipe
     consensus:
-      weight: 21
+      weight: 15
       with: { replicate: raft, conflict: natural }
-      without:
+      without: &not-with-raft
         preset: [cassandra, garage, kafka, mongodb, postgres, redis, riak]
         versions: &causal [version-vector, dvv]
         sync: any
@@ -101,13 +101,18 @@ features:
         membership.found-after: any
         coordinator.sloppy: true
         client.read-first: true
+    # Leadership keeps moving back to one node, so faults meet its transfers.
+    transfers:
+      weight: 6
+      with: { replicate: raft, conflict: natural, cluster.prefer-primary: any, outages: [blinks, delays, failovers, splits] }
+      without: *not-with-raft
     # With two replicas in sync, one may lose its data.
     in-sync:
       weight: 14
       with:
         replicate: primary
         conflict: natural
-        outages: [wipes, wipes, wipes, wipes, wipes, wipes, any]
+        outages: [wipes, wipes, wipes, wipes, wipes, wipes, delays, delays, delays, delays, delays, any]
         parameters.min-in-sync: 2
       without:
         preset: [cassandra, cockroach, garage, mongodb, postgres, redis, riak]

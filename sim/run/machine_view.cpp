@@ -51,7 +51,7 @@ MachineView::MachineView(const RunView& run, Kernel& kernel)
 FactSet MachineView::interests() const {
   return fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted, fact::ProcessCrashed,
                   fact::ProcessHalted, fact::MembersApplied, fact::RecordWritten,
-                  fact::OperationInvoked>();
+                  fact::RepairCompleted, fact::OperationInvoked>();
 }
 
 void MachineView::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
@@ -59,6 +59,10 @@ void MachineView::after_fact(MonotonicTime at, const FactSource& source, const F
     if (written->cause == fact::WriteCause::repair &&
         world_.node(source.node).repairing.contains(written->partition))
       copied_ = at;
+    return;
+  }
+  if (const auto* repaired = std::get_if<fact::RepairCompleted>(&fact)) {
+    if (repaired->claims) copied_ = at;
     return;
   }
   if (const auto* invoked = std::get_if<fact::OperationInvoked>(&fact)) {
@@ -174,7 +178,7 @@ std::size_t MachineView::healthy_owners(PartitionId partition) const {
 }
 
 // A replica that is needed may first have to fetch all data, from each other one. A copy that is
-// slower than that counts for as long as it has brought records.
+// slower than that counts for as long as it has made progress.
 Duration MachineView::time_to_copy() const {
   constexpr std::uint64_t kRecordOverheadBytes = 128;
   const NetworkOptions& network = schedule_.network;
@@ -270,7 +274,10 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
     wait = time_to_lead(std::nullopt);
   } else if (!replication_of(schedule_.node).has_leader) {
     if (has_quorum_for(operation)) wait = time_to_lead(std::nullopt);
-    if (wait && schedule_.node.sync.gate != GateMode::open) *wait += time_to_copy();
+    const SyncOptions& sync = schedule_.node.sync;
+    if (wait && sync.gate != GateMode::open &&
+        (operation.kind == OperationKind::read || schedule_.client.read_first))
+      *wait += time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;
   } else if (!needs_.may_need_operator && healthy_owners(partition) >= needs_.owners) {
     wait = time_to_lead(partition);
   }

@@ -12,10 +12,13 @@ namespace {
 
 class CollectionsJustified final : public Invariant {
  public:
-  CollectionsJustified() : Invariant(fact_set<fact::RecordWritten, fact::MapApplied>()) {}
+  CollectionsJustified()
+      : Invariant(fact_set<fact::RecordWritten, fact::MapApplied, fact::RepairStarted>()) {}
 
   void before(const FactEvent& event, const World& world) override {
     if (aftermath().schedule == nullptr) return;
+    if (const auto* started = std::get_if<fact::RepairStarted>(&event.fact))
+      return note_comparison(event, *started);
     const auto* const written = std::get_if<fact::RecordWritten>(&event.fact);
     if (written == nullptr) return note_owners(event, world);
     if (written->cause == fact::WriteCause::collection) return check(event, *written, world);
@@ -23,12 +26,20 @@ class CollectionsJustified final : public Invariant {
     std::set<RequestId>& seen = seen_[{event.source.node, written->key}];
     seen.insert(written->origin);
     seen.insert(written->others.begin(), written->others.end());
+    if (written->deleted && options().tombstones == TombstoneRule::after_repair)
+      compared_[{event.source.node, written->partition}].try_emplace(written->origin);
   }
 
   [[nodiscard]] std::string why_vacuous() const override { return "no tombstone was collected"; }
 
  private:
   [[nodiscard]] const StoreOptions& options() const { return aftermath().schedule->node.store; }
+
+  void note_comparison(const FactEvent& event, const fact::RepairStarted& started) {
+    for (auto& [remove, peers] : compared_[{event.source.node, started.partition}]) {
+      for (const NodeId source : started.sources) peers.try_emplace(source, event.at);
+    }
+  }
 
   // A node that acts on an old map cannot know of a new owner.
   void note_owners(const FactEvent& event, const World& world) {
@@ -80,14 +91,26 @@ class CollectionsJustified final : public Invariant {
     for (const NodeId owner : map->owners_of(collected.partition)) {
       if (gained_[{owner, collected.partition}] >= remove->invoked) continue;
       const auto covers = [&](RequestId id) { return !world.older(id, remove->id); };
-      if (std::ranges::any_of(seen_[{owner, collected.key}], covers)) continue;
-      fail("owner-missed-delete", to_name(owner) + ", an owner, had never received it", owner,
-           world.ledger().had_twin_since(owner, remove->invoked) ? &excuse::kTwin : nullptr);
+      if (std::ranges::none_of(seen_[{owner, collected.key}], covers)) {
+        fail("owner-missed-delete", to_name(owner) + ", an owner, had never received it", owner,
+             world.ledger().had_twin_since(owner, remove->invoked) ? &excuse::kTwin : nullptr);
+      }
+      if (options().tombstones != TombstoneRule::after_repair || owner == node) continue;
+      const auto& peers = compared_[{node, collected.partition}][remove->id];
+      if (!peers.contains(owner) ||
+          (world.clocks().are_true() && event.at - peers.at(owner) < delay())) {
+        fail("not-compared",
+             "it had not compared with " + to_name(owner) + " after the delete and a delay ago",
+             owner, nullptr);
+      }
     }
   }
 
   std::map<std::pair<NodeId, Key>, std::set<RequestId>> seen_;  // by each store, ever
   std::map<std::pair<NodeId, PartitionId>, MonotonicTime> gained_;
+  // For each tombstone of a replica: when its first comparison with each peer began.
+  std::map<std::pair<NodeId, PartitionId>, std::map<RequestId, std::map<NodeId, MonotonicTime>>>
+      compared_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<CollectionsJustified>(
@@ -95,7 +118,8 @@ class CollectionsJustified final : public Invariant {
     "Checked at each collection. Unless a fault has changed a clock, the delay of "
     "`tombstones.rule` must have passed since the delete. Under `after-repair` and `all-ack`, each "
     "node that has owned the key since the delete must have received it, or a version that is not "
-    "older.",
+    "older. Under `after-repair`, the delay counts from a comparison with each of them that began "
+    "after the tombstone was stored.",
     {.example = "versions: hlc\n"
                 "tombstones: { rule: all-ack, ack-delay: 1s }\n"
                 "timeline:\n"

@@ -29,10 +29,15 @@ class MembershipAgrees final : public Invariant {
     }
     if (live.size() < 2) return;
     const std::vector<fact::MemberInfo>& newest = world.members();
+    // Only a leader can tell a node, after its restart, which entries of its log are committed.
+    const bool can_elect =
+        world.voters().has_majority([&world](NodeId id) { return world.node(id).up; });
     for (const NodeId node : live) {
-      count_judgement();
       const auto found = applied_.find(node);
-      if (found != applied_.end() && *found->second.members == newest) continue;
+      const bool agrees = found != applied_.end() && *found->second.members == newest;
+      if (!agrees && !can_elect && world.voters().lost_majority().empty()) continue;
+      count_judgement();
+      if (agrees) continue;
       Evidence evidence;
       evidence.add(at, "the newest member list", text_of(newest));
       std::string says = "at the end " + to_name(node) + ", a live member, ";
@@ -82,7 +87,8 @@ class MembershipAgrees final : public Invariant {
 
 [[maybe_unused]] const bool registered = register_invariant<MembershipAgrees>(
     "membership-agrees", "at the end, every live member has applied the same member list",
-    "Checked at the end of the run if at least two members are up. Each of them must have applied "
+    "Checked at the end of the run if at least two members are up. While a majority of the voters "
+    "runs, each of them must have applied "
     "the member list with the highest log index: the same nodes, incarnations and addresses. A "
     "member that has not applied any list since it started violates this invariant. Nodes that are "
     "not members are not checked.",

@@ -99,6 +99,12 @@ class NoUnderReplicatedPartitions final : public Invariant {
     if (!world.map().changed.empty() && std::ranges::any_of(world.members(), is_dead) &&
         member_owners(world, partition).size() < world.copies_wanted())
       return true;
+    // A primary that waits for a majority keeps dead replicas in its set, and needs them to change
+    // it.
+    const fact::InSyncChanged* const set = world.leadership_of(partition);
+    if (set != nullptr && !set->in_sync.empty() &&
+        2 * std::ranges::count_if(set->in_sync, is_out) >= std::ssize(set->in_sync))
+      return true;
     auto out = std::ranges::count_if(world.map().owners_of(partition), is_out);
     // Without a leader, writes still need a quorum of the owners from before the move.
     const Move* const move = world.map().move_of(partition);

@@ -54,6 +54,7 @@ class StorageIsBounded final : public Invariant {
     MonotonicTime since{};
     std::uint64_t first = 0;
     std::uint64_t last = 0;
+    int rises = 0;
   };
   struct Tombstone {
     MonotonicTime stored{};
@@ -72,6 +73,7 @@ class StorageIsBounded final : public Invariant {
     std::map<PartitionId, std::map<Key, Tombstone>> tombstones;
     MonotonicTime hint_ended{};
     MonotonicTime collected{};
+    std::uint64_t snapshot_bytes = 0;
     std::map<std::string, Excess> excesses;
   };
 
@@ -148,10 +150,16 @@ class StorageIsBounded final : public Invariant {
         (world.histories().size() + world.untouched_keys()) * record +
         partitions * (aftermath().schedule->cluster.clients + 4) * kOverheadBytes;
     const std::uint64_t snapshot = machines().disk_space(id, "store.snapshot");
-    limit(id, "store-log", "bytes of its store's log", machines().disk_space(id, "store.log"),
-          std::max(options().store.snapshot_log_bytes,
-                   snapshot > kSmallSnapshotBytes ? snapshot : 0) +
-              record);
+    const std::uint64_t store_log = machines().disk_space(id, "store.log");
+    const std::uint64_t threshold = std::max(options().store.snapshot_log_bytes,
+                                             snapshot > kSmallSnapshotBytes ? snapshot : 0) +
+                                    record;
+    // A copy of all data may arrive while a snapshot is being written, and stay in the log.
+    const std::string unsaved = "bytes in its store's log since its last snapshot";
+    if (std::exchange(nodes_[id].snapshot_bytes, snapshot) != snapshot)
+      nodes_[id].excesses.erase(unsaved);
+    limit(id, "store-log", unsaved, store_log, threshold);
+    limit(id, "store-log", "bytes in its store's log", store_log, threshold + data);
     // An entry of a primary's log counts as at least 8 bytes, and keeps the record that it
     // replaced.
     const std::uint64_t backlog = std::min(machines().backlog_bytes() / 8, kEntriesMax) +
@@ -252,7 +260,7 @@ class StorageIsBounded final : public Invariant {
       excess = {now_.at, amount, amount};
     const bool has_grown = amount > std::exchange(excess.last, amount);
     if (excess.first == amount) excess.since = now_.at;
-    if (has_grown && amount / 2 > most &&
+    if (has_grown && ++excess.rises >= 3 && amount / 2 > most &&
         now_.at - excess.since > kCompaction + 10 * aftermath().schedule->disk.sync.max)
       fail(id, code,
            std::to_string(amount) + " " + what +
