@@ -1,6 +1,7 @@
 // What the parts of `replicate: primary` on one node share.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
