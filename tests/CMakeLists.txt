@@ -96,7 +96,7 @@ rejoin_suite(hunt FOLDERS oracles/mutants TIER extended
 
 # ---- Whole clusters, through the program ---------------------------------------------------------
 foreach(subject detectors incidents measurements operator_steps preload primary raft_groups
-    search_reports
+    search_reports availability
     rebalancing reconciliation verdicts combinations controls presets refill causes audits promotion wording
     procedures write_fates fault_ends)
   rejoin_test("e2e/cluster: ${subject}" TIER default TARGETS rejoin

@@ -4,8 +4,8 @@
 
 #include "model/system.hpp"
 #include "sim/explore/fuzz/guide.hpp"
-#include "sim/history/workload.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/invariants/workload_checker.hpp"
 
 namespace rejoin::sim {
 

@@ -85,7 +85,7 @@ class Undecided(Search):
     def undecided(self, file, *flags):
         report = self.search(file, *flags)
         self.assertEqual((report["verdict"], report["failed"], report["failures"]), ("unknown", 0, []))
-        self.assertNotRegex(self.said["screen"] + self.said["text"], "FAIL|[Ff]ailure|fails")
+        self.assertNotRegex(self.said["screen"] + self.said["text"], r"FAIL|(?<!membership\.)[Ff]ailure|(?<!node that )fails")
         return report
 
     def test_a_seed_is_saved_shrunk_and_replayed(self):

@@ -123,6 +123,7 @@ class CollectionsJustified final : public Invariant {
     {.example = "versions: hlc\n"
                 "tombstones: { rule: all-ack, ack-delay: 1s }\n"
                 "timeline:\n"
+                "  - { write: key-1 }\n"
                 "  - { delete: key-1 }\n"
                 "  - { after: 5s, read: key-1 }\n"
                 "check: [collections-justified]",

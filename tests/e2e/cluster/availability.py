@@ -1,0 +1,83 @@
+"""Lasting faults, spot reads, and correct systems that the checks of availability and growth must accept."""
+
+import unittest
+
+from support import Case, rejoin
+
+LOAD = "{ workload: { keys: key-1..key-9, for: 40s, think: 500ms } }"
+SERVES = "check: [majority-serves, failover-is-timely]\n"
+SLOW_COPY = """cluster: { partitions: 1 }
+preload: { keys: key-1..key-800, value-size: 1KiB }
+fetch: { throttle: 10KiB, chunk: 4KiB }
+"""
+WIPE = "{ at: 1s, restart: { target: node-3, wipe: true } }"
+
+
+class LastingFaults(Case):
+    def test_every_seed_keeps_exactly_a_minority_out(self):
+        for faults in ("faults: { crash: { target: leader } }", "faults: { isolate: {} }", "tolerates: [kills, cluster-kills]"):
+            nemesis = f"nemesis: {{ from: 1s, until: 8s, lasting: 100%, {faults} }}\n"
+            self.passing(f"cluster: {{ partitions: 2 }}\n{nemesis}timeline: [{LOAD}]\n{SERVES}", "trials=6")
+
+    def test_a_cluster_without_a_spare_node_gets_a_warning(self):
+        done = rejoin(*self.run_words("fuzz/partition-rejoin", ["cluster.replication=2", "nemesis.mode=outages"]), "-v")
+        self.assertIn("`nemesis.lasting` has no effect", done.stdout + done.stderr)
+
+    def test_service_before_a_fault_proves_nothing(self):
+        report = self.report(f"timeline: [{LOAD}, {{ crash: nodes }}]\n{SERVES}")
+        self.assertEqual(report["verdict"], "vacuous")
+
+    def test_the_bound_of_the_file_applies(self):
+        text = f"cluster: {{ partitions: 1 }}\nreplicate: primary\nclient: {{ timeout: 5s }}\ntimeline: [{{ at: 1s, crash: primary(key-1) }}, {LOAD}]\n"
+        self.assertEqual(self.broken(text + "check: [majority-serves: { within: 1s }]\n"), {"majority-serves"})
+        self.passing(text + "check: [majority-serves: { within: 30s }]\n")
+
+    def test_a_dead_site_is_an_outage_like_any_other(self):
+        sites = "topology: { sites: { a: [node-1, node-2, client-1], b: node-3 }, links: [{ between: [a, b], latency: 2ms }] }\n"
+        self.passing(f"{sites}timeline: [{{ at: 1s, site-down: b }}, {LOAD}]\n{SERVES}")
+
+
+class CorrectSystems(Case):
+    def test_heavy_loss_has_no_bound(self):
+        self.assertEqual(self.broken(f"network: {{ loss: 30% }}\ntimeline: [{{ at: 1s, crash: node-3 }}, {LOAD}]\n{SERVES}"), set())
+
+    def test_a_fence_may_wait_for_a_slow_copy(self):
+        store = "versions: hlc\nsync: rejoin-sync\nread-fence: fence\nclient: { write: quorum, read: all }\n"
+        self.assertEqual(self.broken(f"{SLOW_COPY}{store}timeline: [{WIPE}, {LOAD}]\n{SERVES}"), set())
+
+    def test_late_first_steps_of_a_recovery_are_no_unrest(self):
+        quiet = "check: [idle-cluster-is-quiet]\n"
+        self.passing(f"{SLOW_COPY}replicate: raft\ntimeline: [{WIPE}]\n{quiet}")
+        self.passing("cluster: { nodes: 4, partitions: 4, rebalance-delay: 90s }\ntimeline: [{ write: a }, { crash: node-3 }]\n" + quiet)
+
+    def test_the_only_owner_collects_its_tombstones(self):
+        self.passing("""cluster: { nodes: 1, replication: 1 }
+versions: hlc
+tombstones: { rule: all-ack, ack-delay: 1s }
+timeline: [{ write: a }, { delete: a }, { after: 30s }]
+check: [storage-is-bounded]
+expect: { metrics: { tombstones-kept: 0, disk-space-bytes: { at-least: 1 } } }
+""")
+
+    def test_a_member_may_lag_while_no_leader_can_be_elected(self):
+        text = """cluster: { nodes: 5 }
+timeline: [{ at: 1s, remove: node-5 }, { after: 5s, crash: [node-3, node-4] }, { restart: [node-1, node-2] }]
+check: [membership-agrees]
+"""
+        self.assertEqual(self.broken(text), set())
+
+
+class SpotReads(Case):
+    def test_they_find_the_one_missed_key_without_a_read_step(self):
+        text = """cluster: { clients: 2, partitions: 1 }
+versions: hlc
+client: { write: quorum }
+timeline: [{ write: key-1..key-30 }, { crash: node-3 }, { write: key-7 }, { after: 1m, restart: node-3 }, { after: 10s }]
+limits: { spot-reads: true }
+check: [no-stale-read-after-repair]
+"""
+        self.assertEqual([each["key"] for each in self.report(text)["violations"]], ["key-7"])
+        self.passing(text, "sync=rejoin-sync")
+
+
+unittest.main()
