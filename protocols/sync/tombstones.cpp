@@ -110,6 +110,8 @@ std::vector<NodeId> TombstoneKeeper::other_owners(PartitionId partition) const {
 bool TombstoneKeeper::all_met(PartitionId partition, const Tombstone& tombstone) const {
   const std::vector<NodeId> owners = other_owners(partition);
   if (owners.size() + 1 < context_.replication) return false;
+  // Even the only owner waits for older writes that are still on their way.
+  if (!tombstone.since || context_.env.now() - *tombstone.since < delay()) return false;
   return std::all_of(owners.begin(), owners.end(), [&](NodeId owner) {
     const auto met = tombstone.met.find(owner);
     const bool lacks = met == tombstone.met.end() || context_.member(owner) == nullptr;

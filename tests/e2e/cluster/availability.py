@@ -50,14 +50,16 @@ class CorrectSystems(Case):
         self.passing(f"{SLOW_COPY}replicate: raft\ntimeline: [{WIPE}]\n{quiet}")
         self.passing("cluster: { nodes: 4, partitions: 4, rebalance-delay: 90s }\ntimeline: [{ write: a }, { crash: node-3 }]\n" + quiet)
 
-    def test_the_only_owner_collects_its_tombstones(self):
-        self.passing("""cluster: { nodes: 1, replication: 1 }
+    def test_the_only_owner_collects_its_tombstones_after_the_delay(self):
+        text = """cluster: { nodes: 1, replication: 1 }
 versions: hlc
-tombstones: { rule: all-ack, ack-delay: 1s }
+sync: merkle
 timeline: [{ write: a }, { delete: a }, { after: 30s }]
-check: [storage-is-bounded]
+check: [storage-is-bounded, collections-justified]
 expect: { metrics: { tombstones-kept: 0, disk-space-bytes: { at-least: 1 } } }
-""")
+"""
+        for rule in ("all-ack, ack-delay: 2s", "after-repair, repair-delay: 2s"):
+            self.passing(f"{text}tombstones: {{ rule: {rule} }}\n")
 
     def test_a_member_may_lag_while_no_leader_can_be_elected(self):
         text = """cluster: { nodes: 5 }

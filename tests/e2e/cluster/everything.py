@@ -39,7 +39,9 @@ class Everything(Case):
     def test_a_short_search_passes_and_draws_every_plugin(self):
         report = self.search("everything", "--runs", 200)
         self.assertEqual(report["verdict"], "pass", report["failures"])
-        drawn = {name.split("=")[1] for name in report["features"]}
+        free = self.search("everything", "--runs", 200, "--set", "features.aim.anything.weight=1000")
+        self.assertEqual(free["verdict"], "pass", free["failures"])
+        drawn = {name.split("=")[1] for name in [*report["features"], *free["features"]]}
         for kind in "mechanisms", "presets", "placements", "detectors", "conflicts":
             names = set(re.findall(r"^([\w-]+): ", rejoin("list", kind).stdout, re.MULTILINE))
             self.assertGreater(len(names), 3)

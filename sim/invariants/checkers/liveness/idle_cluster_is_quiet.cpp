@@ -1,6 +1,6 @@
 // Checks that a cluster without faults and writes comes to rest.
 #include <algorithm>
-#include <array>
+#include <map>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -69,13 +69,15 @@ class IdleClusterIsQuiet final : public Invariant {
     if (std::exchange(disturbed_, disturbed) != disturbed) {
       done_.clear();
       copies_.clear();
+      repairs_.clear();
     }
     const NodeId node = event.source.node;
     if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact))
       return written->stored && written->cause == fact::WriteCause::repair &&
              done_.emplace(node, written->partition, written->origin).second;
     if (const auto* repaired = std::get_if<fact::RepairCompleted>(&event.fact))
-      return repaired->claims && done_.emplace(node, repaired->partition, RequestId()).second;
+      return repaired->claims && repairs_[{node, repaired->partition}]++ <=
+                                     aftermath().schedule->node.sync.mechanisms.size();
     if (const auto* installed = std::get_if<fact::SnapshotInstalled>(&event.fact))
       return copies_.emplace(node, installed->group).second;
     if (const auto* copy = std::get_if<fact::FullCopyBegun>(&event.fact))
@@ -123,9 +125,10 @@ class IdleClusterIsQuiet final : public Invariant {
   Duration watch_;
   MonotonicTime worked_{};
   MonotonicTime disturbed_{};
-  std::set<std::pair<NodeId, GroupId>> copies_;  // since then
-  std::set<std::tuple<NodeId, PartitionId, RequestId>>
-      done_;  // since then; no write for a whole repair
+  std::set<std::pair<NodeId, GroupId>> copies_;                // since then
+  std::set<std::tuple<NodeId, PartitionId, RequestId>> done_;  // likewise
+  // Each mechanism may repair a replica once, and so may a move.
+  std::map<std::pair<NodeId, PartitionId>, std::size_t> repairs_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<IdleClusterIsQuiet>(
