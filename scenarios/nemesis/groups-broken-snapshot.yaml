@@ -12,4 +12,4 @@ timeline:
   - { at: 5s, crash-at: { target: node-3, boundary: after-receive, message: InstallSnapshot, nth: { pick: 10..20 } }, for: 5s }
   - { at: 12s, crash: follower(key-1), for: 40s }
   - { after: 20s, write: key-1 }
-check: [majority-serves]
+check: [majority-serves, idle-cluster-is-quiet]

@@ -6,6 +6,6 @@ cluster: { nodes: 3, partitions: 4 }
 versions: hlc
 store: { snapshot-log: 4KiB }
 timeline:
-  - { workload: { keys: key-1..key-5, for: 15s, think: 100ms, value-size: 500B } }
+  - { workload: { keys: key-1..key-5, for: 30s, think: 200ms, value-size: 500B } }
   - { after: 1s, restart: random }
 check: [hybrid-clocks-advance, storage-is-bounded]

@@ -1,5 +1,6 @@
 // Checks that logs, hints, tombstones and files stay within what the settings and the data imply.
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <string>
@@ -73,7 +74,7 @@ class StorageIsBounded final : public Invariant {
     std::map<PartitionId, std::map<Key, Tombstone>> tombstones;
     MonotonicTime hint_ended{};
     MonotonicTime collected{};
-    std::uint64_t snapshot_bytes = 0;
+    std::array<std::uint64_t, 3> recent_bytes{};  // written between reviews, the latest first
     std::map<std::string, Excess> excesses;
   };
 
@@ -85,6 +86,7 @@ class StorageIsBounded final : public Invariant {
     if (const auto* written = std::get_if<fact::RecordWritten>(&what)) {
       if (!written->stored) return;
       record_bytes_ = std::max(record_bytes_, written->size_bytes);
+      node.recent_bytes[0] += written->size_bytes + kOverheadBytes / 4;
       if (written->cause == fact::WriteCause::collection) node.collected = event.at;
       auto& tombstones = node.tombstones[written->partition];
       tombstones.erase(written->key);
@@ -154,12 +156,11 @@ class StorageIsBounded final : public Invariant {
     const std::uint64_t threshold = std::max(options().store.snapshot_log_bytes,
                                              snapshot > kSmallSnapshotBytes ? snapshot : 0) +
                                     record;
-    // A copy of all data may arrive while a snapshot is being written, and stay in the log.
-    const std::string unsaved = "bytes in its store's log since its last snapshot";
-    if (std::exchange(nodes_[id].snapshot_bytes, snapshot) != snapshot)
-      nodes_[id].excesses.erase(unsaved);
-    limit(id, "store-log", unsaved, store_log, threshold);
-    limit(id, "store-log", "bytes in its store's log", store_log, threshold + data);
+    // The writes that arrive while a snapshot is being written stay in the log.
+    std::array<std::uint64_t, 3>& recent = nodes_[id].recent_bytes;
+    limit(id, "store-log", "bytes in its store's log", store_log,
+          threshold + 2 * (recent[0] + recent[1] + recent[2]));
+    if (recent[0] != 0) recent = {0, recent[0], recent[1]};
     // An entry of a primary's log counts as at least 8 bytes, and keeps the record that it
     // replaced.
     const std::uint64_t backlog = std::min(machines().backlog_bytes() / 8, kEntriesMax) +
