@@ -73,7 +73,16 @@ void MachineView::after_fact(MonotonicTime at, const FactSource& source, const F
   if (const auto* injected = std::get_if<fact::FaultInjected>(&fact)) {
     announced_ = *injected;
   } else if (!is_any<fact::MembersApplied>(fact)) {
-    disturbed_ = at;
+    // A host with a service time first works off what arrived while it was held up. Unless it is
+    // overloaded, that takes no longer than the wait.
+    const auto holds_up = [&fact](const fact::FaultInjected& each) {
+      const auto* const ended = std::get_if<fact::FaultEnded>(&fact);
+      return ended != nullptr && ended->label == each.label && each.traits.is_outage &&
+             !each.traits.ended_by_heal;
+    };
+    const bool has_backlog =
+        schedule_.host.service != Duration::zero() && std::ranges::any_of(in_force_, holds_up);
+    disturbed_ = std::max(disturbed_, has_backlog ? at + (at - disturbed_) : at);
   }
   if (const auto* ended = std::get_if<fact::FaultEnded>(&fact))
     std::erase_if(in_force_, [ended](const auto& each) { return each.label == ended->label; });
@@ -83,7 +92,7 @@ void MachineView::on_injected(const Step& /*step*/, const std::string& /*says*/,
                               const Injection& injection) {
   if (injection.touched == 0) return;
   core_.reset();
-  disturbed_ = kernel_.now();
+  disturbed_ = std::max(disturbed_, kernel_.now());
   const FaultTraits& traits = announced_.traits;
   is_rolled_back_ |= traits.rolls_back;
   // The shadow state already shows which processes such a fault has killed.

@@ -20,7 +20,8 @@ class LastingFaults(Case):
             self.passing(f"cluster: {{ partitions: 2 }}\n{nemesis}timeline: [{LOAD}]\n{SERVES}", "trials=6")
 
     def test_a_cluster_without_a_spare_node_gets_a_warning(self):
-        done = rejoin(*self.run_words("fuzz/partition-rejoin", ["cluster.replication=2", "nemesis.mode=outages"]), "-v")
+        nemesis = "nemesis: { mode: outages, lasting: 100%, faults: { crash: {} } }\n"
+        done = rejoin("validate", self.file(f"cluster: {{ replication: 2 }}\n{nemesis}timeline: [{LOAD}]\n{SERVES}"))
         self.assertIn("`nemesis.lasting` has no effect", done.stdout + done.stderr)
 
     def test_service_before_a_fault_proves_nothing(self):
@@ -40,6 +41,10 @@ class LastingFaults(Case):
 class CorrectSystems(Case):
     def test_heavy_loss_has_no_bound(self):
         self.assertEqual(self.broken(f"network: {{ loss: 30% }}\ntimeline: [{{ at: 1s, crash: node-3 }}, {LOAD}]\n{SERVES}"), set())
+
+    def test_a_slow_host_may_work_off_the_backlog_of_a_pause(self):
+        steps = "timeline: [{ at: 1s, crash: node-3 }, { pause: node-1, for: 20m }, { at: 21m, write: a }]\n"
+        self.assertEqual(self.broken(f"host: {{ service: 2ms }}\n{steps}{SERVES}"), set())
 
     def test_a_fence_may_wait_for_a_slow_copy(self):
         store = "versions: hlc\nsync: rejoin-sync\nread-fence: fence\nclient: { write: quorum, read: all }\n"
