@@ -42,6 +42,7 @@ class Coordinator final : public Component {
   void on_timer(TimerId timer) override;
   void on_io(const IoDone& done) override;
   void on_local(const LocalEvent& event) override;
+  void audit_state(const ArmedTimers& timers) const override;
   // Rejects a ClientRequest for which the queue had no room.
   void shed(Address client, ByteView body);
 

@@ -117,7 +117,6 @@ struct Coordinator::Impl {
   void replicate(Request& request);
   void on_durable();
   void answer_if_held(Request& request);
-  void audit_quorums(const Request& request);
   void follow_map();
   void on_refused(const RequestId& id);
   void start_read(Request& request);
@@ -137,6 +136,11 @@ struct Coordinator::Impl {
   void on_timeout(ClientId client);
   void answer(Request& request, ResultKind result);
   void answer_read(Request& request, const std::optional<Record>& found);
+
+  // ---- protocols/audit/coordinator.cpp ----
+  [[nodiscard]] bool has_audited_quorums(const Request& request) const;
+  void audit_read(const Request& request, const std::optional<Record>& found) const;
+  void audit_request(const Request& request, const ArmedTimers& timers) const;
 
   // ---- Read repair ----
   [[nodiscard]] bool repairs(const Request& request);

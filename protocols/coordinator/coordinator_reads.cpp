@@ -171,6 +171,7 @@ void Coordinator::Impl::on_timeout(ClientId client) {
 }
 
 void Coordinator::Impl::answer_read(Request& request, const std::optional<Record>& found) {
+  if (bus.is_audited()) audit_read(request, found);
   request.answered = true;
   env.disarm(TimerId(request.message.id.client.value));
   ClientReply reply;

@@ -61,9 +61,6 @@ void Coordinator::Impl::finish_read(Request& request, const std::optional<Record
     read.waiting = false;
     answer_read(request, found);
   }
-  bus.audit(read.waiting || !coordination.read_repair->blocking ||
-                coordination.read_repair->local || read.held.size() >= read.needed,
-            "a blocking read repair answers only with what enough owners hold");
   for (const ReplicaReadReply& each : std::exchange(request.digests, {})) compare_late(read, each);
   if (coordination.read_repair->background) ask_the_others(request, read);
   drop_if_done(id);

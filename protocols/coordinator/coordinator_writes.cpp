@@ -129,18 +129,6 @@ void Coordinator::Impl::follow_map() {
   }
 }
 
-// Stages 1 and 2 of rebalance.hpp.
-void Coordinator::Impl::audit_quorums(const Request& request) {
-  if (request.message.level == Consistency::local_quorum) return;
-  for (const NodeId absent : {request.move.from, request.move.to}) {
-    const auto holds = [&](NodeId owner) {
-      return owner != absent && contains(request.holders, owner);
-    };
-    bus.audit(std::cmp_greater_equal(std::ranges::count_if(request.owners, holds), request.needed),
-              "a write has a quorum of the old owners and of the new ones");
-  }
-}
-
 void Coordinator::Impl::answer_if_held(Request& request) {
   // Those that held it by an earlier attempt's map may be no owners any more.
   const auto is_held_without = [&](NodeId absent) {
@@ -154,7 +142,9 @@ void Coordinator::Impl::answer_if_held(Request& request) {
   if (request.answered || !is_held_without(request.move.to)) return;
   const bool is_joint = !request.move.from.is_none() && !MUTANT("rebalance-old-quorum");
   if (is_joint && !is_held_without(request.move.from)) return;
-  if (bus.is_audited()) audit_quorums(request);
+  if (bus.is_audited())
+    bus.audit(has_audited_quorums(request),
+              "a write has a quorum of the old owners and of the new ones");
   answer(request, ResultKind::ok);
 }
 

@@ -56,6 +56,7 @@ struct DetectorHost {
   std::function<void(NodeId member, fact::Health health, std::uint64_t version)> report;
   // An assertion that `limits.audit` checks, as in protocols/node/component.hpp.
   std::function<void(bool holds, const char* claim)> audit = [](bool, const char*) {};
+  bool is_audited = false;
 };
 
 class DetectorProtocol {
@@ -70,6 +71,8 @@ class DetectorProtocol {
   virtual void forget(NodeId node) = 0;
   // The leader will soon remove this member, which is down in its view.
   virtual void recheck(NodeId /*member*/) {}
+  // As in Component, with DetectorHost::audit.
+  virtual void audit_state(const ArmedTimers& /*timers*/) const {}
 };
 
 struct DetectorSpec {

@@ -58,6 +58,7 @@ class Membership final : public Component {
   void on_io(const IoDone& done) override;
   void on_refused(Address by, MessageKind kind) override;
   void on_local(const LocalEvent& event) override;
+  void audit_state(const ArmedTimers& timers) const override;
 
   // It is called before each attempt to join. It may be empty.
   void resolve_seeds_with(std::function<std::vector<Address>()> resolve) {
@@ -74,6 +75,10 @@ class Membership final : public Component {
   void on_departure_proposed(LogIndex index) { departure_proposed_ = index; }
 
  private:
+  struct Verdict {
+    MonotonicTime since{};
+    Incarnation incarnation;
+  };
   enum class Standing : std::uint8_t {
     reading,     // its identity from disk
     asking,      // the cluster, until it is told that it is a member
@@ -205,7 +210,7 @@ class Membership final : public Component {
   // ---- Of either kind of detector ----
   const DetectorSpec& detector_;
   std::unique_ptr<DetectorProtocol> protocol_;  // while this process is a member
-  std::map<NodeId, MonotonicTime> down_since_;
+  std::map<NodeId, Verdict> down_since_;
 
   std::optional<bool> published_ready_;
 };

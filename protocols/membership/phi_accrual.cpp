@@ -84,6 +84,7 @@ class PhiAccrual final : public DetectorProtocol {
 
   void on_timer(TimerId /*timer*/) override {
     const MonotonicTime now = host_.env.now();
+    const bool was_stalled = now - last_tick_ > host_.options.interval + kLocalPause;
     notice_stall();
     last_tick_ = now;
     arm();
@@ -93,6 +94,7 @@ class PhiAccrual final : public DetectorProtocol {
       if (node == host_.self) continue;
       Peer& peer = peer_of(member);
       if (!peer.is_down && now >= excused_until_ && is_overdue(peer)) {
+        host_.audit(!was_stalled, "a member that was stalled itself convicts nobody");
         peer.is_down = true;
         host_.report(node, fact::Health::down, peer.beat.version);
       }
@@ -194,6 +196,8 @@ class PhiAccrual final : public DetectorProtocol {
     // An outage says nothing about the usual gaps. Cassandra leaves out all above two intervals.
     const bool is_usual = is_normal_ ? !peer.is_down : gap <= 2 * host_.options.interval;
     if (is_usual && peer.beat.version != 0 && host_.env.now() >= backlog_until_) {
+      host_.audit(!peer.is_down || gap <= 2 * host_.options.interval,
+                  "an outage is no sample of the usual gaps");
       peer.gaps.add(gap, window_size_);
     }
     peer.beat.version = version;

@@ -32,7 +32,8 @@ void Membership::start_protocol() {
                      .incarnation = incarnation,
                      .report = [this](NodeId node, fact::Health health,
                                       std::uint64_t version) { on_health(node, health, version); },
-                     .audit = [this](bool holds, const char* claim) { bus_.audit(holds, claim); }},
+                     .audit = [this](bool holds, const char* claim) { bus_.audit(holds, claim); },
+                     .is_audited = bus_.is_audited()},
                     with_defaults(options_.detector_params, detector_.params));
   protocol_->start();
 }
@@ -54,8 +55,9 @@ void Membership::on_health(NodeId node, fact::Health health, std::uint64_t versi
 }
 
 void Membership::set_down(NodeId node, bool is_down) {
+  const Verdict verdict{env_.now(), cluster_.state().highest_incarnation(node)};
   const bool is_news =
-      is_down ? down_since_.emplace(node, env_.now()).second : down_since_.erase(node) != 0;
+      is_down ? down_since_.emplace(node, verdict).second : down_since_.erase(node) != 0;
   if (is_news) bus_.post(local::MemberDown{.node = node, .is_down = is_down});
 }
 
@@ -68,7 +70,10 @@ void Membership::remove_suspects() {
   if (options_.remove_after == kNoLimit) return;
   const MonotonicTime now = env_.now();
   MonotonicTime next = kForever;
-  for (const auto& [node, since] : down_since_) {
+  for (const auto& [node, verdict] : down_since_) {
+    // One event can apply a removal and a new admission, before this component hears of either.
+    const auto [since, incarnation] = verdict;
+    if (cluster_.state().is_over(node, incarnation)) continue;
     // Out of the configuration: its removal is in the log already.
     if (consensus_.configuration(kClusterGroup).find(node) == nullptr) continue;
     // A verdict from before the election may be the result of this node's own isolation.

@@ -31,6 +31,9 @@
 
 namespace rejoin {
 
+class ArmedTimers;  // protocols/audit/timers.hpp
+class NodeAudit;    // protocols/audit/node_audit.hpp
+
 namespace local {
 
 // The membership component knows who this process is; Raft may run.
@@ -132,6 +135,8 @@ class NodeBus {
   virtual void publish(const Fact& fact) = 0;
   // Null if repairs have no rate limit.
   [[nodiscard]] virtual Throttle* throttle() const { return nullptr; }
+  // Null unless the run is audited.
+  [[nodiscard]] virtual NodeAudit* node_audit() const { return nullptr; }
   [[nodiscard]] Commons& commons() const { return *commons_; }
 
   void probe(ProbeSet probes) { instruments_.count(probes); }
@@ -234,6 +239,8 @@ class Component {
   // See Process::on_refused.
   virtual void on_refused(Address /*by*/, MessageKind /*kind*/) {}
   virtual void on_local(const LocalEvent& event) = 0;
+  // Asserts its invariants with NodeBus::audit. An audited run calls it between events.
+  virtual void audit_state(const ArmedTimers& /*timers*/) const {}
 };
 
 }  // namespace rejoin

@@ -9,6 +9,7 @@
 
 #include "model/check.hpp"
 #include "model/operator.hpp"
+#include "protocols/audit/node_audit.hpp"
 #include "protocols/client/messages.hpp"
 #include "protocols/coordinator/coordinator.hpp"
 #include "protocols/membership/cluster_state.hpp"
@@ -49,15 +50,21 @@ class Bus final : public NodeBus {
     }
     events_.push_back(std::move(event));
   }
-  void publish(const Fact& fact) override { observer_.on_fact(source_, fact); }
+  void publish(const Fact& fact) override {
+    if (auditor != nullptr) auditor->on_fact(fact);
+    observer_.on_fact(source_, fact);
+  }
 
   // Delivers what was posted, and what that posts, to every component in order.
-  void drain(const std::vector<Component*>& components) {
-    if (!events_.empty()) deliver_all(components);
+  void drain(const std::vector<Component*>& components, const Component* handler = nullptr) {
+    if (!events_.empty()) return deliver_all(components);
+    if (auditor != nullptr && handler != nullptr) auditor->check(*handler);
   }
 
   [[nodiscard]] Throttle* throttle() const override { return limiter.get(); }
+  [[nodiscard]] NodeAudit* node_audit() const override { return auditor.get(); }
 
+  std::unique_ptr<NodeAudit> auditor;
   std::unique_ptr<Throttle> limiter;
   std::unique_ptr<ClusterFence> fence;  // null if there is only ever one cluster
 
@@ -69,6 +76,8 @@ class Bus final : public NodeBus {
       for (Component* component : components) component->on_local(event);
     }
     events_.clear();
+    if (auditor == nullptr) return;
+    for (const Component* component : components) auditor->check(*component);
   }
 
   Observer& observer_;
@@ -93,7 +102,7 @@ struct Node::Impl {
   Impl(Env& machine, Observer& observer, const NodeConfig& config)
       : bus(observer, config),
         wire(machine, config.reads),
-        env(config.reads == kFirstFormat && config.first_cluster.is_none() &&
+        env(config.reads == kFirstFormat && config.first_cluster.is_none() && !bus.is_audited() &&
                     config.options.sync.throttle_bytes_per_s == 0
                 ? machine
                 : wire),
@@ -115,6 +124,11 @@ struct Node::Impl {
         decommission({config.node, env, bus, cluster, raft, membership, partitioning,
                       coordination.is_copying, coordination.roles}) {
     membership.resolve_seeds_with(config.resolve_seeds);
+    if (bus.is_audited()) {
+      bus.auditor = std::make_unique<NodeAudit>(
+          NodeAudit::Parts{config.node, bus, cluster, store, gate, coordination});
+      wire.set_audit(*bus.auditor);
+    }
     if (!config.first_cluster.is_none()) {
       bus.fence =
           std::make_unique<ClusterFence>(config.first_cluster, env, bus, membership, cluster);
@@ -235,10 +249,13 @@ void Node::on_message(Address from, ByteView bytes) {
     if (!frame) return;
   }
   Component* const component = frame ? impl_->find(frame->kind.channel()) : nullptr;
+  NodeAudit* const audit = component != nullptr ? impl_->bus.auditor.get() : nullptr;
+  if (audit != nullptr) audit->on_receiving(from, *frame);
   if (component == nullptr || !component->on_message(from, frame->kind, frame->body)) {
     impl_->take_or_reject(from, bytes, frame);
   }
-  impl_->bus.drain(impl_->components);
+  if (audit != nullptr) audit->on_received(*frame);
+  impl_->bus.drain(impl_->components, component);
 }
 
 void Node::on_timer(TimerId timer) {
@@ -247,12 +264,14 @@ void Node::on_timer(TimerId timer) {
     impl_->early_signals.insert(timer);
     return;
   }
+  if (impl_->bus.auditor != nullptr) impl_->bus.auditor->on_disarmed(timer);
   if (timer == Throttle::kTimer) {
     impl_->bus.limiter->on_timer();
-  } else {
-    impl_->owner_of(timer.value).on_timer(TimerId(timer.value & kIdMask));
+    return impl_->bus.drain(impl_->components);
   }
-  impl_->bus.drain(impl_->components);
+  Component& owner = impl_->owner_of(timer.value);
+  owner.on_timer(TimerId(timer.value & kIdMask));
+  impl_->bus.drain(impl_->components, &owner);
 }
 
 void Node::on_io(const IoDone& done) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/audit/node_audit.hpp"
 #include "protocols/node/cluster_fence.hpp"
 #include "protocols/node/throttle.hpp"
 
@@ -28,6 +29,7 @@ void WireEnv::learn(Address peer, WireFormat reads) {
 }
 
 void WireEnv::send(Address to, Transport transport, ByteView frame, const Tag& tag) {
+  if (audit_ != nullptr) audit_->on_sent(to, tag.kind, frame);
   if (throttle_ != nullptr && tag.purpose == Purpose::repair)
     throttle_->on_send(to, size_of(frame));
   if (fence_ != nullptr) {
@@ -39,6 +41,26 @@ void WireEnv::send(Address to, Transport transport, ByteView frame, const Tag& t
   WireFormat format = peer == peers_.end() ? kFirstFormat : std::min(peer->second, reads_);
   if (MUTANT("wire-eager")) format = reads_;
   machine_.send(to, transport, reframe(frame, format, reads_), tag);
+}
+
+void WireEnv::arm(TimerId timer, MonotonicTime deadline) {
+  if (audit_ != nullptr) audit_->on_armed(timer, deadline);
+  machine_.arm(timer, deadline);
+}
+
+void WireEnv::disarm(TimerId timer) {
+  if (audit_ != nullptr) audit_->on_disarmed(timer);
+  machine_.disarm(timer);
+}
+
+void WireEnv::halt(std::string_view reason) {
+  if (audit_ != nullptr) audit_->on_halted();
+  machine_.halt(reason);
+}
+
+void WireEnv::halt_with(HaltCode code, std::string_view reason) {
+  if (audit_ != nullptr) audit_->on_halted();
+  machine_.halt_with(code, reason);
 }
 
 }  // namespace rejoin

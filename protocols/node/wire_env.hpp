@@ -18,6 +18,7 @@
 namespace rejoin {
 
 class ClusterFence;
+class NodeAudit;
 class Throttle;
 
 // The answer to a frame that is too new. Like any frame, it shows which formats its sender reads.
@@ -44,6 +45,7 @@ class WireEnv final : public Env {
   // Every frame that is sent from now on passes it.
   void set_fence(ClusterFence& fence) { fence_ = &fence; }
   void set_throttle(Throttle& throttle) { throttle_ = &throttle; }
+  void set_audit(NodeAudit& audit) { audit_ = &audit; }
   // For bytes that did not decode. After a downgrade, their sender may hear nothing else from here.
   void reject_if_too_new(Address from, ByteView bytes);
 
@@ -52,8 +54,8 @@ class WireEnv final : public Env {
   [[nodiscard]] MonotonicTime now() const override { return machine_.now(); }
   [[nodiscard]] WallTime wall_now() const override { return machine_.wall_now(); }
   [[nodiscard]] Address self() const override { return machine_.self(); }
-  void arm(TimerId timer, MonotonicTime deadline) override { machine_.arm(timer, deadline); }
-  void disarm(TimerId timer) override { machine_.disarm(timer); }
+  void arm(TimerId timer, MonotonicTime deadline) override;
+  void disarm(TimerId timer) override;
   void append(std::string_view file, ByteView data) override { machine_.append(file, data); }
   void sync(std::string_view file, IoToken token) override { machine_.sync(file, token); }
   void read(std::string_view file, IoToken token) override { machine_.read(file, token); }
@@ -65,10 +67,8 @@ class WireEnv final : public Env {
                                      std::uint64_t attempt) override {
     return machine_.random(label, what, attempt);
   }
-  void halt(std::string_view reason) override { machine_.halt(reason); }
-  void halt_with(HaltCode code, std::string_view reason) override {
-    machine_.halt_with(code, reason);
-  }
+  void halt(std::string_view reason) override;
+  void halt_with(HaltCode code, std::string_view reason) override;
 
  private:
   void learn(Address peer, WireFormat reads);
@@ -76,6 +76,7 @@ class WireEnv final : public Env {
   Env& machine_;
   WireFormat reads_;
   ClusterFence* fence_ = nullptr;
+  NodeAudit* audit_ = nullptr;
   Throttle* throttle_ = nullptr;
   std::map<Address, WireFormat> peers_;  // those that have shown to read more than the first
 };

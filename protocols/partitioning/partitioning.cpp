@@ -239,18 +239,20 @@ void Partitioning::take_step(const std::vector<NodeId>& members) {
     target_ = std::move(wanted).value_or(heading);
   }
   const bool replicas_vote = roles_ != nullptr && roles_->vote;
-  const RebalanceStep step =
-      next_step({.map = map,
-                 .target = *target_,
-                 .members = members,
-                 .down = down_,
-                 .progress = progress_,
-                 .layout = layout_,
-                 .options = options_,
-                 .departed = departed_nodes(cluster_.state()),
-                 .stalled = review_stalls(),
-                 .has_leaders = replicas_vote || (roles_ != nullptr && roles_->lacks_primary),
-                 .replicas_vote = replicas_vote});
+  const RebalanceInput input{
+      .map = map,
+      .target = *target_,
+      .members = members,
+      .down = down_,
+      .progress = progress_,
+      .layout = layout_,
+      .options = options_,
+      .departed = departed_nodes(cluster_.state()),
+      .stalled = review_stalls(),
+      .has_leaders = replicas_vote || (roles_ != nullptr && roles_->lacks_primary),
+      .replicas_vote = replicas_vote};
+  const RebalanceStep step = next_step(input);
+  if (bus_.is_audited()) audit_step(bus_, input, step.map ? *step.map : map);
   if (step.stranded) {
     refuse(to_name(*step.stranded) + " cannot move until more of its owners have rejoined",
            members);

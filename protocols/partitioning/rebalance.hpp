@@ -54,6 +54,8 @@ struct RebalanceStep {
 };
 
 [[nodiscard]] RebalanceStep next_step(const RebalanceInput& input);
+// `next` is the map of that step, or the same map if there is nothing to do.
+void audit_step(NodeBus& bus, const RebalanceInput& in, const PartitionMap& next);
 
 // The owners as they will be when all moves of the map are done.
 [[nodiscard]] PartitionMap with_moves_done(const PartitionMap& map);

@@ -229,8 +229,6 @@ class Core {
   [[nodiscard]] bool is_voter() const;
   [[nodiscard]] bool is_caught_up() const { return caught_up_; }
   [[nodiscard]] bool is_quiescent() const { return quiescent_; }
-  // The first rule of timing or flow control that the state breaks, as a claim. Null if none.
-  [[nodiscard]] const char* broken_rule() const;
   [[nodiscard]] bool is_transferring() const { return !transfer_to_.is_none(); }
   // Why a change of the configuration would be rejected now.
   [[nodiscard]] std::optional<Refusal> refuse_change() const;
@@ -242,6 +240,8 @@ class Core {
   [[nodiscard]] bool is_current(NodeId node) const;
 
  private:
+  friend class StepAudit;
+
   struct LoggedConfiguration {
     LogIndex index;
     Configuration value;

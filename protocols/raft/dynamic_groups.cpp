@@ -48,6 +48,7 @@ bool Raft::make_dynamic_core(GroupId id, Group& group, GroupLog log) {
   options.voters_max = UINT32_MAX;
   group.core = std::make_unique<Core>(id, options, *std::move(restored), env_.now());
   group.core->make_dynamic(links_, dynamic_);
+  if (bus_.is_audited()) group.steps = std::make_unique<StepAudit>(*group.core, bus_);
   return true;
 }
 
@@ -97,6 +98,9 @@ void Raft::remove_group(GroupId id) {
 Stamp Raft::begin_read(GroupId id) {
   Group& g = group(id);
   const Stamp stamp = g.core->begin_read(env_.now());
+  bus_.audit(g.core->has_lease() ||
+                 std::cmp_greater_equal(stamp.value, env_.now().time_since_epoch().count()),
+             "a read without a lease waits for a heartbeat that is sent after it");
   if (bus_.is_audited() && stamp <= g.core->confirmed())
     bus_.publish(fact::LeaseHeld{id, g.core->term()});
   drain(id, g);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "protocols/audit/timers.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/node/sending.hpp"
 #include "protocols/raft/file_names.hpp"
@@ -142,6 +143,7 @@ bool Raft::recover_group(GroupId id, Group& group, GroupLog log) {
   group.applied = restored->snapshot.index;
   group.core =
       std::make_unique<Core>(id, options_, std::move(*restored), env_.now(), &bus_.commons());
+  if (bus_.is_audited()) group.steps = std::make_unique<StepAudit>(*group.core, bus_);
   report_recovered(*group.core);
   return true;
 }
@@ -201,6 +203,7 @@ bool Raft::deliver(Address from, GroupId id, const M& message) {
     from = Address(header.from.node.value);
   }
   const bool taken = to->core->on_message(env_.now(), from, message);
+  if (taken && to->steps != nullptr) to->steps->on_message(message);
   drain(id, *to);
   return taken;
 }
@@ -550,6 +553,12 @@ void Raft::arm_timer() {
   if (next == kForever || (armed_ && *armed_ <= next)) return;
   armed_ = next;
   env_.arm(TimerId(id_of(kNoGroup, Id::wake)), next);
+}
+
+void Raft::audit_state(const ArmedTimers& timers) const {
+  bus_.audit(!armed_ || timers.fires_by(TimerId(id_of(kNoGroup, Id::wake)), *armed_),
+             "Raft's timer is armed");
+  bus_.audit(unwritten_.empty() || !log_.idle(), "records are written as soon as the log is free");
 }
 
 // ---- Consensus -------------------------------------------------------------------------------

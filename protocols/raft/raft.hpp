@@ -30,6 +30,7 @@
 
 #include "model/env.hpp"
 #include "model/options.hpp"
+#include "protocols/audit/raft_steps.hpp"
 #include "protocols/log/durable_queue.hpp"
 #include "protocols/node/component.hpp"
 #include "protocols/node/storage_use.hpp"
@@ -88,6 +89,7 @@ class Raft final : public Component, public Consensus {
   void on_timer(TimerId timer) override;
   void on_io(const IoDone& done) override;
   void on_local(const LocalEvent& event) override;
+  void audit_state(const ArmedTimers& timers) const override;
 
   // ---- Consensus: of a group that was added. Nothing but defaults before the files were read ----
   [[nodiscard]] bool leads(GroupId group) const override;
@@ -113,8 +115,9 @@ class Raft final : public Component, public Consensus {
   };
   struct Group {
     StateMachine* machine = nullptr;
-    std::unique_ptr<Core> core;  // null until the files were read
-    Bytes snapshot_file;         // until then
+    std::unique_ptr<Core> core;        // null until the files were read
+    Bytes snapshot_file;               // until then
+    std::unique_ptr<StepAudit> steps;  // of that core, in an audited run
     LogIndex applied;
     PersistSeq handed;   // the last record that the core has handed over
     PersistSeq written;  // the last one of the sync or rewrite under way

@@ -204,6 +204,8 @@ struct Store::Impl {
     if (!snapshot_due) return;
     snapshot_due = false;
     if (MUTANT("store-one-snapshot") && std::exchange(has_taken_snapshot, true)) return;
+    bus.audit(journal.log_bytes() >= options.snapshot_log_bytes,
+              "a snapshot is taken only after `store.snapshot-log`");
     Writer image;
     const auto add = [&image](const LogEntry& entry) {
       wal::write_frame(image, wal::FileKind::snapshot, image.size(), entry);

@@ -227,8 +227,6 @@ void RepairQueue::start(Wanted wanted) {
   context_.bus.publish(
       fact::RepairStarted{partition, repair.next, request.mechanism, request.claims});
   Repair& active = active_.emplace(partition, std::move(repair)).first->second;
-  context_.bus.audit(active_.size() <= context_.options.fetches_in_flight,
-                     "concurrent repairs are bounded");
   if (active.next.empty()) return settle(active);
   ask(active);
 }

@@ -90,6 +90,8 @@ class RepairQueue final : public SourceListener {
   void on_records(std::uint64_t repair, std::vector<Record> records) override;
   void on_copied(std::uint64_t repair, NodeId source, Outcome outcome) override;
 
+  void audit(const ArmedTimers& timers) const;
+
  private:
   struct Wanted {
     RepairRequest request;
@@ -110,14 +112,14 @@ class RepairQueue final : public SourceListener {
     std::vector<NodeId> next;     // to be asked, in order
     std::vector<NodeId> refused;  // asked in this round and to be asked again in the next
     std::vector<Freshness> fresh;
-    std::size_t in_flight = 0;   // questions
+    std::size_t in_flight = 0;      // questions
     std::vector<NodeId> pushed_to;  // in an audit
     std::vector<NodeId> copied;     // whole
-    std::vector<Record> buffer;  // of a request to wipe: what the sources answered
-    std::size_t target = 0;      // sources to copy: complete at once when reached
-    std::size_t least = 0;       // complete with these when there is nobody left to ask
-    std::size_t needed = 0;      // short with fewer, however few can be asked
-    std::size_t to_hear = 0;     // answers still needed for invariant 8, whole or not
+    std::vector<Record> buffer;     // of a request to wipe: what the sources answered
+    std::size_t target = 0;         // sources to copy: complete at once when reached
+    std::size_t least = 0;          // complete with these when there is nobody left to ask
+    std::size_t needed = 0;         // short with fewer, however few can be asked
+    std::size_t to_hear = 0;        // answers still needed for invariant 8, whole or not
     bool any_incomplete = false;
     std::uint64_t joins = 0;   // of members, before it began
     bool is_short = false;     // all that could be asked have answered, too few of them whole

@@ -242,6 +242,7 @@ class SyncManager final : public Component {
   void on_timer(TimerId timer) override;
   void on_io(const IoDone& done) override;
   void on_local(const LocalEvent& event) override;
+  void audit_state(const ArmedTimers& timers) const override;
 
  private:
   bool send_frame(NodeId to, MessageKind kind, Bytes frame);

@@ -44,7 +44,7 @@ features:
   # Most seeds get settings that guarantee durability, and faults that those tolerate.
   aim:
     repair:
-      weight: 41
+      weight: 37
       with:
         replicate: quorum
         sync: [delta-log, digest-list, merkle, range, rateless-iblt, rejoin-sync, versioned-merge]
@@ -86,6 +86,11 @@ features:
         parameters.on-return: false
         parameters.direction: [pull, push]
         parameters.mode: wipe
+    # No pass hides a write that hints or read repair have missed.
+    foreground:
+      weight: 7
+      with: { replicate: quorum, sync: [hinted-handoff, hinted-handoff, read-repair], client.write: quorum, client.read: [quorum, quorum, one] }
+      without: { preset: any, versions: none, cluster.nodes: [1, 2], cluster.replication: 1, store.fsync: 1s, parameters.period: any }
     consensus:
       weight: 15
       with: { replicate: raft, conflict: natural }
@@ -198,6 +203,9 @@ features:
     large: { timeline.load.workload.keys: key-1..key-100, timeline.load.workload.value-size: 100B..4KiB }
     # No overwrite hides a lost write.
     write-once: { timeline.load.workload.keys: key-1..key-500 }
+    # Requests queue up behind each other, and followers never reach the end of the log.
+    burst:
+      timeline.direct: { at: { pick: 5s..35s }, background: true, workload: { keys: key-1..key-20, for: 2s, clients: 3, think: 1ms..10ms, mix: { read: 30%, write: 60%, delete: 10% } } }
     # No later write brings a lagging replica up to date.
     read-only-phase:
       timeline.load.workload.for: { pick: 5s..25s }
@@ -285,6 +293,9 @@ features:
       timeline.grow: { at: { pick: 20s..40s }, crash: node-1, may-miss: true, if-tolerated: true }
       timeline.tidy: { after: { pick: 1s..10s }, promote: node-2, may-miss: true }
       limits.must-recover: none
+    order-repair:
+      without: { replicate: [primary, raft] }
+      timeline.grow: { at: { pick: 4s..40s }, repair: nodes, may-miss: true }
     upgrade: { nemesis.faults.upgrade: { every: 3s..10s } }
   ending:
     recovery: { weight: 13 }
@@ -324,6 +335,7 @@ knobs:
   raft.check-quorum: [false]
   raft.learners: [false]
   raft.entries-per-append: [1]
+  raft.appends-in-flight: [1, 2]
   raft.bytes-in-flight: [256B]
   raft.uncommitted-bytes: [64B]
   raft.append-backoff: [10ms]
@@ -337,6 +349,8 @@ knobs:
     after-repair: { tombstones: { rule: after-repair, repair-delay: 16s } }
     early-all-ack: { tombstones: { rule: all-ack, ack-delay: 1s } }
     early-after-repair: { tombstones: { rule: after-repair, repair-delay: 1s } }
+  hints:
+    short-window: { with: { sync: hinted-handoff }, sync.hinted-handoff.window: 5s }
   coordinator.sloppy: [true]
   coordinator.digests: [true]
   fetch.in-flight: [1]
@@ -364,5 +378,13 @@ knobs:
     push-pull: [3s]
     min-in-sync: [2]
     lag: [3s]
+    lag-bytes: [500B]
+    buffer: [2KiB]
+    copy-delay: [1s]
+    jitter: [500ms]
+    concurrency: [3]
+    rebuild: [5s]
+    lifetime: [20s]
+    retry: [2s]
     poll: [500ms, 5s]
     node-timeout: [1s]

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "model/mutant.hpp"
+#include "protocols/audit/timers.hpp"
 #include "protocols/node/dispatch.hpp"
 
 namespace rejoin::membership::swim {
@@ -85,6 +86,27 @@ class Swim final : public DetectorProtocol {
   void recheck(NodeId node) override {
     if (const Member* const member = host_.cluster.find(node))
       send_view(member->address, ++number_, false);
+  }
+
+  void audit_state(const ArmedTimers& timers) const override {
+    view_.audit();
+    const auto is_due = [&](TimerId timer, Duration within) {
+      return within == Duration::zero() || timers.fires_by(timer, env_.now() + within);
+    };
+    const Duration interval = host_.options.interval;
+    host_.audit(is_due(kPeriodTimer, interval) && is_due(kReconnectTimer, options_.reconnect) &&
+                    (options_.push_pull == Duration::zero() || timers.fires_by(kPushPullTimer)),
+                "SWIM's periodic tasks keep running");
+    host_.audit(!probe_ || is_due(kProbeTimer,
+                                  interval * (options_.lifeguard ? options_.awareness_max : 1)),
+                "a probe ends within `awareness-max` intervals");
+    host_.audit(relays_.empty() || is_due(kRelayTimer, host_.options.timeout),
+                "an indirect probe has a timeout");
+    host_.audit(!view_.has_gossip() || options_.gossip_nodes == 0 ||
+                    is_due(kGossipTimer, options_.gossip_interval),
+                "a rumor is gossiped in the next round");
+    const std::optional<MonotonicTime> expiry = view_.next_expiry();
+    host_.audit(!expiry || timers.fires_by(kSuspicionTimer, *expiry), "a suspicion ends on time");
   }
 
  private:
@@ -278,7 +300,10 @@ class Swim final : public DetectorProtocol {
   }
 
   void hear(const Rumor& rumor) {
+    const View::Belief before =
+        host_.is_audited ? view_.belief_about(rumor.member.node) : View::Belief{};
     if (view_.apply(rumor)) change_awareness(1);
+    if (host_.is_audited) view_.audit_rumor(rumor, before);
     has_news_ = has_news_ || rumor.health == fact::Health::suspect;
   }
 
@@ -328,7 +353,9 @@ class Swim final : public DetectorProtocol {
       if (rumor.health == fact::Health::down) rumor.health = fact::Health::suspect;
       rumor.accuser = self_.node;
     }
+    const std::size_t down = view_.down().size();
     if (!receive(message)) return false;
+    host_.audit(view_.down().size() <= down, "the view of another member convicts nobody");
     if (!message.is_reply) send_view(from, message.number, true);
     return true;
   }

@@ -87,8 +87,6 @@ void View::adopt(const Rumor& rumor, Entry& entry) {
   host_.audit(
       std::pair(rumor.version, rumor.health) > std::pair(entry.rumor.version, entry.rumor.health),
       "a rumor overrides only a lower version, or better health at its own");
-  host_.audit(is_member(host_.cluster, rumor.member) || rumor.member.node == host_.self,
-              "a view holds rumors only about members");
   const bool has_changed = entry.rumor.health != rumor.health;
   entry = {.rumor = rumor, .since = host_.env.now()};
   if (rumor.health == Health::suspect) {

@@ -58,6 +58,19 @@ class View {
   // For one datagram, those sent least often first.
   [[nodiscard]] std::vector<Rumor> take_gossip();
 
+  // For audits (protocols/audit/swim.cpp).
+  struct Belief {
+    std::uint64_t version = 0;
+    fact::Health health{};
+    MonotonicTime since{};
+    std::size_t accusers = 0;
+    std::optional<std::int64_t> times_sent{};  // of the rumor that is queued
+    friend bool operator==(const Belief&, const Belief&) = default;
+  };
+  [[nodiscard]] Belief belief_about(NodeId node) const;
+  void audit_rumor(const Rumor& rumor, const Belief& before) const;
+  void audit() const;
+
  private:
   struct Entry {
     Rumor rumor{};

@@ -56,6 +56,16 @@ struct Context {
     }
     return false;
   }
+  // Positions leave in the order of their purposes. An older one of the same event must not follow
+  // the new one, because the primary would take it for the latest and send entries again.
+  void drop_overtaken_position(NodeId to, Purpose purpose, PartitionId partition) {
+    for (auto at = positions.upper_bound({to, purpose});
+         at != positions.end() && at->first.first == to;) {
+      std::erase_if(at->second,
+                    [partition](const Position& each) { return each.partition == partition; });
+      at = at->second.empty() ? positions.erase(at) : std::next(at);
+    }
+  }
   // The result refers to this context.
   [[nodiscard]] ReplicaRoles roles() const {
     const auto lacks_primary = [this](PartitionId partition) {

@@ -1,4 +1,5 @@
 #include "protocols/replication/primary/controller.hpp"
+#include "protocols/audit/primary.hpp"
 #include "protocols/membership/departure.hpp"
 
 #include <algorithm>
@@ -7,26 +8,6 @@
 namespace rejoin::replication::primary {
 
 namespace {
-
-void audit_decision(Context& context, const Leadership& before, const Leadership& next,
-                    bool is_promotion) {
-  const Settings& settings = context.settings;
-  context.bus.audit(next.primary == before.primary || next.epoch > before.epoch,
-                    "another process leads only in a new epoch");
-  context.bus.audit(next.eligible.empty() || next.in_sync.size() < settings.min_in_sync,
-                    "replicas are eligible only while the watermark stands still");
-  if (!settings.eligible || settings.acks != Acks::in_sync || settings.unclean || is_promotion ||
-      settings.failover == Failover::none || next.in_sync.size() >= settings.min_in_sync)
-    return;
-  // KIP-966: the watermark stands still now, so these replicas stay complete.
-  for (const Holder& each : before.in_sync) {
-    const auto process = context.registered.find(each.node);
-    if (process == context.registered.end() || process->second != each) continue;
-    context.bus.audit(find_holder(next.in_sync, each.node) != nullptr ||
-                          find_holder(next.eligible, each.node) != nullptr,
-                      "a replica stays eligible if too few remain in sync");
-  }
-}
 
 // How long the first controller waits for all owners of a partition to register.
 constexpr Duration kFoundersWait = 1s;
@@ -115,17 +96,17 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
   };
   std::erase_if(before.eligible, has_left);
   if (context_.settings.acks != Acks::majority) std::erase_if(before.in_sync, has_left);
-  const Leadership next =
-      decide(before, {.settings = context_.settings,
-                      .owners = owners,
-                      .registered = context_.registered,
-                      .live = live,
-                      .ballots = ballots_[partition],
-                      .change = is_asked ? &change->second : nullptr,
-                      .is_patient = elected_ > context_.env.now() - kFoundersWait,
-                      .leaving = departing_members(cluster)});
+  const Situation situation{.settings = context_.settings,
+                            .owners = owners,
+                            .registered = context_.registered,
+                            .live = live,
+                            .ballots = ballots_[partition],
+                            .change = is_asked ? &change->second : nullptr,
+                            .is_patient = elected_ > context_.env.now() - kFoundersWait,
+                            .leaving = departing_members(cluster)};
+  const Leadership next = decide(before, situation);
   if (context_.bus.is_audited())
-    audit_decision(context_, before, next, is_asked && change->second.is_promotion());
+    audit_decision(context_.bus, {known.version, before}, situation, next);
   // A new version answers the primary, even if nothing else has changed.
   if (is_asked || next != known.state) out.writes[partition.value] = {known.version, encode(next)};
 }

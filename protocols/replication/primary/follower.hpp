@@ -35,6 +35,8 @@ class Follower {
   // `is_heard`: the primary's node has answered lately.
   void on_tick(const Input& in, bool is_heard);
   void on_batch(const Input& in, const Batch& batch);
+  // After on_batch, and before its output is applied.
+  void audit_batch(NodeBus& bus, const Batch& batch) const;
 
   [[nodiscard]] State state() const { return state_; }
   // None during an election.

@@ -261,10 +261,6 @@ void Leader::propose(const Input& in) {
     if (!next.is_none() && is_current(next)) named_ = next;
     std::optional<Holders> set = named_.is_none() ? wanted_set(in) : in.known.state.in_sync;
     if (!set) return;
-    for (const Holder& each : *set) {
-      if (find_holder(in.known.state.in_sync, each.node) == nullptr)
-        seat_.output.joining.push_back(each.node);
-    }
     if (!named_.is_none()) seat_.output.probes.add("primary: successor named");
     // If the successor has left the set, a new epoch of its own lets this primary write again.
     const bool is_gone = !named_.is_none() && find_holder(*set, named_) == nullptr;

@@ -46,9 +46,10 @@ class Leader {
 
   // Up to where the node is known to have the log durably.
   [[nodiscard]] Offset end_of(NodeId node) const;
-  [[nodiscard]] Offset epoch_start() const { return epoch_start_; }
 
  private:
+  friend class LeaderAudit;
+
   // What has to change before a primary at rest needs another review.
   struct Rest {
     std::uint64_t version = 0;

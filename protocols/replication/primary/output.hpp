@@ -50,7 +50,6 @@ struct Output {
   std::vector<Addressed<Batch>> batches{};
   std::optional<Addressed<Position>> position{};  // to no node: a ballot for the controller
   std::optional<Change> change{};
-  std::vector<NodeId> joining{};  // the replicas that `change` adds, unless it is a repetition
   std::vector<NodeId> permits_wanted{};
   ProbeSet probes{};
   std::optional<Offset> keep{};  // `commit` must not drop the entries from here on

@@ -44,6 +44,8 @@ class Progress {
   [[nodiscard]] std::optional<Offset> buffered_from(const Input& in) const;
 
  private:
+  friend class LeaderAudit;
+
   using CopyReason = fact::FullCopyBegun::Reason;
 
   void enter(State state, std::uint64_t next);

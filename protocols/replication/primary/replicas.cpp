@@ -7,6 +7,7 @@
 
 #include "model/hash.hpp"
 #include "model/operator.hpp"
+#include "protocols/audit/primary.hpp"
 #include "protocols/membership/departure.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/replication/primary/controller.hpp"
@@ -99,6 +100,8 @@ class Replicas final : public Component, public RequestHandler {
         replica.is_cleanup_due = false;
       if (replica.leader) {
         review(p);
+        if (context_.bus.is_audited())
+          LeaderAudit(context_.bus, *replica.leader, input(p)).check_tick();
         if (context_.settings.poll > kTick) prompt_followers(p, *replica.leader);
       } else if (replica.follower) {
         replica.follower->on_tick(input(p), is_heard(replica.follower->primary()));
@@ -310,42 +313,21 @@ class Replicas final : public Component, public RequestHandler {
     carry_out(partition);
   }
 
-  // Unlike `in-sync-replicas-complete`, this also covers entries that no client was told of.
-  void audit_leader(PartitionId partition, const Output& out) {
-    if (context_.settings.acks != Acks::in_sync) return;
-    if (!out.commit && !out.change) return;
-    Replica& replica = replicas_[partition.value];
-    const Leader& leader = *replica.leader;
-    const Versioned& known = context_.leaderships[partition.value];
-    // The controller may have accepted a change that it has not answered yet.
-    const bool is_pending = replica.proposed.version == known.version;
-    Holders in_sync = is_pending ? replica.proposed.in_sync : Holders{};
-    context_.bus.audit(!is_pending || !out.change || out.change->in_sync == in_sync,
-                       "a primary proposes one change of the in-sync set at a time");
-    if (out.change) replica.proposed = *out.change;
-    in_sync.insert(in_sync.end(), known.state.in_sync.begin(), known.state.in_sync.end());
-    for (const Holder& each : in_sync) {
-      context_.bus.audit(leader.end_of(each.node) >= out.commit.value_or(0),
-                         "every in-sync replica holds the log below the watermark");
-    }
-    for (const NodeId node : out.joining) {
-      context_.bus.audit(
-          leader.end_of(node) >= std::max(log_of(partition).watermark(), leader.epoch_start()),
-          "a replica joins the in-sync set with all that may have been committed");
-    }
-  }
-
   // True if the log has changed.
   bool carry_out(PartitionId partition) {
-    const Replica& replica = replicas_[partition.value];
+    Replica& replica = replicas_[partition.value];
     if (output_.position) {
       const auto& [to, purpose, position] = *output_.position;
+      context_.drop_overtaken_position(to, purpose, partition);
       (to.is_none() ? context_.for_controller.ballots : context_.positions[{to, purpose}])
           .push_back(position);
       output_.position.reset();
     }
     if (output_.is_routine() && replica.log->is_durable()) return false;
     Output out = std::exchange(output_, {});
+    if (replica.leader && context_.bus.is_audited())
+      LeaderAudit(context_.bus, *replica.leader, input(partition))
+          .check_output(out, replica.proposed);
     CatchUp& catch_up = context_.catch_up;
     if (out.fell_behind) {
       const NodeId primary = replica.follower->primary();
@@ -354,7 +336,6 @@ class Replicas final : public Component, public RequestHandler {
     const bool has_changed = out.apply_to(
         *replica.log, out.repaired ? fact::WriteCause::repair : fact::WriteCause::foreground);
     if (has_changed) report_state(partition, *replica.log);
-    if (replica.leader && context_.bus.is_audited()) audit_leader(partition, out);
     context_.bus.probe(out.probes);
     if (!replica.log->is_durable()) unsynced_.insert(partition);
     if (out.install) ++context_.store.use().full_copies;
@@ -478,7 +459,11 @@ class Replicas final : public Component, public RequestHandler {
     for (const Position& position : fetch.positions) {
       Leader* const leader = replicas_[position.partition.value].leader.get();
       if (leader == nullptr) continue;
-      leader->on_position(input(position.partition), fetch, position);
+      const Input in = input(position.partition);
+      std::optional<LeaderAudit> audit;
+      if (context_.bus.is_audited()) audit.emplace(context_.bus, *leader, in, fetch.from.node);
+      leader->on_position(in, fetch, position);
+      if (audit) audit->check_position(fetch, position);
       carry_out(position.partition);
     }
     // An empty answer is a sign of life.
@@ -494,6 +479,7 @@ class Replicas final : public Component, public RequestHandler {
       Follower* const follower = replicas_[batch.partition.value].follower.get();
       if (follower == nullptr || follower->primary() != message.from) continue;
       follower->on_batch(input(batch.partition), batch);
+      if (context_.bus.is_audited()) follower->audit_batch(context_.bus, batch);
       carry_out(batch.partition);
       review(batch.partition);
     }

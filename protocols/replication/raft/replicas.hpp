@@ -40,6 +40,7 @@ class Replicas final : public Component, public raft::GroupOwner {
   void on_timer(TimerId timer) override;
   void on_io(const IoDone& done) override;
   void on_local(const LocalEvent& event) override;
+  void audit_state(const ArmedTimers& timers) const override;
 
   void on_raft_ready() override;
   void on_readable(RequestId read) override { requests_.answer_read(read); }

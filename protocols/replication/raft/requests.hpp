@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "protocols/replication/raft/partition_state.hpp"
@@ -40,6 +41,8 @@ class Requests final : public RequestHandler, public ApplyListener {
 
   [[nodiscard]] bool on_request(Address client, const ClientRequest& request) override;
   void on_applied(PartitionId partition, const Command& command, bool succeeded) override;
+  // `reviewed`: the partitions for which a timer will call resume().
+  void audit(NodeBus& bus, const std::set<PartitionId>& reviewed) const;
 
  private:
   struct Pending {

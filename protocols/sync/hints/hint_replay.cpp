@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/check.hpp"
+#include "protocols/audit/node_audit.hpp"
 
 namespace rejoin::sync_detail {
 
@@ -38,6 +39,11 @@ std::optional<std::uint64_t> HintReplay::keep(NodeId owner, const Record& record
   Line& line = lines_[owner];
   const auto known = line.newest.find(record.key);
   if (known != line.newest.end() && log_.hints().at(known->second).record == record) {
+    if (NodeAudit* const audit = context_.bus.node_audit()) {
+      audit->on_hinted(owner, record.key);
+      context_.bus.audit(log_.hints().at(known->second).record.origin == record.origin,
+                         "only tries of one write share a hint");
+    }
     return known->second;
   }
   const MonotonicTime now = context_.env.now();
@@ -46,6 +52,9 @@ std::optional<std::uint64_t> HintReplay::keep(NodeId owner, const Record& record
     line.reachable = false;
   }
   const bool away_too_long = now - *line.missing >= options_.window;
+  context_.bus.audit(!away_too_long || !last_heard_.contains(owner) ||
+                         now - last_heard_.at(owner) >= options_.window,
+                     "hints stop only for an owner that has been silent for `window`");
   if (!away_too_long && log_.hints().size() >= options_.cap) make_room();
   if (away_too_long || log_.hints().size() >= options_.cap) {
     context_.bus.publish(fact::HintEnded{.owner = owner,
@@ -74,6 +83,14 @@ void HintReplay::adopt(const Hint& hint) {
 void HintReplay::forget(std::uint64_t seq, const std::string& how) {
   const Hint& hint = log_.hints().at(seq);
   Line& line = lines_[hint.owner];
+  if (NodeAudit* const audit = context_.bus.node_audit()) {
+    audit->on_hint_ended(seq, how == kDelivered);
+    const Incarnation life = context_.cluster.state().highest_incarnation(hint.owner);
+    context_.bus.audit(how == kDelivered || held_elsewhere_.contains(seq) ||
+                           context_.env.wall_now() - hint.kept > lifetime() || life.is_none() ||
+                           (options_.by_incarnation && life != hint.incarnation),
+                       "a hint is given up only when it has expired");
+  }
   line.waiting.erase(seq);
   line.lent.erase(seq);
   const auto newest = line.newest.find(hint.record.key);
@@ -105,6 +122,7 @@ std::optional<std::string> HintReplay::hopeless(const Hint& hint) const {
 // ---- Who is there --------------------------------------------------------------------------
 
 void HintReplay::heard(Address from) {
+  if (context_.bus.is_audited()) note_heard(from);
   for (auto& [owner, line] : lines_) {
     const Member* const member = context_.member(owner);
     if (member == nullptr || member->address != from) continue;
@@ -140,7 +158,9 @@ void HintReplay::take_back_lent() {
   for (auto& [owner, line] : lines_) {
     for (auto at = line.lent.begin(); at != line.lent.end();) {
       const std::uint64_t seq = *at;
-      const bool back = is_for_owner(log_.hints().at(seq));
+      const Hint& hint = log_.hints().at(seq);
+      const bool back =
+          held_elsewhere_.contains(seq) ? is_for_owner(hint) : !targets_of(hint).empty();
       at = back ? line.lent.erase(at) : std::next(at);
       if (back) line.waiting.insert(seq);
     }
@@ -214,7 +234,10 @@ void HintReplay::pump() {
     }
     const std::vector<NodeId> targets = targets_of(hint);
     if (targets.empty()) {
-      lines_[hint.owner].reachable = false;
+      Line& line = lines_[hint.owner];
+      line.reachable = context_.member(hint.owner) != nullptr;
+      // It waits for another node, and must not hold up the hints that its owner can take.
+      if (line.reachable) line.lent.insert(line.waiting.extract(*seq));
       continue;
     }
     if (!take_permit(targets.front())) {
@@ -242,8 +265,6 @@ void HintReplay::send(const Hint& hint, const std::vector<NodeId>& targets) {
   line.waiting.erase(hint.seq);
   ++line.under_way;
   Sent& sent = in_flight_[hint.seq];
-  context_.bus.audit(in_flight_.size() <= context_.page(kInFlightMax),
-                     "unanswered hints are bounded");
   sent.owner = hint.owner;
   sent.deadline = now + context_.options.fetch_timeout;
   sent.targets.insert(targets.begin(), targets.end());

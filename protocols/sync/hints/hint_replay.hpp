@@ -74,6 +74,8 @@ class HintReplay final : public HintKeeper {
   // False when no node that works would send it.
   [[nodiscard]] bool on_delivered(Address from, const HintDelivered& message);
 
+  void audit(const ArmedTimers& timers) const;
+
  private:
   // What is kept for one owner.
   struct Line {
@@ -83,7 +85,7 @@ class HintReplay final : public HintKeeper {
     bool reachable = false;
     bool is_overdue = false;       // it is heard, but does not answer hints: one at a time
     bool probing = false;          // it is only hoped to be: one hint at a time
-    std::set<std::uint64_t> lent;  // others own their keys now, and have them; kept for the owner
+    std::set<std::uint64_t> lent;  // others own their keys now, and have them or are no members
     bool refused = false;          // it has another map than this node, or had
     std::size_t under_way = 0;
 
@@ -106,6 +108,7 @@ class HintReplay final : public HintKeeper {
   [[nodiscard]] std::vector<NodeId> owners_of(const Key& key) const;
   [[nodiscard]] bool owns(NodeId node, const Key& key) const;
   [[nodiscard]] std::vector<NodeId> targets_of(const Hint& hint) const;
+  void note_heard(Address from);
   void begin_round();
   void take_back_lent();
   void make_room();
@@ -129,6 +132,7 @@ class HintReplay final : public HintKeeper {
   HintOptions options_;
   HintLog log_;
   std::map<NodeId, Line> lines_;
+  std::map<NodeId, MonotonicTime> last_heard_;  // only in an audit
   NodeId last_served_;
   std::map<std::uint64_t, Sent> in_flight_;
   std::set<std::uint64_t> held_elsewhere_;           // by those who owned the key meanwhile

@@ -70,6 +70,8 @@ class GateKeeper {
            file_.vouches_for(context_.store.life(), partition);
   }
 
+  void audit(const ArmedTimers& timers) const;
+
  private:
   struct Holding {
     bool handled = false;   // owned, and a mechanism or gate was told

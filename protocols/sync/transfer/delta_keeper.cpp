@@ -106,6 +106,11 @@ std::uint64_t DeltaKeeper::answer(const DeltaRequest& request, DeltaReply& reply
   if (!is_in_history(request.since) || has_gap) {
     if (has_gap) context_.bus.probe("delta-log: backlog exceeded");
     if (!has_gap) context_.bus.probe("delta-log: position in a lost history");
+    context_.bus.audit(after < backlog.floor() ||
+                           (request.since.id == id_
+                                ? after > store.last_sequence()
+                                : request.since.id != inherited_.id || after > inherited_.offset),
+                       "a position within the backlog needs no full copy");
     reply.needs_copy = true;
     reply.until = backlog.head();
     reply.reached = {.id = id_, .offset = reply.until};

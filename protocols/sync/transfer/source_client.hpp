@@ -99,6 +99,9 @@ class SourceClient {
   [[nodiscard]] bool on_pushed(Address from, const PushReply& reply);
   void on_timer(TimerId timer);
 
+  // `questions`: how many outcomes the listener is waiting for.
+  void audit(const ArmedTimers& timers, std::size_t questions) const;
+
  private:
   friend class rejoin::ExchangeSession;
 

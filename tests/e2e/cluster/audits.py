@@ -110,6 +110,21 @@ check: [replicas-converge]
         report = self.report("../tests/e2e/cluster/" + name)
         self.assertEqual((report["violations"], report["unmet"]), ([], []))
 
+    def test_a_verdict_about_one_incarnation_does_not_evict_the_next(self):
+        self.holds("found/old_verdict")
+
+    def test_a_hint_that_waits_for_a_removed_owner_does_not_hold_up_the_others(self):
+        self.holds("found/blocked_hints")
+
+    def test_a_follower_reports_its_positions_in_order(self):
+        self.holds("found/positions_out_of_order")
+
+    def test_a_group_that_lost_one_of_two_voters_is_stranded(self):
+        self.holds("found/retired_voter")
+
+    def test_raft_is_not_blamed_if_a_voter_dies_while_another_is_removed(self):
+        self.holds("found/death_during_removal")
+
     def test_no_replica_stays_eligible_once_a_new_primary_can_commit(self):
         self.holds("eligible_after_election")
 

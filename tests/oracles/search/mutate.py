@@ -43,7 +43,7 @@ def plant(variant: Variant, sample: list[Mutant]) -> None:
 
 def build_sample(variant: Variant, count: int, seed: int) -> list[Mutant]:
     """A mutant that overlaps an earlier one, or does not compile, is replaced by the next."""
-    pool = [each for path in sources() if path.stem != "audit" for each in mutants_of(str(path), (ROOT / path).read_text())]
+    pool = [each for path in sources() if "audit" not in str(path) for each in mutants_of(str(path), (ROOT / path).read_text())]
     print(f"Compiling {count} of {len(pool):,} possible mutants (seed {seed}).", flush=True)
     random.Random(seed).shuffle(pool)
     sample: list[Mutant] = []

@@ -105,6 +105,11 @@ class NoUnderReplicatedPartitions final : public Invariant {
     if (set != nullptr && !set->in_sync.empty() &&
         2 * std::ranges::count_if(set->in_sync, is_out) >= std::ssize(set->in_sync))
       return true;
+    // A Raft group needs its voters, even one that the map has given up.
+    const Voters* const voters = world.logs().voters_of(partition);
+    if (voters != nullptr &&
+        !voters->has_majority([&](NodeId id) { return !id.is_none() && !is_out(id); }))
+      return true;
     auto out = std::ranges::count_if(world.map().owners_of(partition), is_out);
     // Without a leader, writes still need a quorum of the owners from before the move.
     const Move* const move = world.map().move_of(partition);

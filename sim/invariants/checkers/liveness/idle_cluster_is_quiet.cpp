@@ -16,10 +16,11 @@ namespace {
 class IdleClusterIsQuiet final : public Invariant {
  public:
   explicit IdleClusterIsQuiet(const Params& params)
-      : Invariant(fact_set<fact::OperationInvoked, fact::OperationAbandoned, fact::RecordWritten,
-                           fact::RepairCompleted, fact::FullCopyBegun, fact::SnapshotInstalled,
-                           fact::BecameLeader, fact::BecamePrimary, fact::MemberRemoved,
-                           fact::MapApplied, fact::InSyncChanged>()),
+      : Invariant(
+            fact_set<fact::OperationInvoked, fact::OperationAbandoned, fact::RecordWritten,
+                     fact::RepairCompleted, fact::FullCopyBegun, fact::SnapshotInstalled,
+                     fact::BecameLeader, fact::BecamePrimary, fact::MemberRemoved, fact::MapApplied,
+                     fact::InSyncChanged, fact::HealthChanged, fact::HealthChecked>()),
         after_(params.get<Duration>("after")),
         watch_(params.get<Duration>("for")) {}
 
@@ -70,8 +71,17 @@ class IdleClusterIsQuiet final : public Invariant {
       done_.clear();
       copies_.clear();
       repairs_.clear();
+      detections_.clear();
     }
     const NodeId node = event.source.node;
+    // A slow detector starts the recovery from a death only minutes later.
+    const auto detects = [&](NodeId dead) {
+      return !world.node(dead).up && detections_.emplace(node, dead).second;
+    };
+    if (const auto* changed = std::get_if<fact::HealthChanged>(&event.fact))
+      return changed->health == fact::Health::down && detects(changed->target);
+    if (const auto* checked = std::get_if<fact::HealthChecked>(&event.fact))
+      return checked->is_down && detects(checked->target);
     if (const auto* written = std::get_if<fact::RecordWritten>(&event.fact))
       return written->stored && written->cause == fact::WriteCause::repair &&
              done_.emplace(node, written->partition, written->origin).second;
@@ -127,6 +137,7 @@ class IdleClusterIsQuiet final : public Invariant {
   MonotonicTime disturbed_{};
   std::set<std::pair<NodeId, GroupId>> copies_;                // since then
   std::set<std::tuple<NodeId, PartitionId, RequestId>> done_;  // likewise
+  std::set<std::pair<NodeId, NodeId>> detections_;             // likewise
   // Each mechanism may repair a replica once, and so may a move.
   std::map<std::pair<NodeId, PartitionId>, std::size_t> repairs_;
 };
@@ -135,7 +146,8 @@ class IdleClusterIsQuiet final : public Invariant {
     "idle-cluster-is-quiet",
     "after recovery, an idle cluster makes no copies, elections, evictions or map changes",
     "Checked once the cluster has been idle for `after`: no fault is in force, no process has "
-    "started or stopped, no client has used it, and no repair has brought a node anything new. The "
+    "started, stopped or been found dead, no client has used it, and no repair has brought a node "
+    "anything new. The "
     "recovery phase then continues for `for`. Periodic passes and the eviction of a dead node are "
     "allowed, but no node may store the same value again.",
     {.example = "timeline:\n"

@@ -36,7 +36,8 @@ class RaftLeaderExists final : public Invariant {
     if (up.size() * 2 <= world.members().size()) return;
     // A voter may have died just as the leader appended a configuration that needs it.
     const auto is_up = [&world](NodeId node) { return world.node(node).up; };
-    if (!world.leader().is_none() && !world.voters().has_majority(is_up)) return;
+    const bool has_own_excuse = world.leader().is_none() && !world.voters().lost_majority().empty();
+    if (!has_own_excuse && !world.voters().has_majority(is_up)) return;
     count_judgement();
     const Peer* leader = nullptr;
     const Peer* newest = nullptr;  // who has seen the highest term

@@ -30,6 +30,17 @@ TEST_CASE("idle-cluster-is-quiet allows the eviction of a dead node only") {
   });
 }
 
+TEST_CASE("idle-cluster-is-quiet waits for a slow detector to find a dead node") {
+  FakeMachines machines;
+  check_audit("idle-cluster-is-quiet", "map-change", [&](Story& story, bool is_right) {
+    machines.attach(story).crash(is_right ? 3 : 2);
+    story.at(3min)
+        .tell(1, fact::HealthChanged{NodeId(3), Incarnation(1), fact::Health::down})
+        .map(2, {1, 2});
+    story.at(5min).end(machines.aftermath());
+  });
+}
+
 TEST_CASE("idle-cluster-is-quiet allows passes, but no endless repair") {
   FakeMachines machines;
   check_audit("idle-cluster-is-quiet", "copy", [&](Story& story, bool is_right) {
