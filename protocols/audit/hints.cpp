@@ -9,7 +9,8 @@ namespace rejoin {
 void NodeAudit::note_sent_write(Address to, const Frame& frame) {
   if (const auto write = message_in<ReplicaWrite>(frame)) {
     const NodeId owner = member_at(to);
-    if (owns(owner, write->record.key)) unconfirmed_[{write->id, owner}] = write->record.key;
+    if (owns(owner, write->record.key) && !hinted_.contains({owner, write->record.key}))
+      unconfirmed_[{write->id, owner}] = write->record.key;
   } else if (const auto hint = message_in<sync_detail::HintDelivery>(frame)) {
     const auto known = deliveries_.find(hint->seq);
     if (known == deliveries_.end()) return;
@@ -32,6 +33,7 @@ void NodeAudit::note_confirmation(const Frame& frame) {
 }
 
 void NodeAudit::on_hinted(NodeId owner, const Key& key) {
+  hinted_.emplace(owner, key);
   std::erase_if(unconfirmed_,
                 [&](const auto& each) { return each.first.second == owner && each.second == key; });
 }
@@ -55,6 +57,7 @@ void NodeAudit::on_hint_ended(std::uint64_t seq, bool is_delivered) {
 }
 
 void NodeAudit::check_missed_writes(const ArmedTimers& timers) {
+  hinted_.clear();
   node_.bus.audit(unconfirmed_.empty() || timers.fires_by(coordinator_detail::kMissedTimer),
                   "a write that an owner has not confirmed becomes a hint");
 }

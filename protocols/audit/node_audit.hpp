@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -77,6 +78,7 @@ class NodeAudit {
 
   // The keys of the writes for which an owner has neither answered nor been given a hint.
   std::map<std::pair<RequestId, NodeId>, Key> unconfirmed_;
+  std::set<std::pair<NodeId, Key>> hinted_;  // in this step, which may send the write afterwards
   std::map<std::uint64_t, Delivery> deliveries_;  // by the sequence of the hint
 };
 

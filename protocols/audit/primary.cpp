@@ -53,7 +53,8 @@ void LeaderAudit::check_position(const LogFetch& fetch, const Position& position
     bus_.audit(
         (stream.caught_up_ == in_.now) == (offset == log_.end()) || stream.goal_.second == in_.now,
         "a follower is caught up when it has the whole log");
-    const bool may_resend = was_.state != streaming || was_.next <= offset ||
+    // A former owner starts again from the beginning if it has dropped its copy.
+    const bool may_resend = was_.state != streaming || offset < was_.end || was_.next <= offset ||
                             in_.now - was_.waiting_since >= settings_.resend_after;
     for (const auto& [to, purpose, batch] : leader_.seat_.output.batches) {
       bus_.audit(may_resend || to != fetch.from.node || batch.entries.empty() ||

@@ -301,7 +301,7 @@ features:
     recovery: { weight: 13 }
     # The faults of a minority stay. A primary's failover has the longest bound.
     lasting-fault:
-      weight: 8
+      weight: 11
       without: { cluster.nodes: [1, 2], cluster.replication: [1, 2], workload: [registers, after-recovery] }
       with: { nemesis.preset: [all, hosts, network] }
       nemesis.lasting: 100%

@@ -284,9 +284,14 @@ std::optional<Duration> MachineView::time_to_serve(const Operation& operation) c
   } else if (!replication_of(schedule_.node).has_leader) {
     if (has_quorum_for(operation)) wait = time_to_lead(std::nullopt);
     const SyncOptions& sync = schedule_.node.sync;
+    // Each mechanism queues a repair of each partition, whose first try may find no repaired
+    // source.
+    const auto turns = static_cast<std::int64_t>(world_.map().partition_count() *
+                                                 sync.mechanisms.size() / sync.fetches_in_flight);
+    const Duration queue = turns * (sync.retry_backoff + 4 * *round_trip_);
     if (wait && sync.gate != GateMode::open &&
         (operation.kind == OperationKind::read || schedule_.client.read_first))
-      *wait += time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;
+      *wait += queue + time_to_copy() + sync.fetch_attempts * sync.fetch_timeout;
   } else if (!needs_.may_need_operator && healthy_owners(partition) >= needs_.owners) {
     wait = time_to_lead(partition);
   }

@@ -49,8 +49,9 @@ bool Replicas::on_request(Address from, const ReplicaRequest& request) {
                            .commit = core.commit(),
                            .configuration = core.configuration()};
   if (asker.node == self_) return on_reply(from, reply);
+  // The network draws by the tag, so a repeated reply with the same one would be lost again.
   env_.send_message(from, reply, Purpose::membership, mix(partition.value, epoch.value),
-                    static_cast<std::uint32_t>(core.commit().value));
+                    static_cast<std::uint32_t>(env_.now().time_since_epoch().count()));
   return true;
 }
 

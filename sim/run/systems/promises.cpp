@@ -163,6 +163,8 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
   const ClientOptions client = weakest_client(schedule);
   const Terms terms = terms_of(schedule, client, damage);
   std::vector<Promise> out;
+  constexpr std::string_view kFreshAfterRepair = "no-stale-read-after-repair";
+  bool has_partial_repair = false;
   const auto add = [&](const std::string& name, const Guarantees& spec, const Params& params) {
     for (const std::string_view invariant : spec.promises) {
       Promise& promise = out.emplace_back();
@@ -171,6 +173,7 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
       for (const Condition* each : unmet_conditions(spec, invariant, terms, params)) {
         if (promise.unmet.empty()) promise.first_unmet = each->name;
         promise.unmet.emplace_back(each->says);
+        has_partial_repair |= each->name == "pull" || each->name == "covering-sources";
         if (!each->missed.empty()) promise.missed.emplace_back(each->missed);
       }
     }
@@ -190,6 +193,9 @@ std::vector<Promise> promises_of(const Schedule& schedule, const Damage& damage)
       if (promise.unmet.empty()) promise.first_unmet = condition;
       promise.unmet.emplace_back(says);
     };
+    // A node reports a partition as repaired whenever one of its mechanisms has finished.
+    if (has_partial_repair && promise.invariant == kFreshAfterRepair && promise.unmet.empty())
+      withdraw("no-partial-repair", "no other mechanism only pushes, or asks too few sources");
     // Every strategy relies on a cluster log that keeps what its servers have acknowledged.
     if (damage.is_rolled_back) withdraw("no-rollback", "no `restore` or `force-new-cluster`");
     // A leader cannot tell which twin has an entry. Audits of a single node's work still apply.

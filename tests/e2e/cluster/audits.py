@@ -116,6 +116,54 @@ check: [replicas-converge]
     def test_a_hint_that_waits_for_a_removed_owner_does_not_hold_up_the_others(self):
         self.holds("found/blocked_hints")
 
+    def test_a_fenced_read_may_wait_for_the_queue_of_repairs(self):
+        self.holds("found/long_repair_queue")
+
+    def test_a_former_owner_may_fetch_the_log_again(self):
+        self.holds("found/log_fetched_again")
+
+    def test_a_repair_that_only_pushes_does_not_break_the_guarantee_of_another(self):
+        report = self.passing("""
+cluster: { partitions: 1, clients: 2 }
+versions: hlc
+client: { write: quorum }
+network: { latency-by-purpose: { repair: 50ms } }
+sync: [digest-list: { direction: push }, merkle]
+timeline: [{ at: 1s, write: a }, { at: 5s, restart: { target: node-2, wipe: data } }, { at: 15s }]
+limits: { spot-reads: true }
+check: [replicas-converge]
+""")
+        self.assertIn("no-stale-read-after-repair", report["scope"]["withdrawn"])
+
+    def test_a_partition_may_wait_for_an_operator_to_rebuild_its_followers(self):
+        self.holds("found/stopped_followers")
+        self.holds("found/stopped_voter")
+
+    def test_a_lost_reply_does_not_block_a_move_for_good(self):
+        self.passing("""
+cluster: { nodes: 4, initial-members: 3, partitions: 64 }
+replicate: raft
+membership: { remove-after: never }
+network: { loss: 5% }
+timeline: [{ at: 2s, join: node-4 }, { at: 30s }]
+check: [rebalance-finishes]
+""")
+
+    def test_the_first_move_may_wait_for_a_dead_member(self):
+        self.holds("found/first_move_waits")
+
+    def test_an_evicted_node_may_lead_its_group(self):
+        self.holds("found/evicted_leader")
+
+    def test_a_repeated_write_is_not_committed_yet(self):
+        self.holds("found/repeated_write")
+
+    def test_a_repeated_write_may_replace_a_newer_one_where_writes_can_be_lost(self):
+        self.holds("found/repeated_over_newer")
+
+    def test_a_drained_member_needs_no_partitions(self):
+        self.holds("found/drained_member")
+
     def test_a_follower_reports_its_positions_in_order(self):
         self.holds("found/positions_out_of_order")
 

@@ -207,8 +207,9 @@ TEST_CASE("a protocol includes only those that it is built on") {
       for (const std::string& line : source.lines) {
         std::smatch match;
         if (!std::regex_search(line, match, include)) continue;
-        // node/ also has the headers from which every component is made.
-        const bool is_base = match[1] == "node" && match[2] != "node";
+        // node/ also has the headers from which every component is made, and audit/ watches them
+        // all.
+        const bool is_base = (match[1] == "node" && match[2] != "node") || match[1] == "audit";
         if (match[1] == protocol || is_base || allowed.contains(match[1])) continue;
         complaints.push_back(source.path + ": " + line);
       }

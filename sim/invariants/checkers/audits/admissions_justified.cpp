@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/world/repeated_writes.hpp"
 
 namespace rejoin::sim::invariants::admissions_justified {
 
@@ -12,9 +13,10 @@ namespace {
 
 class AdmissionsJustified final : public Invariant {
  public:
-  AdmissionsJustified() : Invariant(fact_set<fact::InSyncChanged>()) {}
+  AdmissionsJustified() : Invariant(fact_set<fact::InSyncChanged, fact::RecordWritten>()) {}
 
   void after(const FactEvent& event, const World& world) override {
+    if (repeated_.note(event.source.node, event.fact, world)) return;
     const auto* const set = &std::get<fact::InSyncChanged>(event.fact);
     const NodeId node = event.source.node;
     const PartitionId partition = set->partition;
@@ -32,7 +34,8 @@ class AdmissionsJustified final : public Invariant {
       const Key& key = history->stored->key;
       const ShadowRecord* const led = world.stored(set->primary, key);
       const Operation* const write = led == nullptr ? nullptr : world.find_write(led->origin);
-      if (write == nullptr || !write->returned || led->deleted) continue;
+      if (write == nullptr || !write->returned || led->deleted || repeated_.contains(write->id))
+        continue;
       const ShadowRecord* const held = world.remembered(node, key);
       if (held != nullptr && !world.older(held->origin, write->id)) continue;
       const auto had_twin = [&](NodeId id) { return world.ledger().had_twin_since(id, {}); };
@@ -57,6 +60,9 @@ class AdmissionsJustified final : public Invariant {
   [[nodiscard]] std::string why_vacuous() const override {
     return "no follower joined an in-sync set";
   }
+
+ private:
+  RepeatedWrites repeated_;  // Their entries may not be committed yet.
 };
 
 [[maybe_unused]] const bool registered = register_invariant<AdmissionsJustified>(

@@ -4,6 +4,7 @@
 
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/invariant.hpp"
+#include "sim/invariants/world/stopped_followers.hpp"
 
 namespace rejoin::sim::invariants::healthy_cluster_serves {
 
@@ -13,9 +14,11 @@ class HealthyClusterServes final : public Invariant {
  public:
   HealthyClusterServes()
       : Invariant(fact_set<fact::FaultInjected, fact::FaultEnded, fact::ProcessStarted,
-                           fact::OperationReturned, fact::OperationAbandoned>()) {}
+                           fact::OperationReturned, fact::OperationAbandoned, fact::RepairStarted,
+                           fact::RepairFailed>()) {}
 
   void after(const FactEvent& event, const World& world) override {
+    if (stopped_.note(event.source.node, event.fact)) return;
     const Fact& what = event.fact;
     if (const auto* returned = std::get_if<fact::OperationReturned>(&what))
       return check(event, returned->operation, world);
@@ -41,6 +44,10 @@ class HealthyClusterServes final : public Invariant {
     if (world.members().size() < world.copies_wanted() ||
         !std::ranges::all_of(world.nodes(), is_well))
       return;
+    const auto has_stopped = [&](const auto& each) {
+      return stopped_.contains(each.first, world.partition_of_key(operation.key));
+    };
+    if (world.has_primaries() && std::ranges::any_of(world.nodes(), has_stopped)) return;
     count_judgement();
     if (operation.returned && operation.result != ResultKind::unavailable) return;
     report(event,
@@ -56,13 +63,15 @@ class HealthyClusterServes final : public Invariant {
   }
 
   MonotonicTime disturbed_{};
+  StoppedFollowers stopped_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<HealthyClusterServes>(
     "healthy-cluster-serves", "a minute after the last fault, every operation is served",
     "Checked on each operation that begins at least a minute after the last fault or process "
     "start, "
-    "if every node that has ever run is a member and is up. Direct reads are not checked. "
+    "if every node that has ever run is a member and is up, and none has stopped following the "
+    "partition. Direct reads are not checked. "
     "Overload, a repair that keeps reads fenced for that long, or timeouts that are too short for "
     "the "
     "network, violate it too.",

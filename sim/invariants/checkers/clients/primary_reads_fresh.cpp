@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/world/repeated_writes.hpp"
 
 namespace rejoin::sim::invariants::primary_reads_fresh {
 namespace {
@@ -24,10 +25,11 @@ class PrimaryReadsFresh final : public Invariant {
       : Invariant(fact_set<fact::OperationReturned, fact::BecamePrimary, fact::EntryApplied,
                            fact::SnapshotInstalled, fact::BecameLeader, fact::LostLeadership,
                            fact::ProcessCrashed, fact::ProcessHalted, fact::FaultInjected,
-                           fact::FaultEnded>()) {}
+                           fact::FaultEnded, fact::RecordWritten>()) {}
 
   void after(const FactEvent& event, const World& world) override {
     const NodeId node = event.source.node;
+    if (repeated_.note(node, event.fact, world)) return;
     if (const auto* returned = std::get_if<fact::OperationReturned>(&event.fact)) {
       if (is_answered_read(returned->operation) && !returned->operation.direct)
         check(event, returned->operation, world);
@@ -83,6 +85,11 @@ class PrimaryReadsFresh final : public Invariant {
     // If it was appointed again during the read, it may have answered before that.
     if (own->began > invoked && std::ranges::count(all, server, &Tenure::node) > 1)
       return std::nullopt;
+    if (!read.observed.empty() && repeated_.contains(read.observed.front())) {
+      return Finding{.says = "had applied an acknowledged write again",
+                     .code = "after-failover",
+                     .premise = "acknowledged-writes-survive"};
+    }
     if (missed.served_by == server && world.invocation(missed) > own->began) {
       return Finding{.says = "had acknowledged it as primary of the same epoch",
                      .code = "own-write"};
@@ -122,6 +129,7 @@ class PrimaryReadsFresh final : public Invariant {
   MonotonicTime steady_since_{};                  // of the network and of the cluster's leaders
   std::set<std::string> delaying_;                // the labels of such faults, while they last
   MonotonicTime delayed_until_{};
+  RepeatedWrites repeated_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<PrimaryReadsFresh>(

@@ -1,7 +1,9 @@
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sim/invariants/evidence.hpp"
+#include "sim/invariants/world/stopped_followers.hpp"
 
 namespace rejoin::sim::invariants::no_under_replicated_partitions {
 
@@ -16,11 +18,18 @@ class NoUnderReplicatedPartitions final : public Invariant {
  public:
   explicit NoUnderReplicatedPartitions(const Params& params)
       : Invariant(fact_set<fact::MembersApplied, fact::MapApplied, fact::BecameLeader,
-                           fact::Committed, fact::RebalanceRefused>()),
+                           fact::Committed, fact::RebalanceRefused, fact::RepairStarted,
+                           fact::RepairFailed, fact::FaultInjected>()),
         skips_stranded_(params.get<bool>("skip_stranded")) {}
 
   void after(const FactEvent& event, const World& world) override {
-    if (std::holds_alternative<fact::RebalanceRefused>(event.fact)) {
+    if (stopped_.note(event.source.node, event.fact)) return;
+    if (const auto* const step = std::get_if<fact::FaultInjected>(&event.fact)) {
+      for (const NodeId node : step->nodes) {
+        if (step->traits.adds_member) leaving_.erase(node);
+        if (step->traits.removes_member) leaving_.insert(node);
+      }
+    } else if (std::holds_alternative<fact::RebalanceRefused>(event.fact)) {
       refused_ = true;
     } else if (const auto* leader = std::get_if<fact::BecameLeader>(&event.fact)) {
       if (leader->group == kClusterGroup) changed_ = event.at;
@@ -78,7 +87,10 @@ class NoUnderReplicatedPartitions final : public Invariant {
 
   [[nodiscard]] std::size_t members_with_data(const World& world) const {
     std::size_t members = world.members().size();
-    for (const NodeId node : aftermath().without_data) members -= world.node(node).member ? 1U : 0U;
+    // A member that is on its way out has been given no partitions on purpose.
+    std::set<NodeId> empty = leaving_;
+    empty.insert(aftermath().without_data.begin(), aftermath().without_data.end());
+    for (const NodeId node : empty) members -= world.node(node).member ? 1U : 0U;
     return members;
   }
 
@@ -90,13 +102,14 @@ class NoUnderReplicatedPartitions final : public Invariant {
     return out;
   }
 
-  static bool is_stranded(const World& world, PartitionId partition) {
-    const auto is_out = [&world](NodeId id) {
-      return !world.node(id).member && !world.node(id).up;
+  [[nodiscard]] bool is_stranded(const World& world, PartitionId partition) const {
+    const auto is_out = [&](NodeId id) {
+      return (!world.node(id).member && !world.node(id).up) || stopped_.contains(id, partition);
     };
     // A staged move waits for a dead member, which may be its source or its target.
     const auto is_dead = [&world](const auto& member) { return !world.node(member.node).up; };
-    if (!world.map().changed.empty() && std::ranges::any_of(world.members(), is_dead) &&
+    const bool may_be_staged = !world.map().changed.empty() || world.map().epoch.value <= 1;
+    if (may_be_staged && std::ranges::any_of(world.members(), is_dead) &&
         member_owners(world, partition).size() < world.copies_wanted())
       return true;
     // A primary that waits for a majority keeps dead replicas in its set, and needs them to change
@@ -178,6 +191,8 @@ class NoUnderReplicatedPartitions final : public Invariant {
   bool refused_ = false;  // to make a map for them
   MonotonicTime changed_{};
   std::string lacked_ = "the run did not finish";
+  StoppedFollowers stopped_;
+  std::set<NodeId> leaving_;
 };
 
 [[maybe_unused]] const bool registered = register_invariant<NoUnderReplicatedPartitions>(

@@ -85,7 +85,15 @@ class FailoverIsTimely final : public Invariant {
     }
     for (PartitionId p(0); world.has_primaries() && p.value < world.partition_count();
          p = p.next()) {
-      const bool is_led = world.is_led(p) && is_healthy(world.primary_of(p));
+      // A node that the cluster has evicted goes on leading its Raft groups.
+      const NodeId primary = world.primary_of(p);
+      const auto is_linked = [&](NodeId node) {
+        return !aftermath().is_cut(primary, node) && !aftermath().is_cut(node, primary);
+      };
+      const bool is_led = world.is_led(p) &&
+                          (is_healthy(primary) ||
+                           (world.logs().voters_of(p) != nullptr && !world.node(primary).member &&
+                            std::ranges::all_of(core.nodes, is_linked)));
       const std::optional<Duration> bound = is_led ? std::nullopt : machines->time_to_lead(p);
       if (!bound) {
         leaderless_.erase(p);
