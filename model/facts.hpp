@@ -31,6 +31,7 @@
 #include "model/record.hpp"
 #include "model/replication_facts.hpp"
 #include "model/time.hpp"
+#include "model/waiting.hpp"
 #include "model/wire.hpp"
 
 namespace rejoin {
@@ -514,7 +515,7 @@ using Fact = std::variant<
     fact::ClusterFounded, fact::DiskBackedUp, fact::DiskRestored, fact::BecamePrimary,
     fact::RecordRemoved, fact::Asserted, fact::InSyncChanged, fact::StateReached, fact::LeaseHeld,
     fact::HintsRecovered, fact::FullCopyBegun, fact::PassScheduled, fact::DiskHarmed,
-    fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed>;
+    fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed, fact::Waiting>;
 
 // The index of T in Fact, for a `switch (fact.index())`.
 template <class T, std::size_t I = 0>
@@ -545,7 +546,8 @@ template <class... T>
 // a checker needs them.
 inline constexpr FactSet kAuditFacts =
     fact_set<fact::StateReached, fact::LeaseHeld, fact::HintsRecovered, fact::PassScheduled,
-             fact::DiskHarmed, fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed>();
+             fact::DiskHarmed, fact::ClockChanged, fact::HybridClockSet, fact::EvictionProposed,
+             fact::Waiting>();
 
 // Who published: a node, or a client (then `node` is none).
 struct FactSource {

@@ -35,6 +35,7 @@ struct FaultTraits {
   bool promotes = false;       // it appoints a primary, which may lack acknowledged writes
   bool drains = false;         // the member that it removes first hands over its data
   bool reconfigures = false;   // it may start its targets with settings that do not fit
+  bool is_cure = false;        // it is no suspect for a failure, so reruns keep it
 
   [[nodiscard]] FaultTraits with(const Params& params) const {
     FaultTraits out = *this;

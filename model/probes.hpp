@@ -88,6 +88,7 @@ struct Instruments {
   std::uint64_t assertions = 0;  // that an audit has evaluated
   ProbeSet reached{};
   std::array<std::uint64_t, std::size(kProbes)> hits{};
+  bool gives_reasons = false;  // nodes publish fact::Waiting
 
   void count(ProbeSet probes) {
     if (probes.bits == 0) return;

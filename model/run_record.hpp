@@ -107,6 +107,21 @@ struct FaultRecord {
   std::string of;         // what that counts: `message lost`; `unit`, of what is done in a moment
   // Of an order that the cluster has not carried out: what it waits for, as a clause.
   std::string unfinished{};
+  std::string what{};  // `node-3 crashes`
+  MonotonicTime at{};
+  MonotonicTime until{};  // kForever if it never ended, and `at` if it takes no time
+};
+
+// A time in which a node that had run was down.
+struct Outage {
+  NodeId node;
+  MonotonicTime from{};
+  MonotonicTime until = kForever;
+  std::string step{};                     // that stopped it; empty if it halted by itself
+  std::string halt{};                     // its reason, if it halted
+  std::string ended_by{};                 // the step that started it again
+  bool has_new_disk = false;              // it came back wiped or restored
+  std::vector<std::string> lost_files{};  // that lost unsynced data
 };
 
 // How many copies of keys were stale or missing, over the whole run.
@@ -188,7 +203,7 @@ struct RunRecord {
   void add_unmet(Diagnosis miss);
   // Of an entry of `warnings` or `unmet`. Its code is `unspecified` if it was added as plain text.
   [[nodiscard]] Diagnosis diagnosis_of(const std::string& entry) const;
-  // Rows of the timeline that are not steps: `failover`, `removal` and `end`.
+  // Rows of the timeline that are not steps: `failover`, `removal`, `halt` and `end`.
   std::vector<Transition> incidents{};
   // The causes of violations by invariant, and of missed expectations by their entry in `unmet`.
   std::map<std::string, std::string> causes{};
@@ -196,6 +211,9 @@ struct RunRecord {
   std::vector<Violation> excused{};  // at most 100 of each invariant; `scope` counts all
   // How the recovery phase ended, as a clause. Empty if there was none.
   std::string recovery{};
+  std::vector<Outage> outages{};
+  // By the keys of `causes`: the minimal sets of steps that fail, where reruns have found them.
+  std::map<std::string, std::vector<std::vector<std::string>>> confirmed{};
 };
 
 // Whether a name in RunRecord::judged is that of an assertion, such as `sometimes "a retry"`, which

@@ -2,6 +2,7 @@
 
 #include "model/run_record.hpp"
 #include "model/text/listing.hpp"
+#include "reports/terminal/screen.hpp"
 
 namespace rejoin::reports {
 
@@ -36,7 +37,7 @@ std::string ScopeReport::checked() const {
                          : "Checked: " + join(names) + ".";
 }
 
-std::vector<std::string> ScopeReport::gaps() const {
+std::vector<std::string> ScopeReport::gaps(bool briefly) const {
   const auto in_seeds = [this](const VerdictScope::Gap& gap) {
     return runs <= 1 ? "" : " in " + grouped(gap.runs) + " of " + grouped(runs) + " " + unit;
   };
@@ -50,6 +51,12 @@ std::vector<std::string> ScopeReport::gaps() const {
     append_item(
         by_reason[in_seeds(gap) + (gap.runs > 1 ? " (in the first, " : " (") + gap.why + ")."],
         name);
+  if (briefly && !std::exchange(by_reason, {}).empty()) {
+    constexpr std::size_t kNamesMax = 2;
+    std::vector<std::string> names;
+    for (const auto& [name, gap] : scope.withdrawn) names.push_back(name);
+    out.push_back("Withdrawn: " + first_items(names, kNamesMax) + " (-v says why).");
+  }
   for (const auto& [reason, names] : by_reason) out.push_back("Withdrawn: " + names + reason);
   std::string excuses;
   for (const auto& [code, gap] : scope.excused)

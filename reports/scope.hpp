@@ -20,7 +20,8 @@ struct ScopeReport {
   // `Checked: a, b.` Empty if there were no invariants.
   [[nodiscard]] std::string checked() const;
   // A sentence for the uncovered anomalies, and one for each reason to withdraw guarantees.
-  [[nodiscard]] std::vector<std::string> gaps() const;
+  // `briefly`: one line names the withdrawn guarantees, without their reasons.
+  [[nodiscard]] std::vector<std::string> gaps(bool briefly = false) const;
   [[nodiscard]] std::vector<std::string> sentences() const;  // both
   [[nodiscard]] Json json() const;
 };

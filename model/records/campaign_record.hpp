@@ -101,6 +101,7 @@ struct CampaignRecord {
   std::string file;
   std::string system;  // as RunRecord has it; empty: the built-in node, with `sync`
   std::string sync;
+  std::string preset{};          // `sync` as the user chose it, if that names a preset
   std::string commit;            // of the program; may be empty
   std::uint64_t first_seed = 0;  // of what was asked for, inclusive
   std::uint64_t last_seed = 0;

@@ -47,7 +47,8 @@ struct Explanation {
     std::string what{};
     std::optional<MonotonicTime> at{};  // none: it never struck
     Need need = Need::unneeded;
-    Outcome without{};  // this fault alone
+    Outcome without{};     // this fault alone
+    bool is_cure = false;  // reruns keep it, so it is in no cause
   };
 
   // The original run up to and including `event`, then each fresh weather.

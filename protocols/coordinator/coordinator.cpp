@@ -36,6 +36,7 @@ void Coordinator::Impl::handle(Address from, const ClientRequest& message) {
   if (message.direct) return replica.direct_read(from, message);
   const bool configures = message.operation == OperationKind::configure;
   if (!configures && !replica.ready()) {
+    bus.give_reason(fact::Waiting::For::start, message.id);
     // A write is left unanswered: the client tries elsewhere, and nothing has happened here.
     if (message.operation == OperationKind::read) {
       ClientReply reply;
@@ -52,6 +53,7 @@ void Coordinator::Impl::handle(Address from, const ClientRequest& message) {
     // again: a version that is given only now would be newer than what came after this write.
     if (changes_key(message.operation) && message.expires != WallTime{} &&
         message.expires < env.wall_now()) {
+      bus.give_reason(fact::Waiting::For::expiry, message.id);
       if (fresh) requests.erase(at);
       return;
     }
@@ -98,6 +100,17 @@ void Coordinator::Impl::start(Request& request) {
     case OperationKind::transaction:  // on_request rejects it
       break;
   }
+}
+
+void Coordinator::Impl::give_reason(const Request& request) {
+  if (!bus.gives_reasons()) return;
+  std::vector<NodeId> silent = request.owners;
+  std::erase_if(silent, [&](NodeId owner) {
+    return std::ranges::count(request.holders, owner) != 0 || !counts(request, owner) ||
+           std::ranges::count(request.answers, owner, &ReplicaReadReply::replica) != 0;
+  });
+  bus.publish(
+      fact::Waiting{fact::Waiting::For::replicas, request.message.id, {}, silent, request.needed});
 }
 
 void Coordinator::Impl::find_owners(Request& request) {
@@ -155,6 +168,8 @@ void Coordinator::Impl::start_configure(Request& request) {
     return;
   }
   const std::optional<raft::Server> leader = consensus.leader(kClusterGroup);
+  bus.give_reason(leader ? fact::Waiting::For::redirect : fact::Waiting::For::leader, id, {},
+                  leader ? leader->node : NodeId{});
   if (!leader || leader->node == self) return;  // nobody to name: the client tries elsewhere
   ClientReply reply;
   reply.leader = leader->address;
@@ -189,6 +204,7 @@ void Coordinator::Impl::handle_local_replies() {
 }
 
 void Coordinator::Impl::answer(Request& request, ResultKind result) {
+  if (result == ResultKind::unavailable) give_reason(request);
   request.answered = true;
   ClientReply reply;
   reply.result = result;
@@ -209,7 +225,8 @@ bool Coordinator::Impl::locate(Address from, const LocateRequest& message) {
   const Member* const member = cluster.state().find(message.node);
   if (member == nullptr) return true;
   env.send_message(from, LocateReply{.node = message.node, .address = member->address},
-                   Purpose::foreground, mix(from.value, message.node.value));
+                   Purpose::foreground, mix(from.value, message.node.value),
+                   static_cast<std::uint32_t>(env.now().time_since_epoch().count()));
   return true;
 }
 
@@ -325,6 +342,7 @@ bool Coordinator::on_message(Address from, MessageKind kind, ByteView body) {
 void Coordinator::shed(Address client, ByteView body) {
   const std::optional<ClientRequest> request = decode<ClientRequest>(body);
   if (!request) return;
+  impl_->bus.give_reason(fact::Waiting::For::queue, request->id);
   auto& last = impl_->last_shed[request->id.client];
   last = std::max(last, std::pair(request->id.n, request->attempt));
   send_for_request(impl_->env, client, Overloaded{request->id, request->attempt, impl_->self});

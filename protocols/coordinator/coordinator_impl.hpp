@@ -90,7 +90,7 @@ struct Coordinator::Impl {
         store(store_of_node),
         gate(gate_of_node),
         coordination(wanted),
-        replica(env, self_id, cluster_state, store_of_node, gate_of_node, wanted),
+        replica(env, node_bus, self_id, cluster_state, store_of_node, gate_of_node, wanted),
         fallbacks(partitioning, cluster_state, layout),
         machines(layout) {}
 
@@ -117,6 +117,7 @@ struct Coordinator::Impl {
   void replicate(Request& request);
   void on_durable();
   void answer_if_held(Request& request);
+  void give_reason(const Request& request);
   void follow_map();
   void on_refused(const RequestId& id);
   void start_read(Request& request);

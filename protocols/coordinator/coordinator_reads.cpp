@@ -25,6 +25,8 @@ void Coordinator::Impl::start_read(Request& request) {
   for (const NodeId owner : request.owners) {
     if (cluster.state().find(owner) == nullptr || !counts(request, owner)) continue;
     if (owner == self) {
+      if (!gate.is_open(partition))
+        bus.give_reason(fact::Waiting::For::fence, request.message.id, partition);
       // The nearest replica.
       if (gate.is_open(partition)) request.candidates.insert(request.candidates.begin(), self);
     } else {
@@ -38,6 +40,7 @@ void Coordinator::Impl::start_read(Request& request) {
   const std::size_t at_once =
       request.message.level == Consistency::one ? 1 : request.candidates.size();
   request.awaits_value = options.digests && request.needed > 1;
+  give_reason(request);
   while (request.asked < at_once) ask_next(request);
   // Like Cassandra's speculative retry, it soon asks the others if the value does not arrive.
   if (request.awaits_value)
@@ -126,7 +129,7 @@ void Coordinator::Impl::handle(const ReplicaReadReply& reply) {
   if (reply.accepted) (reply.digest == 0 ? request->answers : request->digests).push_back(reply);
   if (!request->digests.empty()) resolve_digests(*request);
   if (reply.accepted) {
-    if (request->answers.size() < request->needed) return;
+    if (request->answers.size() < request->needed) return give_reason(*request);
     return finish_read(*request, choose(*request));
   }
   request->refused.push_back(reply.replica);

@@ -19,7 +19,7 @@ void Coordinator::Impl::start_write(Request& request) {
   if (rules.scheme != VersionScheme::none && request.version == Version{}) {
     request.version = next_version(request.message);
   }
-  if (tracks_causality(rules.scheme) && !make(request)) return;
+  if (tracks_causality(rules.scheme) && !make(request)) return give_reason(request);
   replicate(request);
 }
 
@@ -139,9 +139,10 @@ void Coordinator::Impl::answer_if_held(Request& request) {
     return static_cast<std::size_t>(held) >=
            (is_local ? local_majority(request, absent) : request.needed);
   };
-  if (request.answered || !is_held_without(request.move.to)) return;
+  if (request.answered) return;
+  if (!is_held_without(request.move.to)) return give_reason(request);
   const bool is_joint = !request.move.from.is_none() && !MUTANT("rebalance-old-quorum");
-  if (is_joint && !is_held_without(request.move.from)) return;
+  if (is_joint && !is_held_without(request.move.from)) return give_reason(request);
   if (bus.is_audited())
     bus.audit(has_audited_quorums(request),
               "a write has a quorum of the old owners and of the new ones");

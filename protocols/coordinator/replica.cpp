@@ -8,9 +8,11 @@
 
 namespace rejoin {
 
-ReplicaServer::ReplicaServer(Env& env, NodeId self, const ClusterStateMachine& cluster,
-                             Store& store, const Gate& gate, const Coordination& coordination)
+ReplicaServer::ReplicaServer(Env& env, NodeBus& bus, NodeId self,
+                             const ClusterStateMachine& cluster, Store& store, const Gate& gate,
+                             const Coordination& coordination)
     : env_(env),
+      bus_(bus),
       self_(self),
       cluster_(cluster),
       store_(store),
@@ -34,7 +36,7 @@ void ReplicaServer::write(Address asker, const ReplicaWrite& message) {
                           .accepted = false,
                           .version = message.version};
   // Whether a restarted node owns the partition it knows only once it has a map.
-  if (!ready()) return;
+  if (!ready()) return bus_.give_reason(fact::Waiting::For::start, message.id);
   const PartitionId partition = partition_of_key(message.record.key);
   // Owners that the coordinator's older map does not name would miss the write for good: their
   // repair may have asked its sources already. It writes anew when it has this map, too.
@@ -47,6 +49,7 @@ void ReplicaServer::write(Address asker, const ReplicaWrite& message) {
   const PartitionMap& map = *cluster_.state().map;
   const bool is_mine = map.epoch < message.epoch || map.takes_writes(self_, partition);
   if (outdated || message.epoch < map.changed_at(partition) || !is_mine) {
+    bus_.give_reason(fact::Waiting::For::map, message.id);
     return answer(asker, 0, std::move(reply));
   }
   const StoreWrite written =
@@ -70,13 +73,20 @@ void ReplicaServer::answer_read(Address asker, const Question& message) {
   reply.id = message.id;
   reply.attempt = message.attempt;
   reply.replica = self_;
-  if (!ready()) return answer(asker, 0, std::move(sent));
+  if (!ready()) {
+    bus_.give_reason(fact::Waiting::For::start, message.id);
+    return answer(asker, 0, std::move(sent));
+  }
   const PartitionId partition = partition_of_key(message.key);
   // The owners that the coordinator asks may no longer meet every write quorum. It asks again when
   // it has this map.
   const bool is_outdated = message.epoch < cluster_.state().map->changed_at(partition);
-  if (is_outdated && !MUTANT("rebalance-no-fence")) return;
+  if (is_outdated && !MUTANT("rebalance-no-fence"))
+    return bus_.give_reason(fact::Waiting::For::map, message.id);
   if (!may_serve(partition, message.epoch) || !gate_.is_open(partition)) {
+    bus_.give_reason(
+        may_serve(partition, message.epoch) ? fact::Waiting::For::fence : fact::Waiting::For::map,
+        message.id, partition);
     return answer(asker, 0, std::move(sent));
   }
   reply.accepted = true;
@@ -137,9 +147,13 @@ void ReplicaServer::direct_read(Address client, const ClientRequest& request) {
   reply.attempt = request.attempt;
   reply.result = ResultKind::unavailable;
   reply.served_by = self_;
-  if (!ready()) return answer(client, 0, std::move(reply));
+  if (!ready()) {
+    bus_.give_reason(fact::Waiting::For::start, request.id);
+    return answer(client, 0, std::move(reply));
+  }
   const PartitionId partition = partition_of_key(request.key);
   if (!gate_.is_open(partition)) {
+    bus_.give_reason(fact::Waiting::For::fence, request.id, partition);
     if (gate_.redirects()) redirect(partition, request, reply);
     return answer(client, 0, std::move(reply));
   }

@@ -29,8 +29,8 @@ class ReplicaServer {
   using LocalReply =
       std::variant<ReplicaWriteReply, ReplicaReadReply, ReplicaRepairReply, HintedWriteReply>;
 
-  ReplicaServer(Env& env, NodeId self, const ClusterStateMachine& cluster, Store& store,
-                const Gate& gate, const Coordination& coordination);
+  ReplicaServer(Env& env, NodeBus& bus, NodeId self, const ClusterStateMachine& cluster,
+                Store& store, const Gate& gate, const Coordination& coordination);
 
   // The store has been read back and there is a map: requests can be served.
   [[nodiscard]] bool ready() const;
@@ -74,6 +74,7 @@ class ReplicaServer {
   void send(Address to, Reply&& reply);
 
   Env& env_;
+  NodeBus& bus_;
   NodeId self_;
   const ClusterStateMachine& cluster_;
   Store& store_;

@@ -43,6 +43,12 @@ std::uint64_t SubEnv::random(std::string_view label, std::uint64_t what, std::ui
   return machine_.random(label, mix(static_cast<std::uint64_t>(channel_), what), attempt);
 }
 
+void NodeBus::publish_reason(fact::Waiting::For what, RequestId request,
+                             std::optional<PartitionId> partition, NodeId on) {
+  publish(fact::Waiting{what, request, partition,
+                        on.is_none() ? std::vector<NodeId>() : std::vector{on}});
+}
+
 void NodeBus::report_false(const char* claim) {
   publish(fact::Asserted{.kind = "always", .message = claim, .is_hit = true, .holds = false});
 }

@@ -143,6 +143,13 @@ class NodeBus {
   void probe(CoverageProbe one) { probe(ProbeSet{std::uint64_t{1} << one.index}); }
   // Code that depends on this may only publish kAuditFacts and call audit().
   [[nodiscard]] bool is_audited() const { return instruments_.is_audited; }
+  // Code that depends on this may only publish fact::Waiting.
+  [[nodiscard]] bool gives_reasons() const { return instruments_.gives_reasons; }
+  void give_reason(fact::Waiting::For what, RequestId request,
+                   std::optional<PartitionId> partition = {}, NodeId on = {}) {
+    if (gives_reasons()) [[unlikely]]
+      publish_reason(what, request, partition, on);
+  }
   // Unlike CHECK_THAT, a false claim is a violation of `assertions-hold` and the run goes on, so
   // the failure can be shrunk and explained. The wording of `claim` is part of its signature.
   void audit(bool holds, const char* claim) {
@@ -153,6 +160,8 @@ class NodeBus {
   }
 
  private:
+  void publish_reason(fact::Waiting::For what, RequestId request,
+                      std::optional<PartitionId> partition, NodeId on);
   void report_false(const char* claim);
 
   std::shared_ptr<Commons> commons_;

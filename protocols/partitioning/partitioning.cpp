@@ -253,6 +253,13 @@ void Partitioning::take_step(const std::vector<NodeId>& members) {
       .replicas_vote = replicas_vote};
   const RebalanceStep step = next_step(input);
   if (bus_.is_audited()) audit_step(bus_, input, step.map ? *step.map : map);
+  for (PartitionId p(0); bus_.gives_reasons() && !step.map && p.value < map.partition_count();
+       p = p.next()) {
+    std::set<NodeId> nodes(map.owners_of(p).begin(), map.owners_of(p).end());
+    nodes.insert(target_->owners_of(p).begin(), target_->owners_of(p).end());
+    if (map.move_of(p) != nullptr || nodes.size() != map.owners_of(p).size())
+      bus_.publish(fact::Waiting{fact::Waiting::For::move, {}, p, {nodes.begin(), nodes.end()}});
+  }
   if (step.stranded) {
     refuse(to_name(*step.stranded) + " cannot move until more of its owners have rejoined",
            members);

@@ -229,6 +229,8 @@ class Core {
   [[nodiscard]] bool is_voter() const;
   [[nodiscard]] bool is_caught_up() const { return caught_up_; }
   [[nodiscard]] bool is_quiescent() const { return quiescent_; }
+  // Those that have not answered this campaign, or the last heartbeat of this leader.
+  [[nodiscard]] std::vector<NodeId> silent_voters() const;
   [[nodiscard]] bool is_transferring() const { return !transfer_to_.is_none(); }
   // Why a change of the configuration would be rejected now.
   [[nodiscard]] std::optional<Refusal> refuse_change() const;

@@ -203,6 +203,9 @@ bool Raft::deliver(Address from, GroupId id, const M& message) {
     from = Address(header.from.node.value);
   }
   const bool taken = to->core->on_message(env_.now(), from, message);
+  if (bus_.gives_reasons() && to->told.leader.node == self_ && !to->core->leader() &&
+      to->core->term() > to->told.term) [[unlikely]]
+    give_reason(*to->core, fact::Waiting::For::later_term, {head_of(message).from.node});
   if (taken && to->steps != nullptr) to->steps->on_message(message);
   drain(id, *to);
   return taken;
@@ -237,7 +240,7 @@ bool Raft::receive_other(Address from, MessageKind kind, ByteView body) {
   for (const GroupId id : awake_) {
     Group& each = group(id);
     if (each.core && each.core->deadline() <= env_.now()) {
-      each.core->on_timer(env_.now());
+      bus_.gives_reasons() ? time_out_with_reason(*each.core) : each.core->on_timer(env_.now());
       drain(id, each);
     }
     const MonotonicTime deadline = each.core ? each.core->deadline() : kForever;

@@ -163,6 +163,9 @@ class Raft final : public Component, public Consensus {
   void ask_for_permit(GroupId id, NodeId node);
   void give_turns();
   [[gnu::noinline]] void audit(const Group& group);
+  [[gnu::noinline]] void give_reason(const Core& core, fact::Waiting::For what,
+                                     std::vector<NodeId> on);
+  [[gnu::noinline]] void time_out_with_reason(Core& core);
   void report_recovered(const Core& core);
   void report_configuration(const Core& core);
   void arm_node_heartbeats();

@@ -153,7 +153,8 @@ std::string verdict_text(const CampaignRecord& record, const CampaignTextOptions
   };
   const std::string verdict = upper_case(verdict_of(record));
   const Paint paint = verdict == "PASS" ? Paint::good : failed(record) ? Paint::bad : Paint::warn;
-  const std::string subject = record.scenario + ", " + what_ran(record);
+  const std::string subject =
+      record.scenario + ", " + (record.preset.empty() ? what_ran(record) : record.preset);
   add({fmt::format("{} {}, {}", verdict, brief ? bounded_text(subject, 1, options.width) : subject,
                    result_text(record))},
       paint);

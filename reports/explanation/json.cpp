@@ -31,11 +31,8 @@ struct AsJson {
     return {{"result", result}, {"says", it.says}, {"pinned", it.pinned}};
   }
   static Json of(const Explanation::Fault& it) {
-    return {{"label", it.label},
-            {"what", it.what},
-            {"at_ns", or_null(it.at)},
-            {"role", need_name(it.need)},
-            {"without", of(it.without)}};
+    return {{"label", it.label},          {"what", it.what},    {"at_ns", or_null(it.at)},
+            {"role", need_name(it.need)}, {"cure", it.is_cure}, {"without", of(it.without)}};
   }
   static Json of(const Explanation::Point& it) {
     return {{"event", it.event},

@@ -24,13 +24,14 @@ void put_faults(Page& page, const std::vector<Explanation::Fault>& faults) {
   for (const Explanation::Fault& fault : faults) {
     const bool matters = fault.need != Explanation::Need::unneeded;
     if (!matters && faults.size() > kRowsMax) {
-      others.push_back(fault.label);
+      if (!fault.is_cure) others.push_back(fault.label);
       continue;
     }
     table.rows.push_back({{fault.label},
                           {fault.at ? to_seconds_text(*fault.at) : "never"},
                           {fault.what},
-                          {std::string(need_name(fault.need)), matters ? Paint::bad : Paint::dim},
+                          {std::string(fault.is_cure ? "cure" : need_name(fault.need)),
+                           matters ? Paint::bad : Paint::dim},
                           {fault.without.says}});
   }
   if (!table.rows.empty()) {

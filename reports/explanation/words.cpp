@@ -60,7 +60,7 @@ Texts of_faults(const Explanation& all) {
       if (std::ranges::find(pinned, label) == pinned.end()) pinned.push_back(label);
     }
     if (fault.need == Explanation::Need::unneeded &&
-        fault.without.result != Explanation::Result::fails)
+        fault.without.result != Explanation::Result::fails && !fault.is_cure)
       shifting.push_back(fault.label);
   }
   if (!shifting.empty())
@@ -185,7 +185,7 @@ ExplanationWords explanation_words(const Explanation& explanation,
     return out;
   }
   const Explanation::Failure& failure = *explanation.failure;
-  out.headline += " fails with " + failure.name +
+  out.headline += (failure.name == "UNKNOWN" ? " is " : " fails with ") + failure.name +
                   (failure.event == 0 ? "" : " at " + to_seconds_text(failure.at));
   out.failure = explaining::of_failure(explanation, failure);
   out.faults = explaining::of_faults(explanation);

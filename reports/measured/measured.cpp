@@ -99,6 +99,20 @@ void add_rows(const Measurement& measurement, std::size_t index,
   }
 }
 
+// A statistic of many runs has no single cause, so this names the runs to look at.
+std::string extremes_of(std::size_t measurement, const std::vector<RunRecord>& trials) {
+  std::vector<std::pair<std::int64_t, std::uint64_t>> all;
+  for (const RunRecord& trial : trials) {
+    if (measurement >= trial.samples.size()) continue;
+    for (const std::int64_t value : trial.samples[measurement]) all.emplace_back(value, trial.seed);
+  }
+  if (all.empty()) return "the event that it measures did not occur in any trial";
+  const auto [low, high] = std::ranges::minmax(all);
+  return "the lowest sample is from seed " + std::to_string(low.second) +
+         ", and the highest from seed " + std::to_string(high.second) +
+         ". A run of one seed, with `--set trials=1`, names the faults that cause its result";
+}
+
 // Each source once, in order of appearance.
 std::vector<std::string> sources_of(const std::vector<const MeasuredTable*>& tables) {
   std::vector<std::string> out;
@@ -127,6 +141,10 @@ void add_measured(const Measurements& measurements, const Schedule& schedule, bo
     }
     const std::size_t first = table.rows.size();
     measured::add_rows(measurement, i, trials, table);
+    for (std::size_t row = first; trials.size() > 1 && row < table.rows.size(); ++row) {
+      if (!table.rows[row].miss.empty())
+        trials.front().causes[table.rows[row].miss] = measured::extremes_of(i, trials);
+    }
     if (!measurement.prediction) continue;
     const auto predicted = predict(*measurement.prediction, measurement.unit, schedule);
     if (!predicted)
@@ -139,9 +157,30 @@ void add_measured(const Measurements& measurements, const Schedule& schedule, bo
   record.measured = std::make_shared<const MeasuredTable>(std::move(table));
   const std::vector<std::string> misses = measured_misses(trials);
   if (trials.size() > 1 || misses.empty()) return;
-  for (const std::string& miss : misses) record.add_unmet({"measurement", miss});
+  for (const std::string& miss : misses) {
+    const MeasuredRow& row = *std::ranges::find(record.measured->rows, miss, &MeasuredRow::miss);
+    const Measurement& its = *std::ranges::find(measurements.all, row.name, &Measurement::name);
+    Diagnosis missed{"measurement", miss};
+    missed.fields["cause"] = row.name + (row.samples == 0 ? "" : "." + row.target.statistic);
+    if (its.kind == Measurement::Kind::fresh_reads && row.value < row.target.at_least)
+      missed.fields["excess"] = "stale_reads";
+    if (row.target.at_most && row.value > row.target.at_most) {
+      if (its.kind == Measurement::Kind::metric) missed.fields["excess"] = its.subject;
+      if (its.kind == Measurement::Kind::latency)
+        missed.fields["excess"] = "latency of " + its.subject;
+    }
+    record.add_unmet(missed);
+  }
   if (record.verdict == Verdict::fail || record.verdict == Verdict::unbounded) return;
   record.decide(Verdict::fail, {"measurement", misses.front()});
+}
+
+void add_measured(const Measurements& measurements, const Schedule& schedule, bool expectations,
+                  RunRecord& only_trial) {
+  std::vector<RunRecord> trials(1);
+  std::swap(trials.front(), only_trial);
+  add_measured(measurements, schedule, expectations, trials);
+  std::swap(trials.front(), only_trial);
 }
 
 const MeasuredTable* measured_of(const std::vector<RunRecord>& trials) {

@@ -19,6 +19,8 @@ namespace rejoin::reports {
 // `expectations` false, nothing is missed.
 void add_measured(const Measurements& measurements, const Schedule& schedule, bool expectations,
                   std::vector<RunRecord>& trials);
+void add_measured(const Measurements& measurements, const Schedule& schedule, bool expectations,
+                  RunRecord& only_trial);
 
 // Null if the scenario measures nothing.
 [[nodiscard]] const MeasuredTable* measured_of(const std::vector<RunRecord>& trials);

@@ -168,6 +168,7 @@ Json file_json(const std::vector<RunRecord>& trials) {
   out["transitions"] = all(&RunRecord::transitions, transition_json);
   out["incidents"] = all(&RunRecord::incidents, transition_json);
   out["causes"] = trials.front().causes;
+  out["confirmed"] = trials.front().confirmed;
   out["reads"] = all(&RunRecord::reads, read_json);
   out["metrics"] = metrics_json(trials);
   out["warnings"] = all(&RunRecord::warnings, as_it_is);

@@ -17,6 +17,7 @@ struct TextOptions {
   std::string sync_flag;
   std::string other_sync;  // another mechanism that is worth trying on this scenario
   bool none_runs = true;   // the same events without any mechanism: a scenario that is not refused
+  std::string other_flags{};  // that `other_sync` needs
 };
 
 // The default report, in at most `rows` lines: the verdict, its cause, warnings, the timeline, the

@@ -18,9 +18,10 @@ namespace rejoin::reports {
 [[nodiscard]] std::string digest_line(const std::vector<RunRecord>& trials);
 
 void put_timeline(Page& page, const RunRecord& record);
-// The steps around the failure that fit into `rows` lines. Empty if none does.
+// The steps around the failure that fit into `rows` lines. The table of a run that did not pass has
+// its halts and the steps that `why` names, even if they do not fit.
 [[nodiscard]] std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
-                                           std::size_t rows);
+                                           const std::string& why, std::size_t rows);
 
 void put_reads(Page& page, const RunRecord& record);
 [[nodiscard]] bool is_wrong(const ReadRecord& read);

@@ -51,8 +51,9 @@ std::vector<std::string> crash_excerpt(const Violation& violation) {
   return {first, first + count};
 }
 
-void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Screen::Style& style,
-                bool with_edges = false) {
+// Returns the causes that it has added.
+std::string add_causes(Screen& screen, const std::vector<RunRecord>& trials,
+                       const Screen::Style& style, bool with_edges = false) {
   const RunRecord& record = featured_trial(trials);
   if (trials.size() > 1 && (record.verdict != Verdict::pass || !record.violations.empty())) {
     screen.add(fmt::format("Seed {}: {}", record.seed, verdict_sentence(record)), style);
@@ -65,17 +66,23 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
     return read != record.reads.end() && id != violation.fields.end() &&
            id->second == to_name(read->operation.id) && violation.invariant != "linearizable";
   };
-  const bool read_is_cause = std::ranges::any_of(
+  const auto by_read = std::ranges::find_if(
       record.violations, [&](const Violation& each) { return !each.expected && is_of_read(each); });
-  if (read != record.reads.end() && (read_is_cause || !unexpected)) {
+  std::vector<std::string> said;  // Several failures often have one cause.
+  if (read != record.reads.end() && (by_read != record.violations.end() || !unexpected)) {
     const std::string prefix =
         groups.empty() ? "This stale read violates no checked invariant. " : "";
     screen.add(prefix + read_sentence(*read), style);
-    if (!read->why.empty()) screen.add("Why: " + read->why + ".", style);
+    const bool has_cause =
+        by_read != record.violations.end() && record.causes.contains(by_read->invariant);
+    const std::string& cause = has_cause ? record.causes.at(by_read->invariant) : read->why;
+    // The cause may be about an earlier read. Its last sentence says what reruns have confirmed.
+    const std::size_t last = record.faults.empty() ? std::string::npos : cause.rfind(". ");
+    said.push_back(cause.starts_with(read->why) || !record.shows_keys
+                       ? cause
+                       : read->why + cause.substr(std::min(last, cause.size())));
+    if (!said.back().empty()) screen.add("Why: " + said.back() + ".", style);
   }
-  // Several failures often have one cause.
-  std::vector<std::string> said;
-  if (read != record.reads.end() && (read_is_cause || !unexpected)) said.push_back(read->why);
   const auto add_why = [&](const std::string& failure) {
     const auto why = record.causes.find(failure);
     if (why == record.causes.end() || std::ranges::count(said, why->second) != 0) return;
@@ -85,14 +92,15 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
     const Violation& first = *violations.front();
     if (group.first == unexpected || is_of_read(first)) continue;
     screen.add(cause_sentence(violations), style);
-    if (said.empty()) add_why(first.invariant);
     for (const std::string& line : cycle_lines(first.diagram)) {
       if (with_edges) screen.add(line, {.indent = 2});
     }
-    if (first.invariant != "programs-behave") continue;
-    for (const std::string& line : crash_excerpt(first)) {
-      screen.add(line, {.paint = Paint::dim, .indent = 2, .is_detail = true});
+    if (first.invariant == "programs-behave") {
+      for (const std::string& line : crash_excerpt(first))
+        screen.add(line, {.paint = Paint::dim, .indent = 2, .is_detail = true});
     }
+    // The next violation may have the evidence that this one lacks.
+    if (said.empty() || said.back().starts_with("reruns ")) add_why(first.invariant);
   }
   const auto is_at_end = [](const Violation& each) {
     return !each.expected && each.fields.contains("waited_ns");
@@ -103,6 +111,13 @@ void add_causes(Screen& screen, const std::vector<RunRecord>& trials, const Scre
     if (missed != record.verdict_says) screen.add("Missed expectation: " + missed, style);
     add_why(missed);
   }
+  add_why(record.verdict_says);
+  for (const std::string& missed :
+       trials.size() > 1 ? measured_misses(trials) : std::vector<std::string>()) {
+    if (trials.front().causes.contains(missed))
+      screen.add("Why: " + trials.front().causes.at(missed) + ".", style);
+  }
+  return join(said, ". ");
 }
 
 // The settings of a Maelstrom run, and the measurements that Maelstrom reports.
@@ -162,8 +177,16 @@ std::vector<std::string> caveats_of(const std::vector<RunRecord>& trials) {
   // Nondeterminism puts everything else in doubt.
   std::ranges::stable_partition(
       kinds, [](const auto& kind) { return kind.first.code == kReplayMayDiffer; });
-  std::vector<std::string> out = ScopeReport{sums.judged, sums.scope, trials.size()}.gaps();
+  std::vector<std::string> out = ScopeReport{sums.judged, sums.scope, trials.size()}.gaps(
+      worst_verdict(trials) != Verdict::pass);
   for (const auto& [warning, count] : kinds | ranges::views::take(kWarningsInSummary)) {
+    // A short reason names a setting, and stays. The whole list of conditions is for -v.
+    if (warning.code == "condition-unmet" &&
+        warning.says.find("would require") != std::string::npos) {
+      out.push_back("Warning: " + warning.says.substr(0, warning.says.find(", because")) +
+                    " (-v says why).");
+      continue;
+    }
     out.push_back(count == 1 ? "Warning: " + warning.says
                              : fmt::format("Warning (1 of {} similar): {}", count, warning.says));
   }
@@ -213,10 +236,11 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   const Cell verdict = verdict_line(trials);
   const std::vector<std::string> caveats = caveats_of(trials);
   const std::string checked = checked_text(trials);
+  std::string why;
   const auto make_head = [&](bool with_edges) {
     Screen out(options.width, options.colour);
     out.add(verdict.text, {.paint = verdict.paint});
-    add_causes(out, trials, {}, with_edges);
+    why = add_causes(out, trials, {}, with_edges);
     add_maelstrom_lines(out, record);
     if (!checked.empty()) out.add(checked, {.is_detail = true});
     for (const std::string& caveat : caveats) out.add(caveat, {.paint = Paint::warn});
@@ -250,7 +274,7 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
     head.fit(rows);
   }
   const std::string timeline =
-      has_timeline ? timeline_excerpt(record, options, without(rows, head.rows() + 1)) : "";
+      has_timeline ? timeline_excerpt(record, options, why, without(rows, head.rows() + 1)) : "";
   return head.text() + (timeline.empty() ? "" : "\n" + timeline) + tail;
 }
 

@@ -287,7 +287,7 @@ ViolationGroups by_invariant(const std::vector<Violation>& violations) {
 
 std::string command_of(const RunRecord& record, const TextOptions& options,
                        const std::string& sync_flag) {
-  return program_words() + " run " + record.file + sync_flag + options.flags;
+  return program_words() + " run " + shell_word(record.file) + sync_flag + options.flags;
 }
 
 std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions& options) {
@@ -297,7 +297,7 @@ std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions&
   };
   std::vector<NextCommand> out;
   if (!options.other_sync.empty()) {
-    out.push_back({with_sync(options.other_sync),
+    out.push_back({with_sync(options.other_sync) + options.other_flags,
                    fmt::format("Run the same events with repair. For its guarantees, see `{} list "
                                "mechanism {}`.",
                                program_words(), options.other_sync),
@@ -310,7 +310,7 @@ std::vector<NextCommand> suggestions(const RunRecord& record, const TextOptions&
   const std::string filter = trace_filter(record);
   const std::string subject =
       filter.empty() ? "" : " that concerns " + filter.substr(filter.find('=') + 1);
-  out.push_back({again + " --trace" + filter,
+  out.push_back({again + " --trace" + (filter.empty() ? "" : " " + shell_word(filter.substr(1))),
                  filter == kOperationsFilter
                      ? "Print every operation that was answered, with its result."
                      : "Print every event" + subject + ".",
@@ -328,6 +328,9 @@ std::string text_report(const RunRecord& record, const TextOptions& options) {
   Page page(options.width, options.colour);
   const Cell verdict = verdict_line(record);
   page.paragraph(verdict.text, 0, 2, verdict.paint);
+  if (record.causes.contains(record.verdict_says) &&
+      std::ranges::count(record.unmet, record.verdict_says) == 0)
+    page.paragraph("Why: " + record.causes.at(record.verdict_says) + ".", 0, 2);
   put_head(page, record);
   if (record.measured != nullptr) {
     page.section("Measurements");

@@ -22,10 +22,17 @@ std::vector<Transition> timeline_rows(const RunRecord& record) {
   std::vector<Transition> rows = record.transitions;
   for (Transition incident : record.incidents) {
     incident.label = "(" + incident.label + ")";
-    const auto later = std::ranges::find_if(
-        rows, [&incident](const Transition& row) { return row.at > incident.at; });
-    rows.insert(later, std::move(incident));
+    rows.push_back(std::move(incident));
   }
+  std::ranges::stable_sort(rows, {}, &Transition::at);
+  // A row shows the nodes when its step was complete. If other rows come before that, it follows
+  // them.
+  for (auto row = rows.begin(); row != rows.end() && row + 1 != rows.end(); ++row) {
+    if (row->completed <= (row + 1)->at) continue;
+    row->what = "since " + to_seconds_text(row->at) + ": " + row->what;
+    row->at = row->completed;
+  }
+  std::ranges::stable_sort(rows, {}, &Transition::at);
   return rows;
 }
 
@@ -205,11 +212,14 @@ void put_staleness(Page& page, const RunRecord& record) {
   page.verbatim(line, 2, Paint::bad);
 }
 
-Table timeline_table(const RunRecord& record) {
-  const bool is_large = std::ranges::any_of(record.transitions, [](const Transition& step) {
+bool is_large(const RunRecord& record) {
+  return std::ranges::any_of(record.transitions, [](const Transition& step) {
     return step.nodes.size() > kNodeColumnsMax;
   });
-  return is_large ? large_table(record) : small_table(record);
+}
+
+Table timeline_table(const RunRecord& record) {
+  return is_large(record) ? large_table(record) : small_table(record);
 }
 
 // The last step that fired before the failure showed, or else the last step of all.
@@ -225,23 +235,24 @@ std::ptrdiff_t focus_of(const RunRecord& record) {
   return std::max<std::ptrdiff_t>(std::ranges::count_if(timeline_rows(record), is_earlier) - 1, 0);
 }
 
+bool names_step(const std::string& why, const Transition& step) {
+  const auto is_followed_by = [&](char next) {
+    return (why + ".").find("step " + step.label + next) != std::string::npos;
+  };
+  return std::ranges::any_of(std::string_view(" ,.;)"), is_followed_by);
+}
+
 // Indexes of `steps`: the step of the failure, the steps that its cause names, the faults before
 // it, and the others. Within each group, those near the failure come first.
 std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
-                                            const std::vector<Transition>& steps) {
+                                            const std::vector<Transition>& steps,
+                                            const std::string& why) {
   const auto focus = static_cast<std::size_t>(focus_of(record));
   std::vector<std::size_t> order(steps.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   // Causes precede a failure, so about three quarters of the steps shown do.
   std::ranges::stable_sort(
       order, {}, [focus](std::size_t i) { return i <= focus ? focus - i : 3 * (i - focus); });
-  std::string why;
-  const auto read = first_wrong_read(record);
-  if (read != record.reads.end()) why = read->why;
-  for (const auto& [failure, cause] : record.causes) why += " " + cause;
-  const auto mentions = [&why](const std::string& text) {
-    return why.find(text) != std::string::npos;
-  };
   std::set<std::string> faults;
   for (const auto& fault : record.faults) faults.insert(fault.label);
   std::set<std::string> named;  // of the rows with one label, only the nearest counts
@@ -249,9 +260,8 @@ std::vector<std::size_t> steps_by_relevance(const RunRecord& record,
   for (const std::size_t i : order) {
     if (i > focus || (why.empty() && record.violations.empty())) continue;
     const Transition& step = steps[i];
-    const bool is_named = mentions("step " + step.label + ",") ||
-                          mentions("step " + step.label + ")") ||
-                          mentions(" " + to_seconds_text(step.at));
+    const bool is_named =
+        names_step(why, step) || why.find(" " + to_seconds_text(step.at)) != std::string::npos;
     if (faults.contains(step.label)) groups[i] = 1;
     if (i == focus || (is_named && named.insert(step.label).second)) groups[i] = 0;
   }
@@ -270,8 +280,14 @@ void put_timeline(Page& page, const RunRecord& record) {
 }
 
 std::string timeline_excerpt(const RunRecord& record, const TextOptions& options,
-                             std::size_t rows) {
-  const Table all = timeline_table(record);
+                             const std::string& why, std::size_t rows) {
+  Table all = timeline_table(record);
+  // The last column of a large table repeats the counts, and needs their room.
+  if (is_large(record)) {
+    const auto drop_counts = [](auto& cells) { cells.erase(cells.end() - 5, cells.end() - 2); };
+    drop_counts(all.columns);
+    std::ranges::for_each(all.rows, drop_counts);
+  }
   const std::vector<Transition> steps = timeline_rows(record);
   const auto render = [&](const std::set<std::size_t>& indexes) {
     Table table{all.columns};
@@ -290,11 +306,17 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     page.paragraph(legend(record, shown), 2, 2, Paint::dim);
     return page.take();
   };
-  std::vector<std::size_t> order = steps_by_relevance(record, steps);
+  std::vector<std::size_t> order = steps_by_relevance(record, steps, why);
   order.resize(std::min(order.size(), rows));
   std::set<std::size_t> chosen;
+  std::set<std::string> halts;  // A node that is restarted may halt in the same way many times.
+  for (std::size_t i = 0; record.verdict != Verdict::pass && i < steps.size(); ++i) {
+    if (names_step(why, steps[i]) ||
+        (steps[i].label == "(halt)" && halts.insert(steps[i].what).second))
+      chosen.insert(i);
+  }
   for (const std::size_t i : order) {
-    chosen.insert(i);
+    if (!chosen.insert(i).second) continue;
     if (rows_on_screen(render(chosen), options.width) > rows) chosen.erase(i);
   }
   return chosen.empty() ? "" : render(chosen);

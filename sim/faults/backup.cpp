@@ -26,7 +26,7 @@ std::string says(const Params& params) {
      .inject = inject,
      .says = says,
      .nemesis = {.exempt = "it changes nothing without a `restore`"},
-     .traits = {.is_harmless = true},
+     .traits = {.is_harmless = true, .is_cure = true},
      .example = "timeline:\n"
                 "  - { backup: node-3, label: nightly }"});
 

@@ -23,7 +23,7 @@ std::string says(const Params&) {
      .inject = inject,
      .says = says,
      .nemesis = {.exempt = "it only ends other faults, and drawn faults end by themselves"},
-     .traits = {.is_outage = true, .heals = true},
+     .traits = {.is_outage = true, .heals = true, .is_cure = true},
      .example = "timeline:\n"
                 "  - { isolate: node-3 }\n"
                 "  - { after: 30s, heal: {} }"});

@@ -26,7 +26,7 @@ std::string says(const Params& params) {
      .inject = inject,
      .says = says,
      .nemesis = {.exempt = "it is maintenance, which the `period` of a mechanism can schedule"},
-     .traits = {.is_harmless = true, .orders_repair = true},
+     .traits = {.is_harmless = true, .orders_repair = true, .is_cure = true},
      .example = "versions: timestamp\n"
                 "sync: { merkle: { period: 7d, on-return: false } }\n"
                 "timeline:\n"

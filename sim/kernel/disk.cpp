@@ -78,6 +78,9 @@ Disk::Requested Disk::request(MonotonicTime now, std::uint32_t index, const Pend
   timing.number = ++requests_;
   timing.transfer = transfer_time(bytes, options_->bandwidth_bytes_per_s);
   timing.latency = uniform(draw_for(file, pending.ordinal), latency);
+  if (timing.latency > 0ns)
+    counts_.note(
+        {Interference::Kind::slow_disk, {}, host_, host_, timing.transfer + timing.latency});
   if (!troubles_.empty()) [[unlikely]]
     timing.slowness = slowness(file, file.pending.back(), true);
   timing.transferred_at = busy_until_ = std::max(now, busy_until_) + timing.slow_transfer();

@@ -98,7 +98,11 @@ Disk::Slowness Disk::slowness(const File& file, const Pending& pending, bool cou
     }
     out.extra += extra;
     const bool slows = (takes_time && trouble.what.slower > 1) || extra > 0ns;
-    if (slows && counts) counts_.add(trouble.id);
+    const Duration own = (pending.timing.transfer + pending.timing.latency) *
+                             static_cast<std::int64_t>(trouble.what.slower) +
+                         extra;
+    if (slows && counts)
+      counts_.add({Interference::Kind::slow_disk, trouble.id, host_, host_, own});
   }
   return out;
 }

@@ -22,11 +22,25 @@ class EffectCounts {
     if (counts_.size() < effect.value) counts_.resize(effect.value);
     counts_[effect.value - 1] += times;
   }
+  void add(const Interference& what) {
+    add(what.effect);
+    note(what);
+  }
+  // Tells the trace, without counting.
+  void note(const Interference& what) const {
+    if (trace_ != nullptr) trace_->on_interference(*now_, what);
+  }
+  void show_to(TraceSink* trace, const MonotonicTime& now) {
+    trace_ = trace;
+    now_ = &now;
+  }
   [[nodiscard]] std::uint64_t of(EffectId effect) const {
     return effect.is_none() || effect.value > counts_.size() ? 0 : counts_[effect.value - 1];
   }
 
  private:
+  TraceSink* trace_ = nullptr;
+  const MonotonicTime* now_ = nullptr;
   std::vector<std::uint64_t> counts_;  // ids are handed out from 1
 };
 

@@ -101,7 +101,9 @@ struct Engine final : Carrier {
       : options(with),
         listener(listening_to),
         trace(shown_to),
-        network(with.network, with.topology, with.seed, *this) {}
+        network(with.network, with.topology, with.seed, *this) {
+    effect_counts.show_to(trace, now);
+  }
 
   // ---- Events ----
   [[nodiscard]] std::uint64_t order_of(EventKind kind, Address host, std::uint64_t what,

@@ -385,7 +385,12 @@ void Host::wait(EventRecord&& record) {
     begin_delivery(record);
     return process_->on_overload(record.from, record.frame);
   }
-  for (const EffectId pause : pauses_) engine_.effect_counts.add(pause);
+  for (const EffectId pause : pauses_)
+    engine_.effect_counts.add({Interference::Kind::paused, pause, spec_.address, spec_.address});
+  const Duration backlog = engine_.options.host.service * std::ssize(waiting_);
+  if (backlog > 0ns)
+    engine_.effect_counts.note(
+        {Interference::Kind::queued, {}, spec_.address, spec_.address, backlog});
   waiting_.push_back(std::move(record));
   serve_next();
 }
@@ -427,7 +432,9 @@ Duration Host::service_of(const EventRecord& record, bool counts) {
     if (record.kind == EventKind::deliver) {
       own += transfer_time(size_of(record.frame), load.bytes_per_s);
     }
-    if (own > 0ns && counts) engine_.effect_counts.add(id);
+    if (own > 0ns && counts)
+      engine_.effect_counts.add(
+          {Interference::Kind::slow_host, id, spec_.address, spec_.address, own});
     service += own;
   }
   return service;

@@ -151,6 +151,16 @@ enum class Mishap : std::uint8_t {
 };
 [[nodiscard]] std::string_view to_name(Mishap mishap);
 
+// What a fault or a setting has just done to one message, disk operation or event.
+struct Interference {
+  enum class Kind : std::uint8_t { cut, lost, held, delayed, paused, slow_host, queued, slow_disk };
+  Kind kind{};
+  EffectId effect;  // none for a setting
+  Address from;     // the same as `to`, unless it concerns a link
+  Address to;
+  Duration delay{};  // zero if it is stopped for an unknown time, or for good
+};
+
 class KernelListener {
  public:
   virtual ~KernelListener() = default;
@@ -172,6 +182,7 @@ class TraceSink {
                        const Tag& tag, DropReason reason) = 0;
   virtual void on_mishap(MonotonicTime /*at*/, std::uint64_t /*event*/, Address /*from*/,
                          Address /*to*/, const Tag& /*tag*/, Mishap /*mishap*/) {}
+  virtual void on_interference(MonotonicTime /*at*/, const Interference& /*what*/) {}
   // Only of hosts on which a tripwire waits.
   virtual void on_crossing(MonotonicTime /*at*/, std::uint64_t /*event*/,
                            const Crossing& /*crossing*/) {}

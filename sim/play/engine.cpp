@@ -7,7 +7,7 @@
 #include "reports/run/run_page.hpp"
 #include "sim/explore/shrink/shrink.hpp"
 #include "sim/play/controls.hpp"
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/why.hpp"
 #include "sim/run/verify/canonical.hpp"
 #include "sim/scenario/builtin.hpp"
 

@@ -15,6 +15,8 @@
 #include "sim/kernel/network/network.hpp"
 #include "sim/kernel/resident.hpp"
 #include "sim/run/anomalies.hpp"
+#include "sim/run/causes/outages.hpp"
+#include "sim/run/causes/provenance.hpp"
 #include "sim/run/check_counts.hpp"
 #include "sim/run/guarantees.hpp"
 #include "sim/run/machine_view.hpp"
@@ -134,6 +136,7 @@ class Runner final : public KernelListener {
     if (options_.weather != nullptr) kernel_.change_weather(*options_.weather);
     build_cluster(kernel_, *system_, schedule_,
                   options_.dispatch == nullptr ? nullptr : &options_.dispatch->under_way);
+    if (options_.provenance != nullptr) system_->ask_for_reasons();
     if (sampler_) sampler_->begin();
     // Clients start at the first instant, in whatever order; steps ask something of them.
     while (!clients_are_up() && kernel_.step()) {}
@@ -152,6 +155,10 @@ class Runner final : public KernelListener {
                const Fact& told) override {
     check_counts_.before_checks(timeline_);
     if (kAuditFacts.contains(told.index())) {
+      if (const auto* const wait = std::get_if<fact::Waiting>(&told))
+        return options_.provenance->waits.push_back({*wait, at, source.node});
+      if (!options_.verdict_only && is_any<fact::DiskHarmed>(told))
+        outages_.after_fact(at, source, told);
       judges_.on_fact(at, event, source, told);
       if (is_any<fact::PassScheduled>(told)) {
         last_phase_.after_fact(at, source, told);
@@ -185,6 +192,8 @@ class Runner final : public KernelListener {
     observers_.add(activity_);  // First, because its on_end completes the record.
     if (events_) observers_.add(*events_);
     observers_.add(recorder_);
+    if (!options_.verdict_only) observers_.add(outages_);  // before the incidents, which read them
+    if (options_.provenance != nullptr) observers_.add(*options_.provenance);
     observers_.add(anomalies_);
     observers_.add(check_counts_);
     if (!options_.verdict_only && schedule_.cluster.system.name.empty()) {
@@ -448,6 +457,7 @@ class Runner final : public KernelListener {
   CheckCounts check_counts_{schedule_, judges_};
   std::unique_ptr<EventRecorder> events_;  // null unless the options ask for it
   Recorder recorder_;
+  OutageRecorder outages_{record_};
   std::unique_ptr<PhaseTracker> phases_;   // likewise
   std::unique_ptr<RunObserver> features_;  // likewise
   std::optional<ClusterMetrics> cluster_metrics_;

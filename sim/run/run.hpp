@@ -18,9 +18,10 @@ struct RunEvents;    // model/records/run_events.hpp
 
 namespace rejoin::sim {
 
-struct WrongRead;  // sim/run/observers/why.hpp
+struct WrongRead;  // sim/run/causes/why.hpp
 
 class RunObserver;  // sim/run/observers/observer.hpp
+class Provenance;
 struct Reached;
 struct Sightings;
 
@@ -40,7 +41,7 @@ struct RunOptions {
   const FreshWeather* weather = nullptr;
   RunEvents* events = nullptr;  // receives what diagrams of the run show
   bool messages = true;  // if false, `events` gets no messages, facts or ghosts, which are slow
-  // Receives the stale reads whose `why` needs a replay: see `explain` in observers/why.hpp.
+  // Receives the stale reads whose `why` needs a replay: see `explain` in causes/why.hpp.
   std::vector<WrongRead>* unexplained = nullptr;
   // Counts the faults that touched something, by fault and by the first phase of the cluster that
   // applies: `electing` (no leader), `repairing`, `joining`, `member down`, `steady`.
@@ -61,6 +62,7 @@ struct RunOptions {
   bool incidents = false;  // fill in RunRecord::incidents
   // A recovery phase that still makes progress at limits.settle goes on for up to this long.
   Duration extra_settle{};
+  Provenance* provenance = nullptr;  // see causes/provenance.hpp
 };
 
 // Runs to the end, or to a bound. Never fails: whatever goes wrong is in the record's verdict.

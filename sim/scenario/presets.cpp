@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/params.hpp"
+#include "model/text/listing.hpp"
 #include "sim/scenario/yaml/merge.hpp"
 #include "sim/scenario/yaml/yaml.hpp"
 
@@ -226,6 +227,27 @@ bool has_preset_values(const Tree& tree) {
   return (tree.mark.source != nullptr && tree.mark.source->file.starts_with(kPresetSource)) ||
          std::ranges::any_of(tree.entries, has_preset_values, &Entry::value) ||
          std::ranges::any_of(tree.items, has_preset_values);
+}
+
+std::string sync_with_presets(const Tree& file) {
+  std::vector<std::string> names;
+  const auto collect = [&names](const auto& self, const Tree& tree) -> void {
+    if (tree.mark.source != nullptr && tree.mark.source->file.starts_with(kPresetSource)) {
+      const std::string name =
+          tree.mark.source->file.substr(std::string_view(kPresetSource).size());
+      if (std::ranges::count(names, name) == 0) names.push_back(name);
+    }
+    for (const Entry& entry : tree.entries) self(self, entry.value);
+    for (const Tree& item : tree.items) self(self, item);
+  };
+  collect(collect, file);
+  const Tree* const sync = file.find("sync");
+  if (names.empty() || sync == nullptr) return join(names, "+");
+  for (const Tree& item : sync->items) {
+    if (!has_preset_values(item) && !item.entries.empty())
+      names.push_back(item.entries.front().key);
+  }
+  return join(names, "+");
 }
 
 std::vector<std::string> apply_layers(Tree& file, const std::vector<Override>& overrides,

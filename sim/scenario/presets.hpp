@@ -24,5 +24,7 @@ std::vector<std::string> expand_presets(Tree& file, const Vocabulary& vocabulary
 
 // Whether any value of an expanded file comes from a preset.
 [[nodiscard]] bool has_preset_values(const Tree& tree);
+// The `sync` of an expanded file as it was chosen: `cassandra+range`. Empty without a preset.
+[[nodiscard]] std::string sync_with_presets(const Tree& file);
 
 }  // namespace rejoin::sim

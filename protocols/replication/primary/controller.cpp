@@ -107,6 +107,18 @@ void Controller::review(PartitionId partition, const std::set<NodeId>& live,
   const Leadership next = decide(before, situation);
   if (context_.bus.is_audited())
     audit_decision(context_.bus, {known.version, before}, situation, next);
+  if (context_.bus.gives_reasons() && next.primary.node.is_none() && !next.last.is_none()) {
+    const bool is_fixed = context_.settings.failover == Failover::none;
+    std::vector<NodeId> safe;
+    for (const Holder& each : next.in_sync.empty() ? next.eligible : next.in_sync)
+      safe.push_back(each.node);
+    if (is_fixed || safe.empty()) safe = {next.last};
+    context_.bus.publish(
+        fact::Waiting{is_fixed ? fact::Waiting::For::last_primary : fact::Waiting::For::candidates,
+                      {},
+                      partition,
+                      safe});
+  }
   // A new version answers the primary, even if nothing else has changed.
   if (is_asked || next != known.state) out.writes[partition.value] = {known.version, encode(next)};
 }

@@ -80,6 +80,29 @@ bool Leader::serve(const Input& in, Address client, const ClientRequest& request
   return true;
 }
 
+fact::Waiting Leader::reason_for(const Input& in, const ClientRequest& request) const {
+  using enum fact::Waiting::For;
+  const State now = state(in);
+  const Holders& set = in.known.state.in_sync;
+  if (now == State::fenced) return {lease, request.id};
+  if (now == State::resigned || now == State::draining)
+    return {handover, request.id, {}, {successor(in)}};
+  if (!has_enough_in_sync(in) && (changes_key(request.operation) || now == State::recovering))
+    return {min_in_sync, request.id, seat_.partition, in.map.owners_of(seat_.partition),
+            seat_.settings.min_in_sync};
+  if (seat_.settings.acks == Acks::primary)
+    return {replicas, request.id, seat_.partition, {seat_.self}, 1};
+  fact::Waiting out{seat_.settings.acks == Acks::majority ? replicas : in_sync,
+                    request.id,
+                    seat_.partition,
+                    {},
+                    set.size() / 2 + 1};
+  for (const Holder& each : set) {
+    if (end_of(each.node) < seat_.log.end()) out.on.push_back(each.node);
+  }
+  return out;
+}
+
 // ---- The watermark ---------------------------------------------------------------------------
 
 Offset Leader::end_of(NodeId node) const {

@@ -31,6 +31,8 @@ class Leader {
 
   // False if it cannot serve the request for now.
   [[nodiscard]] bool serve(const Input& in, Address client, const ClientRequest& request);
+  // Why that request is not answered yet.
+  [[nodiscard]] fact::Waiting reason_for(const Input& in, const ClientRequest& request) const;
   void on_position(const Input& in, const LogFetch& fetch, const Position& position);
   // Answers Output::permits_wanted.
   void on_permit(const Input& in, NodeId node);

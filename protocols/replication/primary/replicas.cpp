@@ -407,18 +407,26 @@ class Replicas final : public Component, public RequestHandler {
 
   // False if the request has to wait.
   bool route(Address client, const ClientRequest& request) {
-    if (context_.me.node.is_none()) return false;
+    if (context_.me.node.is_none()) {
+      context_.bus.give_reason(fact::Waiting::For::start, request.id);
+      return false;
+    }
     const auto count = static_cast<std::uint32_t>(replicas_.size());
     const PartitionId partition =
         context_.bus.commons().of<RecentKeys>().partition_of(request.key, count);
     if (Leader* const leader = replicas_[partition.value].leader.get()) {
       const bool is_served = leader->serve(input(partition), client, request);
       if (carry_out(partition)) review(partition);
+      if (context_.bus.gives_reasons())
+        context_.bus.publish(leader->reason_for(input(partition), request));
       return is_served;
     }
     const NodeId primary = context_.leaderships[partition.value].state.primary.node;
     const Member* const member = context_.cluster.state().find(primary);
-    if (member == nullptr || primary == context_.self) return false;
+    const bool is_known = member != nullptr && primary != context_.self;
+    context_.bus.give_reason(is_known ? fact::Waiting::For::redirect : fact::Waiting::For::leader,
+                             request.id, partition, primary);
+    if (!is_known) return false;
     reply(client, request, member->address);
     return true;
   }

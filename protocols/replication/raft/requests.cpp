@@ -9,6 +9,7 @@ Requests::Requests(const ReplicationParts& parts, Env& env, const Settings& sett
                    std::function<void(PartitionId)> on_full)
     : self_(parts.self),
       env_(env),
+      bus_(parts.bus),
       cluster_(parts.cluster),
       raft_(parts.raft),
       store_(parts.store),
@@ -54,8 +55,11 @@ bool Requests::on_request(Address client, const ClientRequest& request) {
 }
 
 void Requests::serve(Pending& pending) {
-  if (!has_begun_ || !pending.is_open) return;
+  if (!pending.is_open) return;
+  if (!has_begun_)
+    return bus_.give_reason(fact::Waiting::For::start, pending.command.record.origin);
   const raft::Core* const core = raft_.core_of(group_of(pending.partition));
+  if (bus_.gives_reasons()) give_reason(pending, core);
   if (core != nullptr && core->role() == raft::Role::leader) return submit(pending, *core);
   if (settings_.follower_reads && pending.command.action == Action::read && core != nullptr &&
       core->leader() && core->is_caught_up()) {
@@ -66,6 +70,19 @@ void Requests::serve(Pending& pending) {
   }
   const NodeId next = next_hop(pending, core);
   if (!next.is_none()) send(pending, {.leader = raft_.links().address_of(next)});
+}
+
+void Requests::give_reason(const Pending& pending, const raft::Core* core) {
+  using enum fact::Waiting::For;
+  const RequestId request = pending.command.record.origin;
+  if (core == nullptr || core->role() != raft::Role::leader) {
+    const NodeId next = next_hop(pending, core);
+    return bus_.give_reason(next.is_none() ? leader : redirect, request, pending.partition, next);
+  }
+  std::vector<NodeId> voters;
+  for (const fact::RaftServer& each : voters_of(core->configuration())) voters.push_back(each.node);
+  bus_.publish(fact::Waiting{core->is_transferring() ? handover : replicas, request,
+                             pending.partition, voters, voters.size() / 2 + 1});
 }
 
 // None: the request waits here, for an election or for the client's next try.

@@ -58,6 +58,7 @@ class Requests final : public RequestHandler, public ApplyListener {
   };
 
   void serve(Pending& pending);
+  void give_reason(const Pending& pending, const raft::Core* core);
   void submit(Pending& pending, const raft::Core& core);
   [[nodiscard]] NodeId next_hop(const Pending& pending, const raft::Core* core) const;
   void answer(Pending& pending, bool succeeded);
@@ -65,6 +66,7 @@ class Requests final : public RequestHandler, public ApplyListener {
 
   NodeId self_;
   Env& env_;
+  NodeBus& bus_;
   const ClusterStateMachine& cluster_;
   raft::Raft& raft_;
   const Store& store_;

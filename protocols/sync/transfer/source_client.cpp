@@ -112,6 +112,8 @@ void SourceClient::on_timer(TimerId timer) {
 }
 
 void SourceClient::fail_attempt(Session& session) {
+  context_.bus.give_reason(fact::Waiting::For::sources, {}, session.question.partition,
+                           session.source);
   session.call = 0;
   end_turn(session);
   if (++session.attempt >= context_.options.fetch_attempts || session.phase == Phase::probing ||

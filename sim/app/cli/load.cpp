@@ -60,7 +60,7 @@ tl::expected<Job, std::string> load_file(const std::string& typed, const Selecti
     for (const Diagnosis& each : scenario->warnings()) print_note(each.says, "warning");
   }
   if (seeds != Seeds::run_here && !scenario->measurements().all.empty()) {
-    print_note("only `rejoin run` takes the measurements of " + file);
+    print_note("only `rejoin run` reports the measurements of " + file);
   }
   Job job{.file = file, .scenario = std::move(*scenario), .first_seed = 0, .trials = 1};
   job.first_seed = selection.seed.value_or(job.scenario.seed());
@@ -126,6 +126,14 @@ std::string problems_of(const sim::Scenario& scenario, std::uint64_t seed, bool 
       out.empty() ? sim::lack_of_memory(*schedule, memory_limit(in_worker)) : std::nullopt;
   if (lack) return sim::to_text(scenario.at(lack->where, lack->what, lack->allowed));
   return out;
+}
+
+bool is_loadable(const Selection& selection) {
+  return std::ranges::all_of(selection.files, [&](const std::string& file) {
+    const auto scenario =
+        sim::load_scenario(sim::file_meant(file), vocabulary(), overrides_of(selection));
+    return scenario && problems_of(*scenario, selection.seed.value_or(scenario->seed())).empty();
+  });
 }
 
 Schedule Job::schedule(std::uint64_t seed) const {

@@ -39,7 +39,10 @@ struct Job {
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load_for_workers(
     const Selection& selection);
 
-// The same without a look at seeds: a job's schedule(seed) is there if problems_of says nothing.
+// Whether `load` would accept the first seed of each file. It prints nothing.
+[[nodiscard]] bool is_loadable(const Selection& selection);
+
+// As `load`, without a look at seeds: a job's schedule(seed) is there if problems_of says nothing.
 [[nodiscard]] tl::expected<std::vector<Job>, std::string> load_open(const Selection& selection);
 // What is wrong with the run of one seed, as text for standard error; empty when nothing is.
 // `in_worker`: the run will have the memory of a worker, whatever this process has.

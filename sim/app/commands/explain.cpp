@@ -7,6 +7,7 @@
 #include "model/text/printable.hpp"
 #include "reports/explanation/explanation.hpp"
 #include "reports/html.hpp"
+#include "reports/measured/measured.hpp"
 #include "reports/terminal/page.hpp"
 #include "sim/app/cli/load.hpp"
 #include "sim/app/cli/shared_flags.hpp"
@@ -107,14 +108,23 @@ ExitStatus execute(const ExplainCommand& command) {
   const std::string arguments = arguments_of(job, command.selection);
   const Interruptible interruptible;
   ProgressLine progress;
+  const Schedule schedule = job.schedule(job.first_seed);
+  const bool expectations = command.selection.expectations;
   auto explanation = sim::explain_failure(
-      job.schedule(job.first_seed),
+      schedule,
       {.failure = command.failure,
        .preferred = saved_for(job.scenario),
        .without = command.without,
        .weathers = command.reseeds,
        .jobs = command.jobs,
-       .run = {.expectations = command.selection.expectations, .dispatch = guarded_dispatch()},
+       .run = {.expectations = expectations,
+               .dispatch = guarded_dispatch(),
+               .measurements = &job.scenario.measurements().all},
+       .finish =
+           [&](RunRecord& record) {
+             if (job.trials == 1)
+               reports::add_measured(job.scenario.measurements(), schedule, expectations, record);
+           },
        .stop = is_interrupted,
        .progress =
            [&progress](std::string_view doing, std::uint64_t runs) {
@@ -138,7 +148,8 @@ ExitStatus execute(const ExplainCommand& command) {
                                  " trials, and this is only the first. --seed chooses another.");
   }
   if (!report(command, *explanation, arguments, *outputs)) return ExitStatus::own_failure;
-  if (explanation->is_unknown && !explanation->failure) return ExitStatus::not_as_expected;
+  if (explanation->is_unknown && explanation->failures.size() <= 1)
+    return ExitStatus::not_as_expected;
   return explanation->interrupted ? ExitStatus::interrupted : ExitStatus::as_expected;
 }
 

@@ -31,6 +31,7 @@
 #include "sim/app/search/spread.hpp"
 #include "sim/run/systems/system.hpp"
 #include "sim/scenario/features/feature_space.hpp"
+#include "sim/scenario/presets.hpp"
 
 namespace rejoin::app {
 
@@ -229,6 +230,7 @@ tl::expected<Searched, std::string> run_search(const FuzzCommand& command, Searc
   ProgressLine progress;
   sim::FuzzOptions options = options_of(command, search.job, search.system);
   options.sync = search.sync;
+  options.preset = sim::sync_with_presets(search.job.scenario.tree());
   Chronicle chronicle(command, search.job, search.folder);
   std::optional<Remote> remote;
   if (command.spread) {

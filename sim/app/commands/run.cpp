@@ -6,8 +6,6 @@
 
 #include "model/system.hpp"
 #include "model/text/listing.hpp"
-#include "protocols/sync/mechanism.hpp"
-#include "protocols/sync/preset.hpp"
 #include "reports/measured/measured.hpp"
 #include "reports/run/aggregate.hpp"
 #include "reports/run/report.hpp"
@@ -20,6 +18,7 @@
 #include "sim/app/commands/play.hpp"
 #include "sim/app/guard.hpp"
 #include "sim/app/outputs/cores.hpp"
+#include "sim/app/outputs/next_commands.hpp"
 #include "sim/app/outputs/run_formats.hpp"
 #include "sim/app/outputs/trace.hpp"
 #include "sim/app/verify/bisect.hpp"
@@ -29,7 +28,7 @@
 #include "sim/explore/trial.hpp"
 #include "sim/hosting/captures.hpp"
 #include "sim/hosting/file_keeper.hpp"
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/why.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/systems/promises.hpp"
 #include "sim/run/validate/check.hpp"
@@ -54,67 +53,6 @@ struct RunCommand {
   std::optional<std::string> keep_files{};  // the directory
   Words cores{};                            // NODE@TIME
 };
-
-// A mechanism that promises what was broken: one whose conditions hold here before any other.
-const MechanismSpec* other_mechanism(const RunRecord& record, const Schedule& schedule) {
-  const NodeOptions& options = schedule.node;
-  const MechanismSpec* found = nullptr;
-  if (!schedule.cluster.system.name.empty() || !record.replicate.empty()) return found;
-  for (const MechanismSpec& spec : Mechanisms::all()) {
-    const bool used = std::ranges::any_of(options.sync.mechanisms,
-                                          [&](auto& each) { return each.name == spec.name; });
-    const bool helps = std::ranges::any_of(record.violations, [&](const Violation& violation) {
-      return std::ranges::count(spec.promises, violation.invariant) != 0;
-    });
-    if (used || !helps || spec.is_outside) continue;
-    const Params params = default_params(spec.params);
-    const bool complete = params.all().size() == spec.params.size();
-    const bool holds =
-        complete && std::ranges::any_of(record.violations, [&](const Violation& violation) {
-          return sim::would_promise(schedule, spec.name, params, violation.invariant);
-        });
-    if (holds) return &spec;
-    // Else the simplest: a full copy.
-    if (found == nullptr || spec.name == "rejoin-sync") found = &spec;
-  }
-  return found;
-}
-
-// A preset says more than its mechanisms: without it, other things change, too.
-bool names_preset(const std::optional<std::string>& sync) {
-  return sync && std::ranges::any_of(Presets::all(),
-                                     [&](auto& each) { return same_name(*sync, each.name); });
-}
-
-reports::TextOptions text_options(const RunCommand& command, const std::vector<RunRecord>& trials,
-                                  const Schedule& schedule) {
-  const Selection& selection = command.selection;
-  reports::TextOptions out;
-  out.colour = wants_colour();
-  if (selection.sync) out.sync_flag = " --sync " + shell_word(*selection.sync);
-  if (selection.system) out.flags = " --system " + shell_word(*selection.system);
-  // The report of trials names the seed of one of them itself.
-  if (selection.seed && trials.size() == 1) {
-    out.flags += " --seed " + std::to_string(*selection.seed);
-  }
-  out.flags += join(selection.overrides, "", set_flag) + selection.maelstrom_flags;
-  if (!selection.expectations) out.flags += " --no-expect";
-  // Another --sync would reject the settings of this one.
-  const auto sets_sync = [](const auto& each) {
-    return normal_name(each.path).starts_with("sync.");
-  };
-  if (std::ranges::any_of(selection.overrides, sets_sync)) {
-    out.none_runs = false;
-    return out;
-  }
-  Schedule none = schedule;
-  none.node.sync.mechanisms.clear();
-  out.none_runs = sim::complaints_about(none).empty() && !names_preset(selection.sync);
-  if (const MechanismSpec* other = other_mechanism(trials.front(), schedule)) {
-    out.other_sync = other->name;
-  }
-  return out;
-}
 
 struct Outcome {
   std::vector<RunRecord> trials;
@@ -155,7 +93,6 @@ Verification run_seed(const RunCommand& command, const Job& job, const Schedule&
   capture.reset();
   sim::credit_samples(out.record);
   sim::explain(schedule, options, unexplained, out.record);
-  if (job.trials == 1) sim::add_causes(schedule, options, out.record);
   return out;
 }
 
@@ -183,10 +120,29 @@ std::optional<std::string> crash_of(const Job& job, const RunCommand& command) {
   return std::nullopt;
 }
 
+void explain_trial(const RunCommand& command, const Job& job, RunRecord& record) {
+  const Schedule schedule = job.schedule(record.seed);
+  const auto measure = [&](RunRecord& each) {
+    if (job.trials == 1)
+      reports::add_measured(job.scenario.measurements(), schedule, command.selection.expectations,
+                            each);
+  };
+  measure(record);
+  // A trace is followed by the verdict alone.
+  if (sim::input_error_of(record) != nullptr || (command.trace && command.outputs.all.empty()))
+    return;
+  sim::add_causes(schedule,
+                  {.expectations = command.selection.expectations,
+                   .dispatch = guarded_dispatch(),
+                   .measurements = &job.scenario.measurements().all},
+                  record, measure);
+}
+
 // `index`: of the job among all of them.
 Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, TracePrinter* trace,
                 Outputs& outputs) {
   Outcome out;
+  bool has_cause = false;
   // Measurements take tens of thousands of trials, and their summary needs little of each.
   const bool is_brief = !job.scenario.measurements().all.empty() && !command.verbose &&
                         !command.json && command.outputs.all.empty();
@@ -211,6 +167,9 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
       record.warnings.insert(record.warnings.begin(), warning.says);
       record.diagnoses.push_back(warning);
     }
+    // Of several trials, the report shows the first that did not pass.
+    if (job.trials == 1 || (record.verdict != Verdict::pass && !std::exchange(has_cause, true)))
+      explain_trial(command, job, record);
     const std::string which = job.file + ", seed " + std::to_string(seed) + ": ";
     if (found.failure) print_error(error_text(which + *found.failure));
     if (found.difference) print_error(error_text(which + *found.difference));
@@ -240,8 +199,9 @@ Outcome run_job(const RunCommand& command, const Job& job, std::size_t index, Tr
     }
     out.trials.push_back(std::move(record));
   }
-  reports::add_measured(job.scenario.measurements(), job.schedule(job.first_seed),
-                        command.selection.expectations, out.trials);
+  if (job.trials > 1)
+    reports::add_measured(job.scenario.measurements(), job.schedule(job.first_seed),
+                          command.selection.expectations, out.trials);
   return out;
 }
 
@@ -278,7 +238,8 @@ void print_verified(bool has_trials) {
 void report_text(const RunCommand& command, const Job& job, const Outcome& outcome,
                  std::size_t rows, reports::FileSummaries* files) {
   const Schedule schedule = job.schedule(job.first_seed);
-  const reports::TextOptions options = text_options(command, outcome.trials, schedule);
+  const reports::TextOptions options =
+      run_text_options(command.selection, outcome.trials, schedule);
   if (files != nullptr) return print(files->add(outcome.trials, options));
   // Below a trace nobody looks for the report: the run without --trace has it.
   print(command.trace     ? reports::text_verdict(outcome.trials, options)
@@ -290,7 +251,8 @@ void report_text(const RunCommand& command, const Job& job, const Outcome& outco
 // For files: without colours.
 std::string plain_text(const RunCommand& command, const Job& job,
                        const std::vector<RunRecord>& trials) {
-  reports::TextOptions options = text_options(command, trials, job.schedule(job.first_seed));
+  reports::TextOptions options =
+      run_text_options(command.selection, trials, job.schedule(job.first_seed));
   options.colour = false;
   return reports::text_report(trials, options);
 }

@@ -184,15 +184,15 @@ class Enumerator {
     out.expect = {};
     return out;
   }
-  [[nodiscard]] Provenance provenance_of(const Group& group) const {
-    Provenance out =
+  [[nodiscard]] FailureOrigin provenance_of(const Group& group) const {
+    FailureOrigin out =
         sim::provenance_of(options_, group.signature, space_.origin().schedule.seed, group.says);
     out.folder = findings_.folder_of(group.signature);
     return out;
   }
 
   void save_as_found(const Group& group) {
-    Provenance from = provenance_of(group);
+    FailureOrigin from = provenance_of(group);
     const Schedule schedule = schedule_of(group);
     if (runs_programs(schedule)) {  // a group does not keep its hashes
       Workers worker({.patience = options_.patience}, trial_work(options_.run));
@@ -222,7 +222,7 @@ class Enumerator {
     }
     workers.abandon();
     kept.shrunk_to = to_text(*found);
-    const Provenance from = provenance_of(group);
+    const FailureOrigin from = provenance_of(group);
     const std::string origin = "Found by enumerating " + options_.file + ".";
     if (went_well(save_with_trace(*found, from, origin, vocabulary_, workers, findings_))) {
       kept.file = from.folder + "/shrunk.yaml";

@@ -12,7 +12,7 @@
 #include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/raft_shadow.hpp"
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/why.hpp"
 
 namespace rejoin::sim::explaining {
 namespace {
@@ -29,9 +29,9 @@ enum class Rank : std::uint8_t { essential, data, context, detail };
 enum class Place : std::uint8_t { fault, fact, message, remark };
 
 // A violation about many keys says the same of each: the first stands for all.
-std::vector<std::string> evidence_of(const Recording& run, const std::string& name) {
-  const Violation* const violation = run.violation(name);
-  if (violation == nullptr) return {};
+std::vector<std::string> evidence_of(const RunRecord& record, const std::string& name) {
+  const auto violation = std::ranges::find(record.violations, name, &Violation::invariant);
+  if (violation == record.violations.end()) return {};
   std::vector<std::string> out = violation->evidence;
   if (name == "replicas-converge" && !out.empty()) out.resize(1);
   return out;
@@ -75,9 +75,9 @@ class ChainMaker {
         facts_(run.log->facts()),
         failure_(failure),
         causes_(causes),
-        operations_(operations_in(run, failure)),
+        operations_(operations_in(run.record, failure)),
         named_(failure.says) {
-    for (const std::string& line : evidence_of(run, failure.name)) named_ += "\n" + line;
+    for (const std::string& line : evidence_of(run.record, failure.name)) named_ += "\n" + line;
     for (const Operation* operation : operations_) {
       ids_.insert(operation->id);
       if (!run.log->copies(operation->key).empty())
@@ -85,15 +85,17 @@ class ChainMaker {
     }
   }
 
-  Explanation::Chain make() {
+  Explanation::Chain make(const std::vector<Labels>& minimal_sets) {
     add_faults();
     add_evidence();
     for (const Operation* operation : operations_) {
       add_messages(*operation);
       if (!run_.record.shows_keys) add_missing_sync(*operation);
     }
-    ReadDiagnosis diagnosis = diagnose(run_, failure_);
-    if (diagnosis.summary.empty()) diagnosis.summary = broken_rule(failure_);
+    const ReadDiagnosis diagnosis =
+        why::diagnose({run_.schedule, run_.record, run_.log.get(), run_.provenance.get(),
+                       minimal_sets, &told, told_event(run_, failure_.event)},
+                      failure_, operations_in(run_.record, failure_, SIZE_MAX));
     for (const ReadDiagnosis::Cause& cause : diagnosis.causes)
       remark(Rank::essential, cause.at, "lost", cause.says);
     add_facts();
@@ -155,7 +157,7 @@ class ChainMaker {
 
   // A line is `43.795s node-3: does something`. Its event is that of the host's fact at that time.
   void add_evidence() {
-    std::vector<std::string> lines = evidence_of(run_, failure_.name);
+    std::vector<std::string> lines = evidence_of(run_.record, failure_.name);
     std::erase_if(lines,
                   [](const std::string& line) { return line.find(" client-") == line.find(' '); });
     if (lines.size() > kEvidenceMax) lines.erase(lines.begin(), lines.end() - kEvidenceMax);
@@ -411,15 +413,15 @@ class ChainMaker {
 
 }  // namespace
 
-std::vector<const Operation*> operations_in(const Recording& run,
+std::vector<const Operation*> operations_in(const RunRecord& record,
                                             const Explanation::Failure& failure, std::size_t most) {
   std::string evidence;
-  for (const std::string& line : evidence_of(run, failure.name)) evidence += line + "\n";
+  for (const std::string& line : evidence_of(record, failure.name)) evidence += line + "\n";
   std::vector<const Operation*> out;
   const auto is_in_headline = [&](const Operation* each) {
     return mentions(failure.says, to_name(each->id));
   };
-  for (const Operation& each : run.record.history) {
+  for (const Operation& each : record.history) {
     const bool is_of_step =
         failure.name == "expect-" + each.label && mentions(failure.says, each.key);
     if (is_of_step || is_in_headline(&each) || mentions(evidence, to_name(each.id)))
@@ -433,9 +435,9 @@ std::vector<const Operation*> operations_in(const Recording& run,
 }
 
 Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
-                            const Labels& causes) {
+                            const Labels& causes, const std::vector<Labels>& minimal_sets) {
   const Labels latest = latest_faults(run, causes, failure.at);
-  Explanation::Chain out = ChainMaker(run, failure, latest).make();
+  Explanation::Chain out = ChainMaker(run, failure, latest).make(minimal_sets);
   out.omitted += causes.size() - latest.size();
   return out;
 }

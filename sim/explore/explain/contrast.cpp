@@ -141,7 +141,7 @@ Explanation::Contrast contrast_of(const Twins& runs, const Explanation::Failure&
   for (const Transition& step : runs.original.record.transitions) {
     out.steps.push_back(step_pair(step, runs.twin, without));
   }
-  for (const Operation* ours : operations_in(runs.original, failure)) {
+  for (const Operation* ours : operations_in(runs.original.record, failure)) {
     Pair pair{.title = to_name(ours->id),
               .original = fate_of(runs.original, *ours),
               .twin = {"(not sent)"}};

@@ -8,6 +8,7 @@
 #include "sim/explore/explain/lab.hpp"
 #include "sim/explore/explain/recording.hpp"
 #include "sim/explore/explain/searches.hpp"
+#include "sim/invariants/evidence.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
 namespace rejoin::sim {
@@ -66,7 +67,7 @@ class Inquiry {
       return;
     }
     lab_.announce("following the messages");
-    out_.chain = lab_.chain(causing_);
+    out_.chain = lab_.chain(causing_, out_.causes);
     if (out_.chain.links.empty() && !lab_.stopped()) {
       out_.notes.emplace_back(
           "No events are shown, because the process that recorded the run died.");
@@ -94,13 +95,20 @@ class Inquiry {
   void find_causes() {
     lab_.announce("removing faults");
     std::vector<Variant> singles;
-    for (const std::string& fault : faults_) singles.push_back({.without = {fault}});
+    for (const std::string& fault : faults_)
+      singles.push_back({.without = with_cures({fault}, lab_.original())});
     const std::vector<Explanation::Outcome> alone = lab_.outcomes(singles);
-    auto causes = causes_among(faults_, [this](const Labels& kept) {
-      return lab_.without(except(faults_, kept)).result == Result::fails;
+    const Labels suspects = suspects_of(schedule_, lab_.original());
+    auto causes = causes_among(suspects, [&](const Labels& kept) {
+      return lab_.without(with_cures(except(suspects, kept), lab_.original())).result ==
+             Result::fails;
     });
     if (lab_.stopped()) return;
     out_.causes = std::move(causes);
+    if (const Labels cures = except(faults_, suspects); !cures.empty())
+      out_.notes.push_back(
+          "The reruns keep the steps that repair, back up, or end a fault that they keep: " +
+          list_text(cures) + ".");
     if (out_.causes.size() == kCausesMax) {
       out_.notes.push_back("The search stopped at " + std::to_string(kCausesMax) +
                            " sets of faults that cause the failure; there may be more. `rejoin "
@@ -120,6 +128,7 @@ class Inquiry {
         fault.need = fault.without.result == Result::fails ? Explanation::Need::redundant
                                                            : Explanation::Need::necessary;
       }
+      fault.is_cure = !has(suspects, step.label);
       out_.faults.push_back(std::move(fault));
     }
     if (!causing_.empty()) return;
@@ -284,24 +293,6 @@ tl::expected<Explanation, NotExplained> explain_failure(const Schedule& schedule
   out.runs = lab.runs();
   out.interrupted = lab.stopped();
   return out;
-}
-
-void add_causes(const Schedule& schedule, const RunOptions& options, RunRecord& record) {
-  constexpr std::uint64_t kEventsMax = 500'000;
-  const bool is_long = schedule.preload.keys.count > kEventsMax / 50;
-  if (!record.system.empty() || record.events > kEventsMax || is_long) return;
-  // The stale read of a step has its own `why`, which the report shows instead.
-  const bool has_why =
-      std::ranges::any_of(record.reads, [](const ReadRecord& read) { return !read.why.empty(); });
-  if (record.verdict != Verdict::fail && (has_why || record.violations.empty())) return;
-  const explaining::Recording run = explaining::record_run(
-      schedule, {.expectations = options.expectations, .dispatch = options.dispatch});
-  for (const Explanation::Failure& failure : run.summary.failures) {
-    std::string why = explaining::diagnose(run, failure).summary;
-    if (!why.empty())
-      record.causes[run.violation(failure.name) != nullptr ? failure.name : failure.says] =
-          std::move(why);
-  }
 }
 
 }  // namespace rejoin::sim

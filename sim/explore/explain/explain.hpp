@@ -17,6 +17,7 @@
 
 #include "model/records/explanation.hpp"
 #include "model/schedule.hpp"
+#include "sim/explore/explain/variant.hpp"
 #include "sim/run/run.hpp"
 
 namespace rejoin::sim {
@@ -27,7 +28,8 @@ struct ExplainOptions {
   std::vector<std::string> without{};  // labels of faults that the twin lacks; empty: it is chosen
   std::uint32_t weathers = 100;        // at each point; 0: the weather is not varied
   std::uint32_t jobs = 1;
-  RunOptions run{};              // what every run starts from
+  RunOptions run{};  // what every run starts from
+  explaining::Finisher finish{};
   std::function<bool()> stop{};  // true: end with the parts that are finished
   std::function<void(std::string_view doing, std::uint64_t runs)> progress{};
   // Receives the cause as soon as it is known, if the rest of the explanation will take long.
@@ -45,8 +47,9 @@ struct NotExplained {
 [[nodiscard]] tl::expected<Explanation, NotExplained> explain_failure(
     const Schedule& schedule, const ExplainOptions& options);
 
-// Fills in RunRecord::causes from one replay in this process, with the options of the recorded run.
-// It does nothing for an external system, or a run too long to record.
-void add_causes(const Schedule& schedule, const RunOptions& options, RunRecord& record);
+// Fills in RunRecord::causes and RunRecord::confirmed, with runs in this process. The options are
+// those of the recorded run, and `finish` is what was done to its record afterwards.
+void add_causes(const Schedule& schedule, const RunOptions& given, RunRecord& record,
+                const explaining::Finisher& finish = {});
 
 }  // namespace rejoin::sim

@@ -12,11 +12,12 @@ struct Lab::Task {
   Variant variant{};
   Labels labels{};  // chain: the causes; contrast: the pinned steps
   std::vector<std::uint64_t> events{};
+  std::vector<Labels> minimal_sets{};
   // What the lab has learned since its workers were made.
   Summary original{};
   Explanation::Failure failure{};
   std::uint64_t survives = 0;
-  REJOIN_FIELDS(kind, variant, labels, events, original, failure, survives)
+  REJOIN_FIELDS(kind, variant, labels, events, minimal_sets, original, failure, survives)
 };
 
 struct Lab::Reply {
@@ -27,17 +28,23 @@ struct Lab::Reply {
   REJOIN_FIELDS(summary, told, chain, contrast)
 };
 
-Lab::Reply Lab::work(const Schedule& schedule, RunOptions options, const Task& task) {
+Lab::Reply Lab::work(const Schedule& schedule, const ExplainOptions& given, const Task& task) {
+  RunOptions options = given.run;
   const auto original = [&](MonotonicTime until) {
-    return record_run(schedule_of(schedule, {.events_max = task.survives}, {}, {}), options, until);
+    Recording run =
+        record_run(schedule_of(schedule, {.events_max = task.survives}, {}, {}), options, until);
+    if (given.finish) given.finish(run.record);
+    run.summary.failures = summary_of(run.record).failures;
+    return run;
   };
   switch (task.kind) {
     case Task::Kind::variant:
-      return {.summary = run_variant(schedule, task.variant, task.original, options)};
+      return {.summary = run_variant(schedule, task.variant, task.original, options, given.finish)};
     case Task::Kind::original:
       return {.summary = original({}).summary};
     case Task::Kind::chain:
-      return {.chain = chain_of(original(task.failure.at), task.failure, task.labels)};
+      return {.chain = chain_of(original(task.failure.at), task.failure, task.labels,
+                                task.minimal_sets)};
     case Task::Kind::tell: {
       const Recording run = original(kForever);
       Reply out;
@@ -60,7 +67,7 @@ Lab::Reply Lab::work(const Schedule& schedule, RunOptions options, const Task& t
 
 Lab::Lab(const Schedule& schedule, const ExplainOptions& options)
     : options_(options), workers_({.count = options.jobs}, [&schedule, &options](ByteView bytes) {
-        return encode(work(schedule, options.run, decode<Task>(bytes).value()));
+        return encode(work(schedule, options, decode<Task>(bytes).value()));
       }) {
   original_ = ask({.kind = Task::Kind::original}).summary;
   if (original_.find("crash") != nullptr) locate_crash(schedule.limits.events);
@@ -153,8 +160,8 @@ std::vector<EventTold> Lab::tell(const std::vector<std::uint64_t>& events) {
   return out;
 }
 
-Explanation::Chain Lab::chain(const Labels& causes) {
-  return ask({.kind = Task::Kind::chain, .labels = causes}).chain;
+Explanation::Chain Lab::chain(const Labels& causes, const std::vector<Labels>& minimal_sets) {
+  return ask({.kind = Task::Kind::chain, .labels = causes, .minimal_sets = minimal_sets}).chain;
 }
 
 Explanation::Contrast Lab::contrast(const Variant& twin, const Labels& pinned) {

@@ -35,7 +35,8 @@ class Lab {
   [[nodiscard]] std::vector<Explanation::Outcome> outcomes(const std::vector<Variant>& variants);
   [[nodiscard]] Explanation::Outcome without(const Labels& steps);
   [[nodiscard]] std::vector<EventTold> tell(const std::vector<std::uint64_t>& events);
-  [[nodiscard]] Explanation::Chain chain(const Labels& causes);
+  [[nodiscard]] Explanation::Chain chain(const Labels& causes,
+                                         const std::vector<Labels>& minimal_sets = {});
   [[nodiscard]] Explanation::Contrast contrast(const Variant& twin, const Labels& pinned);
 
   void announce(std::string doing) { doing_ = std::move(doing); }
@@ -46,7 +47,8 @@ class Lab {
  private:
   struct Task;
   struct Reply;
-  [[nodiscard]] static Reply work(const Schedule& schedule, RunOptions options, const Task& task);
+  [[nodiscard]] static Reply work(const Schedule& schedule, const ExplainOptions& given,
+                                  const Task& task);
   // `take` gets the position of each task and its reply, in any order.
   void ask(const std::vector<Task>& tasks, const std::function<void(std::size_t, Reply)>& take);
   [[nodiscard]] Reply ask(const Task& task);

@@ -59,12 +59,15 @@ const Operation* Recording::operation(RequestId id) const {
   return found == record.history.end() ? log->world().find_write(id) : &*found;
 }
 
-Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime until) {
+Recording record_run(const Schedule& schedule, RunOptions options, MonotonicTime until,
+                     bool with_picture) {
   Recording out;
   out.schedule = schedule;
   auto scribe = std::make_unique<Scribe>(schedule, until, options.trace);
   options.trace = scribe.get();
-  options.events = &out.pictured;
+  if (with_picture) options.events = &out.pictured;
+  if (schedule.cluster.system.name.empty()) out.provenance = std::make_unique<Provenance>();
+  options.provenance = out.provenance.get();
   out.record = checked_run(schedule, options);
   out.events = std::move(scribe->events);
   out.summary = summary_of(out.record);

@@ -9,7 +9,7 @@
 
 #include "model/records/run_events.hpp"
 #include "sim/explore/explain/variant.hpp"
-#include "sim/run/observers/causal_log.hpp"
+#include "sim/run/causes/diagnose.hpp"
 
 namespace rejoin::sim::explaining {
 
@@ -29,8 +29,9 @@ struct Recording {
   RunRecord record;
   Summary summary;
   RunEvents pictured;
-  std::unique_ptr<CausalLog> log;  // never null
-  std::vector<Event> events;       // event 1 is the first
+  std::unique_ptr<CausalLog> log;
+  std::unique_ptr<Provenance> provenance;  // null for an external system
+  std::vector<Event> events;               // event 1 is the first
 
   // When that event happened; of event 0, the start.
   [[nodiscard]] MonotonicTime time_of(std::uint64_t event) const;
@@ -41,7 +42,7 @@ struct Recording {
 
 // Runs the schedule in this process. Facts later than `until` are not kept.
 [[nodiscard]] Recording record_run(const Schedule& schedule, RunOptions options,
-                                   MonotonicTime until = kForever);
+                                   MonotonicTime until = kForever, bool with_picture = true);
 
 // ---- words.cpp ----
 // To two digits: `1.4ms`.
@@ -61,34 +62,13 @@ struct Recording {
 
 // ---- chain.cpp ----
 // The few operations that the failure is about, in order of invocation.
-[[nodiscard]] std::vector<const Operation*> operations_in(const Recording& run,
+[[nodiscard]] std::vector<const Operation*> operations_in(const RunRecord& record,
                                                           const Explanation::Failure& failure,
                                                           std::size_t most = 4);
 // From the faults `causes` to the failure.
 [[nodiscard]] Explanation::Chain chain_of(const Recording& run, const Explanation::Failure& failure,
-                                          const Labels& causes);
-
-// ---- causes.cpp ----
-// The summary is empty if the run does not show the cause.
-[[nodiscard]] ReadDiagnosis diagnose(const Recording& run, const Explanation::Failure& failure);
-// Empty unless the invariant is a rule of a protocol, so that its violation is itself the cause.
-[[nodiscard]] std::string broken_rule(const Explanation::Failure& failure);
-
-// ---- outages.cpp: each is empty if the run does not show the cause ----
-[[nodiscard]] std::string why_overloaded(const Recording& run, MonotonicTime until);
-[[nodiscard]] std::string why_unanswered(const Recording& run, const Operation& failed);
-[[nodiscard]] std::string why_failed_over(const Recording& run);  // for the first time
-[[nodiscard]] std::string why_evicted(const Recording& run, NodeId node, MonotonicTime at);
-
-// ---- elections.cpp: likewise ----
-// The last leader of the group that a candidate's higher term made step down within that time.
-[[nodiscard]] std::string why_deposed(const Recording& run, GroupId group, const Span& time);
-// A sentence to append to a cause: the voters of the partition's group, if too few were left.
-// The cluster must have had a map by then.
-[[nodiscard]] std::string lost_majority(const Recording& run, PartitionId partition,
-                                        MonotonicTime at);
-// The same for the cluster's own group, without which no primary can be appointed.
-[[nodiscard]] std::string lost_cluster_majority(const Recording& run, MonotonicTime at);
+                                          const Labels& causes,
+                                          const std::vector<Labels>& minimal_sets);
 
 // ---- contrast.cpp ----
 struct Twins {

@@ -29,7 +29,8 @@ Labels except(Labels all, const Labels& some) {
 
 // Reiter's hitting-set tree (1987): a further cause lacks one fault of each that is known.
 std::vector<Labels> causes_among(const Labels& faults,
-                                 const std::function<bool(const Labels&)>& fails) {
+                                 const std::function<bool(const Labels&)>& fails,
+                                 const std::function<bool()>& stops) {
   constexpr std::size_t kBranchesMax = 200;
   std::vector<Labels> causes;
   std::vector<Labels> branches{faults};
@@ -40,7 +41,9 @@ std::vector<Labels> causes_among(const Labels& faults,
         causes, [&kept](const Labels& each) { return except(each, kept).empty(); });
     if (cause == causes.end()) {
       if (i != 0 && !fails(kept)) continue;
-      cause = causes.insert(causes.end(), minimal(kept, fails));
+      Labels found = minimal(kept, fails);
+      if (stops && stops()) break;
+      cause = causes.insert(causes.end(), std::move(found));
     }
     for (const std::string& fault : *cause) branches.push_back(except(kept, {fault}));
   }

@@ -18,9 +18,11 @@ inline constexpr std::size_t kCausesMax = 4;
 [[nodiscard]] Labels except(Labels all, const Labels& some);
 
 // Up to kCausesMax sets of faults that fail and are 1-minimal (Zeller and Hildebrandt 2002).
-// `fails` is given the faults that stay, and is true of `faults`.
+// `fails` is given the faults that stay, and is true of `faults`. Once `stops`, its answers no
+// longer count.
 [[nodiscard]] std::vector<Labels> causes_among(const Labels& faults,
-                                               const std::function<bool(const Labels&)>& fails);
+                                               const std::function<bool(const Labels&)>& fails,
+                                               const std::function<bool()>& stops = {});
 
 // By the last event that is kept: how many weathers pass.
 using Passes = std::map<std::uint64_t, std::uint32_t>;

@@ -6,6 +6,7 @@
 #include "model/system.hpp"
 #include "model/unmet.hpp"
 #include "sim/explore/signature.hpp"
+#include "sim/faults/fault.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/run/timeline/step_words.hpp"
 
@@ -23,8 +24,8 @@ bool is_expectation(const std::string& name) {
 std::string name_of_unmet(const Diagnosis& missed) {
   if (missed.code == unmet::kNeverFired.code) return missed.code;
   if (missed.code == unmet::kHeld.code) return "";
-  const bool is_expected =
-      missed.code == unmet::kStepResult.code || missed.code == unmet::kMetric.code;
+  const bool is_expected = missed.code == unmet::kStepResult.code ||
+                           missed.code == unmet::kMetric.code || missed.code == "measurement";
   return is_expected ? "expect-" + missed.field("cause") : "unmet";
 }
 
@@ -79,6 +80,7 @@ Summary summary_of(const RunRecord& record) {
     out.failures.push_back({.name = name, .says = says, .at = out.end, .event = record.events});
   };
   if (record.verdict == Verdict::unbounded) add_at_end("unbounded", record.verdict_says);
+  if (record.verdict == Verdict::unknown) add_at_end("UNKNOWN", record.verdict_says);
   for (const std::string& says : record.unmet)
     add_at_end(name_of_unmet(record.diagnosis_of(says)), says);
   for (const auto& [name, count] : record.judged) {
@@ -89,7 +91,38 @@ Summary summary_of(const RunRecord& record) {
   for (const Transition& step : record.transitions) {
     out.fired[step.label] = {.at = step.at, .what = step.what};
   }
+  for (const FaultRecord& step : record.faults) {
+    const FaultTraits& traits = Faults::find(step.fault)->traits;
+    bool only_starts = traits.starts && traits.is_outage && !traits.is_rolling;
+    Labels cures;
+    for (const Outage& each : record.outages) {
+      if (each.ended_by != step.label) continue;
+      only_starts &= each.step != step.label && !each.has_new_disk;
+      cures.push_back(each.step);
+    }
+    if (only_starts) out.fired[step.label].cures = cures;
+  }
   return out;
+}
+
+Labels suspects_of(const Schedule& schedule, const Summary& original) {
+  Labels out;
+  for (const Step& step : schedule.timeline) {
+    const auto fired = original.fired.find(step.label);
+    if (std::holds_alternative<action::Inject>(step.action) && !traits_of(step).is_cure &&
+        (fired == original.fired.end() || fired->second.cures.empty()))
+      out.push_back(step.label);
+  }
+  return out;
+}
+
+Labels with_cures(Labels removed, const Summary& original) {
+  const auto is_removed = [&removed](const std::string& label) { return has(removed, label); };
+  for (const auto& [label, step] : original.fired) {
+    if (!step.cures.empty() && std::ranges::all_of(step.cures, is_removed))
+      removed.push_back(label);
+  }
+  return removed;
 }
 
 Schedule schedule_of(const Schedule& schedule, const Variant& variant, const Summary& original,
@@ -136,16 +169,19 @@ std::optional<FreshWeather> weather_of(const Schedule& schedule, const Variant& 
 }
 
 Summary run_variant(const Schedule& schedule, const Variant& variant, const Summary& original,
-                    RunOptions options) {
+                    RunOptions options, const Finisher& finish) {
   const std::optional<FreshWeather> weather = weather_of(schedule, variant);
   options.weather = weather ? &*weather : nullptr;
   options.expectations =
       std::ranges::any_of(original.failures, is_expectation, &Explanation::Failure::name);
   options.verdict_only = !options.expectations;
+  if (options.verdict_only) options.measurements = nullptr;
   Labels pinned;
   while (true) {  // Each round pins another step, and a pinned step does not wait.
     const Schedule changed = schedule_of(schedule, variant, original, pinned);
-    Summary out = summary_of(run(changed, options));
+    RunRecord record = run(changed, options);
+    if (finish && options.expectations) finish(record);
+    Summary out = summary_of(record);
     out.pinned = pinned;
     const Labels more = waiting_in_vain(changed, out, original);
     if (variant.without.empty() || more.empty()) return out;
@@ -159,7 +195,9 @@ Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
     return Explanation::Outcome{
         .result = result, .says = std::move(says), .pinned = variant.pinned};
   };
-  if (const Explanation::Failure* const again = variant.find(name)) {
+  if (const Explanation::Failure* const again = variant.find(name);
+      again != nullptr &&
+      (name != unmet::kNeverFired.code || variant.unfired == original.unfired)) {
     // Far from the original, it is probably another violation of the same invariant.
     const bool moved =
         again->event != 0 && std::chrono::abs(again->at - original.find(name)->at) > 1s;

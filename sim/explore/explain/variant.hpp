@@ -33,7 +33,8 @@ struct Fired {
   MonotonicTime at{};
   std::uint64_t event = 0;  // known of the original alone
   std::string what{};
-  REJOIN_FIELDS(at, event, what)
+  Labels cures{};  // the steps whose nodes it starts again, if that is all it does
+  REJOIN_FIELDS(at, event, what, cures)
 };
 
 // What a run came to.
@@ -61,9 +62,17 @@ struct Summary {
                                    const Summary& original, const Labels& pinned);
 [[nodiscard]] std::optional<FreshWeather> weather_of(const Schedule& schedule,
                                                      const Variant& variant);
+// The faults that reruns may remove. An operator's cures are none: without them, any fault could
+// seem to cause the failure.
+[[nodiscard]] Labels suspects_of(const Schedule& schedule, const Summary& original);
+// Adds the restarts that have nothing to cure without these faults, and would be faults themselves.
+[[nodiscard]] Labels with_cures(Labels removed, const Summary& original);
+
+using Finisher = std::function<void(RunRecord&)>;
 // Runs it in this process, and again for as long as more steps must be pinned.
 [[nodiscard]] Summary run_variant(const Schedule& schedule, const Variant& variant,
-                                  const Summary& original, RunOptions options);
+                                  const Summary& original, RunOptions options,
+                                  const Finisher& finish = {});
 // What a variant did about the failure of that name.
 [[nodiscard]] Explanation::Outcome outcome_of(const Summary& variant, const Summary& original,
                                               const std::string& name);

@@ -124,7 +124,7 @@ std::string smallest_saved(const std::string& folder) {
 
 }  // namespace
 
-std::string failure_file(const Schedule& schedule, const Provenance& from,
+std::string failure_file(const Schedule& schedule, const FailureOrigin& from,
                          const std::vector<std::string>& summary,
                          const std::vector<StepNote>& notes, const Vocabulary* vocabulary) {
   Schedule plain = schedule;

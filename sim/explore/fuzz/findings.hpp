@@ -36,7 +36,7 @@
 namespace rejoin::sim {
 
 // Of a schedule that is saved.
-struct Provenance {
+struct FailureOrigin {
   Signature signature;
   std::string says;  // what broke, as a sentence
   std::string file;  // the scenario that it was drawn from
@@ -54,7 +54,7 @@ struct Provenance {
 // `summary`: more lines for the opening comment. `notes`: comments behind their steps.
 // `vocabulary`: to write it as a person would (to_short_yaml); null: with every parameter, so that
 // it stays what it is when defaults change.
-[[nodiscard]] std::string failure_file(const Schedule& schedule, const Provenance& from,
+[[nodiscard]] std::string failure_file(const Schedule& schedule, const FailureOrigin& from,
                                        const std::vector<std::string>& summary,
                                        const std::vector<StepNote>& notes,
                                        const Vocabulary* vocabulary);

@@ -43,6 +43,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     record.file = options.file;
     record.system = options.system;
     record.sync = options.sync;
+    record.preset = options.preset;
     record.commit = options.commit;
     record.first_seed = options.seeds.first;
     record.last_seed = options.seeds.last;
@@ -327,7 +328,7 @@ class Fuzz final : public CampaignListener, public ChunkListener {
     } else {
       findings_.set_aside(group.signature);
     }
-    Provenance from =
+    FailureOrigin from =
         provenance_of(options_, group.signature, group.report.first_seed, group.report.says);
     from.folder = findings_.folder_of(group.signature);
     from.hashes = trial.hashes;
@@ -476,8 +477,8 @@ FuzzResult fuzz(const Scenario& scenario, const Vocabulary& vocabulary, FuzzPlac
   return Fuzz(scenario, vocabulary, place, options).run();
 }
 
-Provenance provenance_of(const FuzzOptions& options, const Signature& signature, std::uint64_t seed,
-                         const std::string& says) {
+FailureOrigin provenance_of(const FuzzOptions& options, const Signature& signature,
+                            std::uint64_t seed, const std::string& says) {
   return {.signature = signature,
           .says = says,
           .file = options.file,
@@ -504,7 +505,7 @@ tl::expected<Shrunk, std::string> shrink_failure(const Schedule& schedule,
   return *std::move(found);
 }
 
-std::optional<std::string> save_with_trace(const Shrunk& shrunk, Provenance from,
+std::optional<std::string> save_with_trace(const Shrunk& shrunk, FailureOrigin from,
                                            const std::string& origin, const Vocabulary& vocabulary,
                                            Workers& workers, Findings& findings) {
   const Signature& signature = from.signature;

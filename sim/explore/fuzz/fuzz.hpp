@@ -49,6 +49,7 @@ struct FuzzOptions {
   std::string file{};    // the scenario's, as it was given
   std::string system{};  // what is run, as RunRecord has it
   std::string sync{};
+  std::string preset{};
   std::string flags{};  // that change what is run: `--sync none`; may be empty
   std::string version{};
   std::string commit{};
@@ -91,14 +92,14 @@ struct FuzzResult {
 
 // ---- Shared with `rejoin enumerate` ----
 
-[[nodiscard]] Provenance provenance_of(const FuzzOptions& options, const Signature& signature,
-                                       std::uint64_t seed, const std::string& says);
+[[nodiscard]] FailureOrigin provenance_of(const FuzzOptions& options, const Signature& signature,
+                                          std::uint64_t seed, const std::string& says);
 // `how` needs only `stop` and `progress`. The error says why there is no result, for reports.
 [[nodiscard]] tl::expected<Shrunk, std::string> shrink_failure(
     const Schedule& schedule, const Signature& signature, const Vocabulary& vocabulary,
     Workers& workers, const FuzzOptions& options, ShrinkOptions how);
 // Saves it with its trace; `origin` ends the opening comment. The error is a sentence.
-[[nodiscard]] std::optional<std::string> save_with_trace(const Shrunk& shrunk, Provenance from,
+[[nodiscard]] std::optional<std::string> save_with_trace(const Shrunk& shrunk, FailureOrigin from,
                                                          const std::string& origin,
                                                          const Vocabulary& vocabulary,
                                                          Workers& workers, Findings& findings);

@@ -47,6 +47,9 @@ struct Removal {
 // defaults for what has one.
 [[nodiscard]] std::vector<Schedule> plainer(const Schedule& schedule);
 
+// The same with the fault of that step in force for longer, the narrowest first.
+[[nodiscard]] std::vector<Schedule> with_margins(const Schedule& schedule, std::size_t step);
+
 // Candidates of plainer(): one client does what several did, or the cluster has no more than it
 // needs.
 [[nodiscard]] std::vector<Schedule> with_fewer_clients(const Schedule& schedule);

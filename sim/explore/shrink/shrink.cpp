@@ -27,6 +27,7 @@ constexpr std::uint64_t kEventsFree = 100'000;
 // Of so many inexact runs, two have to show the signature.
 constexpr int kInexactConfirmations = 12;
 constexpr std::size_t kFewFaults = 3;
+constexpr std::uint64_t kOtherSeeds = 24;
 
 // What a failure rests on: the conditions of what mechanisms promise, faults that do not end, and
 // the time that repairs take and have after the last one.
@@ -234,6 +235,8 @@ class Shrinker {
       stable = confirm();
     }
 
+    if (stable && minimal && is_confirmed() && !runs_programs(schedule_) && !is_inexact_)
+      add_margins();
     const bool is_it = stable && is_confirmed();
     return Shrunk{.schedule = std::move(confirmed_->schedule),
                   .trial = std::move(confirmed_->trial),
@@ -245,6 +248,38 @@ class Shrinker {
   }
 
  private:
+  // The shortest fault that fails only just meets its operation, so an unrelated change would make
+  // the regression test pass. Other seeds stand in for such changes.
+  void add_margins() {
+    if (size_of(schedule_).faults > kFewFaults || signature_.what == "hang") return;
+    std::uint64_t fewest = misses(schedule_, kOtherSeeds);
+    for (std::size_t step = 0; step < schedule_.timeline.size(); ++step) {
+      for (const Schedule& wider : with_margins(schedule_, step)) {
+        if (fewest == 0 || is_over() || !check_schedule(wider).empty()) continue;
+        const std::uint64_t count = misses(wider, fewest);
+        if (count < fewest && take_if_it_shows(wider)) fewest = count;
+      }
+    }
+    // With a margin, a step that only adjusted the timing may no longer be needed.
+    for (bool changed = !is_confirmed(); std::exchange(changed, false);) {
+      for (const Removal& removal : removals()) changed = remove(removal) || changed;
+    }
+    if (std::optional<Trial> trial = shows_twice(schedule_))
+      confirmed_ = {schedule_, *std::move(trial)};
+    schedule_ = confirmed_->schedule;
+  }
+
+  // In how many other seeds the failure stays away, counting up to `enough`.
+  std::uint64_t misses(Schedule candidate, std::uint64_t enough) {
+    std::uint64_t count = 0;
+    for (std::uint64_t n = 0; n < kOtherSeeds && count < enough && !is_over(); ++n, ++runs_) {
+      ++candidate.seed;
+      const auto answer = ask(workers_, task_of_candidate(bounded(candidate)));
+      if (!answer || !trial_of(candidate.seed, *answer).shows(signature_)) ++count;
+    }
+    return count;
+  }
+
   // A run of real programs takes seconds, so this first tries only what usually succeeds: the end
   // of the timeline, then faults, then other steps, each with one run and no other change.
   void shrink_frugally() {

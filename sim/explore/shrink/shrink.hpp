@@ -15,6 +15,7 @@
 //    the failure is gone, or rests on less, or the schedule can not be run.
 // 3. The result does not depend on how many workers there are.
 // 4. What it gives can be written as a scenario file and reads back as itself.
+// 5. Faults get margins if that makes the result fail under more seeds, except with real programs.
 #pragma once
 
 #include <cstdint>

@@ -73,13 +73,14 @@ bool LinkEffects::is_clogged(Address from, Address to) const {
 void LinkEffects::count_cut(Address from, Address to, MonotonicTime at,
                             EffectCounts& counts) const {
   for (const Barrier& barrier : barriers_) {
-    if (is_down(barrier, at) && barrier.links.contains(from, to)) counts.add(barrier.id);
+    if (is_down(barrier, at) && barrier.links.contains(from, to))
+      counts.add({Interference::Kind::cut, barrier.id, from, to});
   }
 }
 
 void LinkEffects::count_clogged(Address from, Address to, EffectCounts& counts) const {
   for (const Clog& clog : clogs_) {
-    if (clog.links.contains(from, to)) counts.add(clog.id);
+    if (clog.links.contains(from, to)) counts.add({Interference::Kind::held, clog.id, from, to});
   }
 }
 

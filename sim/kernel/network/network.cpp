@@ -128,7 +128,7 @@ void Network::corrupt(Parcel& parcel, const Sending& sending) {
   for (const Trouble& trouble : transit_.effects().troubles()) {
     const auto bit = transit_.corrupted_bit(sending, trouble);
     if (!bit) continue;
-    carrier_.counts().add(trouble.id);
+    carrier_.counts().add({Interference::Kind::lost, trouble.id, sending.from, sending.to});
     if (std::exchange(corrupted, true)) continue;
     std::uint8_t& byte = parcel.frame[*bit / 8 % parcel.frame.size()];
     byte = static_cast<std::uint8_t>(byte ^ 1U << (*bit % 8));

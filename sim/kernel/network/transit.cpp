@@ -198,12 +198,15 @@ bool Transit::is_lost(MonotonicTime now, const Sending& sending, const std::vect
         is_hit(key_of(Domain::loss, sending, trouble.key), trouble.what.loss, sending) ||
         (rough && is_hit(rough_key, trouble.weather.loss, sending));
     if (rough || hit) counts_.add(trouble.id);
+    if (hit) counts_.note({Interference::Kind::lost, trouble.id, sending.from, sending.to});
     lost = lost || hit;
   }
   if (lost || path == nullptr) return lost;
-  return std::any_of(path->begin(), path->end(), [&](const Hop& hop) {
+  lost = std::any_of(path->begin(), path->end(), [&](const Hop& hop) {
     return is_hit(key_of(Domain::loss, sending, mix(kHopSalt, hop_id(hop))), hop.loss, sending);
   });
+  if (lost) counts_.note({Interference::Kind::lost, {}, sending.from, sending.to});
+  return lost;
 }
 
 Duration Transit::delay(MonotonicTime now, const Sending& sending) {
@@ -212,19 +215,24 @@ Duration Transit::delay(MonotonicTime now, const Sending& sending) {
     if (!is_on(trouble, sending)) continue;
     if (trouble.extra) {
       const Duration extra = trouble.extra->sample(key_of(Domain::latency, sending, trouble.key));
-      if (extra > 0ns) counts_.add(trouble.id);
+      if (extra > 0ns)
+        counts_.add({Interference::Kind::delayed, trouble.id, sending.from, sending.to, extra});
       out += extra;
     }
     if (is_rough(now, sending, trouble)) {
       const DrawKey key = key_of(Domain::weather, sending, mix(trouble.key, kRoughExtraSalt));
-      out += uniform(draw(key), trouble.weather.extra);
+      const Duration extra = uniform(draw(key), trouble.weather.extra);
+      if (extra > 0ns)
+        counts_.note({Interference::Kind::delayed, trouble.id, sending.from, sending.to, extra});
+      out += extra;
     }
     if (sending.transport != Transport::datagram || trouble.what.reorder.ppm == 0) continue;
     if (chance(draw(key_of(Domain::network, sending, mix(trouble.key, kReorderSalt))),
                trouble.what.reorder)) {
       const DrawKey key = key_of(Domain::network, sending, mix(trouble.key, kReorderBySalt));
-      counts_.add(trouble.id);
-      out += uniform(draw(key), trouble.what.reorder_by);
+      const Duration extra = uniform(draw(key), trouble.what.reorder_by);
+      counts_.add({Interference::Kind::delayed, trouble.id, sending.from, sending.to, extra});
+      out += extra;
     }
   }
   return out;
@@ -346,14 +354,15 @@ void Transit::restore_all() {
 
 void Transit::count_site_cuts(Address from, Address to) {
   for (const auto& [id, cut] : site_cuts_) {
-    if (topology_.usually_crosses(from, to, cut.part)) counts_.add(id);
+    if (topology_.usually_crosses(from, to, cut.part))
+      counts_.add({Interference::Kind::cut, id, from, to});
   }
 }
 
 void Transit::count_too_large(const Sending& sending) {
   for (const Trouble& trouble : effects_.troubles()) {
     if (is_on(trouble, sending) && is_too_large(sending, trouble.what.mtu_bytes)) {
-      counts_.add(trouble.id);
+      counts_.add({Interference::Kind::lost, trouble.id, sending.from, sending.to});
     }
   }
 }
@@ -363,13 +372,15 @@ void Transit::count_narrow(const Sending& sending) {
   for (const Trouble& trouble : effects_.troubles()) {
     const std::uint64_t rate = trouble.what.bandwidth_bytes_per_s;
     if (rate == 0 || !is_on(trouble, sending)) continue;
-    if (time(rate) > time(options_.link_bandwidth_bytes_per_s)) counts_.add(trouble.id);
+    if (time(rate) > time(options_.link_bandwidth_bytes_per_s))
+      counts_.add({Interference::Kind::delayed, trouble.id, sending.from, sending.to, time(rate)});
   }
 }
 
 void Transit::count_full(const Sending& sending) {
   for (const Trouble& trouble : effects_.troubles()) {
-    if (trouble.what.queue_bytes && is_on(trouble, sending)) counts_.add(trouble.id);
+    if (trouble.what.queue_bytes && is_on(trouble, sending))
+      counts_.add({Interference::Kind::lost, trouble.id, sending.from, sending.to});
   }
 }
 

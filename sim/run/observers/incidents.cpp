@@ -30,6 +30,9 @@ void IncidentRecorder::after_fact(MonotonicTime at, const FactSource& source, co
       add(at, "full copy", to_name(copy->follower) + " needs another full copy");
   } else if (const auto* const completed = std::get_if<fact::RepairCompleted>(&fact)) {
     copies_.erase({source.node, completed->partition});
+  } else if (const auto* const halt = std::get_if<fact::ProcessHalted>(&fact)) {
+    if (halt->code != HaltCode::departed && !source.node.is_none())
+      add(at, "halt", to_name(source.node) + " halts: " + record_.outages.back().halt);
   } else if (!leaving_.is_none()) {
     add(at, "removal", to_name(std::exchange(leaving_, {})) + " is removed from the cluster");
   }
@@ -56,7 +59,8 @@ void IncidentRecorder::on_end(const RunRecord& record) {
   std::vector<Transition>& rows = record_.incidents;
   // A step that waited for the event already shows it.
   std::erase_if(rows, [&record](const Transition& row) {
-    return std::ranges::count(record.transitions, row.at, &Transition::at) != 0;
+    return row.label != "halt" &&
+           std::ranges::count(record.transitions, row.at, &Transition::at) != 0;
   });
   if (record.transitions.empty()) return;
   const auto shown = [](const NodeSnapshot& n) {

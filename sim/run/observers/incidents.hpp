@@ -17,8 +17,8 @@ class IncidentRecorder final : public RunObserver {
   IncidentRecorder(const RunView& run, RunRecord& record) : run_(run), record_(record) {}
 
   [[nodiscard]] FactSet interests() const override {
-    return fact_set<fact::BecamePrimary, fact::MemberRemoved, fact::MembersApplied,
-                    fact::FullCopyBegun, fact::RepairCompleted>();
+    return fact_set<fact::ProcessHalted, fact::BecamePrimary, fact::MemberRemoved,
+                    fact::MembersApplied, fact::FullCopyBegun, fact::RepairCompleted>();
   }
   void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
   void on_end(const RunRecord& record) override;

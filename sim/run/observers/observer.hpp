@@ -105,6 +105,9 @@ class Observers final : private TraceSink {
                  Mishap mishap) override {
     for (TraceSink* each : traces_) each->on_mishap(at, event, from, to, tag, mishap);
   }
+  void on_interference(MonotonicTime at, const Interference& what) override {
+    for (TraceSink* each : traces_) each->on_interference(at, what);
+  }
   void on_crossing(MonotonicTime at, std::uint64_t event, const Crossing& crossing) override {
     for (TraceSink* each : traces_) each->on_crossing(at, event, crossing);
   }

@@ -6,11 +6,11 @@
 #include "model/records/metrics.hpp"
 #include "model/system.hpp"
 #include "sim/invariants/evidence.hpp"
+#include "sim/run/causes/why.hpp"
 #include "sim/run/long_run.hpp"
 #include "sim/run/metrics/figures.hpp"
 #include "sim/run/metrics/missed_rate.hpp"
 #include "sim/run/observers/event_recorder.hpp"
-#include "sim/run/observers/why.hpp"
 #include "sim/run/timeline/spot_reader.hpp"
 #include "sim/run/timeline/step_words.hpp"
 #include "sim/run/timeline/timeline.hpp"
@@ -161,7 +161,10 @@ void Recorder::on_injected(const Step& step, const std::string& says, const Inje
                             .may_miss = inject.may_miss,
                             .touched = injection.touched,
                             .unit = std::string(spec.touches),
-                            .of = std::string(momentary ? spec.touches : spec.does)});
+                            .of = std::string(momentary ? spec.touches : spec.does),
+                            .what = verdict_only_ ? "" : says,
+                            .at = kernel_.now(),
+                            .until = spec.ends ? kForever : kernel_.now()});
   if (injection.touched != 0) ++record_.injected[inject.fault];
   if (injection.touched != 0 && !verdict_only_) convergence_.on_injected(step);
   if (spec.traits.orders_repair && injection.touched != 0)

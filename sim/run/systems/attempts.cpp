@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include "model/records/run_events.hpp"
+#include "sim/run/causes/why.hpp"
 #include "sim/run/observers/coverage.hpp"
 #include "sim/run/observers/sightings.hpp"
-#include "sim/run/observers/why.hpp"
 
 namespace rejoin::sim {
 

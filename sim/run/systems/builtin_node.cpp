@@ -39,6 +39,9 @@ std::optional<OperationMessage> read_as(OperationMessage::Kind kind, ByteView by
   if (!message) return std::nullopt;
   OperationMessage out{.kind = kind, .id = message->id, .attempt = message->attempt};
   if constexpr (requires { message->accepted; }) out.accepted = message->accepted;
+  if constexpr (std::is_same_v<M, ClientReply>)
+    out.accepted =
+        message->result != ResultKind::none && message->result != ResultKind::unavailable;
   if constexpr (std::is_same_v<M, ReplicaReadReply>) out.replica = message->replica;
   if constexpr (std::is_same_v<M, ReplicaWrite>) {
     out.version = message->version;
@@ -152,6 +155,8 @@ class BuiltinNode final : public System {
   [[nodiscard]] const Instruments* instruments() const override {
     return commons_ == nullptr ? nullptr : &commons_->of<Instruments>();
   }
+  void ask_for_reasons() const override { commons_->of<Instruments>().gives_reasons = true; }
+
   [[nodiscard]] FactSet publishes() const override { return ~FactSet{0}; }
 
   // Measured; tests/e2e/scale holds them to it.

@@ -60,6 +60,8 @@ class System {
   [[nodiscard]] virtual const StorageUse* storage_use() const { return nullptr; }
   // Null if it has no probes, and before add_nodes.
   [[nodiscard]] virtual const Instruments* instruments() const { return nullptr; }
+  // After add_nodes: the nodes shall publish fact::Waiting, if they can.
+  virtual void ask_for_reasons() const {}
 
   // What judges know before anything has happened.
   [[nodiscard]] virtual ClusterShape shape() const = 0;

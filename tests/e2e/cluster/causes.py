@@ -63,7 +63,7 @@ check: [acknowledged-writes-survive, replicas-converge]
 """), "node-3 keeps the write.* stopped following")
 
     def test_a_primary_fences_itself_without_a_majority(self):
-        self.assertIn("with node-3 and node-4 down, the 4 voters", self.cause("""
+        self.assertIn("4 voters of the cluster: node-3 had been down since 30.000s (step dead3), and node-4", self.cause("""
 cluster: { nodes: 4, replication: 4, partitions: 1, prefer-primary: node-1 }
 membership: { remove-after: never }
 replicate: { primary: { acks: primary, fence: true } }
@@ -88,11 +88,11 @@ timeline:
   - { label: deaf, at: 5s, cut: { from: nodes, to: follower(key-1) }, for: 20s }
 check: [operations-succeed: { availability: 99% }]
 """
-        self.assertIn("the client asked only node-3", self.cause(deaf))
+        self.assertIn("messages from node-1 and node-2 to node-3 were cut off (step deaf)", self.cause(deaf))
         deaf = deaf.replace("think:", "via: node-1, think:")
         self.passing(deaf)
         self.assertEqual(self.broken(deaf, "raft.check-quorum=false"), {"operations-succeed"})
-        self.assertIn("node-3 started an election", self.cause(deaf, "raft.check-quorum=false"))
+        self.assertIn("node-3 had a later term (`raft.pre-vote` is off)", self.cause(deaf, "raft.check-quorum=false"))
 
     def test_a_leader_whose_disk_hangs(self):
         hung = """
@@ -109,7 +109,7 @@ check: [operations-succeed: { availability: 99% }]
         self.assertEqual(self.passing(hung, "raft.sync-blocks=everything")["metrics"]["failovers"], 1)
         for setting in "raft.sync-blocks=appends", "replicate=primary":
             self.assertEqual(self.report(hung, setting)["metrics"]["failovers"], 0)
-            self.assertRegex(self.cause(hung, setting), "timed out while the disk .*step hang")
+            self.assertRegex(self.cause(hung, setting), "got no answer .* the disk of .* needed 59s .step hang")
 
     def test_a_returning_follower_deposes_the_leader(self):
         returns = """
@@ -121,11 +121,11 @@ timeline:
   - { at: 30s }
 check: [raft-stable-leader]
 """
-        self.assertRegex(self.cause(returns), r"had raised its term to \d+ in \d+ elections from 10\.\d+s on, because `raft")
+        self.assertRegex(self.cause(returns), r"had a later term .`raft.pre-vote` is off.*step away")
         self.passing(returns, "raft.pre-vote=true")
 
     def test_a_group_that_has_grown_loses_its_majority(self):
-        self.assertIn("were node-1 and node-2, which had no majority without node-2", self.cause("""
+        self.assertIn("no majority of the 2 voters of partition-0: node-2 had been down", self.cause("""
 replicate: raft
 cluster: { nodes: 2, initial-members: 1, partitions: 1, replication: 2 }
 membership: { remove-after: never }
@@ -137,7 +137,7 @@ check: [operations-succeed]
 """))
 
     def test_a_wiped_voter_does_not_count(self):
-        self.assertIn("which had no majority without node-2 and node-3 (a wiped node has no vote)", self.cause("""
+        self.assertIn("node-3 had been down since 20.000s (step step-1), and node-2 had come back wiped", self.cause("""
 replicate: raft
 cluster: { nodes: 3, partitions: 1, prefer-primary: node-3 }
 membership: { remove-after: never }
@@ -150,7 +150,7 @@ check: [operations-succeed]
 
     def test_dead_voters_keep_the_controller_from_a_failover(self):
         self.assertRegex(self.cause("cases/dead-voters-count"),
-                         r"voters of the cluster were .*node-7, which had no majority without node-1, node-2, node-3 and")
+                         r"7 voters of the cluster: node-1 and node-2 had been down .* node-3 and node-4 had been down")
 
     def test_a_lost_write_is_explained_although_a_newer_one_has_replaced_it(self):
         self.assertRegex(self.cause("""
@@ -166,10 +166,10 @@ check: [acknowledged-writes-survive]
 """), r"wrote a in step lost.* resumed as primary at 6\.\d+s without the write")
 
     def test_a_primary_fences_itself_while_the_disks_of_the_voters_hang(self):
-        self.assertRegex(self.cause("cases/controller-slow-disks"), r"no leader since 10\.\d+s, when .*step slow.*`fence`")
+        self.assertRegex(self.cause("cases/controller-slow-disks"), r"`fence`.* no majority .* the disk .*step slow")
 
     def test_without_a_failover_the_dead_primary_is_blamed(self):
-        self.assertIn("had been down since 5.000s, and `failover` is none", self.cause("""
+        self.assertIn("(`failover` is none): node-2 had been down since 5.000s", self.cause("""
 cluster: { nodes: 5, partitions: 1, replication: 2, capacity: { node-3..node-5: 0 } }
 membership: { remove-after: never }
 replicate: { primary: { failover: none } }
@@ -250,7 +250,7 @@ check: [no-stale-read]
         self.assertRegex(self.cause(lagging, "raft.snapshot-entries=1000"), r"had not ended\.")
 
     def test_a_metric_that_is_too_low(self):
-        self.assertIn("no election was won after", self.cause(FAILOVER, "check=[]", "expect.metrics.elections=50"))
+        self.assertIn("the run ended at 92.000s, before `elections`", self.cause(FAILOVER, "check=[]", "expect.metrics.elections=50"))
 
     def test_a_former_primary_that_acknowledges_or_answers(self):
         self.assertIn("had replaced it as primary", self.cause(FAILOVER, "timeline.update.at=40s"))
@@ -272,7 +272,7 @@ check: [acknowledged-writes-survive]
 
     def test_a_partition_without_a_leader(self):
         text = "replicate: raft\ntimeline: [write: a, { at: 5s, crash: [primary(a), follower(a)] }, read: a]\n"
-        self.assertIn("no other replica had taken over", self.cause(text, "check=[last-reads-answered]"))
+        self.assertIn("no majority of the 3 voters of partition-57: node-1 and node-2 had been down", self.cause(text, "check=[last-reads-answered]"))
 
     def test_an_in_sync_set_that_allows_no_election(self):
         cause = self.cause("""
@@ -282,14 +282,14 @@ replicate: primary
 timeline: [write: a, { at: 5s, crash: follower(a), for: 60s }, { at: 40s, crash: primary(a) }, { at: 80s, read: a }]
 check: [last-reads-answered]
 """)
-        self.assertRegex(cause, r"in-sync set of a had shrunk to (node-\d) .* \1 had been down since 40.000s")
+        self.assertRegex(cause, r"needed (node-\d), as no other replica was known to be in sync: \1 had been down since 40.000s")
 
     def test_missed_expectations(self):
         words = self.run_words("seed/t0-t5", ("sync=merkle", "versions=timestamp"))[1:]
         found = rejoin("explain", *words, "--failure", "expect-T5", "--reseeds", 0)
-        self.assertIn("node-3 got by a repair", " ".join(found.stdout.split()))
+        self.assertIn("of key-125 through repair", " ".join(found.stdout.split()))
         text = "client: { write: all }\ntimeline: [{ at: 1s, crash: node-3 }, { write: a, expect: ok }]\n"
-        self.assertIn("Why: the write of a at 1.000s needed 3 replicas, but node-3", rejoin(*self.run_words(text, ())).stdout)
+        self.assertIn("needed 3 replicas, but node-3", " ".join(rejoin(*self.run_words(text, ())).stdout.split()))
         lost = self.report(FAILOVER, "expect.metrics.lost_writes=0")
         self.assertIn("became primary", lost["causes"][lost["unmet"][0]])
 
@@ -299,11 +299,11 @@ check: [last-reads-answered]
         self.assertTrue(rows["end"]["nodes"][rows["failover"]["what"].split()[0]]["primary"])
 
     def test_overload(self):
-        self.assertRegex(self.cause("overload/retry-storm"), "queues.*Retries added")
-        self.assertIn("repair traffic filled the network ports", self.cause("overload/repair-storm"))
+        self.assertRegex(self.cause("overload/retry-storm"), "step stall.* After the faults, .* tries.* in the queue of")
+        self.assertIn("KiB of repair data", self.cause("overload/repair-storm"))
 
     def test_a_slow_network_is_not_called_a_queue(self):
-        self.assertNotIn("queues", self.cause("overload/retry-storm", "host.service=1us", "network.latency-by-purpose.foreground=5s"))
+        self.assertNotIn("queue", self.cause("overload/retry-storm", "host.service=1us", "network.latency-by-purpose.foreground=5s"))
 
 
 unittest.main()

@@ -48,7 +48,7 @@ class Statistics(Case):
         self.assertEqual(rejoin(*words, "--no-expect").returncode, 0)
         self.assertEqual(rejoin(*words, "--bisect").returncode, 1)
         self.assertEqual(rejoin(*self.run_words(WAIT, []), "--bisect").returncode, 0)
-        self.assertIn("only `rejoin run` takes the measurements", rejoin("shrink", words[1]).stderr)
+        self.assertIn("only `rejoin run` reports the measurements", rejoin("shrink", words[1]).stderr)
 
     def test_a_run_that_only_measures_can_be_verified(self):
         self.assertEqual(rejoin(*self.run_words(WAIT, ["trials=2"]), "--no-expect", "--verify").returncode, 0)

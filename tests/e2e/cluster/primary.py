@@ -153,7 +153,7 @@ class LagLimit(Case):
 
     def test_the_cause_of_the_outage_is_the_in_sync_set(self):
         report = rejoin("run", f"scenarios/{self.CASE}.yaml", "--no-expect").stdout
-        self.assertRegex(" ".join(report.split()), r"had shrunk to node-\d .* so no replica could be elected")
+        self.assertRegex(" ".join(report.split()), r"needed node-\d, as no other replica was known to be in sync")
 
 
 class Buffer(Case):

@@ -42,7 +42,7 @@ timeline: [{ at: 10s, crash: node-2 }, { at: 40s, write: key-1 }]
 check: [operations-succeed]
 """)
         text = said("run", file)
-        self.assertIn("needs 2 of the 2 replicas of key-1, but node-2 had been down since 10.000s", text)
+        self.assertIn("needed 2 replicas, but node-2 had been down since 10.000s", text)
         self.assertEqual(rejoin(*text.partition("Next (trace): rejoin ")[2].split()).returncode, 1)
 
     def test_the_only_copy_is_down(self):
@@ -53,10 +53,10 @@ replicate: primary
 timeline: [{ at: 5s, crash: primary(key-1) }, { at: 40s, write: key-1 }]
 check: [operations-succeed]
 """)
-        self.assertIn("since 5.000s, and holds the only copy", said("run", file))
+        self.assertIn("in sync: node-3 had been down since 5.000s", said("run", file))
 
     def test_a_failover_names_what_happened_to_the_leader(self):
-        for fault, cause in (("crash", "which had been down since 5.000s"), ("pause", "stands still (step hit)")):
+        for fault, cause in (("crash", "had been down since 5.000s"), ("pause", "was paused (step hit)")):
             file = self.file(f"""
 cluster: {{ nodes: 3, partitions: 1 }}
 replicate: raft
@@ -68,7 +68,7 @@ expect: {{ metrics: {{ failovers: {{ at-most: 0 }} }} }}
     def test_a_harmless_fault_does_not_hide_the_cause_of_a_failover(self):
         for fault, cause in (
             ("isolate: node-3, for: 20s", "(step hit)"),
-            ("restart: node-3", "which had restarted at 5.000s"),
+            ("restart: node-3", "node-3 had restarted at 5.000s"),
         ):
             for label in ("a-delay", "z-delay"):
                 file = self.file(f"""

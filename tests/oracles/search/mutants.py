@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 CHANGED = {"<": "<=", "<=": "<", ">": ">=", ">=": ">", "==": "!=", "!=": "=="}
 # Checks and reports only watch the protocols.
-WATCHES = re.compile(r"CHECK_THAT|static_assert|audit|probes?\b|publish\(|facts\.|report_")
+WATCHES = re.compile(r"CHECK_THAT|static_assert|audit|reason|probes?\b|publish\(|facts\.|report_")
 CALL_OR_ASSIGNMENT = re.compile(r"(?m)^ +(?!return|if|for|while|switch)(?=\+\+|--|[a-z_](?:[\w.:\[\]]|->)*(?:\(| [-+|]?= ))")
 
 

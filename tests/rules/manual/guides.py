@@ -16,7 +16,7 @@ from pathlib import Path
 from excerpts import GAP, excerpt, masked, verdicts
 from markdown import MANUAL, ROOT, Block, blocks
 
-GUIDES = [MANUAL / "tutorial.md", *sorted((MANUAL / "guides").glob("*.md"))]
+GUIDES = [MANUAL / "tutorial.md", MANUAL / "reference/causes.md", *sorted((MANUAL / "guides").glob("*.md"))]
 PAGES = [ROOT / "README.md", *sorted(MANUAL.rglob("*.md"))]
 # A run of an unmodified program depends on the versions of its interpreter and libraries. The
 # output in these guides is generated too, but only its verdicts and exit statuses must match.

@@ -1,7 +1,7 @@
 // Why reads were wrong: a file scenarios/cases/why-* a cause, and its explanation in
 // golden/why.txt, to be understood without the file. Also what a run says of operations and
 // restarts in its rows.
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/why.hpp"
 
 #include <doctest/doctest.h>
 

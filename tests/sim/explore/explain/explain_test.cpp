@@ -115,9 +115,10 @@ TEST_CASE("the last chance is the last one, also where the chance comes back") {
   CHECK_FALSE(last_fall(passes, 5, measure).has_value());
 }
 
-TEST_CASE("T0-T5 needs the crash and the restart, and no luck") {
+TEST_CASE("T0-T5 needs the crash, whose restart is kept, and no luck") {
   const Json it = explained({"t0-t5", "--reseeds", "5"});
-  CHECK(it["causes"].get<Causes>() == Causes{{"T1", "T4"}});
+  CHECK(it["causes"].get<Causes>() == Causes{Labels{"T1"}});
+  CHECK(it["faults"][1]["cure"] == true);
   CHECK(it["faults"][0]["without"]["result"] == "passes");
   CHECK(it["faults"][0]["without"]["pinned"].get<Labels>() == Labels{"T2"});
   CHECK(it["faults"][1]["without"]["result"] == "undecided");  // Nobody answers the read.
@@ -136,7 +137,7 @@ TEST_CASE("explain prints one screen, and the full report with -v or --out text"
   const std::string summary = printed("-j1");
   CHECK(std::ranges::count(summary, '\n') <= 35);
   check_says(summary,
-             {"fails with no-stale-read", "Cause: ", "T1 and T4", "node-3 crashes", "Next: "});
+             {"fails with no-stale-read", "Cause: ", "step T1 causes", "node-3 crashes", "Next: "});
   const std::string full = printed("-v");
   check_says(full, {"Which faults are necessary?", "counterfactual run"});
   CHECK(printed("--out=text=-") == full);
@@ -234,12 +235,13 @@ TEST_CASE("run and explain give the same cause" * doctest::test_suite("extended"
     const Json report = Json::parse(test::rejoin({"run", name, "--format", "json"}).out);
     std::size_t same = 0;
     for (const Json& read : report["reads"])
-      same += read["why"].is_string() && "Cause: " + std::string(read["why"]) + "." == summary;
+      same += read["why"].is_string() &&
+              summary.starts_with("Cause: " + std::string(read["why"]) + ".");
     CHECK(same != 0);
   }
 }
 
-TEST_CASE("a failure without a read has a cause too, or says that it has none") {
+TEST_CASE("a failure without a read has a cause too") {
   const test::Scratch scratch;
   const Json it = explained({"--reseeds", "0", scratch.write("half.yaml", R"(format: 1
 client: { write: all, tries: 1 }
@@ -252,13 +254,13 @@ check: [replicas-converge]
   check_says(it["says"]["chain"], {"got no acknowledgement", "node-3 was down from 2.000s"});
   // The twin lacks the fault, and so its end.
   check_says(it["twin"]["steps"], {"down ends", "(removed)"});
-  const Json unknown = explained({"--reseeds", "0", scratch.write("alone.yaml", R"(format: 1
+  const Json alone = explained({"--reseeds", "0", scratch.write("alone.yaml", R"(format: 1
 timeline:
   - { label: down, at: 2s, crash: [node-1, node-2] }
   - { label: put, set: { colour: blue }, expect: ok }
 )"),
-                                  "--failure", "expect-put"});
-  check_says(unknown["says"]["chain"], {"The exact cause is unknown"});
+                                "--failure", "expect-put"});
+  check_says(alone["says"]["chain"], {"no majority", "(step down)"});
 }
 
 TEST_CASE("a node that never returns to its cluster is a failure to explain" *

@@ -24,7 +24,7 @@
 #include "model/schedule.hpp"
 #include "sim/invariants/world.hpp"
 #include "sim/kernel/kernel.hpp"
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/why.hpp"
 #include "sim/run/systems/system.hpp"
 
 namespace rejoin::sim {
@@ -72,6 +72,7 @@ class CausalLog : public TraceSink {
     MonotonicTime stamped{};     // when it was first sent with that version
     std::vector<Transfer> transfers;
     std::vector<Noted> facts;  // replicas that rejected it, twins that stored it, and its hints
+    LogIndex entry{};          // in the Raft log of its partition
   };
   struct Node {
     std::vector<Span> down;      // includes the time before its first start
@@ -80,11 +81,13 @@ class CausalLog : public TraceSink {
     std::map<PartitionId, std::vector<Noted>> repairs;
     struct RaftLog {
       LogIndex end;
+      std::map<LogIndex, std::pair<Term, Instant>> appended;
       std::vector<Span> outrun;  // the leader has compacted entries that it lacks
     };
     std::map<GroupId, RaftLog> logs{};
     std::map<PartitionId, std::vector<Noted>> full_copies{};  // that were begun for it
     std::vector<Instant> wipes{};                             // of all its data
+    std::vector<Instant> restores{};
   };
   // A node becomes the primary or the Raft leader of a partition.
   struct Promotion {
@@ -98,6 +101,7 @@ class CausalLog : public TraceSink {
     Instant when;
     std::uint32_t attempt = 0;
     std::vector<NodeId> owners;  // only if the node is a member and not one of them
+    bool is_incoming = false;    // the partition is moving to it
   };
   // The other replicas that had answered when a coordinator decided its latest attempt.
   struct Quorum {
@@ -110,6 +114,7 @@ class CausalLog : public TraceSink {
     std::map<NodeId, Look> looks;
     std::map<NodeId, Quorum> quorums;  // by coordinator
     Instant returned;
+    RequestId missed{};  // the write that it should have returned, if it is stale
   };
 
   // The schedule must outlive the run that is logged.
@@ -127,15 +132,14 @@ class CausalLog : public TraceSink {
   [[nodiscard]] const Read& read(RequestId id) const;
   [[nodiscard]] const Node& node(NodeId id) const;
   [[nodiscard]] std::span<const Promotion> promotions(PartitionId partition, Instant until) const;
-  // The first report of each version of a partition's in-sync set.
-  [[nodiscard]] std::span<const Noted> in_sync_sets(PartitionId partition, Instant until) const;
   // Of the last repair of that partition that the node had begun by that event.
   [[nodiscard]] std::string mechanism_at(NodeId id, PartitionId partition,
                                          std::uint64_t event) const;
+  // When the node first completed a repair after that time. kForever if it did not.
+  [[nodiscard]] MonotonicTime repaired_at(NodeId id, MonotonicTime after) const;
   // Each map, with the time at which a node first applied it.
   using Maps = std::vector<std::pair<MonotonicTime, std::shared_ptr<const PartitionMap>>>;
   [[nodiscard]] const Maps& maps() const { return maps_; }
-  [[nodiscard]] std::vector<NodeId> owners_at(PartitionId partition, MonotonicTime at) const;
 
   void on_event(const TraceEvent& event) override;
   void on_fact(MonotonicTime at, std::uint64_t event, const FactSource& source,
@@ -170,15 +174,10 @@ class CausalLog : public TraceSink {
   std::map<RequestId, Read> reads_;
   std::map<NodeId, Node> nodes_;
   std::map<PartitionId, std::vector<Promotion>> promotions_;
-  std::map<PartitionId, std::vector<Noted>> in_sync_sets_;
   Maps maps_;
   std::map<std::pair<MessageKind, std::uint64_t>, RequestId> tagged_;  // writes by their Tag
   std::uint64_t view_ = 0;     // World::view when membership was last noted
   Quorum* hearing_ = nullptr;  // the one that gets an answer in this event
-  Copies no_copies_;
-  Write no_write_;
-  Read no_read_;
-  Node no_node_;
 };
 
 }  // namespace rejoin::sim

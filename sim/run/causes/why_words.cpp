@@ -1,7 +1,7 @@
-#include "sim/run/observers/why_words.hpp"
+// Phrases that several causes share.
+#include "sim/run/causes/why_parts.hpp"
 
 #include "sim/invariants/evidence.hpp"
-#include "sim/run/observers/why_leaders.hpp"
 
 namespace rejoin::sim::why {
 
@@ -29,8 +29,7 @@ std::string never_reached(NodeId node, const Span& down, const Operation& write)
   return was_down(node, down) + ", so the " + noun_of(write) + " never reached it";
 }
 
-std::string of_preloaded(const CausalLog& log, const Operation& write, NodeId node,
-                         CausalLog::Instant now) {
+std::string of_preloaded(const CausalLog& log, const Operation& write, NodeId node, Instant now) {
   const World& world = log.world();
   const std::string start =
       write.key + " was preloaded; " + (node.is_none() ? "its owners" : to_name(node));
@@ -43,12 +42,13 @@ std::string of_preloaded(const CausalLog& log, const Operation& write, NodeId no
 }
 
 std::string sentence(std::string text) {
-  if (text.starts_with("the ") || text.starts_with("a "))
+  if (!text.starts_with("node-") && !text.starts_with("client-") && text >= "a" && text < "{")
     text.front() = static_cast<char>(text.front() - 'a' + 'A');
   return ". " + text;
 }
 
 void add_sentence(std::string& summary, const std::string& text) {
+  if (summary.empty()) return (void)summary.assign(text);
   const std::size_t reason = text.find(kWhichKept);
   const bool is_known =
       reason != std::string::npos && summary.find(text.substr(reason)) != std::string::npos;

@@ -1,4 +1,5 @@
-#include "sim/run/observers/why_leaders.hpp"
+// The causes that lie in a change of a partition's leader, or in its log.
+#include "sim/run/causes/why_parts.hpp"
 
 #include <algorithm>
 
@@ -31,50 +32,10 @@ bool reads_by_lease(const CausalLog& log) {
          !(params.has("follower_reads") && params.get<bool>("follower_reads"));
 }
 
-// Empty unless the in-sync set kept the operation from being served.
-std::string of_in_sync_set(const CausalLog& log, const Operation& failed, CausalLog::Instant now,
-                           bool never_fails_over) {
-  const auto sets = log.in_sync_sets(log.world().partition_of_key(failed.key), now);
-  if (sets.empty()) return {};
-  const auto set_of = [](const CausalLog::Noted& noted) {
-    return std::get<fact::InSyncChanged>(noted.fact);
-  };
-  const bool has_primary = !set_of(sets.back()).primary.is_none();
-  const auto trusted = [&](const CausalLog::Noted& noted) {
-    const fact::InSyncChanged set = set_of(noted);
-    return has_primary || !set.in_sync.empty() ? set.in_sync : set.eligible;
-  };
-  const std::vector<NodeId> nodes = trusted(sets.back());
-  std::size_t first = sets.size() - 1;
-  while (first > 0 && trusted(sets[first - 1]) == nodes) --first;
-  const std::string shrunk = "the in-sync set of " + failed.key + " had shrunk to " +
-                             (nodes.empty() ? "nothing" : list_text(nodes)) + " at " +
-                             to_seconds_text(sets[first].at);
-  const Params& params = log.options().replication.params;
-  const std::int64_t least =
-      params.has("min_in_sync") ? params.get<std::int64_t>("min_in_sync") : 1;
-  if (has_primary)
-    return changes_key(failed.kind) && std::ssize(nodes) < least
-               ? shrunk + ", and min-in-sync is " + std::to_string(least)
-               : "";
-  if (never_fails_over) return {};
-  const bool has_limit = params.has("lag_bytes") && params.get<Size>("lag_bytes").bytes != 0;
-  std::vector<std::string> reasons;
-  for (const NodeId node : nodes) {
-    const std::optional<Span> down = span_at(log.node(node).down, now.at);
-    if (!down) return {};
-    reasons.push_back(to_name(node) + " had been down since " + to_seconds_text(down->from));
-  }
-  if (log.options().partitioning.replication == 1 && reasons.size() == 1)
-    return reasons.front() + ", and holds the only copy (`cluster.replication` is 1)";
-  return shrunk + (reasons.empty() ? "" : ", and " + list_text(reasons)) +
-         ", so no replica could be elected" + (has_limit ? " (`lag-bytes` admits no other)" : "");
-}
-
 }  // namespace
 
-std::optional<ReadDiagnosis::Cause> lossy_failover(const CausalLog& log, const Operation& write,
-                                                   CausalLog::Instant now, const Holds& holds) {
+std::optional<Cause> lossy_failover(const CausalLog& log, const Operation& write, Instant now,
+                                    const Holds& holds) {
   const auto promotions = log.promotions(log.world().partition_of_key(write.key), now);
   const Promotion* const old = tenure_of(write, promotions);
   if (old == nullptr) return std::nullopt;
@@ -95,18 +56,18 @@ std::optional<ReadDiagnosis::Cause> lossy_failover(const CausalLog& log, const O
   return std::nullopt;
 }
 
-std::string empty_leader(const CausalLog& log, const Key& key, CausalLog::Instant now) {
+std::string empty_leader(const CausalLog& log, const Key& key, Instant now) {
   const PartitionId partition = log.world().partition_of_key(key);
-  // Raft groups have no in-sync set. Their leaders restore a wiped store from their own logs.
-  if (log.in_sync_sets(partition, now).empty()) return {};
+  // Raft leaders restore a wiped store from their own logs.
+  if (title_in(log) != "primary") return {};
   std::string out;
   for (const Promotion& each : log.promotions(partition, now)) {
     // A leader that has kept the data undoes what an empty one did before it.
     if (each.has_preloaded_records) out.clear();
     const CausalLog::Node& node = log.node(each.node);
-    for (const CausalLog::Instant wipe : node.wipes) {
+    for (const Instant wipe : node.wipes) {
       if (!out.empty() || wipe.event > each.when.event) break;
-      const auto refills = [&](const CausalLog::Noted& noted) {
+      const auto refills = [&](const Noted& noted) {
         return is_any<fact::RepairCompleted>(noted.fact) && noted.event > wipe.event &&
                noted.event < each.when.event;
       };
@@ -139,14 +100,14 @@ std::optional<Span> span_at(const std::vector<Span>& spans, MonotonicTime at) {
   return std::nullopt;
 }
 
-std::optional<ReadDiagnosis::Cause> stranding_move(const CausalLog& log, const Operation& write,
-                                                   CausalLog::Instant now, const Holds& holds) {
+std::optional<Cause> stranding_move(const CausalLog& log, const Operation& write, Instant now,
+                                    const Holds& holds) {
   const PartitionId partition = log.world().partition_of_key(write.key);
   std::vector<NodeId> holders;
   for (const auto& [node, copies] : log.copies(write.key)) {
     if (holds(node, now)) holders.push_back(node);
   }
-  std::optional<ReadDiagnosis::Cause> out;
+  std::optional<Cause> out;
   bool was_owned = false;
   for (const auto& [at, map] : log.maps()) {
     if (at > now.at) break;
@@ -161,28 +122,26 @@ std::optional<ReadDiagnosis::Cause> stranding_move(const CausalLog& log, const O
   return out;
 }
 
-std::string missing_leader(const CausalLog& log, const Operation& failed, CausalLog::Instant now) {
-  const auto promotions = log.promotions(log.world().partition_of_key(failed.key), now);
-  if (promotions.empty() || failed.direct || failed.kind == OperationKind::configure) return {};
-  const Params& params = log.options().replication.params;
-  const bool never_fails_over =
-      params.has("failover") && params.get<std::string>("failover") == "none";
-  if (std::string set = of_in_sync_set(log, failed, now, never_fails_over); !set.empty())
-    return set;
-  const NodeId last = std::ranges::max(promotions, {}, &Promotion::epoch).node;
-  for (const Span& down : log.node(last).down) {
-    if (down.from > failed.invoked || down.until.value_or(kForever) < now.at) continue;
-    return to_name(last) + ", the " + title_in(log) + " of " + failed.key +
-           ", had been down since " + to_seconds_text(down.from) +
-           (never_fails_over
-                ? ", and `failover` is none"
-                : ", and no other replica had taken over by " + to_seconds_text(now.at));
-  }
-  return {};
+std::optional<Cause> only_in_log(const CausalLog& log, const Operation& write, NodeId node,
+                                 Instant now) {
+  const auto entry_at = [&](NodeId id) {
+    const auto own =
+        log.node(id).logs.find(group_of_partition(log.world().partition_of_key(write.key)));
+    const LogIndex index = log.write(write.id).entry;
+    return own == log.node(id).logs.end() || !own->second.appended.contains(index)
+               ? nullptr
+               : &own->second.appended.at(index);
+  };
+  const auto* const entry = entry_at(node);
+  const auto* const committed = entry_at(write.served_by);
+  if (entry == nullptr || committed == nullptr || entry->first != committed->first ||
+      entry->second.event > now.event)
+    return std::nullopt;
+  return {{entry->second.at, to_name(node) + " appended it to its Raft log at " +
+                                 to_seconds_text(entry->second.at) + ", but had not applied it"}};
 }
 
-std::string awaited_snapshot(const CausalLog& log, const CausalLog::Noted& start,
-                             CausalLog::Instant now) {
+std::string awaited_snapshot(const CausalLog& log, const Noted& start, Instant now) {
   const CausalLog::Node& node = log.node(start.node);
   const PartitionId partition = std::get<fact::RepairStarted>(start.fact).partition;
   const auto own = node.logs.find(group_of_partition(partition));
@@ -197,8 +156,8 @@ std::string full_copies_for(const CausalLog& log, NodeId follower, PartitionId p
   const auto all = log.node(follower).full_copies.find(partition);
   if (all == log.node(follower).full_copies.end()) return {};
   std::size_t count = 0;
-  const CausalLog::Noted* last = nullptr;
-  for (const CausalLog::Noted& each : all->second) {
+  const Noted* last = nullptr;
+  for (const Noted& each : all->second) {
     if (each.at < time.from || each.at > time.until.value_or(kForever)) continue;
     ++count;
     last = &each;
@@ -221,15 +180,15 @@ std::string full_copies_for(const CausalLog& log, NodeId follower, PartitionId p
   return {};
 }
 
-std::optional<ReadDiagnosis::Cause> stopped_follower(const CausalLog& log, const Operation& write,
-                                                     NodeId node, CausalLog::Instant now) {
+std::optional<Cause> stopped_follower(const CausalLog& log, const Operation& write, NodeId node,
+                                      Instant now) {
   if (write.result == ResultKind::ok) return std::nullopt;
   for (const auto& [holder, copies] : log.copies(write.key)) {
     const auto repairs = log.node(holder).repairs.find(log.world().partition_of_key(write.key));
     if (holder == node || repairs == log.node(holder).repairs.end() || copies.empty() ||
         std::ranges::count(copies.back().writes, write.id) == 0)
       continue;
-    const CausalLog::Noted& last = repairs->second.back();
+    const Noted& last = repairs->second.back();
     const auto* const failed = std::get_if<fact::RepairFailed>(&last.fact);
     if (failed == nullptr || last.at > now.at || failed->code != fact::RepairFailed::Code::diverged)
       continue;

@@ -1,4 +1,4 @@
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/why.hpp"
 
 #include <algorithm>
 
@@ -7,19 +7,14 @@
 #include <utility>
 
 #include "sim/invariants/evidence.hpp"
-#include "sim/run/observers/causal_log.hpp"
-#include "sim/run/observers/why_hints.hpp"
-#include "sim/run/observers/why_leaders.hpp"
-#include "sim/run/observers/why_words.hpp"
+#include "sim/run/causes/causal_log.hpp"
+#include "sim/run/causes/why_parts.hpp"
 
 namespace rejoin::sim {
 namespace why {
 namespace {
 
-using Cause = ReadDiagnosis::Cause;
 using Copy = CausalLog::Copy;
-using Instant = CausalLog::Instant;
-using Noted = CausalLog::Noted;
 using Transfer = CausalLog::Transfer;
 using Text = std::string;
 
@@ -178,7 +173,7 @@ class Replica {
     if (other.stamped > ours.stamped)
       return out + "a delayed or repeated request for it was stamped at " + seconds(other.stamped);
     if (ours.version.writer.is_none() || other.version.writer.is_none())
-      return out + "one of them was stamped by its client, whose clock differs";
+      return out + "a client stamped one, and another clock the other";
     const bool is_hybrid = log_.options().store.versions == VersionScheme::hlc;
     const Text clock = out + (is_hybrid ? "the hybrid clock of " : "the clock of ") +
                        to_name(ours.version.writer) + ", which stamped ";
@@ -240,9 +235,15 @@ class Replica {
     }
     Text how = (is_any<fact::ProcessHalted>(end.fact) ? " and halted" : " and crashed") + when +
                ", before it was durable";
-    if (is_any<fact::DiskWiped>(end.fact)) how = ", but its data was wiped" + when;
-    if (is_any<fact::DiskRestored>(end.fact))
-      how = ", but its disk was restored from an older backup" + when;
+    // Unsynced data may survive a crash, but not a new disk at the restart.
+    const CausalLog::Node& node = log_.node(node_);
+    const auto down = span(node.down, end.at, end.at);
+    const MonotonicTime back = down ? down->until.value_or(now_.at) : end.at;
+    if (is_any<fact::DiskWiped>(end.fact) ||
+        std::ranges::count(node.wipes, back, &Instant::at) != 0)
+      how = ", but its data was wiped at " + seconds(back);
+    if (std::ranges::count(node.restores, back, &Instant::at) != 0)
+      how = ", but its disk was restored from a backup without it at " + seconds(back);
     if (is_any<fact::RecordRemoved>(end.fact))
       how = ", but undid it" + when + " to follow a leader that lacked it";
     if (is_any<fact::PartitionDropped>(end.fact))
@@ -265,6 +266,7 @@ class Replica {
                           : name_ + " has not stored " + it + "; " + kUnknown +
                                 ", because rejoin does not interpret the messages of this system"}};
     }
+    if (const auto logged = only_in_log(log_, write_, node_, now_)) return {*logged};
     const Transfer* sent = nullptr;
     bool arrived = false;
     for (const Transfer& each : log_.write(write_.id).transfers) {
@@ -293,8 +295,8 @@ class Replica {
               since(done)};
     }
     return {{done, owned ? "no node sent " + it + " to " + name_ + " (" + kUnknown + ")"
-                         : name_ + " did not own " + to_name(partition()) +
-                               " then, so it was not sent the " + noun_of(write_)},
+                         : name_ + " did not own " + to_name(partition()) + " at the time of the " +
+                               noun_of(write_) + ", so it was not sent it"},
             since(done)};
   }
 
@@ -325,7 +327,7 @@ class Replica {
       case DropReason::host_down:
         if (const std::optional<Span> down = span(node.down, sent.ended.at, sent.sent.at))
           return never_reached(node_, *down, write_);
-        return out + ", but no process was running at that address";
+        return out + ", but that node had moved or restarted";
       case DropReason::too_large:
         return out + ", but the network drops messages of that size";
       case DropReason::queue_full:
@@ -441,6 +443,8 @@ bool add_failover(const CausalLog& log, const Operation& write, Instant now, Rea
   }
   std::ranges::stable_sort(losses, {}, &Cause::at);
   for (const Cause& loss : losses) out.summary += sentence(loss.says);
+  if (losses.empty() && failover->says.find("acknowledged") == Text::npos)
+    out.summary += ", which " + to_name(write.served_by) + " had acknowledged";
   return true;
 }
 
@@ -471,6 +475,9 @@ Text of_copy(const CausalLog& log, const Operation& read, const Operation& misse
     const auto seen = read.observed.empty() ? std::nullopt : std::optional(read.observed.front());
     return to_name(node) + " had " + it + ", but the answer was " + replica.preferred(seen, true);
   }
+  if (look.is_incoming && !look.owners.empty())
+    return to_name(node) + " was a new replica of " + to_name(noted.partition) +
+           ", whose first copy had not ended";
   if (std::vector<NodeId> owners = look.owners; !owners.empty()) {
     std::stable_sort(owners.begin(), owners.end());
     return to_name(node) + " does not own " + to_name(noted.partition) + " (" + list_text(owners) +
@@ -550,6 +557,9 @@ ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
   };
   if (const auto move = why::stranding_move(log, write, now, holds))
     out = {.summary = why::opening(write) + "; " + move->says, .causes = {*move}};
+  // No repair can bring a write that nobody has.
+  const bool is_held = std::ranges::any_of(
+      log.copies(write.key), [&](const auto& each) { return holds(each.first, now); });
   const bool is_of_node =
       !violation.node.is_none() && !why::Replica(log, write, violation.node, now).has();
   for (const auto& [id, node] : log.world().nodes()) {
@@ -562,7 +572,7 @@ ReadDiagnosis why_nodes_lack(const CausalLog& log, const Operation& write,
     if (!matters || !lacks || out.causes.size() == kNodesMax) continue;
     const why::Replica::Lack lack = replica.lack("the " + why::noun_of(write));
     if (out.summary.empty()) out.summary = why::opening(write);
-    why::add_sentence(out.summary, lack.cause.says + lack.later);
+    why::add_sentence(out.summary, lack.cause.says + (is_held ? lack.later : ""));
     out.causes.push_back(why::cause_of(replica, write));
   }
   return out;

@@ -1,4 +1,4 @@
-#include "sim/run/observers/causal_log.hpp"
+#include "sim/run/causes/causal_log.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -13,9 +13,10 @@ namespace rejoin::sim {
 namespace {
 
 template <class K, class V>
-const V& entry_or(const std::map<K, V>& map, const K& key, const V* fallback) {
+const V& entry_or(const std::map<K, V>& map, const K& key) {
+  static const V empty{};
   const auto found = map.find(key);
-  return found == map.end() ? *fallback : found->second;
+  return found == map.end() ? empty : found->second;
 }
 
 // Opens or closes the last span.
@@ -49,16 +50,16 @@ CausalLog::CausalLog(const Schedule& schedule, Scope scope)
 }
 
 const CausalLog::Copies& CausalLog::copies(const Key& key) const {
-  return entry_or(copies_, key, &no_copies_);
+  return entry_or(copies_, key);
 }
 const CausalLog::Write& CausalLog::write(RequestId id) const {
-  return entry_or(writes_, id, &no_write_);
+  return entry_or(writes_, id);
 }
 const CausalLog::Read& CausalLog::read(RequestId id) const {
-  return entry_or(reads_, id, &no_read_);
+  return entry_or(reads_, id);
 }
 const CausalLog::Node& CausalLog::node(NodeId id) const {
-  return entry_or(nodes_, id, &no_node_);
+  return entry_or(nodes_, id);
 }
 
 std::span<const CausalLog::Promotion> CausalLog::promotions(PartitionId partition,
@@ -67,14 +68,6 @@ std::span<const CausalLog::Promotion> CausalLog::promotions(PartitionId partitio
   if (all == promotions_.end()) return {};
   const auto event_of = [](const Promotion& each) { return each.when.event; };
   return {all->second.begin(), std::ranges::upper_bound(all->second, until.event, {}, event_of)};
-}
-
-std::span<const CausalLog::Noted> CausalLog::in_sync_sets(PartitionId partition,
-                                                          Instant until) const {
-  const auto all = in_sync_sets_.find(partition);
-  if (all == in_sync_sets_.end()) return {};
-  return {all->second.begin(),
-          std::ranges::upper_bound(all->second, until.event, {}, &Noted::event)};
 }
 
 std::string CausalLog::mechanism_at(NodeId id, PartitionId partition, std::uint64_t event) const {
@@ -87,9 +80,11 @@ std::string CausalLog::mechanism_at(NodeId id, PartitionId partition, std::uint6
   return out;
 }
 
-std::vector<NodeId> CausalLog::owners_at(PartitionId partition, MonotonicTime at) const {
-  const auto next = std::ranges::upper_bound(maps_, at, {}, &Maps::value_type::first);
-  return next == maps_.begin() ? std::vector<NodeId>() : (next - 1)->second->owners_of(partition);
+MonotonicTime CausalLog::repaired_at(NodeId id, MonotonicTime after) const {
+  const auto done = std::ranges::find_if(facts_, [&](const Noted& each) {
+    return each.node == id && each.at > after && is_any<fact::RepairCompleted>(each.fact);
+  });
+  return done == facts_.end() ? kForever : done->at;
 }
 
 // ---- Messages ------------------------------------------------------------------------------
@@ -175,7 +170,10 @@ void CausalLog::note_look(RequestId id, NodeId node, Instant when, std::uint32_t
   Read& read = reads_.at(id);
   const auto [look, is_first] = read.looks.try_emplace(node);
   if (!is_first && look->second.attempt >= attempt) return;
-  look->second = {.when = when, .attempt = attempt, .owners = {}};
+  look->second = {.when = when,
+                  .attempt = attempt,
+                  .owners = {},
+                  .is_incoming = world_.node(node).repairing.contains(read.partition)};
   if (world_.node(node).member && !world_.map().owns(node, read.partition))
     look->second.owners = world_.map().owners_of(read.partition);
 }
@@ -234,6 +232,9 @@ void CausalLog::note_client(const Noted& noted) {
     const Operation& read = returned->operation;
     if (!reads_.contains(read.id)) return;
     reads_.at(read.id).returned = {noted.at, noted.event};
+    const Operation* const missed =
+        read.result == ResultKind::unavailable ? nullptr : world_.missed_by(read);
+    if (missed != nullptr) reads_.at(read.id).missed = missed->id;
     // An external system does not report when it reads its copy.
     if (world_.is_fixed() || (read.level == kUnstatedConsistency && !read.direct))
       note_look(read.id, read.served_by, {noted.at, noted.event}, 0);
@@ -250,6 +251,10 @@ void CausalLog::note_node(const Noted& noted) {
   if (const auto* const wiped = std::get_if<DiskWiped>(&what);
       wiped != nullptr && (wiped->part == "all" || wiped->part == "data"))
     node.wipes.push_back({noted.at, noted.event});
+  if (is_any<DiskRestored>(what)) node.restores.push_back({noted.at, noted.event});
+  if (const auto* const command = std::get_if<CommandApplied>(&what);
+      command != nullptr && writes_.contains(command->request))
+    writes_.at(command->request).entry = command->index;
   if (const auto* const written = std::get_if<RecordWritten>(&what)) {
     if (hearing_ != nullptr) hearing_->decided = true;  // Read repair of the coordinator's copy.
     written->stored ? note_copy(written->key, noted) : note_write(written->origin, noted);
@@ -266,10 +271,6 @@ void CausalLog::note_node(const Noted& noted) {
          primary->epoch,
          {noted.at, noted.event},
          has_preloaded_records(world_, noted.node, primary->partition)});
-  } else if (const auto* const set = std::get_if<InSyncChanged>(&what)) {
-    std::vector<Noted>& known = in_sync_sets_[set->partition];
-    if (known.empty() || std::get<InSyncChanged>(known.back().fact).version < set->version)
-      known.push_back(noted);
   } else if (const auto* const applied = std::get_if<MapApplied>(&what)) {
     if (applied->map->epoch > (maps_.empty() ? Epoch{} : maps_.back().second->epoch))
       maps_.emplace_back(noted.at, applied->map);
@@ -294,6 +295,7 @@ void CausalLog::note_raft_log(const Noted& noted) {
   const auto advance = [&](const auto& reached) {
     Node::RaftLog& log = nodes_[noted.node].logs[reached.group];
     log.end = reached.index;
+    log.appended[reached.index] = {reached.term, {noted.at, noted.event}};
     set_span(log.outrun, false, noted.at);
   };
   if (const auto* const entry = std::get_if<fact::EntryAppended>(&noted.fact))

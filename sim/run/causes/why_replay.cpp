@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "model/records/run_events.hpp"
-#include "sim/run/observers/causal_log.hpp"
-#include "sim/run/observers/why.hpp"
+#include "sim/run/causes/causal_log.hpp"
+#include "sim/run/causes/why.hpp"
 
 namespace rejoin::sim {
 

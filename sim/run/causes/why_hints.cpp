@@ -1,11 +1,11 @@
-#include "sim/run/observers/why_hints.hpp"
+// Whether a hint brought a write to its owner, or why not.
+#include "sim/run/causes/why_parts.hpp"
 
 #include <algorithm>
 
 namespace rejoin::sim::why {
 
-std::string fate_of_hint(const CausalLog& log, const CausalLog::Noted& last,
-                         CausalLog::Instant now) {
+std::string fate_of_hint(const CausalLog& log, const Noted& last, Instant now) {
   if (const auto* const ended = std::get_if<fact::HintEnded>(&last.fact)) {
     return "; the hint that " + last.who + " kept for it ended at " + to_seconds_text(last.at) +
            ": " + ended->how;
@@ -32,7 +32,7 @@ std::string repair_or_hint(const CausalLog& log, RequestId write, NodeId owner, 
   const NodeOptions& options = log.options();
   if (options.store.versions == VersionScheme::none && options.sync.mechanisms.size() > 1)
     return "a repair";
-  for (const CausalLog::Noted& noted : log.write(write).facts) {
+  for (const Noted& noted : log.write(write).facts) {
     if (noted.at < at) continue;
     if (noted.node == owner && std::holds_alternative<fact::RecordWritten>(noted.fact)) break;
     const auto* const hint = std::get_if<fact::HintEnded>(&noted.fact);

@@ -1,0 +1,49 @@
+#include "sim/run/causes/outages.hpp"
+
+#include "sim/faults/fault.hpp"
+
+namespace rejoin::sim {
+
+void OutageRecorder::after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) {
+  const NodeId node = source.node;
+  if (const auto* const fault = std::get_if<fact::FaultInjected>(&fact)) {
+    if (fault->fault == "disk-full") full_[fault->label] = fault->nodes;
+    const auto stops = [](const Claim& each) {
+      return each.hold == Hold::kills || each.hold == Hold::cycles || each.hold == Hold::renews;
+    };
+    if (std::ranges::none_of(Faults::find(fault->fault)->claims, stops) &&
+        !fault->traits.stops_later && !fault->traits.removes_member)
+      return;
+    for (const NodeId each : fault->nodes) steps_[each] = fault->label;
+  } else if (const auto* const ended = std::get_if<fact::FaultEnded>(&fact)) {
+    full_.erase(ended->label);
+    const auto begun = std::ranges::find(record_.faults, ended->label, &FaultRecord::label);
+    if (begun != record_.faults.end()) begun->until = at;
+  } else if (node.is_none() || source.twin) {
+    return;
+  } else if (const auto* const harm = std::get_if<fact::DiskHarmed>(&fact)) {
+    if (harm->kind == fact::DiskHarmed::Kind::unsynced_lost) harmed_[node].push_back(harm->file);
+  } else if (is_any<fact::ProcessCrashed, fact::ProcessHalted>(fact)) {
+    const auto* const halt = std::get_if<fact::ProcessHalted>(&fact);
+    latest_[node] = record_.outages.size();
+    record_.outages.push_back(
+        {.node = node,
+         .from = at,
+         .step = halt == nullptr || halt->code == HaltCode::departed ? steps_[node] : "",
+         .halt = halt == nullptr ? "" : halt->reason,
+         .lost_files = std::exchange(harmed_[node], {})});
+    for (const auto& [step, nodes] : full_) {
+      if (halt == nullptr || halt->code != HaltCode::disk_failed ||
+          std::ranges::count(nodes, node) == 0)
+        continue;
+      record_.outages.back().halt = "its disk was full";
+    }
+  } else if (latest_.contains(node)) {
+    Outage& outage = record_.outages[latest_.at(node)];
+    outage.until = std::min(outage.until, at);
+    outage.ended_by = steps_[node];
+    outage.has_new_disk |= !is_any<fact::ProcessStarted>(fact);
+  }
+}
+
+}  // namespace rejoin::sim

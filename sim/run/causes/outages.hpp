@@ -1,0 +1,29 @@
+// Fills in RunRecord::outages, and the ends of faults. It needs nothing from the nodes, so it also
+// serves external systems and runs that are too long for a replay.
+#pragma once
+
+#include "sim/run/observers/observer.hpp"
+
+namespace rejoin::sim {
+
+class OutageRecorder final : public RunObserver {
+ public:
+  explicit OutageRecorder(RunRecord& record) : record_(record) {}
+
+  [[nodiscard]] FactSet interests() const override {
+    using namespace fact;
+    return fact_set<FaultInjected, FaultEnded, ProcessCrashed, ProcessHalted, ProcessStarted,
+                    DiskWiped, DiskRestored>();
+  }
+  // It also takes DiskHarmed.
+  void after_fact(MonotonicTime at, const FactSource& source, const Fact& fact) override;
+
+ private:
+  RunRecord& record_;
+  std::map<NodeId, std::string> steps_;   // the last that could stop or start each node
+  std::map<NodeId, std::size_t> latest_;  // in RunRecord::outages
+  std::map<NodeId, std::vector<std::string>> harmed_;  // files, until the node next stops
+  std::map<std::string, std::vector<NodeId>> full_;    // disks, by step
+};
+
+}  // namespace rejoin::sim

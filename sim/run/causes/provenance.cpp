@@ -1,0 +1,62 @@
+#include "sim/run/causes/provenance.hpp"
+
+#include "model/sized_value.hpp"
+#include "sim/faults/fault.hpp"
+#include "sim/run/systems/system.hpp"
+
+namespace rejoin::sim {
+
+Address Provenance::host_at(Address address) {
+  return moved_.contains(address) ? moved_.at(address) : address;
+}
+
+void Provenance::on_injected(const Step& step, const std::string& /*says*/,
+                             const Injection& injection) {
+  for (const EffectId effect : injection.effects) steps[effect] = step.label;
+  for (const auto& [id, node] : run_->world.nodes())
+    moved_[run_->kernel.address_of(id)] = Address(id.value);
+}
+
+void Provenance::on_interference(MonotonicTime at, const Interference& what) {
+  acts.push_back({{what.kind, what.effect, host_at(what.from), host_at(what.to), what.delay}, at});
+}
+
+void Provenance::on_send(MonotonicTime at, std::uint64_t /*event*/, Address from, Address to,
+                         ByteView frame, const Tag& tag) {
+  Message sent{.sent = at,
+               .from = host_at(from),
+               .to = host_at(to),
+               .purpose = tag.purpose,
+               .bytes = full_size(frame)};
+  sent.is_misaddressed =
+      moved_.contains(to) && run_->kernel.address_of(NodeId(sent.to.value)) != to;
+  if (const auto known = is_client(from) || is_client(to) ? run_->system->interpret(tag.kind, frame)
+                                                          : std::nullopt) {
+    sent.request = known->id;
+    sent.is_success = is_client(to) && known->accepted;
+  }
+  in_flight_[{from, to, tag.kind}].push_back(
+      {messages.size(), hash64(frame), mix(tag.identity, tag.attempt)});
+  messages.push_back(sent);
+}
+
+void Provenance::end(MonotonicTime at, std::vector<InFlight>& open, std::uint64_t InFlight::*by,
+                     std::uint64_t value) {
+  const auto found = std::ranges::find(open, value, by);
+  if (found == open.end()) return;
+  messages[found->message].ended = at;
+  open.erase(found);
+}
+
+void Provenance::on_event(const TraceEvent& event) {
+  if (event.kind == EventKind::deliver)
+    end(event.at, in_flight_[{event.from, event.host, event.message}], &InFlight::frame,
+        hash64(event.payload));
+}
+
+void Provenance::on_drop(MonotonicTime at, std::uint64_t /*event*/, Address from, Address to,
+                         const Tag& tag, DropReason /*reason*/) {
+  end(at, in_flight_[{from, to, tag.kind}], &InFlight::identity, mix(tag.identity, tag.attempt));
+}
+
+}  // namespace rejoin::sim

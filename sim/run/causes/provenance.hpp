@@ -1,0 +1,63 @@
+// What a replay of the built-in store records about waiting: the reasons that the protocols give,
+// and what each fault or setting did to messages, disks and hosts. Every list is in order of time.
+// A host that has moved keeps its first address.
+#pragma once
+
+#include <tuple>
+
+#include "sim/run/observers/observer.hpp"
+
+namespace rejoin::sim {
+
+class Provenance final : public RunObserver {
+ public:
+  struct Wait : fact::Waiting {
+    MonotonicTime at{};
+    NodeId node;
+  };
+  struct Act : Interference {
+    MonotonicTime at{};
+  };
+  struct Message {
+    MonotonicTime sent{};
+    MonotonicTime ended = kForever;  // it was handled or dropped
+    Address from;
+    Address to;
+    Purpose purpose{};
+    std::uint64_t bytes = 0;
+    RequestId request{};  // only between a client and a node
+    bool is_success = false;
+    bool is_misaddressed = false;
+  };
+
+  std::vector<Wait> waits;
+  std::vector<Act> acts;
+  std::vector<Message> messages;
+  std::map<EffectId, std::string> steps;
+
+  [[nodiscard]] bool wants_trace() const override { return true; }
+  void on_start(const RunView& run) override { run_ = &run; }
+  void on_injected(const Step& step, const std::string& says, const Injection& injection) override;
+  void on_interference(MonotonicTime at, const Interference& what) override;
+  void on_send(MonotonicTime at, std::uint64_t event, Address from, Address to, ByteView frame,
+               const Tag& tag) override;
+  void on_event(const TraceEvent& event) override;
+  void on_drop(MonotonicTime at, std::uint64_t event, Address from, Address to, const Tag& tag,
+               DropReason reason) override;
+
+ private:
+  struct InFlight {
+    std::size_t message = 0;
+    std::uint64_t frame = 0;
+    std::uint64_t identity = 0;
+  };
+  void end(MonotonicTime at, std::vector<InFlight>& open, std::uint64_t InFlight::*by,
+           std::uint64_t value);
+  [[nodiscard]] Address host_at(Address address);
+
+  const RunView* run_ = nullptr;
+  std::map<Address, Address> moved_;
+  std::map<std::tuple<Address, Address, MessageKind>, std::vector<InFlight>> in_flight_;
+};
+
+}  // namespace rejoin::sim
