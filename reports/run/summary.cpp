@@ -83,6 +83,7 @@ std::string add_causes(Screen& screen, const std::vector<RunRecord>& trials,
                        : read->why + cause.substr(std::min(last, cause.size())));
     if (!said.back().empty()) screen.add("Why: " + said.back() + ".", style);
   }
+  std::size_t listed = 0;
   const auto add_why = [&](const std::string& failure) {
     const auto why = record.causes.find(failure);
     if (why == record.causes.end() || std::ranges::count(said, why->second) != 0) return;
@@ -91,7 +92,10 @@ std::string add_causes(Screen& screen, const std::vector<RunRecord>& trials,
   for (const auto& [group, violations] : groups) {
     const Violation& first = *violations.front();
     if (group.first == unexpected || is_of_read(first)) continue;
-    screen.add(cause_sentence(violations), style);
+    // The verdict names every invariant, so the later ones may give way to the steps of the cause.
+    Screen::Style own = style;
+    own.is_detail |= style.indent == 0 && !record.confirmed.empty() && ++listed > 2;
+    screen.add(cause_sentence(violations), own);
     for (const std::string& line : cycle_lines(first.diagram)) {
       if (with_edges) screen.add(line, {.indent = 2});
     }
@@ -271,7 +275,9 @@ std::string text_summary(const std::vector<RunRecord>& trials, const TextOptions
   if (Screen whole = make_head(true); whole.rows() > head.rows() && whole.rows() <= rows) {
     head = std::move(whole);
   } else {
-    head.fit(rows);
+    const std::string named =
+        has_timeline && !record.confirmed.empty() ? timeline_excerpt(record, options, why, 0) : "";
+    head.fit(without(rows, named.empty() ? 0 : rows_on_screen(named, options.width) + 1));
   }
   const std::string timeline =
       has_timeline ? timeline_excerpt(record, options, why, without(rows, head.rows() + 1)) : "";

@@ -289,6 +289,7 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     std::ranges::for_each(all.rows, drop_counts);
   }
   const std::vector<Transition> steps = timeline_rows(record);
+  constexpr std::size_t kStepColumns = 3;  // the label, the time and the event
   const auto render = [&](const std::set<std::size_t>& indexes) {
     Table table{all.columns};
     std::vector<Transition> shown;
@@ -303,7 +304,7 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
                      : fmt::format("Timeline ({} of {}; -v shows all)",
                                    counted(shown.size(), "step"), steps.size()));
     page.table(table);
-    page.paragraph(legend(record, shown), 2, 2, Paint::dim);
+    if (all.columns.size() > kStepColumns) page.paragraph(legend(record, shown), 2, 2, Paint::dim);
     return page.take();
   };
   std::vector<std::size_t> order = steps_by_relevance(record, steps, why);
@@ -314,6 +315,14 @@ std::string timeline_excerpt(const RunRecord& record, const TextOptions& options
     if (names_step(why, steps[i]) ||
         (steps[i].label == "(halt)" && halts.insert(steps[i].what).second))
       chosen.insert(i);
+  }
+  // The steps of the cause matter more than the state of the nodes.
+  if (!chosen.empty() && rows_on_screen(render(chosen), options.width) > rows) {
+    const auto drop_nodes = [](auto& cells) {
+      cells.erase(cells.begin() + kStepColumns, cells.end());
+    };
+    drop_nodes(all.columns);
+    std::ranges::for_each(all.rows, drop_nodes);
   }
   for (const std::size_t i : order) {
     if (!chosen.insert(i).second) continue;
