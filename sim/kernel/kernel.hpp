@@ -151,7 +151,7 @@ enum class Mishap : std::uint8_t {
 };
 [[nodiscard]] std::string_view to_name(Mishap mishap);
 
-// What a fault or a setting has just done to one message, disk operation or event.
+// The effect of a fault or a setting on one message, disk operation or event.
 struct Interference {
   enum class Kind : std::uint8_t { cut, lost, held, delayed, paused, slow_host, queued, slow_disk };
   Kind kind{};

@@ -1,4 +1,4 @@
-// What a replay of the built-in store records about waiting: the reasons that the protocols give,
+// The evidence from a replay of the built-in store: the reasons that the protocols give,
 // and what each fault or setting did to messages, disks and hosts. Every list is in order of time.
 // A host that has moved keeps its first address.
 #pragma once

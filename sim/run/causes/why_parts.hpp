@@ -39,7 +39,7 @@ void add_sentence(std::string& summary, const std::string& text);
 // `last` is the latest HintStored or HintEnded. The text continues a sentence about the owner.
 [[nodiscard]] std::string fate_of_hint(const CausalLog& log, const Noted& last, Instant now);
 
-// What brought `write` to `owner` at that time: `a repair`, or `a hint from node-1`.
+// Names what brought `write` to `owner` at that time: `a repair`, or `a hint from node-1`.
 [[nodiscard]] std::string repair_or_hint(const CausalLog& log, RequestId write, NodeId owner,
                                          MonotonicTime at);
 

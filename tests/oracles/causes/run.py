@@ -113,7 +113,7 @@ def examine(binary, offered, keep, seed):
                                         for name in names))
         for name, cause in report["causes"].items():
             # A read looks at its copy up to one attempt before it returns.
-            for said, holds in statements.judge(cause, trace, kinds, failed.get(name, 0) - 0.4):
+            for said, holds in statements.check(cause, trace, kinds, failed.get(name, 0) - 0.4):
                 check("statements", holds, said)
             sets = report["confirmed"].get(name, [])
             for step in set(re.findall(r"step ([\w-]+)", cause)) & set(kinds) if sets else []:

@@ -76,7 +76,7 @@ def alone(cause):
     return {re.sub(rf"{HOST}(, {HOST})* and {HOST}", nth(n), cause).replace("were down", "was down") for n in range(9)}
 
 
-def judge(cause, trace, kinds, failed):
+def check(cause, trace, kinds, failed):
     """Yield each statement, and whether it is true. `kinds` has the kind of fault of each step."""
     for time in re.finditer(rf"(?:at|from|since|until|of|\ds to) {T}", cause):
         yield time[0], f"\n{time['t']} " in "\n" + trace

@@ -2,6 +2,7 @@
 #include <set>
 #include <utility>
 
+#include "model/schedule.hpp"
 #include "sim/invariants/evidence.hpp"
 #include "sim/invariants/world/stopped_followers.hpp"
 
@@ -108,8 +109,11 @@ class NoUnderReplicatedPartitions final : public Invariant {
     };
     // A staged move waits for a dead member, which may be its source or its target.
     const auto is_dead = [&world](const auto& member) { return !world.node(member.node).up; };
-    const bool may_be_staged = !world.map().changed.empty() || world.map().epoch.value <= 1;
-    if (may_be_staged && std::ranges::any_of(world.members(), is_dead) &&
+    const Schedule* const schedule = aftermath().schedule;
+    const bool has_stages =
+        !world.map().changed.empty() || world.has_primaries() ||
+        (schedule != nullptr && schedule->node.partitioning.rebalance == Rebalance::staged);
+    if (has_stages && std::ranges::any_of(world.members(), is_dead) &&
         member_owners(world, partition).size() < world.copies_wanted())
       return true;
     // A primary that waits for a majority keeps dead replicas in its set, and needs them to change
