@@ -2,7 +2,7 @@
 
 #include "model/run_record.hpp"
 #include "model/text/listing.hpp"
-#include "reports/terminal/screen.hpp"
+#include "reports/terminal/page.hpp"
 
 namespace rejoin::reports {
 

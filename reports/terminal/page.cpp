@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "model/check.hpp"
+#include "model/text/listing.hpp"
 #include "model/text/printable.hpp"
 
 namespace rejoin::reports {
@@ -109,6 +110,13 @@ std::size_t display_width(std::string_view text) {
     i += length;
   }
   return columns;
+}
+
+std::string first_items(std::vector<std::string> items, std::size_t count) {
+  if (items.size() <= count) return join(items);
+  const std::size_t omitted = items.size() - count;
+  items.resize(count);
+  return join(items) + " and " + grouped(omitted) + " more";
 }
 
 std::vector<std::string> wrap(std::string_view text, std::size_t width) {

@@ -27,13 +27,6 @@ std::string bounded_text(std::string_view text, std::size_t rows, std::size_t wi
   return text.size() > kWholeTextBytesMax ? abridged(text, rows, width) : std::string(text);
 }
 
-std::string first_items(std::vector<std::string> items, std::size_t count) {
-  if (items.size() <= count) return join(items);
-  const std::size_t omitted = items.size() - count;
-  items.resize(count);
-  return join(items) + " and " + grouped(omitted) + " more";
-}
-
 std::size_t rows_on_screen(std::string_view text, std::size_t width) {
   std::size_t rows = 0;
   while (!text.empty()) {

@@ -57,8 +57,6 @@ class Screen {
 [[nodiscard]] std::string abridged(std::string_view text, std::size_t rows, std::size_t width);
 // The whole text, unless it is oversized: then it is abridged to `rows` lines.
 [[nodiscard]] std::string bounded_text(std::string_view text, std::size_t rows, std::size_t width);
-// `a, b and 3 more`: at most `count` items, each of them whole.
-[[nodiscard]] std::string first_items(std::vector<std::string> items, std::size_t count);
 // The rows that lines take on a terminal of this width. Colours take no room.
 [[nodiscard]] std::size_t rows_on_screen(std::string_view text, std::size_t width);
 // Calls `render` with `detail`, and then with smaller numbers, until the result fits into `rows`.
