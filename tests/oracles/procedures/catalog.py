@@ -61,6 +61,8 @@ def strategy(binary, name, preset):
             return None  # It needs parameters that only its user knows, as `handler` does.
         base["versions"] = versions[-1]
     repairs = bool(attempt(binary, **base, step={"repair": "node-1"}))
+    if preset:  # One that compares only the keys that a node has does not claim to restore the others.
+        repairs = repairs and "local-keys" not in subprocess.check_output([binary, "list", "presets", name], text=True)
     promotes = preset and bool(attempt(binary, **base, step={"promote": "node-1"}))
     scheduled = base | {"sync": {name: {"period": "1s", "on-return": False}}}
     periodic = repairs and not preset and bool(attempt(binary, **scheduled))

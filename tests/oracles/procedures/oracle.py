@@ -36,12 +36,16 @@ def replay(scenario, history):
             client = step.get("client", "client-1")
             late = step.get("background", False)  # It may begin after any of the following steps.
             for key in step[action(step)]["keys"]:
-                pending[client, key].append((plan.at_risk or late, plan.rebalanced or late))
+                pending[client, key].append((plan.at_risk or late, plan.rebalanced or late, set(plan.down)))
+        for flags in pending.values():
+            # A node that was down at a change, and never brought its data back, may have had the only copy.
+            flags[:] = [(at_risk or bool(down & (plan.gone | plan.destroyed)), rebalanced, down & plan.down)
+                        for at_risk, rebalanced, down in flags]
     circumstances = {}
     for op in sorted(history, key=lambda op: op["call"]):
         flags = pending[f"client-{op['client']}", op["key"]]
         if op["op"] in ("write", "delete") and flags:
-            circumstances[op["id"]] = flags.pop(0)
+            circumstances[op["id"]] = flags.pop(0)[:2]
     return plan, circumstances
 
 
