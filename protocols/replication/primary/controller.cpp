@@ -54,7 +54,9 @@ void Controller::on_local(const LocalEvent& event) {
 
 void Controller::on_tick() {
   const auto is_new = [](const Versioned& each) { return each.version == 0; };
-  if (elected_ && std::ranges::any_of(context_.leaderships, is_new)) is_all_due_ = true;
+  if (!elected_ || !has_new_partitions_) return;
+  has_new_partitions_ = std::ranges::any_of(context_.leaderships, is_new);
+  is_all_due_ |= has_new_partitions_;
 }
 
 void Controller::flush() {

@@ -30,6 +30,7 @@ class Controller {
   std::set<NodeId> down_;
   std::optional<MonotonicTime> elected_;  // none: this node is not the controller
   std::optional<LogIndex> proposed_;
+  bool has_new_partitions_ = true;
   bool is_all_due_ = false;
   std::set<PartitionId> due_;
   std::map<std::uint64_t, Register> registrations_;

@@ -170,8 +170,11 @@ bool Leader::is_at_rest(const Input& in) const {
            !seat_.settings.layout.of(each.node).is_preferred;
   };
   const Holders& in_sync = in.known.state.in_sync;
+  const auto cannot_join = [&](const auto& each) {
+    return find_holder(in_sync, each.first) != nullptr || each.second.is_silent(in);
+  };
   return !proposed_ && named_.is_none() && unanswered_.empty() && watermark() == seat_.log.end() &&
-         seat_.log.is_durable() && followers_.size() + 1 == in_sync.size() &&
+         seat_.log.is_durable() && std::ranges::all_of(followers_, cannot_join) &&
          in.map.owns(seat_.self, seat_.partition) && std::ranges::all_of(in_sync, is_settled);
 }
 
@@ -305,7 +308,9 @@ void Leader::on_position(const Input& in, const LogFetch& fetch, const Position&
   const auto [at, is_new] = followers_.try_emplace(fetch.from.node, seat_, epoch_, fetch.from);
   Progress& follower = at->second;
   const bool is_streaming = follower.on_position(in, fetch, position, began_);
-  if (!is_streaming || is_new || follower.end() != seat_.log.end()) rest_.reset();
+  if (!is_streaming || is_new || follower.end() != seat_.log.end() ||
+      find_holder(in.known.state.in_sync, fetch.from.node) == nullptr)
+    rest_.reset();
   if (!is_streaming) return;
   const bool has_sent = follower.send(in);
   review(in);

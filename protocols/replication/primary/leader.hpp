@@ -39,6 +39,12 @@ class Leader {
   // After a sync, a tick, or a change of the log, the leadership or the map.
   void review(const Input& in);
 
+  // After a review: the passing of time alone will not give it anything to do.
+  [[nodiscard]] bool may_sleep(const Input& in) const { return rest_ && in.drained.empty(); }
+  void on_idle_poll(NodeId node, std::uint64_t serial, MonotonicTime at) {
+    followers_.at(node).on_idle_poll(serial, at);
+  }
+
   [[nodiscard]] State state(const Input& in) const;
   [[nodiscard]] const std::map<NodeId, Progress>& followers() const { return followers_; }
   // The node is known to have the whole log.

@@ -99,6 +99,21 @@ bool Progress::on_position(const Input& in, const LogFetch& fetch, const Positio
   return true;
 }
 
+bool Progress::is_idle_poll(const LogFetch& fetch, const Position& position) const {
+  const Offset end = seat_.log.end();
+  const Position idle{
+      .partition = seat_.partition, .epoch = epoch_, .end = asked_, .watermark = end};
+  return fetch.from == holder_ && fetch.serial > serial_ && position == idle && joins_at_ == 0 &&
+         state_ == State::streaming && end_ == end && next_ == end && window_.empty();
+}
+
+void Progress::on_idle_poll(std::uint64_t serial, MonotonicTime at) {
+  serial_ = serial;
+  heard_ = caught_up_ = fetched_ = at;
+  goal_ = {asked_.offset, at};
+  is_repair_ = false;
+}
+
 std::optional<Offset> Progress::buffered_from(const Input& in) const {
   const Settings& settings = seat_.settings;
   if (settings.buffer_bytes == 0 || in.now - heard_ > settings.poll + settings.resend_after)
@@ -158,9 +173,7 @@ bool Progress::take_permit(const Input& in) {
 }
 
 bool Progress::send(const Input& in) {
-  // A follower that has stopped polling gets the rest when it is back.
-  if (state_ == State::streaming && in.now - fetched_ > seat_.settings.poll + 2 * kTick)
-    return false;
+  if (is_silent(in)) return false;
   const std::uint64_t before = next_;
   while (has_more() && window_.has_room(seat_.settings.chunk_bytes) && take_permit(in)) {
     const std::uint64_t bytes = state_ == State::streaming ? send_entries() : send_chunk();

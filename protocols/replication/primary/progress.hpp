@@ -26,6 +26,13 @@ class Progress {
   // epoch.
   [[nodiscard]] bool on_position(const Input& in, const LogFetch& fetch, const Position& position,
                                  MonotonicTime began);
+  // Whether on_position would only note the time and the serial, as on_idle_poll does.
+  [[nodiscard]] bool is_idle_poll(const LogFetch& fetch, const Position& position) const;
+  void on_idle_poll(std::uint64_t serial, MonotonicTime at);
+  // It has stopped polling, and gets nothing until it is back.
+  [[nodiscard]] bool is_silent(const Input& in) const {
+    return state_ == State::streaming && in.now - fetched_ > seat_.settings.poll + 2 * kTick;
+  }
   // Sends as much as the window allows. True if it has sent anything.
   bool send(const Input& in);
   // A batch without data, which the caller may fill in.

@@ -11,9 +11,7 @@
 #include "protocols/membership/departure.hpp"
 #include "protocols/node/dispatch.hpp"
 #include "protocols/replication/primary/controller.hpp"
-#include "protocols/replication/primary/fetch_session.hpp"
-#include "protocols/replication/primary/follower.hpp"
-#include "protocols/replication/primary/leader.hpp"
+#include "protocols/replication/primary/polls.hpp"
 
 namespace rejoin::replication::primary {
 
@@ -92,7 +90,8 @@ class Replicas final : public Component, public RequestHandler {
       if (held.request.operation == OperationKind::read) reply(held.client, held.request, {});
       return true;
     });
-    for (PartitionId p(0); p.value < replicas_.size(); p = p.next()) {
+    const std::vector<PartitionId> awake = polls_.begin_tick();
+    for (const PartitionId p : awake) {
       Replica& replica = replicas_[p.value];
       // The order also covers a rebalancing that is under way.
       if (replica.is_cleanup_due && now - cleanup_ordered_ > context_.settings.resend_after &&
@@ -100,15 +99,16 @@ class Replicas final : public Component, public RequestHandler {
         replica.is_cleanup_due = false;
       if (replica.leader) {
         review(p);
-        if (context_.bus.is_audited())
-          LeaderAudit(context_.bus, *replica.leader, input(p)).check_tick();
-        if (context_.settings.poll > kTick) prompt_followers(p, *replica.leader);
       } else if (replica.follower) {
-        replica.follower->on_tick(input(p), is_heard(replica.follower->primary()));
+        replica.follower->on_tick(input(p), polls_.is_heard(replica.follower->primary()));
         carry_out(p);
       }
+      polls_.on_visited(p);
     }
+    if (context_.bus.is_audited()) audit_leaders();
+    polls_.add_messages();
     flush(true);
+    for (const PartitionId p : awake) polls_.try_to_sleep(p, input(p));
   }
 
   void on_local(const LocalEvent& event) override {
@@ -144,21 +144,6 @@ class Replicas final : public Component, public RequestHandler {
   }
 
  private:
-  struct Replica {
-    std::unique_ptr<Log> log;  // null until it is needed
-    Epoch epoch;
-    std::unique_ptr<Leader> leader;
-    std::unique_ptr<Follower> follower;
-    bool is_cleanup_due = false;
-    Change proposed{};                   // the last one sent; only kept in an audit
-    std::uint64_t reported_version = 0;  // of its leadership
-    std::uint64_t followed_version = 0;  // the last one in which this process was a follower
-  };
-  struct Sessions {
-    PollSender sender;
-    PollReceiver receiver;
-    Prompt prompt = Prompt::none;  // for the next empty answer
-  };
   // A request that waits for a primary.
   struct Held {
     Address client;
@@ -201,6 +186,8 @@ class Replicas final : public Component, public RequestHandler {
       }
     }
     if (context_.me != before) return assign_all();
+    for (PartitionId p(0); !context_.drained.empty() && p.value < replicas_.size(); p = p.next())
+      polls_.wake(p);
     for (const std::uint64_t key : keys) {
       if (key < replicas_.size()) assign(PartitionId(static_cast<std::uint32_t>(key)));
     }
@@ -213,8 +200,8 @@ class Replicas final : public Component, public RequestHandler {
   }
 
   void assign(PartitionId partition) {
+    Replica& replica = polls_.wake(partition);
     if (!context_.store.ready()) return;
-    Replica& replica = replicas_[partition.value];
     const Leadership& state = context_.leaderships[partition.value].state;
     const NodeId self = context_.self;
     // If no replica is known to be complete, the election waits for the last primary.
@@ -257,7 +244,7 @@ class Replicas final : public Component, public RequestHandler {
                                                     past.is_under_way(partition)   ? catching_up
                                                     : past.has_finished(partition) ? following
                                                                                    : starting);
-      heard_.try_emplace(state.primary.node, context_.env.now());
+      polls_.expect(state.primary.node);
     }
     carry_out(partition);
     review(partition);
@@ -307,7 +294,7 @@ class Replicas final : public Component, public RequestHandler {
   }
 
   void review(PartitionId partition) {
-    const Replica& replica = replicas_[partition.value];
+    const Replica& replica = polls_.wake(partition);
     if (replica.leader) replica.leader->review(input(partition));
     if (replica.follower) replica.follower->review();
     carry_out(partition);
@@ -361,7 +348,7 @@ class Replicas final : public Component, public RequestHandler {
     const Member* const member = context_.cluster.state().find(node);
     context_.bus.throttle()->wait(member == nullptr ? Address{} : member->address,
                                   Throttle::Direction::send, [this, partition, node] {
-                                    Leader* const leader = replicas_[partition.value].leader.get();
+                                    Leader* const leader = polls_.wake(partition).leader.get();
                                     if (leader == nullptr) return;
                                     leader->on_permit(input(partition), node);
                                     carry_out(partition);
@@ -369,18 +356,13 @@ class Replicas final : public Component, public RequestHandler {
                                   });
   }
 
-  // A follower that seldom polls would not notice that a broken stream has lost its entries.
-  void prompt_followers(PartitionId partition, const Leader& leader) {
-    const auto prompt_if_behind = [&](NodeId node) {
-      if (!node.is_none() && !leader.is_current(node)) prompt(node, Prompt::poll);
-    };
-    std::ranges::for_each(context_.map().owners_of(partition), prompt_if_behind);
-    if (const Move* const move = context_.map().move_of(partition)) prompt_if_behind(move->to);
-  }
-
-  void prompt(NodeId node, Prompt wanted) {
-    context_.batches[{node, Purpose::consensus}];
-    sessions_[node].prompt = std::max(sessions_[node].prompt, wanted);
+  // The rules also hold for those that sleep.
+  void audit_leaders() {
+    for (PartitionId p(0); p.value < replicas_.size(); p = p.next()) {
+      if (!replicas_[p.value].leader) continue;
+      polls_.update(p);
+      LeaderAudit(context_.bus, *replicas_[p.value].leader, input(p)).check_tick();
+    }
   }
 
   // A new owner has copied a partition once it is in sync. A move ends once its old owner no longer
@@ -414,7 +396,7 @@ class Replicas final : public Component, public RequestHandler {
     const auto count = static_cast<std::uint32_t>(replicas_.size());
     const PartitionId partition =
         context_.bus.commons().of<RecentKeys>().partition_of(request.key, count);
-    if (Leader* const leader = replicas_[partition.value].leader.get()) {
+    if (Leader* const leader = polls_.wake(partition).leader.get()) {
       const bool is_served = leader->serve(input(partition), client, request);
       if (carry_out(partition)) review(partition);
       if (context_.bus.gives_reasons())
@@ -450,22 +432,14 @@ class Replicas final : public Component, public RequestHandler {
         items, [this](const Item& each) { return each.partition.value < replicas_.size(); });
   }
 
-  // A primary that has been silent for longer may have entries that are missing here.
-  [[nodiscard]] bool is_heard(NodeId node) const {
-    const auto at = heard_.find(node);
-    return at != heard_.end() &&
-           context_.env.now() - at->second < context_.settings.poll + 2 * kTick;
-  }
-
   bool on_fetch(Address /*from*/, LogFetch fetch) {
     if (fetch.from.node.is_none() || fetch.from.node == context_.self ||
         !are_known(fetch.positions)) {
       return false;
     }
-    if (fetch.session && !sessions_[fetch.from.node].receiver.complete(fetch))
-      prompt(fetch.from.node, Prompt::full_poll);
+    polls_.on_fetch(fetch);
     for (const Position& position : fetch.positions) {
-      Leader* const leader = replicas_[position.partition.value].leader.get();
+      Leader* const leader = polls_.wake(position.partition).leader.get();
       if (leader == nullptr) continue;
       const Input in = input(position.partition);
       std::optional<LeaderAudit> audit;
@@ -481,10 +455,9 @@ class Replicas final : public Component, public RequestHandler {
 
   bool on_batches(Address /*from*/, const LogBatches& message) {
     if (!are_known(message.batches)) return false;
-    heard_[message.from] = context_.env.now();
-    if (message.batches.empty()) sessions_[message.from].sender.on_answer(message.prompt);
+    polls_.on_batches(message);
     for (const Batch& batch : message.batches) {
-      Follower* const follower = replicas_[batch.partition.value].follower.get();
+      Follower* const follower = polls_.wake(batch.partition).follower.get();
       if (follower == nullptr || follower->primary() != message.from) continue;
       follower->on_batch(input(batch.partition), batch);
       if (context_.bus.is_audited()) follower->audit_batch(context_.bus, batch);
@@ -525,16 +498,13 @@ class Replicas final : public Component, public RequestHandler {
     for (auto& [to, positions] : std::exchange(context_.positions, {})) {
       LogFetch fetch{context_.me, context_.serial, is_periodic, to.second == Purpose::repair,
                      std::move(positions)};
-      if (to.second == Purpose::consensus &&
-          !sessions_[to.first].sender.prepare(fetch, context_.env.now(), context_.settings.poll))
-        continue;
+      if (to.second == Purpose::consensus && !polls_.prepare(to.first, fetch)) continue;
       send(to, !is_periodic, fetch, context_.serial++);
     }
     for (auto& [to, batches] : std::exchange(context_.batches, {})) {
       const bool has_data = std::ranges::any_of(
           batches, [](const Batch& each) { return !each.entries.empty() || each.chunk; });
-      const Prompt wanted =
-          batches.empty() ? std::exchange(sessions_[to.first].prompt, Prompt::none) : Prompt::none;
+      const Prompt wanted = batches.empty() ? polls_.take_prompt(to.first) : Prompt::none;
       send(to, has_data, LogBatches{context_.self, std::move(batches), wanted}, ++answers_);
     }
   }
@@ -560,10 +530,9 @@ class Replicas final : public Component, public RequestHandler {
   std::uint64_t nonce_ = 0;
   std::vector<Replica> replicas_;
   Output output_;  // of the core that had the last input
-  std::map<NodeId, Sessions> sessions_;
+  Polls polls_{context_, replicas_};
   std::set<PartitionId> unsynced_;
   std::map<ClientId, Held> held_;
-  std::map<NodeId, MonotonicTime> heard_;  // of primaries
   std::uint32_t requests_ = 0;
   std::uint64_t answers_ = 0;
 };

@@ -228,6 +228,29 @@ TEST_CASE("a primary and its followers follow their transcripts") {
   CHECK(test::check_transcripts<Transcript>("tests/protocols/replication/transcripts") >= 7);
 }
 
+TEST_CASE("a poll covers a sleeping partition without visiting it") {
+  PollSender sender;
+  PollReceiver receiver;
+  const Position idle{.partition = PartitionId(1)};
+  const Position busy{.partition = PartitionId(2)};
+  MonotonicTime now{};
+  const auto poll = [&](std::vector<Position> awake) {
+    LogFetch fetch{.positions = std::move(awake)};
+    REQUIRE(sender.prepare(fetch, now += kTick, kTick));
+    REQUIRE(receiver.complete(fetch));
+    return fetch.positions;
+  };
+  poll({idle, busy});
+  sender.positions().put_to_sleep(idle.partition);
+  CHECK(poll({busy}) == std::vector{idle, busy});
+  receiver.positions().put_to_sleep(idle.partition);
+  CHECK(poll({busy}) == std::vector{busy});
+  sender.on_answer(Prompt::full_poll);
+  CHECK(poll({busy}) == std::vector{idle, busy});
+  sender.positions().wake(idle.partition);
+  CHECK(poll({busy}) == std::vector{busy});
+}
+
 TEST_CASE("an incremental poll restores exactly the follower's positions, or asks for all") {
   PollSender sender;
   PollReceiver receiver;
